@@ -219,7 +219,10 @@ function requireScenario(
   available: readonly Scenario[],
   kind = 'promote',
 ): Scenario {
-  if (available.length === 0) throw new UsageError(`no scenario of ${kind} fits this file or application`);
+  if (available.length === 0)
+    throw new UsageError(
+      `no scenario of ${kind} fits this file or application${kind === 'take-out' || kind === 'put-back' ? ': it needs serves: both' : ''}`,
+    );
   const defaultName = hasExampleScenarios(kind) ? SCENARIOS_BY_KIND[kind].defaultName : '';
   const name =
     requestedName ??

@@ -48,6 +48,7 @@ import {
 } from './grants/permissions.ts';
 import { allowReadNonDatabasePlacement, allowReadPlacement } from './grants/placement.ts';
 import { allowCheckReadiness } from './grants/readiness.ts';
+import { allowReadRotation } from './grants/rotation.ts';
 import { allowAwaitHealthChecks, allowReadFlag } from './grants/stop.ts';
 import { allowReadBucketReplication, allowReadStoreLags, allowReadTables } from './grants/stores.ts';
 import {
@@ -74,6 +75,7 @@ const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
   ...allowReadCapacity(deployment, SIDES),
   ...allowReadScheduledScaling(deployment, SIDES),
   ...allowReadRecords(deployment),
+  ...allowReadRotation(deployment),
   ...allowReadListeners(deployment),
   ...allowTrafficAccess(['readPin', 'readStatus'])(deployment),
   ...allowTrafficAccess(['readSwitch'], (app) => !hasZone(app.traffic) || isMoveShownOnlyByRouting(app))(deployment),

@@ -117,6 +117,7 @@ function createAppFromNames(
       hasIpv6Alias: [mainName, ...movedNames].every((name) => name.hasIpv6Alias),
       ttl_s: mainName.ttl_s,
       routing: mainName.routing,
+      ...(mainName.bothRegions && { bothRegions: mainName.bothRegions }),
       strategyDraft,
     },
     notes: [

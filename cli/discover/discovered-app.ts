@@ -17,6 +17,8 @@ export interface TrafficDraft {
   /** The host of the health address, if it is not the record. */
   readonly healthHost?: string | undefined;
   readonly routing?: Routing | undefined;
+  /** Only if the sets send users to both regions. It is undefined within if the standby's set has no health check. */
+  readonly bothRegions?: { readonly standbyCheckId: string | undefined } | undefined;
   readonly zoneId: SearchResult<string>;
   readonly home: SearchResult<DnsTarget>;
   readonly standby: SearchResult<DnsTarget>;

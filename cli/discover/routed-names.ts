@@ -19,7 +19,7 @@ import { detectTrafficStrategy, findUnreadHealthCheckId, type StrategyDraft } fr
 
 /** A name whose record sets decide between the regions. It leads to home, or did so before the application was moved. */
 export interface RoutedName
-  extends Pick<TrafficDraft, 'standby' | 'hasIpv6Alias' | 'ttl_s' | 'strategyDraft' | 'routing'> {
+  extends Pick<TrafficDraft, 'standby' | 'hasIpv6Alias' | 'ttl_s' | 'strategyDraft' | 'routing' | 'bothRegions'> {
   readonly record: string;
   readonly zoneId: string;
   readonly home: DnsTarget;
@@ -75,6 +75,10 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
       isApplicationSet: findEndOfRegionalTarget(inventory, record) !== undefined,
     })),
   );
+  const hasUsers = (set: AliasOrCname | undefined): boolean =>
+    set !== undefined &&
+    (routing === 'latency' || routing === 'geolocation' || (routing === 'weighted' && (set.weight ?? 0) > 0));
+  const servesBoth = strategyDraft.strategy === 'record' && hasUsers(homeSet) && hasUsers(standbySet);
   const unmovedHomeSets = otherHomeSets.filter(({ target }) => !isTargetInSourceRegion(target, { home: home.value }));
   return {
     record: mainSet.name,
@@ -90,6 +94,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
     strategyDraft,
     strategyKey: key,
     routing,
+    ...(servesBoth && { bothRegions: { standbyCheckId: standbySet?.healthCheckId } }),
     servingSide: isServedByStandby ? 'standby' : 'home',
     hasSeveralSets: mainSet.setIdentifier !== undefined,
     notes: [

@@ -4,6 +4,7 @@ import { REPLICA_NAME_SUFFIX } from './database.ts';
 import type { ApplicationDraft, WorkerDraft } from './draft.ts';
 import type { SearchResult } from './search-result.ts';
 import type { Capacity, ServiceDraft } from './services.ts';
+import { canServeBoth, renderSharedCapacities } from './write-both-regions.ts';
 import {
   collapseWhitespace,
   formatCandidates,
@@ -29,10 +30,14 @@ export function renderApplicationAccount({ services }: ApplicationDraft, musterA
   ];
 }
 
-export function renderServices({ services, unclaimedServices }: ApplicationDraft, pair: RegionPair): string[] {
+export function renderServices(draft: ApplicationDraft, pair: RegionPair): string[] {
+  const { services, unclaimedServices } = draft;
   if (services.items.length > 0) {
     const partialNote = services.isComplete ? '' : ' # CHECK: those that were seen; there may be more';
-    return [`    services:${partialNote}`, ...services.items.flatMap((item) => renderService(item, pair))];
+    return [
+      `    services:${partialNote}`,
+      ...services.items.flatMap((item) => renderService(item, pair, canServeBoth(draft))),
+    ];
   }
   if (services.isComplete && unclaimedServices.length === 0)
     return ['    services: [] # there is none in both regions'];
@@ -45,7 +50,7 @@ export function renderServices({ services, unclaimedServices }: ApplicationDraft
   ];
 }
 
-function renderService(service: ServiceDraft, pair: RegionPair): string[] {
+function renderService(service: ServiceDraft, pair: RegionPair, servesBoth: boolean): string[] {
   const formatLocation = (location: ServiceDraft['resources']['home']): string => {
     const { targetGroupArns } = location;
     const groupField = targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
@@ -75,7 +80,7 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
       indent: 8,
       formatValue: (location) => `${formatLocation(location)}${pairingNote}`,
     }),
-    ...renderCapacities(service, pair),
+    ...((servesBoth ? renderSharedCapacities(service) : undefined) ?? renderCapacities(service, pair)),
   ];
 }
 

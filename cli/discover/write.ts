@@ -15,6 +15,7 @@ import {
   renderServices,
   renderWorker,
 } from './write-application.ts';
+import { renderServes, renderStandbyCheckId } from './write-both-regions.ts';
 import { findIdentityProblem, renderDrill, renderPaging } from './write-for-init.ts';
 import { renderTraffic } from './write-traffic.ts';
 import { listUnmovedAndUnclaimedNotes, renderUnclaimedFooter } from './write-unmoved.ts';
@@ -206,6 +207,7 @@ function renderApplication(
     `  ${draft.name}:`,
     `    home: ${pair.home}`,
     `    standby: ${pair.standby}`,
+    ...renderServes(draft),
     ...renderApplicationAccount(draft, inventory.account),
     ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory), answers.writesThrough?.get(draft.name)),
     ...renderDataStores(draft),
@@ -213,6 +215,7 @@ function renderApplication(
     ...draft.workers.flatMap(renderWorker),
     ...renderCaches(draft),
     ...renderTraffic(draft.traffic, pair, inventory),
+    ...renderStandbyCheckId(draft),
     ...renderVerify(draft),
   ];
 }

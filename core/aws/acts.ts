@@ -34,6 +34,8 @@ export type Act =
   /** A switch of a driver, by its name. `to` is a region. */
   | { readonly kind: 'set-switch'; readonly name: string; readonly to: string }
   | { readonly kind: 'pin-health-check' | 'unpin-health-check'; readonly healthCheck: string }
+  /** The health check of the standby's record sets, where both regions serve. */
+  | { readonly kind: 'set-rotation'; readonly healthCheck: string; readonly region: string; readonly isOut: boolean }
   | { readonly kind: 'point-names'; readonly names: readonly DnsNameAndTypes[]; readonly target: string }
   | {
       readonly kind: 'enable-worker' | 'disable-worker';

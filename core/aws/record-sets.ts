@@ -1,5 +1,7 @@
 import { parseLoadBalancerRegion } from '../base/config/regions.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
+import { getStandbyCheckId } from '../base/config/serves.ts';
+import { isObject } from '../base/json.ts';
 import { listRecordNames, normalizeHostName } from './alias.ts';
 
 export type TrafficNamesAndTargets = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
@@ -21,6 +23,8 @@ export interface RecordSetSummary {
   readonly healthCheckId?: string | undefined;
   /** Whether Route 53 also checks the health of an alias's target. */
   readonly evaluatesHealth?: boolean;
+  /** The geolocation set for all other places. Left out for any other set. */
+  readonly isDefaultLocation?: true;
 }
 
 /**
@@ -66,6 +70,7 @@ export function summarizeRecordSet(set: RecordSet): RecordSetSummary {
     routing: formatRoutingPolicy(set),
     healthCheckId: set.HealthCheckId,
     evaluatesHealth: set.AliasTarget?.EvaluateTargetHealth === true,
+    ...(isObject(set.GeoLocation) && set.GeoLocation['CountryCode'] === '*' && { isDefaultLocation: true }),
   };
 }
 
@@ -86,9 +91,9 @@ export function formatRoutingPolicy(set: RecordSet): string | undefined {
 export const isLocationRouting = (routing: string | undefined): boolean =>
   /^(latency|geolocation|geoproximity|IP-based)/.test(routing ?? '');
 
-/** Returns whether muster.yaml says that the application's record sets route by location. */
+/** Returns whether muster.yaml says that Muster's resolvers do not speak for all users: sets route by location, or both regions serve. */
 export const isRoutedByLocation = (traffic: TrafficConfig): boolean =>
-  'routing' in traffic && isLocationRouting(traffic.routing);
+  ('routing' in traffic && isLocationRouting(traffic.routing)) || getStandbyCheckId({ traffic }) !== undefined;
 
 export const filterRecordSetsByName = (name: string, sets: readonly RecordSetSummary[]): readonly RecordSetSummary[] =>
   sets.filter((set) => set.name === normalizeHostName(name));

@@ -2,7 +2,7 @@ import type { Side } from './side.ts';
 
 export const SELF_TEST = 'self-test';
 /** Each kind has its state machine, `<prefix>-<kind>`, and the ids of its operations begin with it. */
-export const OPERATION_KINDS = ['promote', 'failback', SELF_TEST, 'unfence', 'drill'] as const;
+export const OPERATION_KINDS = ['promote', 'failback', SELF_TEST, 'unfence', 'drill', 'take-out', 'put-back'] as const;
 export type OperationKind = (typeof OPERATION_KINDS)[number];
 
 /** The rules of an operation's kind. Other code reads them and compares no kinds. The flow is in core/operations. */
@@ -13,6 +13,8 @@ export interface KindTraits {
   readonly changeOutcome: 'kept' | 'rolled-back' | 'none';
   /** It may take the lock from a paused operation of this kind that cannot be aborted any more. */
   readonly takesLockFrom: OperationKind | null;
+  /** A request of this kind ends it, and takes its lock. */
+  readonly yieldsLockTo: OperationKind | null;
   /** People have no command for it, cannot vote on it and are not paged. Its message is one line, without a thread. */
   readonly isInternal: boolean;
   /** It needs approvals. Otherwise one listed person starts it, and it begins at once. */
@@ -39,6 +41,7 @@ export interface KindTraits {
 const DEFAULT_TRAITS = {
   changeOutcome: 'kept',
   takesLockFrom: null,
+  yieldsLockTo: null,
   isInternal: false,
   needsApproval: true,
   needsSecondRound: false,
@@ -99,6 +102,23 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
     title: 'DRILL (no users are moved)',
     dialogTitle: 'Drill',
     formatQuestion: (application, region) => `Run a drill of ${application} in ${region}? No users are moved.`,
+  },
+  // It takes the standby out, so it works at home. To take home out is a promote.
+  'take-out': {
+    ...DEFAULT_TRAITS,
+    sides: { from: 'home', to: 'home' },
+    yieldsLockTo: 'promote',
+    title: 'REAL take-out',
+    dialogTitle: 'Take-out',
+    formatQuestion: (application, region) => `Take ${region} out? All users of ${application} go to the other region.`,
+  },
+  'put-back': {
+    ...DEFAULT_TRAITS,
+    sides: { from: 'standby', to: 'standby' },
+    yieldsLockTo: 'promote',
+    title: 'REAL put-back',
+    dialogTitle: 'Put-back',
+    formatQuestion: (application, region) => `Put ${region} back? Users of ${application} go to both regions again.`,
   },
 };
 

@@ -4,6 +4,7 @@ export const READINESS_CHECK_IDS = [
   'health-check',
   'routing-controls',
   'traffic-switch',
+  'both-regions',
   'read-replica',
   'engine-versions',
   'kms-keys',

@@ -266,6 +266,32 @@ const REFUSALS = {
     '`/dr status {application}` shows its state.',
   ],
   'no-standby-to-rehearse': ['Nothing was started: {why}, so there is no standby to test.', '{advice}'],
+  'serves-home': [
+    'Nothing was started: {application} serves from one region at a time, because muster.yaml has no `serves: both` for it.',
+    '`/dr promote {application}` moves it to {standby}, and `/dr failback {application}` moves it home.',
+  ],
+  'region-missing': [
+    'Nothing was started: {why}.',
+    'Type `/dr take-out {application} {standby}` or `/dr take-out {application} {home}`.',
+  ],
+  'last-region': ['Nothing was started: {region} is the last region that can serve {application}. {why}.', '{advice}'],
+  'record-not-pinnable': [
+    'Nothing was started: {why}.',
+    'Correct the record sets, or traffic.standbyCheckId in muster.yaml. `muster doctor` checks both.',
+  ],
+  'already-out': ['{region} is already out, so there is nothing to do.', '{advice}'],
+  'nothing-to-put-back': [
+    'No region of {application} is out, so there is nothing to put back.',
+    '`/dr status {application}` shows both regions.',
+  ],
+  'standby-is-out': [
+    'There is no promote of {application} to undo: it runs at home, and {region} is OUT.',
+    'To send users there again, type `/dr put-back {application}`.',
+  ],
+  'serves-both': [
+    'There is no promote of {application} to undo: it serves from both regions.',
+    'If {region} fails, type `/dr take-out {application} {region}`.',
+  ],
   'no-live-drill': [
     'Nothing was started: a live drill needs two healthy regions ({why}).',
     'If this is a real outage, type `/dr {command} {application}`. Else wait until `/dr status {application}` says that all is well.',

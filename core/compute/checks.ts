@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { findConflictingSchedules } from '../aws/schedules.ts';
 import type { ScheduledActionObserved } from '../aws/topology.ts';
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import type { Side } from '../base/side.ts';
 import type { ReadAction } from '../checks/actions.ts';
 import {
@@ -83,7 +84,7 @@ export const listAppsSharingQuotas = ({ app, fleet }: CheckContext): readonly Ap
 
 /** How the hourly run samples the load of a kind (core/features/readiness/load.ts). */
 export interface LoadReader {
-  /** Returns the larger desired count of both regions. Rejects if one of them does not answer. */
+  /** Returns the desired counts of both regions as one (`combineRegionCounts`). Rejects if one of them does not answer. */
   readDesiredCount(read: ReadAws, app: ApplicationConfig, service: string): Promise<number>;
   /** Returns the share of a service's growth to `getWantedCount` that fits the standby's quota. Null if no quota caps the kind. */
   readonly readGrowthShareInQuota:
@@ -135,3 +136,7 @@ export async function checkVcpuQuota(
     maxVcpus > limit ? warn(`max ${limit} ${maxVcpus}${findingIdSuffix}`, `${what} up to ${maxVcpus}`, fix) : PASS,
   ];
 }
+
+/** Returns the count that one region would need for all users, from the counts of both. */
+export const combineRegionCounts = (app: ApplicationConfig, counts: readonly number[]): number =>
+  servesBoth(app) ? counts.reduce((sum, count) => sum + count, 0) : Math.max(...counts);

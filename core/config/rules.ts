@@ -16,6 +16,7 @@ import { checkDrillIsolation } from './drill-isolation.ts';
 import { checkGroups } from './groups.ts';
 import { checkResourceOverlaps } from './overlaps.ts';
 import { checkOwnSteps } from './own-steps.ts';
+import { checkServesBoth } from './serves-both.ts';
 import { checkDriverTraffic } from './switches.ts';
 
 export function findConfigContradictions(config: Config): readonly KeyProblem[] {
@@ -23,6 +24,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
     ...checkQuorums(config),
     ...checkSoloApproval(config),
     ...checkArmedPrerequisites(config),
+    ...checkServesBoth(config),
     ...checkPersonAccounts(config),
     ...checkPagingTopic(config),
     ...checkDrillSchedule(config),

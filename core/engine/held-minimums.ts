@@ -1,6 +1,8 @@
 import { type Capacity, HOLD_MIN_CAPACITY_MINUTES } from '../aws/capacity.ts';
+import { servesBoth } from '../base/config/serves.ts';
+import { isMoveFromHome } from '../plan/plan.ts';
 import { isAdjustmentDue } from './adjustment-due.ts';
-import { findIntentHolder, getIntent } from './intent.ts';
+import { findIntentHolder, getIntent, isSuccessfulMove } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
 import { getPreviousCapacity } from './undo.ts';
@@ -29,6 +31,8 @@ export function listMinimumsToRelease(
   /** That step asks before its start is recorded. */
   hasCodePlanStarted = holder.steps.has('restore-infrastructure-code'),
 ): readonly HeldMinimum[] {
+  // Where both regions serve, the end of the bake sets home's minimum (lambdas/reconciler/idle-minimums.ts).
+  if (servesBoth(getApprovedApp(holder)) && !isMoveFromHome(holder.plan) && isSuccessfulMove(holder)) return [];
   const heldSince = holder.steps.get('verify')?.endedAt ?? holder.ended?.at;
   if (heldSince === undefined || holder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];
   const hold_ms = hasCodePlanStarted && wouldDriftFromCode(holder) ? 0 : HOLD_MIN_CAPACITY_MINUTES * 60_000;

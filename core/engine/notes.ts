@@ -21,6 +21,10 @@ export type Note =
   /** Route 53's id of the change. */
   | { readonly kind: 'record-change-accepted'; readonly change: string }
   | { readonly kind: 'health-check-pinned' }
+  /** Route 53 shows the standby's health check as the plan wants it. */
+  | { readonly kind: 'rotation-set' }
+  /** Both regions serve, and have their minimum for that. `isStandbyOut`: home still needs that of one region alone. */
+  | { readonly kind: 'idle-minimums-set'; readonly isStandbyOut: boolean }
   /** No record set leads home any more. */
   | { readonly kind: 'records-moved' }
   /** UTC, ISO 8601. */

@@ -39,6 +39,7 @@ export type Permission =
   | 'route-away'
   | 'route-home'
   | 'switch-traffic'
+  | 'set-rotation'
   | 'restore-workers'
   | 'read-alarms'
   | 'make-test-record'

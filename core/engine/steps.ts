@@ -123,6 +123,11 @@ export const STEP_RULES = {
   },
   'scale-out': { ...DEFAULT_RULES, title: 'Scale out', isRolledBack: true },
   'scale-test': { ...DRILL_CHECK_RULES, title: 'Test the scaling', isRolledBack: true },
+  'set-rotation': {
+    ...DEFAULT_RULES,
+    title: 'Set the standby’s health check',
+    noSkipReason: 'users must never be sent to a region that fails',
+  },
   'smoke-tests': { ...DRILL_CHECK_RULES, title: 'Run the smoke tests' },
   'snapshot-stale': {
     ...DEFAULT_RULES,

@@ -1,14 +1,16 @@
 import type { Capacity } from '../aws/capacity.ts';
 import type { Change, OwnStepEvent } from '../aws/changes.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import { isObject } from '../base/json.ts';
 import { compareByTime } from '../base/order.ts';
 import { getResourceKey } from '../base/resources.ts';
 import { getSide, type Side } from '../base/side.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
-import { isMove } from '../plan/plan.ts';
+import { isMove, isMoveFromHome } from '../plan/plan.ts';
 import { getIntent, isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
 import type { Operation } from './operation.ts';
+import { hasSetRotation } from './rotation.ts';
 import { getStepRules, type StepId } from './steps.ts';
 
 /** One resource to restore to its old state in the ledger. */
@@ -31,9 +33,9 @@ export type RestoreTarget = { readonly change: Change; readonly side: Side } & (
 
 /**
  * A resource to set to `change.before`. `active`: it gets back what Muster took. `idle`: its region is to stand by.
- * `off`: a worker that Muster started is stopped again.
+ * `off`: a worker that Muster started is stopped again. `shared`: its region keeps serving, so only its minimum is set.
  */
-export type DesiredSetting = RestoreTarget & { readonly role: 'active' | 'idle' | 'off' };
+export type DesiredSetting = RestoreTarget & { readonly role: 'active' | 'idle' | 'off' | 'shared' };
 
 type ActWithOptionalChange = { readonly at: string; readonly step?: string; readonly change?: Change };
 
@@ -43,7 +45,7 @@ type ActWithOptionalChange = { readonly at: string; readonly step?: string; read
  * rollback of its capacity would cause a second outage. Pure.
  */
 export function planRollback(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
-  if (mayHaveMovedApplication(operation)) return [];
+  if (mayHaveMovedApplication(operation) || hasSetRotation(operation)) return [];
   const actsToUndo = listAllActs(operation).filter(
     (act) =>
       isOldRegionChange(act, operation) ||
@@ -52,9 +54,21 @@ export function planRollback(operation: Operation, app: ApplicationConfig): read
   );
   // Home got these back when its fence was lifted, and people use them again.
   const restoredKeys = operation.home.restoration?.done.map(getResourceKey) ?? [];
-  return toOriginalSettings(actsToUndo, app, operation).filter(
+  const settings = toOriginalSettings(actsToUndo, app, operation).filter(
     ({ change }) => !restoredKeys.includes(getResourceKey(change)),
   );
+  // Until a failback moves them, home has no users.
+  const hasTargetUsers = servesBoth(app) && (isMoveFromHome(operation.plan) || operation.plan.rotation !== undefined);
+  return hasTargetUsers ? settings.map(toMinimumOnly) : settings;
+}
+
+/** Muster lowers no count under users. With its old minimum, the service's own scaling does. */
+function toMinimumOnly(setting: DesiredSetting): DesiredSetting {
+  const { change, kind, role } = setting;
+  const min = kind === 'service' && role === 'idle' ? getPreviousCapacity(change).min : undefined;
+  if (min === undefined) return setting;
+  const { desired, max } = change.after as Capacity;
+  return { ...setting, role: 'shared', change: { ...change, before: { min, desired, max } } };
 }
 
 /**

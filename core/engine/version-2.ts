@@ -123,6 +123,7 @@ const ACT_PATTERNS = {
       | 'set-switch'
       | 'ask-to-stop-writes'
       | 'call-function'
+      | 'set-rotation'
       | `${string}-replica`
       | 'unmark-stale'
       | 'repeat-bounds'
@@ -183,6 +184,8 @@ type NoteKindAfterVersion2 =
   | 'capacity-set'
   | 'capacity-reached'
   | 'minimum-released'
+  | 'rotation-set'
+  | 'idle-minimums-set'
   | 'workers-started'
   | 'some-workers-started'
   | `instance-${string}`

@@ -6,7 +6,9 @@ import { drillOperation } from './drill.ts';
 import { failbackOperation } from './failback.ts';
 import { flattenSteps } from './flow.ts';
 import { promoteOperation } from './promote.ts';
+import { putBackOperation } from './put-back.ts';
 import { selfTestOperation } from './self-test.ts';
+import { takeOutOperation } from './take-out.ts';
 import { unfenceOperation } from './unfence.ts';
 
 export const OPERATION_DEFINITIONS = {
@@ -15,6 +17,8 @@ export const OPERATION_DEFINITIONS = {
   'self-test': selfTestOperation,
   unfence: unfenceOperation,
   drill: drillOperation,
+  'take-out': takeOutOperation,
+  'put-back': putBackOperation,
 } as const satisfies Record<OperationKind, OperationDefinition>;
 
 /** Returns the steps of a kind in the order of its flow. The one that ends it early comes last. */

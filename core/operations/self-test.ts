@@ -8,6 +8,8 @@ import { drillOperation } from './drill.ts';
 import { failbackOperation } from './failback.ts';
 import { approval, flattenSteps, step } from './flow.ts';
 import { promoteOperation } from './promote.ts';
+import { putBackOperation } from './put-back.ts';
+import { takeOutOperation } from './take-out.ts';
 import { unfenceOperation } from './unfence.ts';
 
 const OTHER_OPERATIONS: readonly OperationDefinition[] = [
@@ -15,6 +17,8 @@ const OTHER_OPERATIONS: readonly OperationDefinition[] = [
   failbackOperation,
   unfenceOperation,
   drillOperation,
+  takeOutOperation,
+  putBackOperation,
 ];
 
 /** Most steps run once a quarter, and Lambda may deactivate an idle function. A new account runs only ten at once. */

@@ -29,9 +29,12 @@ export function findServiceStartStep(
     without: excludedServices = [],
     oneRegion: oneRegionTables,
     database,
-  }: Pick<Plan, 'kind' | 'without' | 'oneRegion' | 'database'>,
+    rotation,
+  }: Pick<Plan, 'kind' | 'without' | 'oneRegion' | 'database' | 'rotation'>,
 ): 'scale-out' | 'switch-workers' | undefined {
   if (excludedServices.includes(service.name)) return undefined;
+  // A take-out moves only users, and the workers stay as they are.
+  if (rotation !== undefined && isWorkerService(service)) return undefined;
   // Such a database's fence waits for the scale-out.
   const isFenceAfterScaleOut = getMoveRules({ database }).findCallObstacle !== null;
   const mustAwaitFence =

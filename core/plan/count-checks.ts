@@ -11,7 +11,8 @@ import { listRegionProbes } from './users.ts';
 export function countUserChecks(placement: Placement, from: string): Observed<Checks> {
   const { dns, users } = placement;
   const total = { ok: 0, of: 0 };
-  for (const region of dns.known && dns.value.length > 0 ? dns.value : [from]) {
+  // While both regions serve, a move concerns only the users of the one that it leaves.
+  for (const region of dns.known && dns.value.length > 0 && placement.resolvedTo === undefined ? dns.value : [from]) {
     const { frontDoor, showsPage } = getRegionPlacement(placement, region);
     // A CDN may serve users although Muster cannot reach the load balancer.
     const isOnlyNameAnswering =

@@ -1,6 +1,7 @@
 import { isLocationRouting, isRoutedByLocation } from '../aws/record-sets.ts';
 import { findWriter } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import { known, unknown } from '../base/observed.ts';
 import { refuse } from '../base/refusals.ts';
 import { err, ok } from '../base/result.ts';
@@ -66,6 +67,7 @@ const isStandbyInDnsAnswer = ({ traffic }: Topology): boolean =>
 /** Returns whether the standby has users as on every day: records route by location, and both regions can serve. */
 function isSharedByLocation(app: ApplicationConfig, topology: Topology): boolean {
   const { home, intendedRegion, recordSets } = topology;
+  if (servesBoth(app)) return intendedRegion !== app.standby;
   const hasLocationRouting = recordSets?.known
     ? recordSets.value.some(({ routing }) => isLocationRouting(routing))
     : isRoutedByLocation(app.traffic);

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok } from '../base/result.ts';
 import type { FailbackDecision } from '../data/database-plan.ts';
@@ -7,11 +8,14 @@ import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
 import { NO_MOVE_RULES } from '../data/none/rules.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import { areRecordsPromoted, isStandbyOut, listStandbyOutWarnings } from './both-regions.ts';
+import { isWorkerService } from './capacity-calls.ts';
 import { estimateDowntime } from './downtime.ts';
 import { toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
 import { getReplicationLag } from './loss.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
+import { toScaleInFacts } from './scale-in.ts';
 import { listWriteStopNotices, planSingleWriterTables } from './single-writer-tables.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
@@ -37,6 +41,15 @@ export function planFailback(
     lacksServices: lacksServices(app),
   });
   if (!decisionResult.ok) return decisionResult;
+  if (
+    !topology.isReplanning &&
+    servesBoth(app) &&
+    decisionResult.value.isWriterHome &&
+    isNothingPromoted(app, topology)
+  )
+    return err(
+      refuse(isStandbyOut(topology) ? 'standby-is-out' : 'serves-both', { application: appName, region: app.standby }),
+    );
   if (!topology.isReplanning && isEverythingHome(app, topology, decisionResult.value)) {
     return err(refuse('already-home', { application: appName, region: app.home }));
   }
@@ -90,6 +103,15 @@ function isEverythingHome(app: ApplicationConfig, topology: Topology, decision: 
   );
 }
 
+/** Returns whether home has its record sets and its tasks, as on every day on which both regions serve. */
+function isNothingPromoted(app: ApplicationConfig, topology: Topology): boolean {
+  const { homeServices, intendedRegion, lastMove } = topology;
+  if (intendedRegion === app.standby || areRecordsPromoted(app, topology)) return false;
+  // A failback that did not succeed may have left any of its steps.
+  if (intendedRegion !== undefined && lastMove === undefined) return false;
+  return app.services.every((service, index) => isWorkerService(service) || isRunningAtLeast(homeServices[index], 1));
+}
+
 const isRunningAtLeast = (observed: Topology['homeServices'][number] | undefined, desired: number): boolean =>
   observed?.known === true && observed.value.running >= desired;
 
@@ -116,6 +138,7 @@ function buildFailbackFacts(
     stores && estimateStoreLosses(stores, topology.homeStores, { from: plan.from, to: plan.to, isForced: false });
   const loadNotices = listLoadNotices(load);
   const warnings = [
+    ...listStandbyOutWarnings(app, topology),
     ...listWriteStopNotices(plan, app),
     ...listStopByPeopleWarnings(plan, app),
     ...decision.warnings,
@@ -131,6 +154,7 @@ function buildFailbackFacts(
     expectedLoss_s: decision.loss_s ?? getLargestLoss_s(undefined, storeLosses),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),
+    ...(!isStandbyOut(topology) && toScaleInFacts(app, topology, ['home'])),
     writesAcross: null,
     ...estimateDowntime(app, plan, (decision.isWriterHome ? NO_MOVE_RULES : getMoveRules(plan)).durationRange_s),
     notices: [

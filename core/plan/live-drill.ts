@@ -42,11 +42,14 @@ export function markAsLiveDrill(result: PlanResult): PlanResult {
 
 /** Returns what to type after `/dr` to request the same again. The direction depends on where the application runs. */
 export const getRepeatCommandParts = (
-  plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced'>,
+  plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced' | 'rotation'>,
 ): { readonly command: string; readonly application: string } =>
   getRunMode(plan) === 'live drill'
     ? { command: 'drill', application: `${plan.application} live` }
-    : { command: plan.kind, application: plan.application };
+    : {
+        command: plan.kind,
+        application: plan.rotation?.isOut ? `${plan.application} ${plan.rotation.region}` : plan.application,
+      };
 
 export function hasDrillBecomeReal({
   request: { choices },

@@ -32,10 +32,12 @@ export interface PlannedLoad {
 export const NO_GROWTH: PlannedLoad = { grown: [] };
 
 /** The region that a move leaves. */
-interface SourceRegion {
+export interface SourceRegion {
   readonly region: string;
   /** In the order of the application's services. */
   readonly services: readonly Observed<ServiceObserved>[];
+  /** The other region, if the counts are those of both. */
+  readonly otherRegion?: string;
 }
 
 /** Returns how far a service has grown, by its samples and by the count that runs now. Pure. */
@@ -67,7 +69,7 @@ export function findServiceGrowth(
 export function planLoad(
   app: ApplicationConfig,
   samples: Observed<readonly ServiceLoad[]> | undefined,
-  { region, services }: SourceRegion,
+  { region, services, otherRegion }: SourceRegion,
 ): PlannedLoad {
   if (!app.followLoad || app.services.length === 0) return NO_GROWTH;
   const sampledLoads = samples?.known === true ? samples.value : [];
@@ -78,7 +80,8 @@ export function planLoad(
     const { counts = [], share } = sampledLoads.find((load) => load.service === service.name) ?? {};
     // The share is of the standby's quota, and says nothing of home's.
     const load = share === undefined || region !== app.home ? { counts } : { counts, share };
-    return findServiceGrowth(service, load, liveService && { region, desired: liveService.desired }) ?? [];
+    const regionText = otherRegion === undefined ? region : `${region} and ${otherRegion}`;
+    return findServiceGrowth(service, load, liveService && { region: regionText, desired: liveService.desired }) ?? [];
   });
   if (samples === undefined || sampledLoads.length > 0) return { grown: growths };
   return { grown: growths, lacks: samples.known ? 'no-sample' : 'ledger-silent' };

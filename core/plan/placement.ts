@@ -66,6 +66,10 @@ export interface Placement {
   readonly dns: TimedObservation<readonly string[]>;
   /** `dns` speaks only for the resolvers that answered. */
   readonly hasSilentResolver?: true;
+  /** Where the resolvers lead, if `dns` also has regions with users that they do not speak for (both-regions.ts). */
+  readonly resolvedTo?: readonly string[];
+  /** The standby's health check is pinned. Left out if it is not, or cannot be read. */
+  readonly isStandbyOut?: true;
   /** The health page under the name that users type, wherever that leads. */
   readonly users: TimedObservation<HealthAnswer>;
   readonly regions: Readonly<Record<string, RegionPlacement>>;
@@ -218,6 +222,17 @@ function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<
 
 /** Returns whether users can write, wherever DNS leads them. */
 export function getUserAccess(placement: Placement): Observed<UserAccess> {
+  const { at, resolvedTo } = placement;
+  const access = getPossibleUserAccess(placement);
+  if (resolvedTo === undefined || !access.known || access.value.canWrite !== 'some') return access;
+  const resolvedAccess = getPossibleUserAccess({ ...placement, dns: { ...known(resolvedTo), at } });
+  return resolvedTo.length > 0 && resolvedAccess.known && resolvedAccess.value.canWrite !== 'all'
+    ? access
+    : unknown('a region fails, and its health check may have moved its users');
+}
+
+/** Returns the same for users in every region of `dns`, also in one that no resolver leads to. */
+export function getPossibleUserAccess(placement: Placement): Observed<UserAccess> {
   const access = getAccessByRegion(placement);
   if (!access.known || access.value.canWrite !== 'all') return access;
   const mixedChecks = access.value.regions

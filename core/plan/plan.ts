@@ -17,6 +17,7 @@ import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules, needsTrafficApiIn } from '../traffic/kinds.ts';
 import type { TrafficPlan } from '../traffic/rules.ts';
 import type { Assessment, EarlierEvidence } from './assessment.ts';
+import { getSourceLoad, listStandbyOutWarnings } from './both-regions.ts';
 import { estimateDowntime } from './downtime.ts';
 import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
@@ -68,6 +69,8 @@ export interface Plan {
   readonly drill?: { readonly isLive: true };
   /** A rehearsal of a standby that serves the users near it. It changes no capacity. Left out otherwise. */
   readonly isStandbyShared?: true;
+  /** The standby that a take-out or a put-back is about, and its health check. Left out for every other kind. */
+  readonly rotation?: { readonly region: string; readonly healthCheckId: string; readonly isOut: boolean };
 }
 
 /** Noisy facts, shown beside the plan and never hashed. */
@@ -110,6 +113,8 @@ export interface PlanFacts {
   readonly expectedDowntime_s: readonly [number, number];
   /** Users wait for people, or for an API that is silent now, so the estimate has no upper end. */
   readonly isDowntimeOpen?: true;
+  /** For services without scaling, whose count only people can lower once both regions serve. Left out if there are none. */
+  readonly scaleInCommands?: readonly string[];
   readonly notices: readonly string[];
   /** The notices that change a decision. Their first sentences stand above its buttons. Left out: all notices do. */
   readonly warnings?: readonly string[];
@@ -124,6 +129,9 @@ export type PlanResult = Result<PlanWithFacts, Refusal>;
 
 /** Returns whether the plan moves an application. The self-test and an unfence do not decide where it runs. */
 export const isMove = ({ from, to }: Pick<Plan, 'from' | 'to'>): boolean => from !== to;
+
+/** Returns the region that people name for a plan which moves nothing. A take-out works at home, and is about the standby. */
+export const getSubjectRegion = ({ rotation, to }: Pick<Plan, 'rotation' | 'to'>): string => rotation?.region ?? to;
 
 export const isMoveFromHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAITS[plan.kind].sides.from === 'home';
 
@@ -178,8 +186,7 @@ export function planPromoteMethod(
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
   const whyCrossRegionWrites = rules.findCrossRegionWriteRisk(topology.database);
-  const plannedLoad =
-    topology.draftLoad ?? planLoad(app, topology.loadSamples, { region: app.home, services: topology.homeServices });
+  const plannedLoad = topology.draftLoad ?? planLoad(app, topology.loadSamples, getSourceLoad(app, topology, 'home'));
   const load = { ...plannedLoad, grown: plannedLoad.grown.filter(({ service }) => !missingServices.includes(service)) };
   const loadNotices = listLoadNotices(load);
   const plan: Plan = {
@@ -204,6 +211,7 @@ export function planPromoteMethod(
   const trafficNotices = trafficRules.buildNotices(plan.from, plan.to, topology);
   const recordSets = topology.recordSets?.known ? topology.recordSets.value : [];
   const warnings = [
+    ...listStandbyOutWarnings(app, topology),
     ...listWriteStopNotices(plan, app, trafficRules.canFailOverWhenHomeStops(recordSets)),
     ...listPlanWarnings(app, topology, plan, databaseDecision.notices, whyCrossRegionWrites),
     ...listStopByPeopleWarnings(plan, app),

@@ -1,5 +1,6 @@
 import { isLocationRouting, isRoutedByLocation, isTargetInSourceRegion } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import { getWriterKind } from '../data/database-state.ts';
 import { hasDatabase } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
@@ -26,7 +27,8 @@ export function areUsersInStandby(
   if (!traffic.known || traffic.value.answer !== 'standby') return false;
   const maySomeUsersReachHome = recordSets?.known
     ? recordSets.value.some(
-        ({ routing, target }) => isLocationRouting(routing) && isTargetInSourceRegion(target, app.traffic),
+        ({ routing, target }) =>
+          (isLocationRouting(routing) || servesBoth(app)) && isTargetInSourceRegion(target, app.traffic),
       )
     : isRoutedByLocation(app.traffic);
   return !maySomeUsersReachHome || isReplanning === true || intendedRegion === app.standby;
@@ -46,7 +48,7 @@ function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, last
     return isRoutedHome(recordSets.value) && !(isLastMoveToStandby && lastMove.hasRecordsLeft);
   }
   const isHeldInStandby = flag?.known === true ? flag.value : isLastMoveToStandby;
-  return !isHeldInStandby && home.verdict !== 'healthy';
+  return !isHeldInStandby && (home.verdict !== 'healthy' || servesBoth(app));
 }
 
 /**

@@ -7,7 +7,9 @@ export const formatRequestCommand = (kind: OperationKind, application: string): 
   KIND_TRAITS[kind].isInternal ? '' : `/dr ${kind} ${application}`;
 
 /** Returns the command that requests the same operation again. After a live drill, it requests the second half. */
-export function formatRepeatCommand(plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced'>): string {
+export function formatRepeatCommand(
+  plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced' | 'rotation'>,
+): string {
   const { command, application } = getRepeatCommandParts(plan);
   return KIND_TRAITS[plan.kind].isInternal ? '' : `/dr ${command} ${application}`;
 }

@@ -10,7 +10,7 @@ import type { Plan } from './plan.ts';
  * (core/engine/terms.ts). Today's muster.yaml changes none of it. Pure.
  */
 export function applyPlanToApp(plan: Plan, configuredApp: ApplicationConfig): ApplicationConfig {
-  const app = orientAppForMove(configuredApp, plan);
+  const app = orientAppForMove(configuredApp, plan.rotation?.isOut ? { from: plan.rotation.region } : plan);
   return {
     ...app,
     services: app.services.map((service) => withPlannedCapacity(service, plan)),

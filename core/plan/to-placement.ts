@@ -6,6 +6,7 @@ import {
   type TrafficObserved,
 } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import {
@@ -17,6 +18,7 @@ import {
   isStandalone,
 } from '../data/database-state.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { areRecordsPromoted, isStandbyOut, withUsersInBothRegions } from './both-regions.ts';
 import { areChecksMixed, doHalfOfChecksPass } from './checks.ts';
 import type { HomeObservation, Probe } from './home.ts';
 import {
@@ -127,6 +129,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
     at,
     ...(database && { writer: mapKnownValue({ ...database, at }, (observed) => toWriterPlacement(observed, app)) }),
     ...toRoutingPlacement({ ...traffic, at }, frontDoors?.users ?? notObserved, app),
+    ...(isStandbyOut(topology) && { isStandbyOut: true }),
     regions: {
       [app.home]: {
         frontDoor: { ...toHomeHealthAnswer(home), at },
@@ -145,7 +148,8 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
       },
     },
   };
-  return withEndpointVerified(placement, topology.isEndpointVerified === true);
+  const isPromoted = servesBoth(app) && areRecordsPromoted(app, topology);
+  return withEndpointVerified(withUsersInBothRegions(placement, app, isPromoted), topology.isEndpointVerified === true);
 }
 
 function toHomeHealthAnswer({ samples }: HomeObservation): Observed<HealthAnswer> {

@@ -71,6 +71,10 @@ export interface Topology {
   readonly isEndpointVerified?: boolean;
   /** Where the intent in force has the users. Absent if there is none, or if the plan does not need it. */
   readonly intendedRegion?: string | undefined;
+  /** Whether the standby's health check is pinned. Absent unless both regions serve. */
+  readonly isStandbyOut?: Observed<boolean> | undefined;
+  /** What the ledger says of an application whose regions both serve. Absent for others, or if Muster did not read it. */
+  readonly rotationHistory?: { readonly wasTakenOut: boolean; readonly hasRaisedCounts: boolean } | undefined;
   /** Whether the flag holds users in the standby. Absent if another fact shows that (`isMoveShownOnlyByRouting`, promoted.ts). */
   readonly flag?: Observed<boolean> | undefined;
 }

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import { getDnsPropagationTime_s } from '../engine/fence/lift.ts';
 import { formatResource } from '../engine/format/resources.ts';
 import { getIntent, isMoveUnderWay, isSuccessfulMove } from '../engine/intent.ts';
@@ -202,6 +203,12 @@ export function describeGuardRefusal(
       says: `${application} keeps its capacity in ${region} (${resourceNames}), because ${why.says}. If you do not need that capacity, lower it yourself.`,
     };
   const isRegionInUse = why.code === 'users-there' || why.code === 'writer-there';
+  if (isRegionInUse && servesBoth(app) && (intentHolder === undefined || getIntent(intentHolder).users === app.home))
+    return {
+      cause: 'refused',
+      command: `/dr status ${application}`,
+      says: `${application} keeps its raised count in ${region} (${resourceNames}), because users are there and nothing scales it. Lower it yourself to what they need.`,
+    };
   const destination = isRegionInUse ? chooseDestination(region, facts) : undefined;
   const mayRouteByLocation =
     why.code === 'users-there' &&

@@ -9,6 +9,7 @@ import {
   mayHaveMovedApplication,
 } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
+import { hasSetRotation } from '../engine/rotation.ts';
 import { getStepData } from '../engine/step-data.ts';
 import { getApprovedAppOr } from '../engine/terms.ts';
 import { planRollback } from '../engine/undo.ts';
@@ -28,7 +29,8 @@ export function findDueRollback(
   now_ms: number,
 ): Operation | undefined {
   for (const operation of newestFirst) {
-    if (isSuccessfulMove(operation) || mayHaveMovedApplication(operation)) return undefined;
+    if (isSuccessfulMove(operation) || mayHaveMovedApplication(operation) || hasSetRotation(operation))
+      return undefined;
     const { ended, plan, rollback } = operation;
     const approvedApp = getApprovedAppOr(app, operation);
     const settings = planRollback(operation, approvedApp);

@@ -1,6 +1,7 @@
 import { type Capacity, planCapacityReduction, toCapacity } from '../aws/capacity.ts';
 import type { ServiceObserved } from '../aws/topology.ts';
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import type { Observed } from '../base/observed.ts';
 import { compareByTime } from '../base/order.ts';
 import { isSameResource } from '../base/resources.ts';
@@ -48,6 +49,8 @@ export function planIdleCapacity(
   observedServices: readonly Observed<ServiceObserved>[],
 ): readonly DesiredSetting[] {
   return app.services.flatMap((service, index): DesiredSetting[] => {
+    // The standby keeps its users, so it gets only its minimum back (lambdas/reconciler/idle-minimums.ts).
+    if (servesBoth(app) && operation.plan.from === app.standby && !isWorkerService(service)) return [];
     const observed = observedServices[index];
     const nextCapacity = observed?.known
       ? (getRestartCapacity(operation, service, observed.value) ?? planCapacityReduction(observed.value, service.idle))

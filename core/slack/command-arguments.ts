@@ -1,3 +1,4 @@
+import { REGION_PATTERN } from '../base/config/regions.ts';
 import { parseOperationKind } from '../base/kinds.ts';
 import { matchTypedName, normalizeTypedName } from '../base/name-matching.ts';
 import { findNearestWord } from '../base/nearest.ts';
@@ -104,6 +105,25 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
   return soleApp !== undefined && otherWords.length > 0 && findNearestWord(firstWord, [soleApp]) === undefined
     ? accept({ application: soleApp, reason: words.join(' ') })
     : reject(refuseUnknownApplication(firstWord, applications));
+};
+
+/** `[application] <region> [reason]`. `region` is '' if it is missing: the handler knows the application's regions, and names them. */
+export const parseApplicationAndRegion: ArgumentParser<{
+  readonly application: string;
+  readonly region: string;
+  readonly reason: string;
+}> = (input) => {
+  const { applications, words } = input;
+  const [firstWord = ''] = words;
+  const omitsApplication =
+    applications.length === 1 &&
+    matchTypedName(firstWord, applications) === undefined &&
+    REGION_PATTERN.test(normalizeTypedName(firstWord));
+  const [application, region = '', ...reasonWords] = omitsApplication ? [...applications, ...words] : words;
+  const parsed = parseOneApplication({ ...input, words: application === undefined ? [] : [application] });
+  return parsed.ok
+    ? accept({ ...parsed.value, region: normalizeTypedName(region), reason: reasonWords.join(' ') })
+    : parsed;
 };
 
 /** The default moves no users. Its word is released and still accepted, but no text shows it. */

@@ -10,6 +10,8 @@ const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   rollback: ['abort', 'failback'],
   undo: ['abort', 'failback'],
   revert: ['abort', 'failback'],
+  drain: ['take-out'],
+  evacuate: ['take-out'],
   cancel: ['abort'],
   stop: ['abort'],
   reject: ['decline'],

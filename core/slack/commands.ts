@@ -13,6 +13,7 @@ import {
   parseApplicationAndPage,
   parseApplicationAndPerson,
   parseApplicationAndReason,
+  parseApplicationAndRegion,
   parseApplicationOrPage,
   parseDrillArguments,
   parseHelpTopic,
@@ -124,6 +125,23 @@ export const COMMANDS = [
     role: 'listed',
     operationKind: 'failback',
     takesGroup: true,
+    parse: parseApplicationAndReason,
+  }),
+  defineCommand({
+    name: 'take-out',
+    usage: '/dr take-out [application] <region> [reason]',
+    description:
+      'with `serves: both`, sends all users to the other region, which gets the capacity of both first; for home it opens the promote',
+    role: 'listed',
+    operationKind: 'take-out',
+    parse: parseApplicationAndRegion,
+  }),
+  defineCommand({
+    name: 'put-back',
+    usage: '/dr put-back [application] [reason]',
+    description: 'with `serves: both`, sends users to the region that is out again; for home it opens the failback',
+    role: 'listed',
+    operationKind: 'put-back',
     parse: parseApplicationAndReason,
   }),
   defineCommand({

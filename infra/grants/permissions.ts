@@ -31,6 +31,7 @@ import {
 } from './muster-resources.ts';
 import { allowRunOwnStep, allowUndoOwnCapacityStep } from './own-steps.ts';
 import { allowReadPlacement } from './placement.ts';
+import { allowReadRotation, allowSetRotation } from './rotation.ts';
 import {
   allowPromoteCaches,
   allowReadBucketEncryption,
@@ -105,8 +106,8 @@ const GRANTS_BY_PERMISSION: Readonly<
   'read-listener': allowReadListeners,
   'read-switch': allowTrafficAccess(['readSwitch']),
   'read-pin': allowTrafficAccess(['readPin']),
-  'read-records': allowReadRecords,
   'read-traffic-driver': allowObserveTrafficDrivers,
+  'read-records': (deployment) => [...allowReadRecords(deployment), ...allowReadRotation(deployment)],
   'read-ahead': allowReadStepBlockers,
   'read-database': allowReadDatabase,
   'read-clusters': allowDatabaseAccess('readParts'),
@@ -129,6 +130,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'route-away': allowTrafficAccess(['routeAway'], ({ traffic }) => hasZone(traffic)),
   'route-home': allowTrafficAccess(['routeHome']),
   'switch-traffic': allowTrafficAccess(['routeAway', 'routeHome', 'readPin', 'pin']),
+  'set-rotation': allowSetRotation,
   'restore-workers': allowEnableWorkerRules,
   'read-alarms': allowReadAlarms,
   'make-test-record': allowCreateTestRecords,

@@ -3,6 +3,7 @@ import type { DeploymentTarget } from '../deployment-target.ts';
 import { allowReadComputeCounts, allowReadStopping } from './compute-kinds.ts';
 import { allowDatabaseAccess } from './database-kinds.ts';
 import type { Grant } from './grant.ts';
+import { allowReadRotation } from './rotation.ts';
 import { allowReadListeners } from './traffic.ts';
 import { allowObserveTrafficDrivers } from './traffic-kinds.ts';
 import { allowReadWorkers } from './workers.ts';
@@ -13,6 +14,7 @@ export const allowReadNonDatabasePlacement = (deployment: DeploymentTarget): rea
   ...allowReadWorkers(deployment, SIDES),
   ...allowReadListeners(deployment),
   ...allowObserveTrafficDrivers(deployment),
+  ...allowReadRotation(deployment),
 ];
 
 /** What `observePlacement` reads of one application. */

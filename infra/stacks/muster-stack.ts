@@ -204,6 +204,8 @@ const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
   'self-test': 'SelfTestMachine',
   unfence: 'Unfence',
   drill: 'Drill',
+  'take-out': 'TakeOut',
+  'put-back': 'PutBack',
 };
 
 /**

@@ -12,6 +12,7 @@ import { renderGroupStopModal } from '../../core/features/groups/group-modals.ts
 import { REFRESH_HOME_ACTION } from '../../core/features/home-tab/home-view.ts';
 import { readMessage } from '../../core/features/mentions/read-message.ts';
 import { OPENABLE_KINDS, SHARE_STATUS_ACTION, STATUS_DETAILS_ACTION } from '../../core/features/status/buttons.ts';
+import { OPEN_TAKE_OUT_ACTION } from '../../core/features/watch/both-regions.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
 import { formatRepeatCommand, formatRequestCommand, formatReverseCommand } from '../../core/plan/requests.ts';
 import { type CommandSpec, findCommandByModal, parseCommand } from '../../core/slack/commands.ts';
@@ -221,6 +222,9 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   const kind = OPENABLE_KINDS.find((candidate) => actionId === `modal:open-${candidate}`);
   if (kind !== undefined && payload.application !== undefined)
     return runAsCommand(context, payload, formatRequestCommand(kind, payload.application), inbound);
+  const standby = context.config.applications[payload.application ?? '']?.standby;
+  if (actionId === OPEN_TAKE_OUT_ACTION && standby !== undefined)
+    return runAsCommand(context, payload, `/dr take-out ${payload.application} ${standby}`, inbound);
   const modalOrCommand = await findFeatureModal(actionId)?.open(context, payload, Date.now());
   if (typeof modalOrCommand === 'string') return runAsCommand(context, payload, modalOrCommand, inbound);
   if (modalOrCommand !== undefined)

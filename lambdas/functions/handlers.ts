@@ -18,8 +18,10 @@ import { queryWatch } from '../features/status/watch.ts';
 import { handleDrill } from '../slack/commands/drill.ts';
 import type { CommandHandler, CommandRequest } from '../slack/commands/handler.ts';
 import { handleHelp } from '../slack/commands/help.ts';
+import { handlePutBack } from '../slack/commands/put-back.ts';
 import { createQueryHandler } from '../slack/commands/query.ts';
 import { showPlan } from '../slack/commands/show-plan.ts';
+import { handleTakeOut } from '../slack/commands/take-out.ts';
 import { handleUnfence } from '../slack/commands/unfence.ts';
 import { forwardVote } from '../slack/commands/vote.ts';
 import type { RequestContext } from '../slack/context.ts';
@@ -31,6 +33,8 @@ export const COMMAND_HANDLERS: { readonly [Name in CommandName]: CommandHandler<
   readiness: createQueryHandler(queryReadiness),
   promote: showPlan,
   failback: showPlan,
+  'take-out': handleTakeOut,
+  'put-back': handlePutBack,
   approve: forwardVote,
   'approve-alone': forwardVote,
   decline: forwardVote,

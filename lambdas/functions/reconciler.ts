@@ -16,6 +16,7 @@ import { endBake, restoreHome, rollBackEndedOperation } from '../reconciler/adju
 import { recordInterruptionCheck } from '../reconciler/check-interruption.ts';
 import { cleanUpDrills } from '../reconciler/clean-drills.ts';
 import { enforceFence } from '../reconciler/enforce-fence.ts';
+import { restoreIdleMinimums } from '../reconciler/idle-minimums.ts';
 import { isInFlight, recordInFlightCount } from '../reconciler/in-flight.ts';
 import { reconcileLock } from '../reconciler/locks.ts';
 import { retryRecordSetMove } from '../reconciler/move-records-later.ts';
@@ -50,6 +51,7 @@ const DUTIES: readonly Duty[] = [
   (history, deps, guard) => rollBackEndedOperation(history, deps, guard, deleteAddedInstance),
   cleanUpDrills,
   endBake,
+  restoreIdleMinimums,
   preserveRescueSnapshot,
   recordDatabaseSetup,
   recheckReadiness,

@@ -46,6 +46,7 @@ import { restartTasks } from '../steps/restart-tasks/step.ts';
 import { restoreInfrastructureCode } from '../steps/restore-infrastructure-code/step.ts';
 import { scaleOutWithLateFence } from '../steps/scale-out/late-fence.ts';
 import { scaleTest } from '../steps/scale-test/step.ts';
+import { setRotation } from '../steps/set-rotation/step.ts';
 import { smokeTests } from '../steps/smoke-tests/step.ts';
 import { snapshotStale } from '../steps/snapshot-stale/step.ts';
 import { stopWrites } from '../steps/stop-writes/step.ts';
@@ -96,6 +97,7 @@ const STEP_RUNNERS: Readonly<Record<StepId, StepRunner>> = {
   report,
   confirm,
   unfence,
+  'set-rotation': setRotation,
   'test-record': toStepRunner(testRecord),
   'health-checks': toStepRunner(healthChecks),
   'smoke-tests': toStepRunner(smokeTests),

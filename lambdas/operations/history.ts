@@ -1,8 +1,10 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { servesBoth } from '../../core/base/config/serves.ts';
 import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
 import { known } from '../../core/base/observed.ts';
 import { hasDatabase } from '../../core/data/kinds.ts';
 import { findIntendedRegion } from '../../core/engine/intent.ts';
+import { findStandingTakeOut, hasRaisedCounts } from '../../core/engine/rotation.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
@@ -22,13 +24,14 @@ export async function readPlanningHistory(
   app: ApplicationConfig,
   kind: OperationKind,
 ) {
-  const [priorMoveFacts, outageStarts, bucketCopyFaults, lastRun, earlier] = await Promise.all([
+  const [priorMoveFacts, outageStarts, bucketCopyFaults, lastRun, earlier, rotationHistory] = await Promise.all([
     readPriorMoveFacts(ledger, application, app, kind),
     readOutageStartTimes(ledger, application, app.home),
     readBucketCopyFaults(ledger, application, app),
     // A plan does not fail for its samples: it takes what it has, and says so.
     tryCall(readLastReadinessRun(ledger, application)).then(toObserved),
     readEarlierEvidence(ledger, application),
+    servesBoth(app) ? readRotationHistory(ledger, application, app) : undefined,
   ]);
   const loadSamples = lastRun.known ? known(lastRun.value.loadSamples) : lastRun;
   return {
@@ -37,6 +40,7 @@ export async function readPlanningHistory(
     knownFaults: bucketCopyFaults,
     loadSamples,
     earlier,
+    rotationHistory,
     homeInstance: lastRun.known ? lastRun.value.homeInstance : undefined,
   };
 }
@@ -62,5 +66,20 @@ async function readPriorMoveFacts(
     intendedRegion: findIntendedRegion(operations),
     flag,
     isEndpointVerified: isDatabaseEndpointVerified(operations),
+  };
+}
+
+/** An unreadable ledger entry must not prevent a promote. */
+async function readRotationHistory(
+  ledger: Ledger,
+  application: string,
+  app: ApplicationConfig,
+): Promise<Topology['rotationHistory']> {
+  const result = await tryCall(loadOperationsBackTo(ledger, application));
+  if (!result.ok) return undefined;
+  const { operations } = result.value;
+  return {
+    wasTakenOut: findStandingTakeOut(operations) !== undefined,
+    hasRaisedCounts: hasRaisedCounts(operations, app, Date.now()),
   };
 }

@@ -16,6 +16,7 @@ import { getBestEffortOptions, preloadAccountCredentials } from '../base/client-
 import { toObserved, tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { observeUserTraffic } from '../traffic/observe.ts';
+import { observeStandbyPin } from '../traffic/rotation.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
 import { observeFrontDoors, probeHealth } from './observe-front-doors.ts';
 
@@ -51,18 +52,20 @@ export async function observePlacement(
   };
   const reader = { app, clients, read };
   const pendingClusters = SIDES.map((side) => observeCluster(reader, side));
-  const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby] = await Promise.all([
+  const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby, pin] = await Promise.all([
     observeWriter(reader, pendingClusters),
     observeUserTraffic(app),
     observeFrontDoors(app, CALL_TIMEOUT_MS, checkCount),
     probeHealth(app, 'home', CALL_TIMEOUT_MS, checkCount),
     observeRegionResources(reader, 'home', pendingClusters[0]),
     observeRegionResources(reader, 'standby', pendingClusters[1]),
+    observeStandbyPin(app, CALL_TIMEOUT_MS),
   ]);
   return {
     at,
     ...(writer && { writer }),
     ...toRoutingPlacement({ ...traffic, at }, frontDoorProbes.users, app),
+    ...(pin?.known === true && pin.value && { isStandbyOut: true }),
     regions: {
       [app.home]: { frontDoor: { ...homeLoadBalancer, at }, ...home },
       [app.standby]: { ...frontDoorProbes.standby, ...standby },

@@ -25,6 +25,7 @@ import { sleep, startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
 import { observeStores } from '../data/stores.ts';
 import { observeUserTraffic } from '../traffic/observe.ts';
+import { observeStandbyPin } from '../traffic/rotation.ts';
 import { type ObservationLimits, PLAN_LIMITS, RECHECK_LIMITS, UNBATCHED_CLIENTS } from './limits.ts';
 import { observeFrontDoors } from './observe-front-doors.ts';
 import {
@@ -168,6 +169,7 @@ export async function observeTopology(
         toServiceReadResult(await withinBudget(tryCall(observe(service)), timeoutResult)),
       ),
     );
+  const pendingPin = withinBudget(observeStandbyPin(app, limits.home_ms), unknown(`Route 53 gave ${timeoutText}`));
   const [probes, database, stores, standbyServices, homeServices, routing, frontDoors, schedules, recordSets] =
     await Promise.all([
       probeHomeAppAndDatabase(app, limits),
@@ -195,6 +197,7 @@ export async function observeTopology(
           )
         : undefined,
     ]);
+  const isStandbyOut = await pendingPin;
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
   // On a slow CPU the requests left later, and home may have written until then.
   const at = new Date(now_ms + stopwatch.getCpuTime_ms()).toISOString();
@@ -208,6 +211,7 @@ export async function observeTopology(
     homeServices: homeServices.map(withoutFailure),
     traffic: routing,
     ...(frontDoors && { frontDoors }),
+    ...(isStandbyOut && { isStandbyOut }),
     standbySchedules: schedules.ok ? known(schedules.value.flat()) : unknown(schedules.failure.text),
     ...(recordSets === undefined ? {} : { recordSets: toObservedOrThrottled(recordSets) }),
   };

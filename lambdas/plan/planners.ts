@@ -5,6 +5,7 @@ import { planPromote } from '../../core/plan/assess-plan.ts';
 import { planDrill } from '../../core/plan/drill.ts';
 import { planFailback } from '../../core/plan/failback.ts';
 import type { PlanResult } from '../../core/plan/plan.ts';
+import { planPutBack, planTakeOut } from '../../core/plan/rotation.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { planUnfence } from '../../core/plan/unfence.ts';
 import { type ObservationLimits, RECHECK_LIMITS, STATUS_LIMITS } from './limits.ts';
@@ -42,6 +43,16 @@ const PLANNERS: Readonly<Record<OperationKind, Planner>> = {
   unfence: {
     observe: (name, app) => observeTopology(name, app),
     plan: (name, app, topology, _, termsHash) => planUnfence(name, app, topology, termsHash),
+    alternativeMethods: [],
+  },
+  'take-out': {
+    observe: (name, app) => observeTopology(name, app),
+    plan: (name, app, topology, _, termsHash) => planTakeOut(name, app, topology, termsHash),
+    alternativeMethods: [],
+  },
+  'put-back': {
+    observe: (name, app) => observeTopology(name, app),
+    plan: (name, app, topology, _, termsHash) => planPutBack(name, app, topology, termsHash),
     alternativeMethods: [],
   },
   drill: {

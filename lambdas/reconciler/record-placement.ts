@@ -3,9 +3,11 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getLastHomeVerdict } from '../../core/engine/folds/lost-region.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { areUsersPromoted } from '../../core/engine/rotation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUserObservation, listUserObservations } from '../../core/engine/users.ts';
 import { canWriterBeBack, isVerifying, isWriterBackInOldRegion } from '../../core/engine/writer-back.ts';
+import { withUsersInBothRegions } from '../../core/plan/both-regions.ts';
 import { areChecksMixed, COUNTED_CHECKS } from '../../core/plan/checks.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
@@ -33,7 +35,11 @@ export async function recordPlacementChanges(
   const approvedApp = getApprovedAppOr(app, operation);
   const observe = async (checkCount: number) =>
     withEndpointVerified(
-      await observePlacement(approvedApp, undefined, checkCount),
+      withUsersInBothRegions(
+        await observePlacement(approvedApp, undefined, checkCount),
+        approvedApp,
+        areUsersPromoted(operations),
+      ),
       isDatabaseEndpointVerified(operations),
     );
   let placement = await observe(mayShareFail(operation) ? COUNTED_CHECKS : 1);

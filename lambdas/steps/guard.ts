@@ -1,4 +1,6 @@
 import { findIntentHolder } from '../../core/engine/intent.ts';
+import { areUsersPromoted } from '../../core/engine/rotation.ts';
+import { withUsersInBothRegions } from '../../core/plan/both-regions.ts';
 import { HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
 import type { Placement } from '../../core/plan/placement.ts';
 import { checkGuardedChange, type GuardedChange, type GuardRefusal } from '../../core/steps/guard.ts';
@@ -33,9 +35,12 @@ export function createGuard(
   const observePlacement = (): Promise<Placement> => {
     if (latestPlacement !== undefined && observer.getNow_ms() < freshUntil_ms) return latestPlacement;
     freshUntil_ms = Number.POSITIVE_INFINITY;
-    latestPlacement = observer.observePlacement(app).finally(() => {
-      freshUntil_ms = observer.getNow_ms() + OBSERVATION_TTL_MS;
-    });
+    latestPlacement = observer
+      .observePlacement(app)
+      .then((placement) => withUsersInBothRegions(placement, app, areUsersPromoted(operations)))
+      .finally(() => {
+        freshUntil_ms = observer.getNow_ms() + OBSERVATION_TTL_MS;
+      });
     return latestPlacement;
   };
   const waitAndObserve = async (): Promise<Placement> => {

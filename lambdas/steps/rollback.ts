@@ -2,7 +2,7 @@ import type { Action } from '@aws-sdk/client-elastic-load-balancing-v2';
 import type { Capacity } from '../../core/aws/capacity.ts';
 import type { Adjustment, Adjustments, FailedAdjustment } from '../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { type DesiredSetting, getPreviousCapacity, type RestoreTarget } from '../../core/engine/undo.ts';
+import { type DesiredSetting, getPreviousCapacity } from '../../core/engine/undo.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import type { GuardedChange } from '../../core/steps/guard.ts';
@@ -63,7 +63,7 @@ async function applyGuardedSetting(
     const deletionResult = await tryCall(deleteInstance(app, setting.change.resource.name));
     return deletionResult.ok ? deletionResult.value : toFailureCause(deletionResult.failure);
   }
-  let target: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
+  let target: Exclude<DesiredSetting, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
     // People or scaling may have started more than Muster had stopped.
     const count = getRegionPlacement(await guard.observePlacement(), setting.change.region).services[
@@ -93,6 +93,7 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
   const { region, before } = setting.change;
   switch (setting.kind) {
     case 'service': {
+      if (setting.role === 'shared') return { kind: 'keep-capacity', region };
       // A stopped worker only gets its bounds, which takes nothing from users who are there.
       const desiredCounts = [getPreviousCapacity(setting.change).desired, (setting.change.after as Capacity).desired];
       if (setting.role === 'idle' && isWorkerService(setting.service) && desiredCounts.every((count) => count === 0))
@@ -121,7 +122,7 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
 }
 
 async function restoreSetting(
-  setting: Exclude<RestoreTarget, { kind: 'instance' }>,
+  setting: Exclude<DesiredSetting, { kind: 'instance' }>,
   app: ApplicationConfig,
   now_ms: number,
 ): Promise<void> {
@@ -131,8 +132,10 @@ async function restoreSetting(
     side === 'home' ? createBestEffortRetry(HOME_TIMEOUT_MS) : STANDARD_RETRY,
   );
   switch (setting.kind) {
-    case 'service':
-      return createCapacityClient(app[side], side, clientOptions).set(setting.service, getPreviousCapacity(change));
+    case 'service': {
+      const client = createCapacityClient(app[side], side, clientOptions);
+      return client[setting.role === 'shared' ? 'setBounds' : 'set'](setting.service, getPreviousCapacity(change));
+    }
     case 'users':
       return createBlockRuleClient(app[side], clientOptions, app).deleteBlockRules(setting.listener);
     case 'worker':

@@ -31,6 +31,9 @@ interface Member {
 /** What people do about the same operation's pauses, one after the other. */
 const AT_PAUSES = ['retry', 'retry', 'skip', 'abort'] as const;
 
+const isRotating = ({ plan, rounds }: Operation): boolean =>
+  plan.rotation !== undefined && rounds.at(-1)?.decision !== undefined;
+
 const hasMethods = ({ content }: View): boolean =>
   fieldsOf(objectsOf(content, 'blocks')).some(({ label }) => label === 'Method');
 
@@ -155,10 +158,13 @@ export class People {
       move: isAway ? 'failback' : 'promote',
       'live-drill': 'drill',
       drill: 'drill',
+      'take-out': 'take-out',
+      'put-back': 'put-back',
       unfence: 'unfence',
     };
-    const line = `${command[operation]} ${name}${operation === 'live-drill' ? ' live' : ''}`;
-    const region = app.config[isAway || operation === 'unfence' ? 'home' : 'standby'];
+    const lastWord = { 'live-drill': ' live', 'take-out': ` ${app.config.standby}` }[operation as string] ?? '';
+    const line = `${command[operation]} ${name}${lastWord}`;
+    const region = app.config[isAway || operation === 'unfence' || operation === 'take-out' ? 'home' : 'standby'];
     const requester = this.#findRequester();
     const { id } = requester;
     const account = this.#findAccount(requester);
@@ -169,7 +175,7 @@ export class People {
       return;
     }
     const person = this.#sitDown(account);
-    const picks = this.#setup['picker'] === true;
+    const picks = this.#setup['picker'] === true && operation !== 'take-out';
     await person.type(`/dr ${picks ? line.replace(` ${name}`, '') : line}`);
     if (picks) await pickApplication(person, name);
     const hasPlan = (one: View): boolean => hasField('reason')(one) && !isChecking(one);
@@ -199,7 +205,11 @@ export class People {
     const operation = stage.findOpenOperation(app);
     if (operation === undefined || manner === 'sleep') return;
     const { id, rounds, steps } = operation;
-    if (manner === 'abort' && (steps.has('preflight') || rounds.length === 0) && !this.#aborted.has(id)) {
+    if (
+      manner === 'abort' &&
+      (steps.has('preflight') || isRotating(operation) || rounds.length === 0) &&
+      !this.#aborted.has(id)
+    ) {
       this.#aborted.add(id);
       await this.#pause(0, 45);
       return this.abort(operation);

@@ -4,12 +4,13 @@ import { inAnotherAccount } from '../rehearsal/scenarios/accounts.ts';
 import { byControls } from '../rehearsal/scenarios/arc.ts';
 import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
 import { asGroup, CACHES, changeShop } from '../rehearsal/scenarios/aws.ts';
+import { withBothRegions } from '../rehearsal/scenarios/both-regions.ts';
 import { withDrivers } from '../rehearsal/scenarios/count-drivers.ts';
 import { withListener } from '../rehearsal/scenarios/fence.ts';
 import { GROUP_WAVES, withGroup } from '../rehearsal/scenarios/groups.ts';
 import { withIsolation } from '../rehearsal/scenarios/isolation.ts';
 import { withOnCallGroup } from '../rehearsal/scenarios/on-call.ts';
-import { OWN_QUESTION, OWN_STEPS, withSteps } from '../rehearsal/scenarios/own-steps.ts';
+import { withSteps } from '../rehearsal/scenarios/own-steps.ts';
 import { PROTECTION_GAPS, plantInShop } from '../rehearsal/scenarios/protection.ts';
 import { pageWhileMoving, pairWithFlag, recordTraffic } from '../rehearsal/scenarios/routing.ts';
 import { HEADLESS, SMALL, withAddInstance } from '../rehearsal/scenarios/standby-instance.ts';
@@ -22,6 +23,7 @@ import type { SeedChanges } from '../world/seed-changes.ts';
 import type { World } from '../world/world.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 import { createNeighbour } from './neighbour.ts';
+import { OWN_ANSWERS, OWN_STEP_SETS, SHAPES, STORES } from './setting-values.ts';
 
 export type SettingValue = string | boolean;
 
@@ -53,26 +55,6 @@ const inShop =
     changeShop(config, (shop) => ({ ...shop, ...change(shop, value) }));
 
 const MINUTE_MS = 60_000;
-const SHAPES = [
-  'failover',
-  'weighted',
-  'latency',
-  'geolocation',
-  'multivalue',
-  'cname',
-  'failover-page',
-  'weighted-page',
-] as const;
-const TABLE = { kind: 'dynamodb-table', name: 'shop-stock' } as const;
-const BUCKET = { kind: 's3-bucket', home: 'shop-files-use1', standby: 'shop-files-usw2' } as const;
-const STORES = {
-  none: [],
-  table: [TABLE],
-  'strong-table': [TABLE],
-  'one-region': [{ ...TABLE, writes: 'one-region' }],
-  bucket: [BUCKET],
-  both: [{ ...TABLE, writes: 'one-region' }, BUCKET],
-} as const;
 const NO_PARTS = Array.from({ length: 15 }, () => 'none' as const);
 const hasBucket = (_: unknown, { store }: Setup): boolean => store === 'bucket' || store === 'both';
 const hasDatabase = (_: unknown, { database }: Setup): boolean => database !== 'none';
@@ -82,25 +64,8 @@ const usesBothRegions = (traffic: SettingValue | undefined): boolean =>
 
 const NEED_SERVICES = ['ec2', 'driver', 'idleAtZero', 'listener', 'neighbour', 'isolate', 'load'];
 
-const OWN_STEP_SETS = {
-  none: {},
-  capacity: { capacity: OWN_STEPS.capacity },
-  functions: OWN_STEPS,
-  'ready-question': { ...OWN_STEPS, ready: OWN_QUESTION },
-  'other-questions': {
-    capacity: OWN_QUESTION,
-    served: { ...OWN_QUESTION, title: 'Tell support', ask: 'Does support know?' },
-  },
-};
-const OWN_ANSWERS = {
-  done: ['done'],
-  slow: ['again', 'again', 'again', 'done'],
-  'fails-once': ['again', 'failed', 'done'],
-  'throws-once': ['throws', 'done'],
-  'silent-once': ['silent', 'done'],
-  fails: ['failed'],
-  'never-done': ['again'],
-} as const;
+const NEED_ONE_REGION = ['group', 'idleAtZero', 'listener', 'standby', 'replica', 'armed'];
+
 const defineOwnAnswers = (key: keyof OwnAnswers, ...more: readonly (keyof typeof OWN_ANSWERS)[]): Setting =>
   define<keyof typeof OWN_ANSWERS>({
     values: ['done', 'done', 'done', 'slow', 'fails-once', 'throws-once', 'silent-once', ...more],
@@ -361,6 +326,14 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   }),
   /** Before the first act, the standby cannot reach home for some minutes. */
   pathBreaks: define({ values: oneIn(3), fits: (_, { armed }) => armed !== undefined }),
+  servesBoth: define({
+    values: [false, true, true],
+    fits: (_, setup) =>
+      (usesBothRegions(setup['traffic']) || setup['traffic'] === 'weighted') &&
+      NEED_ONE_REGION.every((key) => !(key in setup)) &&
+      !['one-region', 'both'].includes(`${setup['store']}`),
+    configure: withBothRegions,
+  }),
 };
 
 /** Returns whether a bucket's objects arrive late or never, so that a move may rightly pause for them. */

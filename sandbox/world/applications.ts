@@ -1,4 +1,4 @@
-import type { ApplicationConfig, Config, DatabaseConfig } from '../../core/base/config/schema.ts';
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import { getSide, SIDES, type Side } from '../../core/base/side.ts';
 import { planWithoutChanges } from '../../simulator/aws/services/codebuild/outcomes.ts';
@@ -24,6 +24,7 @@ import type { SeedChanges } from './seed-changes.ts';
 import type { RegionalServices } from './services.ts';
 import type { SwitchStandIns } from './switch-functions.ts';
 import { seedTrafficSwitch } from './traffic-switches.ts';
+import { getConfiguredWay } from './write-path.ts';
 
 /** A team's application as configured, running in its two regions. */
 export interface RunningApplication {
@@ -93,7 +94,7 @@ export function createApplications(
     const site = { config: app, services };
     const writerRegion = (): string | undefined => getDatabaseKind(site).findWriter(site);
     const endpoints = new Map<string, string | undefined>();
-    let way: WritesThrough = changes.writesThrough ?? configuredWay(database);
+    let way: WritesThrough = changes.writesThrough ?? getConfiguredWay(app);
     let usedAt_ms: number | undefined;
     const globalEndpoint =
       database.kind === 'aurora-global' ? services.rds.globalEndpointOf(database.globalCluster) : undefined;
@@ -224,12 +225,6 @@ export function hostAt(applications: readonly RunningApplication[], address: str
     },
   };
 }
-
-/** Without a database there is nothing to write through. */
-const configuredWay = (database: DatabaseConfig): WritesThrough =>
-  database.kind === 'none' || (database.kind === 'aurora-global' && database.writesThrough === 'global')
-    ? 'global-endpoint'
-    : 'own-cluster';
 
 /** The team's alarms on its standby: in ALARM while no target there is healthy. */
 export function seedAlarms(applications: readonly RunningApplication[]): void {

@@ -9,8 +9,10 @@ import {
 } from '../../core/aws/alias.ts';
 import { formatFlagPath } from '../../core/aws/flag-path.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { getStandbyCheckId, servesBoth } from '../../core/base/config/serves.ts';
 import { hasZone, type ZoneTraffic } from '../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../core/base/side.ts';
+import { placeOf } from '../../simulator/aws/services/route-53/places.ts';
 import type { Account, Accounts } from './accounts.ts';
 import { getSwitchAddress, listSwitchNames } from './traffic-switches.ts';
 
@@ -94,7 +96,9 @@ const listSwitchRecords = (config: Config): readonly ResourceRecordSet[] =>
     );
 
 const getShape = (traffic: ZoneTraffic): RecordShape | undefined =>
-  traffic.strategy !== 'record' || traffic.routing === 'simple' ? undefined : traffic.routing;
+  traffic.strategy !== 'record' || traffic.routing === 'simple'
+    ? undefined
+    : (traffic.routing ?? (traffic.standbyCheckId === undefined ? undefined : 'latency'));
 
 /** A target in the team's own zone is a region's own name, and needs a record there. */
 function listRegionalRecords(here: readonly SeededApplication[], zone: string): readonly ResourceRecordSet[] {
@@ -195,12 +199,12 @@ function shapeOf({ app, shape, homeAddress }: SeededApplication, flagHost: strin
   if (shape === 'multivalue') return several(traffic, homeAddress);
   if (shape === 'cname') return { records: [cname(traffic)] };
   if (shape === 'failover-page' || shape === 'weighted-page') return withStaticPage(shape, app);
-  const policies = policiesOf(shape, app);
+  const policies = servesBoth(app) ? sharedPoliciesOf(shape, app) : policiesOf(shape, app);
   const both = listAddressTypes(traffic).flatMap((type) => [
     { ...alias(traffic, 'home', type), SetIdentifier: 'home', ...policies.home },
     { ...alias(traffic, 'standby', type), SetIdentifier: 'standby', ...policies.standby },
   ]);
-  if (shape !== 'failover') return { records: both };
+  if (shape !== 'failover' && !servesBoth(app)) return { records: both };
   return {
     records: both,
     healthChecks: {
@@ -235,6 +239,8 @@ function withStaticPage(shape: 'failover-page' | 'weighted-page', app: ZoneAppli
 
 /** Returns the id of a plain health check. Applications do not share one. */
 function getCheckId({ traffic }: ZoneApplication, side: Side): string {
+  const configuredId = side === 'standby' ? getStandbyCheckId({ traffic }) : undefined;
+  if (configuredId !== undefined) return configuredId;
   const hash = createHash('sha256').update(`${traffic.record} ${side}`).digest('hex');
   return `0ca11ed0-0000-4000-a000-${hash.slice(0, 12)}`;
 }
@@ -258,6 +264,22 @@ function policiesOf(shape: 'failover' | 'weighted' | 'latency' | 'geolocation', 
         standby: { GeoLocation: { CountryCode: 'US', SubdivisionCode: 'OR' } },
       };
   }
+}
+
+/** Returns the same for sets that send users to both regions, each with a health check. */
+function sharedPoliciesOf(shape: Parameters<typeof policiesOf>[0], app: ZoneApplication) {
+  const { country: CountryCode, subdivision: SubdivisionCode } = placeOf(app.standby);
+  const { home, standby } = policiesOf(shape, app);
+  const shared = {
+    weighted: { Weight: 100 },
+    geolocation: { GeoLocation: { CountryCode, ...(SubdivisionCode && { SubdivisionCode }) } },
+    latency: standby,
+    failover: standby,
+  }[shape];
+  return {
+    home: { ...home, HealthCheckId: getCheckId(app, 'home') },
+    standby: { ...shared, HealthCheckId: getCheckId(app, 'standby') },
+  };
 }
 
 /** Route 53 lists the regions that it knows; the simulator refuses others. */

@@ -4,6 +4,7 @@ import type { DatabaseSite } from './kinds/site.ts';
 import type { SeedChanges, SideStatuses } from './seed-changes.ts';
 import { getSecurityGroupId } from './seed-protection.ts';
 import type { RegionalServices } from './services.ts';
+import { getConfiguredWay } from './write-path.ts';
 
 const ENGINE = { engine: 'aurora-postgresql', version: '16.6' };
 export const KEY_ID = 'mrk-0shop0database0key';
@@ -22,7 +23,7 @@ export function seedGlobalCluster(
 ): void {
   const { database } = app;
   const { engine = ENGINE } = changes;
-  const forwarding = { writeForwarding: changes.writesThrough === 'write-forwarding' };
+  const forwarding = { writeForwarding: (changes.writesThrough ?? getConfiguredWay(app)) === 'write-forwarding' };
   rds.seedGlobal({
     id: database.globalCluster,
     engine: engine.engine,

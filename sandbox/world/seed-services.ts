@@ -1,4 +1,5 @@
-import type { ServiceConfig } from '../../core/base/config/schema.ts';
+import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
+import { servesBoth } from '../../core/base/config/serves.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { Call } from '../../simulator/aws/service.ts';
 import type { ServiceOf, Site } from './kinds/site.ts';
@@ -12,6 +13,14 @@ export const CHECKED_EVERY_S = 10;
 
 /** `.../shop-web/0123456789abcdef` -> `.../shop-web-green/0123456789abcdef` */
 export const greenOf = (blue: string): string => blue.replace(/\/([0-9a-f]+)$/, '-green/$1');
+
+/** Where both regions serve, only a worker has its active capacity at home. */
+export const getNormalCapacity = (
+  app: ApplicationConfig,
+  service: ServiceConfig,
+  side: Side,
+): ServiceConfig['active'] =>
+  side === 'home' && (!servesBoth(app) || ('worker' in service && service.worker)) ? service.active : service.idle;
 
 /** Returns the green target group, if a deployment has moved the service there. */
 export function seedTargetGroups(
@@ -45,7 +54,7 @@ export function seedTargetGroups(
 export function seedGroup(site: Site, service: ServiceOf<'ec2'>, side: Side, changes: SeedChanges): void {
   const { config: app, services } = site;
   const region = app[side];
-  const capacity = side === 'home' ? service.active : service.idle;
+  const capacity = getNormalCapacity(app, service, side);
   const { targetGroupArn } = service[side];
   seedTargetGroups(site, service, side, changes, 'instance');
   services.quotas.seedQuota(region, 'ec2', 'L-1216C47A', 4_000);
@@ -69,7 +78,7 @@ export function seedEcsService(
 ): void {
   const { config: app, services } = site;
   const { accountId, region } = call;
-  const capacity = side === 'home' ? service.active : service.idle;
+  const capacity = getNormalCapacity(app, service, side);
   const green = seedTargetGroups(site, service, side, changes, 'ip');
   const { cluster, service: name, targetGroupArn } = service[side];
   const instances = changes.daemons?.[service.name];

@@ -15,8 +15,10 @@ async function validate(file: string) {
   return { status, ...output };
 }
 
-test.each(['aurora', 'eks', 'replica', 'serverless'])('the example %s has no error and no warning', async (name) =>
-  expect(await validate(`examples/configs/${name}.yaml`)).toMatchObject({ status: 0, errors: [], warnings: [] }),
+test.each(['aurora', 'both', 'eks', 'replica', 'serverless'])(
+  'the example %s has no error and no warning',
+  async (name) =>
+    expect(await validate(`examples/configs/${name}.yaml`)).toMatchObject({ status: 0, errors: [], warnings: [] }),
 );
 
 test('a warning leaves the file valid, and is listed beside an error too', async () => {

@@ -79,7 +79,14 @@ export const DRILL_STEPS = [
 ] as const satisfies readonly StepId[];
 
 export const ALL_STEPS: readonly StepId[] = [
-  ...new Set<StepId>([...PROMOTE_STEPS, ...FAILBACK_STEPS, ...SELF_TEST_STEPS, ...UNFENCE_STEPS, ...DRILL_STEPS]),
+  ...new Set<StepId>([
+    ...PROMOTE_STEPS,
+    ...FAILBACK_STEPS,
+    ...SELF_TEST_STEPS,
+    ...UNFENCE_STEPS,
+    ...DRILL_STEPS,
+    'set-rotation',
+  ]),
 ];
 
 /** They change nothing but the ledger, or may make changes before people have approved. */

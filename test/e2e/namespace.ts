@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { getDatabaseAddress, REGIONS, STANDBY } from './shop.ts';
+import { getBalancerName, getDatabaseAddress, REGIONS, STANDBY } from './shop.ts';
 import { execute } from './support.ts';
 import { MissingError, type Tools } from './tools.ts';
 import type { WorldSettings } from './world.ts';
@@ -34,7 +34,14 @@ export async function checkNamespaces({ path }: Tools): Promise<void> {
 }
 
 function createCertificate(folder: string, path: string): Promise<unknown> {
-  const names = ['slack.com', '*.slack.com', '*.outside.test', '*.example.com', `sts.${STANDBY}.amazonaws.com`];
+  const names = [
+    'slack.com',
+    '*.slack.com',
+    '*.outside.test',
+    '*.example.com',
+    `sts.${STANDBY}.amazonaws.com`,
+    getBalancerName(STANDBY),
+  ];
   const addresses = ['127.0.0.1', ...REGIONS.map(getDatabaseAddress)];
   const subjects = [...names.map((name) => `DNS:${name}`), ...addresses.map((address) => `IP:${address}`)];
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', 'key.pem'];

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { ROOT } from '../contract/sources.ts';
 import type { DatabaseKind, Strategy } from './shop.ts';
+import { STANDBY_CHECK_ID } from './shop.ts';
 import { execute } from './support.ts';
 import { MissingError } from './tools.ts';
 
@@ -35,13 +36,19 @@ export async function writePackage(
 function formatConfig(strategy: Strategy, kind: DatabaseKind): string {
   const config = parseDocument(readFileSync(join(import.meta.dirname, 'muster.yaml'), 'utf8'));
   const traffic = ['applications', 'shop', 'traffic'];
-  config.setIn([...traffic, 'strategy'], strategy);
+  config.setIn([...traffic, 'strategy'], strategy === 'weighted' ? 'record' : strategy);
   if (strategy !== 'stop')
     for (const key of ['flag', 'healthCheckId', 'interval_s', 'threshold']) config.deleteIn([...traffic, key]);
   const database = ['applications', 'shop', 'database'];
   config.setIn([...database, 'kind'], kind);
   if (kind === 'rds-replica')
     for (const key of ['globalCluster', 'syncedBelow_ms']) config.deleteIn([...database, key]);
+  if (strategy === 'weighted') {
+    config.setIn(['applications', 'shop', 'serves'], 'both');
+    config.setIn([...traffic, 'routing'], 'weighted');
+    config.setIn([...traffic, 'standbyCheckId'], STANDBY_CHECK_ID);
+    config.setIn([...database, 'writesThrough'], 'global');
+  }
   return String(config);
 }
 

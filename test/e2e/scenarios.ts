@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { IDLE_LIMIT_MS } from './aws/front.ts';
+import { takeOutAndPutBack } from './both.ts';
 import { countOrders, movePlanned, promoteByForce, recoverHome, waitForOrder } from './moves.ts';
 import { readText } from './parts/blocks.ts';
 import { listAliases } from './parts/route53.ts';
@@ -37,6 +38,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     async play(world) {
       await recoverHome(world, await promoteByForce(world));
     },
+  },
+  both: {
+    summary: 'both regions serve; no order reaches the standby while it is taken out, and none fails',
+    strategy: 'weighted',
+    play: takeOutAndPutBack,
   },
   'standby-fails': {
     summary: "the standby's server answers 503; a planned promote stops, and no order fails",

@@ -4,7 +4,9 @@ import { readFileSync } from 'node:fs';
 export const [HOME, STANDBY] = ['us-east-1', 'us-west-2'] as const;
 export const REGIONS = [HOME, STANDBY] as const;
 export type Region = (typeof REGIONS)[number];
-export type Strategy = 'stop' | 'record';
+/** `weighted` is the strategy `record` with `serves: both`. */
+export type Strategy = 'stop' | 'record' | 'weighted';
+export const STANDBY_CHECK_ID = '00000000-0000-4000-8000-000000000002';
 
 export const SHOP_NAME = 'shop.example.com';
 export const ZONE_ID = 'Z0OUTSIDE';

@@ -59,9 +59,11 @@ export async function startWorld(settings: WorldSettings): Promise<World> {
   const balancers = await createAccount(settings.strategy, settings.database);
   lambda.usePackage(settings.firstPackage);
   const url = await connectSlack(await deployStacks(settings.firstPackage, 'CreateStack'));
+  // Where both regions serve, the standby's tasks write at home, as through Aurora's global endpoint.
+  const standbyDatabase = settings.strategy === 'weighted' ? HOME : STANDBY;
   const regions = {
     [HOME]: await startRegion(HOME, balancers[HOME], front, faults),
-    [STANDBY]: await startRegion(STANDBY, balancers[STANDBY], front, faults),
+    [STANDBY]: await startRegion(STANDBY, balancers[STANDBY], front, faults, standbyDatabase),
   };
   startRoute53(publishZone, front);
   const orders = startUsers();

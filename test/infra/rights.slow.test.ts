@@ -44,7 +44,7 @@ describe('rights', () => {
   });
 
   test('a function that starts state machines may start every kind of operation', () => {
-    const machines = ['promote', 'failback', 'self-test', 'unfence', 'drill'].map(
+    const machines = ['promote', 'failback', 'self-test', 'unfence', 'drill', 'take-out', 'put-back'].map(
       (kind) => `arn:aws:states:us-west-2:111122223333:stateMachine:muster-${kind}`,
     );
     for (const [name, sid] of [
@@ -104,6 +104,7 @@ describe('rights', () => {
       ['step-promote-database', key],
       ['step-delete-stale', key],
       ['step-unfence', key],
+      ['step-set-rotation', key],
     ]);
   });
 

@@ -8,6 +8,7 @@ import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sa
 import { offers } from '../../sandbox/rehearsal/seen.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import type { FaultPoint } from '../../simulator/aws/faults.ts';
+import { getShopScenario } from './both-regions.ts';
 import { rehearsed } from './rehearsed.ts';
 
 /**
@@ -30,6 +31,7 @@ const RUNS: readonly Scenario[] = [
   // A failback that deletes home's database and makes it again.
   named('after-detach'),
   named('unfenced-by-two'),
+  getShopScenario(await loadConfigOrExample(), 'standby-recovers'),
   {
     ...rehearsal,
     name: 'rehearsal and self-test',

@@ -116,6 +116,11 @@ const NAMING_RULES = {
     name: '[\\w-]{1,64}',
     arn: ['route53', 'healthcheck/'],
   },
+  standbyCheck: {
+    hint: "the id of the health check on the standby's record sets",
+    name: '[\\w-]{1,64}',
+    arn: ['route53', 'healthcheck/'],
+  },
   healthCheck: { hint: "the inverted health check's id", name: '[\\w-]{1,64}', arn: ['route53', 'healthcheck/'] },
   bucket: { hint: "the bucket's name", name: DOTTED_NAME_PATTERN, arn: ['s3', ''] },
   table: { hint: "the table's name", name: DOTTED_NAME_PATTERN, arn: ['dynamodb', 'table/'] },

@@ -143,6 +143,8 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     keys: {
       home: 'The region that serves in normal times.',
       standby: 'The region that takes over.',
+      serves:
+        'Where users are in normal times: `home` (if left out) or `both` (docs/guides/both-regions.md). With `both`, `idle` is the normal size of each region, and `active` that of one region alone.',
       enough_percent:
         'Share of the active capacity of each service that must be healthy before users arrive. The rest starts meanwhile, and the report names what is missing.',
       followLoad:
@@ -256,6 +258,8 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
         'Moves users while Aurora still works, and back if it gives up. Not done in a planned move if tasks write through the global endpoint. With a read replica or a `listener`, done only in a forced move with `listener.page`.',
       routing:
         'The record sets that `rehearse --config` and `sandbox` simulate: `simple` (if left out), `cname`, `failover` (a pair with health checks), `weighted`, `latency` or `geolocation`. In `failover-page` and `weighted-page` the other set is a static page. `doctor` compares it with Route 53.',
+      standbyCheckId:
+        "With `serves: both`: the health check of the standby's record sets, and of no other set. `/dr take-out` pins it to unhealthy.",
       hostedZoneId: 'The public hosted zone of these names.',
       ttl_s:
         "How long resolvers may keep the answer. At most 300; it is part of the downtime, so use 60 or less. For an alias, write the target's TTL.",

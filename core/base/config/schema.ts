@@ -99,6 +99,8 @@ const ReadinessSchema = v.strictObject({
 const ApplicationSchema = v.strictObject({
   home: RegionSchema,
   standby: RegionSchema,
+  /** Where users are in normal times. Left out: at home. */
+  serves: v.optional(v.picklist(['home', 'both'], "write 'home' or 'both'")),
   /**
    * The account where the application lives, if it is not Muster's own. Muster reaches it through roles that the stack
    * `Access-<id>` creates there.

@@ -3,7 +3,7 @@ import { SIDES } from '../../base/side.ts';
 import { formatCount } from '../../base/units.ts';
 import { checkEach, ignoreAbsent, pass, type ReadinessCheck } from '../../checks/check.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
-import { checkScaling, type LoadReader, SCALING_CHECK, SERVICES_CHECK } from '../checks.ts';
+import { checkScaling, combineRegionCounts, type LoadReader, SCALING_CHECK, SERVICES_CHECK } from '../checks.ts';
 import { listAutoScalingGroups, readAutoScalingGroup } from './checks/groups.ts';
 import { ec2ImagesCheck, ec2QuotasCheck, launchTemplatesCheck } from './checks/launch.ts';
 import { listSuspendedProcesses, parseAsgScheduledAction } from './scaling.ts';
@@ -66,7 +66,10 @@ export const EC2_LOAD_READER: LoadReader = {
       ({ service }) => service.name === name,
     );
     const described = await Promise.all(groups.map((group) => ignoreAbsent(readAutoScalingGroup(read, group))));
-    return Math.max(...described.map((group) => group?.DesiredCapacity ?? 0));
+    return combineRegionCounts(
+      app,
+      described.map((group) => group?.DesiredCapacity ?? 0),
+    );
   },
   readGrowthShareInQuota: null,
 };

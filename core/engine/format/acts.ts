@@ -26,6 +26,10 @@ export function formatAct(act: Act): string {
       return `pin health check ${act.healthCheck} (disabled and inverted: always unhealthy)`;
     case 'unpin-health-check':
       return `enable health check ${act.healthCheck}: it watches the flag again`;
+    case 'set-rotation':
+      return act.isOut
+        ? `take ${act.region} out: pin its health check ${act.healthCheck} to unhealthy`
+        : `put ${act.region} back: enable its health check ${act.healthCheck}`;
     case 'point-names':
       return `point ${act.names.map(({ name, types }) => `${name} (${types.join(', ')})`).join(', ')} at ${act.target}`;
     case 'enable-worker':

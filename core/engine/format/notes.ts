@@ -36,6 +36,10 @@ export function formatNote(note: Note): string {
       return 'the snapshot has been asked for already';
     case 'record-change-accepted':
       return `Route 53 accepted the change ${note.change}`;
+    case 'rotation-set':
+      return 'Route 53 has the change of the health check. Muster waits until resolvers have it too';
+    case 'idle-minimums-set':
+      return `the bake is over: ${note.isStandbyOut ? 'the standby has idle.min, and home active.min, because the standby is out' : 'both regions have idle.min'}. Their scaling sets the count`;
     case 'health-check-pinned':
       return 'the health check is pinned now: users stay in the standby even if the flag’s endpoint is lost';
     case 'records-moved':

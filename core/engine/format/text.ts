@@ -5,7 +5,7 @@ import type { DatabaseMethod } from '../../data/database-plan.ts';
 import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
 import { getRunMode, getRunModeRules } from '../../plan/live-drill.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
-import { isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
+import { getSubjectRegion, isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { getStepRules, type StepId } from '../steps.ts';
 import type { HasTerms } from '../terms.ts';
 import { quoteText } from './block-kit.ts';
@@ -80,7 +80,7 @@ export const prefixIfDrill = (plan: Plan, text: string): string => `${getRunMode
 
 /** Returns the kind, the application and the regions: `REAL promote of shop from us-east-1 to us-west-2`. */
 export const formatPlanTitle = (plan: Plan): string =>
-  `${getOperationKindTitle(plan)} of ${plan.application} ${isMove(plan) ? `from ${plan.from} to ${plan.to}` : `in ${plan.to}`}`;
+  `${getOperationKindTitle(plan)} of ${plan.application} ${isMove(plan) ? `from ${plan.from} to ${plan.to}` : `in ${getSubjectRegion(plan)}`}`;
 
 const METHOD_TITLES: Readonly<Record<DatabaseMethod, string>> = {
   switchover: 'Switchover (planned)',

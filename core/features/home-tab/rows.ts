@@ -1,5 +1,6 @@
 import { formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
+import { servesBoth } from '../../base/config/serves.ts';
 import { type Button, escapeEntities, quoteText } from '../../engine/format/block-kit.ts';
 import { capitalize, getOperationKindTitle, quoteFirstSentence } from '../../engine/format/text.ts';
 import { isOutage } from '../../plan/users.ts';
@@ -95,6 +96,8 @@ function findNextKind(overview: ApplicationOverview, urgency: Urgency): Openable
   const { awaySince, home, runningOperation } = overview;
   if (runningOperation !== undefined) return undefined;
   if (awaySince !== null) return home === 'answers' ? 'failback' : undefined;
+  // Of two serving regions, the standby may be the one that fails. Details tells.
+  if (urgency === 'down' && servesBoth(overview.app) && home !== 'lost') return undefined;
   if (urgency === 'down' || urgency === 'home-lost') return 'promote';
   return urgency === 'drill-due' ? 'drill' : undefined;
 }

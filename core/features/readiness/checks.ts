@@ -16,6 +16,7 @@ import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
 import { armedCheck } from './checks/armed.ts';
 import { auditLogsCheck } from './checks/audit-logs.ts';
+import { bothRegionsCheck, servesCheck } from './checks/both-regions.ts';
 import { bucketsCheck } from './checks/buckets.ts';
 import { certificatesCheck } from './checks/certificates.ts';
 import { databaseNamesCheck } from './checks/database-names.ts';
@@ -71,6 +72,8 @@ export const GENERAL_CHECKS = [
   securityGroupsCheck,
   auditLogsCheck,
   armedCheck,
+  bothRegionsCheck,
+  servesCheck,
 ];
 
 /** Returns the checks of the application's kinds, and those of every application. */

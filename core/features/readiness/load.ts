@@ -1,5 +1,6 @@
 import type { ApplicationLoad, ServiceLoad } from '../../aws/load.ts';
 import type { ApplicationConfig, Config, ServiceConfig } from '../../base/config/schema.ts';
+import { getStandbyCheckId } from '../../base/config/serves.ts';
 import { type ReadAws, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { type LoadReader, QUOTAS_CHECK, SCALING_CHECK } from '../../compute/checks.ts';
 import { EC2_LOAD_READER } from '../../compute/ec2/checks.ts';
@@ -7,6 +8,7 @@ import { ECS_LOAD_READER } from '../../compute/ecs/checks/quotas.ts';
 import { EKS_LOAD_READER } from '../../compute/eks/checks.ts';
 import { FUNCTION_LOAD_READER } from '../../compute/function/checks.ts';
 import { findServiceGrowth, formatServiceGrowth, type ServiceGrowth } from '../../plan/load.ts';
+import { readStandbyCheck } from './checks/both-regions.ts';
 
 const LOAD_READERS: Readonly<Record<ServiceConfig['kind'], LoadReader>> = {
   ecs: ECS_LOAD_READER,
@@ -24,12 +26,16 @@ export async function sampleFleetLoad(
   previousLoads: readonly ApplicationLoad[],
   getReader: GetAwsReader,
   now: string,
+  /** Of an application whose regions both serve: whether Muster has given one of them the capacity of both. */
+  hasRaisedCounts: (application: string, app: ApplicationConfig) => Promise<boolean> = async () => false,
 ): Promise<readonly ApplicationLoad[]> {
   const loadLists = await Promise.all(
     Object.entries(fleet).map(async ([application, app]): Promise<readonly ApplicationLoad[]> => {
       if (!app.followLoad || app.services.length === 0) return [];
       const previousLoad = previousLoads.find((load) => load.application === application);
       const read = await getReader(app);
+      if (await isSumMisleading(app, read, () => hasRaisedCounts(application, app)))
+        return previousLoad === undefined ? [] : [previousLoad];
       const countPromises = app.services.map((service) =>
         LOAD_READERS[service.kind].readDesiredCount(read, app, service.name),
       );
@@ -49,6 +55,21 @@ export async function sampleFleetLoad(
   );
   const loads = loadLists.flat();
   return Promise.all(loads.map((load) => addQuotaShares(load, fleet, loads, getReader)));
+}
+
+/** Returns whether both regions serve in normal times, and one is out or in its bake. Their sum would count users twice. */
+async function isSumMisleading(
+  app: ApplicationConfig,
+  read: ReadAws,
+  hasRaisedCounts: () => Promise<boolean>,
+): Promise<boolean> {
+  const healthCheckId = getStandbyCheckId(app);
+  if (healthCheckId === undefined) return false;
+  const isPinned = readStandbyCheck(read, healthCheckId).then(
+    ({ Disabled, Inverted }) => Disabled && Inverted,
+    () => false,
+  );
+  return (await Promise.all([isPinned, hasRaisedCounts().catch(() => true)])).includes(true);
 }
 
 const findServiceLoad = (

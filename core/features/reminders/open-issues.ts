@@ -8,12 +8,15 @@ import { findDecidingOperation, isBackHomeWithoutFailback } from '../../engine/i
 import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { LOCK_REMINDER_DAYS } from '../../engine/person-locks.ts';
+import { findStandingTakeOut } from '../../engine/rotation.ts';
 import { getRunMode, getRunModeRules } from '../../plan/live-drill.ts';
+import { getSubjectRegion } from '../../plan/plan.ts';
 import { formatRequestCommand } from '../../plan/requests.ts';
 import { formatStaleStandby } from '../../slack/messages/follow-ups.ts';
 import { formatLock } from '../../slack/messages/locks.ts';
 import { wasIsolationStopped } from '../../steps/isolate/result.ts';
 import { hasNoStandby } from '../../steps/report/failback-summary.ts';
+import { formatStandbyOut } from '../../traffic/rotation.ts';
 import { type Finding, filterOpenFindings, findFindingsMessage, foldFindings } from '../findings/fold.ts';
 import { toPastRunMetrics } from '../report/criteria.ts';
 import type { PassedDrill } from './due.ts';
@@ -87,6 +90,14 @@ export function findLastMoveIssue(
   const noStandbyNote = hasNoStandby(lastMove) ? ', without a standby' : '';
   const text = `It runs in ${standby} since ${formatDay(moveEndDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatRequestCommand('failback', application)}\`.`;
   return { id: `away:${lastMove.id}`, reminderDays: [addDays(moveEndDay, 1)], text };
+}
+
+/** Returns a reminder while the standby is out. It begins on the day after the take-out. */
+export function findTakeOutIssue(recentOperations: readonly Operation[], timeZone: string): OpenIssue | undefined {
+  const takeOut = findStandingTakeOut(recentOperations);
+  if (takeOut?.ended === undefined) return undefined;
+  const text = `${formatStandbyOut(takeOut.application, getSubjectRegion(takeOut.plan))}.`;
+  return { id: `out:${takeOut.id}`, reminderDays: [addDays(toLocalDay(takeOut.ended.at, timeZone), 1)], text };
 }
 
 /** Muster reminds people of a finding without an owner after so many days. */

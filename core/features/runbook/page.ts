@@ -1,10 +1,13 @@
 import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getStandbyCheckId, servesBoth } from '../../base/config/serves.ts';
 import { escapeMarkdown } from '../../base/escape-markdown.ts';
+import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { listSteps } from '../../operations/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { formatRotationCommand } from '../../traffic/rotation.ts';
 import {
   getManualStep,
   listServicesStartedByStep,
@@ -38,12 +41,13 @@ Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx muster pro
     `| what you see | run |
 |---|---|
 | ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT_NAME}\` |
-| ${home} works, and you want to leave it | ${plannedMoveText} |
+${servesBoth(app) ? `| ${standby} fails or is gone, and ${home} works | no script: "Take ${standby} out" below |\n` : ''}| ${home} works, and you want to leave it | ${plannedMoveText} |
 | users are served, and only AWS's consoles and APIs fail | nothing: a move would cut users off |
 | ${home} is back, and ${appName} runs in ${standby} | ${failbackText} |
 | ${appName} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT_NAME}\` |`,
     `It stopped? Its last lines say why and what to do. Run it again at any time: it does only what remains. When ${home} wakes up
 after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT_NAME} fence\`.`,
+    ...renderRotationSections(appName, app),
     ...renderManualSteps(appName, app, 'forced'),
     ...renderManualSteps(appName, app, 'planned'),
     ...getDatabaseRunbook(app).formatRebuildSection(appName),
@@ -51,6 +55,27 @@ after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT_NAME} fence\`.`,
 }
 
 const formatShellBlock = (lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
+
+/** Muster runs in the standby, so it is lost with that region. */
+function renderRotationSections(appName: string, app: ApplicationConfig): readonly string[] {
+  const { home, services, standby } = app;
+  const checkId = getStandbyCheckId(app);
+  if (checkId === undefined) return [];
+  const scaleCommands = services.flatMap((service) =>
+    getComputeRules(service).listScaleCommands('home', home, service.active),
+  );
+  return [
+    `## Take ${standby} out`,
+    `Does Muster answer? Then use \`/dr take-out ${appName} ${standby}\`. The database stays as it is, and no data is lost.`,
+    ...(scaleCommands.length === 0
+      ? [`Give ${home} the capacity for all users.`]
+      : [`Give ${home} the capacity for all users, and wait until it runs:`, formatShellBlock(scaleCommands)]),
+    `Send all users to ${home}, and keep them there. This call needs Route 53's API in us-east-1:`,
+    formatShellBlock([formatRotationCommand(checkId, true)]),
+    `When ${standby} is healthy and its database follows, run \`/dr put-back ${appName}\`, or:`,
+    formatShellBlock([formatRotationCommand(checkId, false)]),
+  ];
+}
 
 const MODE_TEXTS = {
   forced: { title: 'forced', intro: 'What was not copied is lost. Do not wait for home.' },

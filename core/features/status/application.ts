@@ -11,6 +11,7 @@ import { type FollowUp, listFollowUps, withoutStandbyCommands } from '../../oper
 import { planPromote } from '../../plan/assess-plan.ts';
 import { areUsersUnanswered } from '../../plan/fill-unknown.ts';
 import { toHomeFacts } from '../../plan/home.ts';
+import type { Placement } from '../../plan/placement.ts';
 import { isMove } from '../../plan/plan.ts';
 import { toPlacement } from '../../plan/to-placement.ts';
 import type { Topology } from '../../plan/topology.ts';
@@ -46,6 +47,7 @@ import {
 } from './ledger-records.ts';
 import { toMoveEstimate, toRefusalData } from './move.ts';
 import { formatPhase, isAwaitingDecision } from './operation.ts';
+import { toRotationStatus } from './rotation.ts';
 import { formatStatusSentence } from './sentence.ts';
 
 /** The observation of one application, and its records in the ledger. */
@@ -85,8 +87,9 @@ export function buildApplicationStatus(
     intendedRegion: findIntendedRegion(recentOperations),
     isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
   };
+  const placement = toPlacement(topology, app);
   const { canWrite, regions } = diagnoseUsers(
-    summarizeUsers(toPlacement(topology, app)),
+    summarizeUsers(placement),
     recentOperations.find(({ plan }) => isMove(plan)),
   );
   const isHealthyAtHome = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
@@ -96,8 +99,11 @@ export function buildApplicationStatus(
     application: topology.application,
     at: topology.at,
     home: buildHomeStatus(topology, app),
-    standby: buildStandbyStatus(topology, app, findDecidingOperation(recentOperations)),
-    traffic: buildTrafficStatus(topology, app, details),
+    standby: {
+      ...buildStandbyStatus(topology, app, findDecidingOperation(recentOperations)),
+      ...toRotationStatus(placement, app),
+    },
+    traffic: buildTrafficStatus(topology, placement, app, details),
     users: {
       canWrite,
       regions,
@@ -167,6 +173,7 @@ function getState({
   if (isAway) return standby.follows === false ? 'no-standby' : 'away';
   if (home.verdict === 'lost') return 'home-lost';
   if (home.verdict === 'impaired') return 'home-impaired';
+  if (standby.rotation === 'out') return 'standby-out';
   return promote.ready && promote.stay === null && ledgerError === null ? 'ready' : 'not-ready';
 }
 
@@ -204,6 +211,7 @@ function findAwaySince(
 
 function buildTrafficStatus(
   { traffic }: Topology,
+  { dns, resolvedTo }: Placement,
   app: ApplicationConfig,
   details: DetailedObservation | undefined,
 ): TrafficStatus {
@@ -211,7 +219,11 @@ function buildTrafficStatus(
   const answers = details?.dnsAnswers ?? [];
   if (!traffic.known) return { names, led: { to: null, why: traffic.why }, addresses: [], answers };
   const { answer, addresses } = traffic.value;
-  const routedTo = { home: app.home, standby: app.standby, mixed: 'both', neither: 'neither' }[answer];
+  // Resolvers show only some users of two serving regions.
+  const isShared = resolvedTo !== undefined && dns.known && dns.value.length > 1;
+  const routedTo = { home: app.home, standby: app.standby, mixed: 'both', neither: 'neither' }[
+    isShared ? 'mixed' : answer
+  ];
   return { names, led: { to: routedTo, why: null }, addresses, answers };
 }
 

@@ -1,5 +1,6 @@
 import { type Button, plainText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { isOutage } from '../../plan/users.ts';
+import { renderTakeOutButton } from '../watch/both-regions.ts';
 import type { ApplicationStatus, DrillsStatus } from './data.ts';
 import { isAwayFromHome } from './sentence.ts';
 
@@ -35,6 +36,8 @@ export const isDrillDue = (drills: DrillsStatus | null): boolean =>
 
 /** Returns the button of the command that fits the status, or none. It never offers a move that Muster advises against. */
 export function renderNextButtons(status: ApplicationStatus): readonly Button[] {
+  if (status.standby.rotation === 'failing' && status.operation === null)
+    return [renderTakeOutButton(status.application, status.standby.region)];
   const kind = findNextKind(status);
   return kind === undefined ? [] : [renderOpenButton(kind, status.application)];
 }

@@ -33,6 +33,8 @@ export const APPLICATION_STATES = [
   'waiting',
   'home-impaired',
   'not-ready',
+  /** Both regions should serve, and the standby is taken out. */
+  'standby-out',
   /** It runs in the standby, and no cluster follows the writer. */
   'no-standby',
   /** An operation is under way and needs no action. */
@@ -60,6 +62,8 @@ export interface ApplicationStatus {
     readonly follows: boolean | null;
     /** Since when it does not, as far as Muster's own operations tell. */
     readonly missingSince: string | null;
+    /** Only with `serves: both`. `failing`: it is not out, and fails while home works. */
+    readonly rotation?: 'in' | 'failing' | 'out';
   };
   /** Since when it runs in the standby. Null if it does not, or if Muster did not move it there. */
   readonly awaySince: string | null;

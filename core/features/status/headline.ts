@@ -2,6 +2,7 @@ import { escapeEntities, quoteText } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, formatSlackTime, getElapsed_s } from '../../engine/format/text.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import type { ApplicationStatus } from './data.ts';
+import { formatRotationAdvice } from './rotation.ts';
 import { findWhyNotReady, isAwayFromHome } from './sentence.ts';
 
 /** The two lines with which every status begins: whether users are served, and then what that rests on. */
@@ -49,7 +50,9 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
   const { fence, followUps, operation, standby, unread: ledgerError } = status;
   const isListed = (kind: string): boolean => isListFollowing && followUps.some((entry) => entry.kind === kind);
   const isUnfenced = operation === null && fence !== null && !fence.isConfirmed && !isListed('fence');
+  const rotationAdvice = formatRotationAdvice(status);
   return [
+    rotationAdvice && `${rotationAdvice}.`,
     ledgerError === null
       ? undefined
       : `*Muster could not read its ledger* (${escapeEntities(ledgerError)}), so an operation may be under way.`,
@@ -109,6 +112,7 @@ function formatRouting(status: ApplicationStatus): string | undefined {
   const { standby, traffic, users } = status;
   const { to: routedTo } = traffic.led;
   if (routedTo === null) return 'Muster does not know where users are sent.';
+  if (routedTo === 'both' && standby.rotation === 'in' && users.canWrite === 'all') return undefined;
   if (routedTo === 'both') return 'Users are sent to both regions.';
   if (routedTo === 'neither') return 'Users are sent to neither region.';
   const isSaid =

@@ -5,6 +5,7 @@ import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/tex
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { isOutage } from '../../plan/users.ts';
 import type { ApplicationStatus, PromoteStatus } from './data.ts';
+import { formatRotationAdvice } from './rotation.ts';
 
 type StatusFacts = Omit<ApplicationStatus, 'says'>;
 
@@ -38,6 +39,7 @@ export function formatStatusSentence(status: StatusFacts): string {
     unfencedWarning,
     formatOutageClause(status),
     homeWarning,
+    formatRotationAdvice(status),
     ledgerWarning,
     stayAdvice,
     mainClause,
@@ -113,6 +115,8 @@ function formatRouting(status: StatusFacts): string | undefined {
   const { home, standby, traffic } = status;
   const { to: routedTo } = traffic.led;
   if (routedTo === null) return 'where users are sent is not known';
+  if (routedTo === 'both' && standby.rotation === 'in' && status.users.canWrite === 'all')
+    return `${status.application} serves from ${home.region} and ${standby.region}`;
   if (routedTo === 'both') return 'users are sent to BOTH regions';
   if (routedTo === 'neither') return 'users are sent to NEITHER region';
   if (routedTo === standby.region && isAwayFromHome(status)) return undefined;

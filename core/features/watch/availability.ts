@@ -5,9 +5,11 @@ import { assessMove } from '../../plan/assess-move.ts';
 import { areChecksMixed } from '../../plan/checks.ts';
 import { isTargetSilent } from '../../plan/count-checks.ts';
 import { evaluateHomePart, type Probe } from '../../plan/home.ts';
-import { canReachWriter, getUserAccess, isRegionLost, type Placement } from '../../plan/placement.ts';
+import { canReachWriter, getPossibleUserAccess, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { listRegionProbes, summarizeUsers, toFrontDoorProbe, type UsersObserved } from '../../plan/users.ts';
 import type { Alert } from './alerts.ts';
+import type { FailingRegion } from './both-regions.ts';
+import { findFailingRegion } from './both-regions.ts';
 import { findFailedChecks } from './failed-checks.ts';
 
 /**
@@ -33,7 +35,8 @@ export function evaluateAvailability(
   app: ApplicationConfig,
   intendedRegion: string,
 ): Availability | undefined {
-  const access = getUserAccess(placement);
+  // While both regions serve, a failing one counts even if its health check may have moved its users.
+  const access = getPossibleUserAccess(placement);
   if (!access.known) return undefined;
   if (access.value.canWrite !== 'all') return 'not-served';
   const probes = listAvailabilityProbes(placement, app, intendedRegion);
@@ -167,6 +170,9 @@ export function buildAvailabilityChange(
   ).length;
   const isPartial =
     users.canWrite === 'some' ||
+    (availability === 'not-served' &&
+      users.canWrite === 'unknown' &&
+      evidenceSample.placement.resolvedTo !== undefined) ||
     (availability === 'at-risk' && failingShareCount > samples.length / 2) ||
     (availability === 'at-risk' && failedProbeCount > 1 && failedProbeCount < samples.length);
   const span_s = getElapsed_s(firstChanged.placement.at, samples.at(-1)?.placement.at ?? firstChanged.placement.at);
@@ -192,6 +198,7 @@ export function collectWatchEvidence(
   const formatProbe = ({ what, detail }: Probe): string => `${what}: ${detail}`;
   const isOk = ({ result, checks }: Probe): boolean => result === 'ok' && !(checks && areChecksMixed(checks));
   const isAway = intendedRegion === app.standby;
+  const failingRegion = isAway ? undefined : findFailingRegion(placement, app);
   const silentTargets = [...(isAway ? [app.home] : []), app.standby].filter((region) =>
     isTargetSilent(placement, app, region),
   );
@@ -204,6 +211,8 @@ export function collectWatchEvidence(
     fails: probes.filter((probe) => !isOk(probe)).map(formatProbe),
     works: probes.filter(isOk).map(formatProbe),
     ...(isAway && { isAway: true }),
+    ...(failingRegion && { failingRegion }),
+    ...(placement.isStandbyOut && !isAway && { isStandbyOut: true }),
     ...(silentTargets.length > 0 && { silentTargets }),
   };
 }
@@ -215,6 +224,9 @@ export interface WatchEvidence {
   readonly looked: string;
   /** Muster has moved the application to the standby. */
   readonly isAway?: true;
+  /** Only where both regions serve. */
+  readonly failingRegion?: FailingRegion;
+  readonly isStandbyOut?: true;
   /** The regions that a move could lead to, and that did not answer. Left out before version 4 of the ledger. */
   readonly silentTargets?: readonly string[];
   /** What speaks against a move to that region. After a total loss it is only a warning. Not before version 5. */

@@ -8,10 +8,10 @@ declare module '../../engine/ledger.ts' {
 }
 
 /** `objection` is undefined once the failure is over. Users are served, so the message mentions no one. */
-export function renderStandbyMessage(name: string, objection: string | undefined): Message {
+export function renderStandbyMessage(name: string, objection: string | undefined, isOut = false): Message {
   const text =
     objection === undefined
       ? `*The standby of ${name} passes its checks again.*`
-      : `:warning: *The standby of ${name} fails.* ${quoteText(objection, 300)}. Repair it before you promote. \`/dr status ${name}\` shows both regions.`;
+      : `:warning: *The standby of ${name} fails.* ${quoteText(objection, 300)}. Repair it before you ${isOut ? 'put it back' : 'promote'}. \`/dr status ${name}\` shows both regions.`;
   return { text: text.replaceAll('*', ''), blocks: [section(text)] };
 }

@@ -19,8 +19,10 @@ import { formatMessageUrl } from '../../engine/format/link.ts';
 import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
 import { isOutage } from '../../plan/users.ts';
 import { formatOnCallMention } from '../../slack/messages/state.ts';
+import { formatStandbyOut } from '../../traffic/rotation.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
 import { getSeverity, type WatchEvidence } from './availability.ts';
+import { formatFailingRegion, formatTakeOutCommand, renderTakeOutButton } from './both-regions.ts';
 import {
   type AvailabilityChange,
   areUsersAffected,
@@ -58,7 +60,13 @@ export function renderWatchMessage(
   const largestGroup = isChange && areUsersAffected(event) ? findLargestGroup(config, appName) : undefined;
   const { move, to: targetRegion } = chooseHelpfulMove(event, app);
   const statusAdvice = `\`/dr status ${appName}\` shows both regions.`;
+  const takeOutText =
+    move === 'take-out' && event.failingRegion && !isRecovered
+      ? `\`${formatTakeOutCommand(appName, event.failingRegion)}\``
+      : undefined;
+  const outText = event.isStandbyOut ? `${formatStandbyOut(appName, app.standby)}.` : undefined;
   const nextActionText = {
+    'take-out': `To send all users to ${targetRegion}: ${takeOutText}. ${formatWhoDecides(app, event)}`,
     promote: `To move ${appName} to ${targetRegion}, open the plan. ${formatWhoDecides(app, event)}`,
     failback: `${statusAdvice} \`/dr failback ${appName}\` moves it to ${targetRegion}.`,
     dns: `${formatRoutingAdvice(targetRegion)} ${statusAdvice}`,
@@ -83,6 +91,7 @@ export function renderWatchMessage(
           ...listMoveWarnings(event, targetRegion).map((warning) => `:warning: ${quoteText(warning, 300)}`),
           ...(hasRequested ? [] : [nextActionText]),
         ]),
+    ...(outText === undefined ? [] : [outText]),
     ...(armedLine === undefined ? [] : [armedLine]),
   ];
   const blocks: readonly Block[] = [
@@ -90,6 +99,11 @@ export function renderWatchMessage(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
       isChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
+    ...(takeOutText === undefined
+      ? []
+      : actions([
+          targetRegion === app.home ? renderTakeOutButton(appName, app.standby) : renderPromoteButton(appName),
+        ])),
     ...(isRecovered || move !== 'promote'
       ? []
       : actions([
@@ -98,7 +112,9 @@ export function renderWatchMessage(
         ])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
-  const text = `${mentions}${headline} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
+  const text = `${mentions}${headline} ${takeOutText ?? outText ?? quoteText(event.fails[0] ?? '')}`
+    .replaceAll('*', '')
+    .trimEnd();
   return { text: truncateMrkdwn(armedLine === undefined ? text : `${text}\n${armedLine}`, SLACK_LIMITS.text), blocks };
 }
 
@@ -109,7 +125,8 @@ export function renderWatchMessage(
 function chooseHelpfulMove(
   event: AvailabilityChange | ReceivedAlert,
   { home, standby }: Pick<ApplicationConfig, 'home' | 'standby'>,
-): { readonly move: 'promote' | 'failback' | 'dns' | 'none'; readonly to: string } {
+): { readonly move: 'promote' | 'failback' | 'take-out' | 'dns' | 'none'; readonly to: string } {
+  if (event.failingRegion !== undefined) return { move: 'take-out', to: event.failingRegion.otherRegion };
   const users = 'service' in event ? event.users : undefined;
   // Route 53 also falls back to a fenced home if the standby fails.
   const needsPromoteAgain =
@@ -206,6 +223,8 @@ function formatHeadline(name: string, app: ApplicationConfig, change: Availabili
   const { service: availability, was: previous, since, isPartial, movedTo, users, isAway } = change;
   const sinceText = formatSlackTime(since);
   if (movedTo !== undefined) return `*${name} runs in ${movedTo} now.* It was moved there at ${sinceText}.`;
+  if (change.failingRegion !== undefined && availability !== 'served')
+    return formatFailingRegion(name, change.failingRegion, sinceText);
   const intendedRegion = isAway ? app.standby : app.home;
   const routedRegions = users?.routedTo.join(' and ') || intendedRegion;
   if (isPartial === true) return `*${name} fails for some users* in ${routedRegions} since ${sinceText}.`;
@@ -239,14 +258,18 @@ export function renderReplacedAlert(
 export function formatOutagePagerText(name: string, change: AvailabilityChange, app: ApplicationConfig): string {
   const { since, fails, isPartial } = change;
   const { move, to } = chooseHelpfulMove(change, app);
+  const { failingRegion } = change;
+  const command = `${move} ${name}${failingRegion === undefined ? '' : ` ${failingRegion.region}`}`;
   return [
-    `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`,
+    failingRegion === undefined
+      ? `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`
+      : formatFailingRegion(name, failingRegion, formatUtcTime(since)).replaceAll('*', ''),
     `Failed: ${fails.join('; ')}`,
     `Works: ${listWorkingParts(change).join('; ') || 'nothing that Muster checked'}`,
     ...listMoveWarnings(change, to),
     move === 'none' || move === 'dns'
       ? `${move === 'dns' ? formatRoutingAdvice(to) : formatStayAdvice(name, to, change)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
-      : `To move ${name}: /dr ${move} ${name} in Slack, or npx muster ${move} ${name} in a terminal. ${formatWhoDecides(app, change)}`,
+      : `To move ${name}: /dr ${command} in Slack, or npx muster ${command} in a terminal. ${formatWhoDecides(app, change)}`,
   ].join('\n');
 }
 

@@ -47,7 +47,8 @@ export const formatRetryEffect = (step: StepId, plan: Plan): string =>
 export function formatSkipEffect({ step, pause }: Pick<StepState, 'step' | 'pause'>, plan: Plan): string | undefined {
   if (findNoSkipReason({ step, pause }) !== undefined) return undefined;
   const effect = SKIP_EFFECTS[pause?.cause === 'gate' ? 'preflight' : step]?.(plan) ?? 'continues without this step.';
-  if (step === 'scale-out' || step === 'switch-workers') return `${effect} Muster adds the rest later.`;
+  if (plan.rotation === undefined && (step === 'scale-out' || step === 'switch-workers'))
+    return `${effect} Muster adds the rest later.`;
   // No step follows the check of users.
   return step === 'verify' ? effect : `${effect} Muster does not check it again.`;
 }

@@ -109,7 +109,7 @@ export function formatDecisionWarnings(
   const dependenciesText =
     facts.verdict === 'healthy' || getHomeRegion(plan) !== plan.from ? undefined : formatSourceRegionDependencies(plan);
   const failures = readiness?.fails ?? [];
-  const warnings = isMove(plan) ? (facts.warnings ?? facts.notices) : [];
+  const warnings = isMove(plan) ? (facts.warnings ?? facts.notices) : (plan.rotation && facts.warnings) || [];
   const cutWarningCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
   const hidesDependencies = dependenciesText !== undefined && shortenLevel > warnings.length + 1;
   const hidesReadiness = failures.length > 0 && shortenLevel > warnings.length + 2;

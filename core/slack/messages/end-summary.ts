@@ -56,7 +56,8 @@ export function summarizeEnd(operation: Operation, ended: OperationEnd, config: 
   const { doNow, avoid, later, goesOn } = formatLeftToDo(listLeftItems(operation, config), isAwayFromHome);
   const isSuccess = ended.outcome === 'succeeded';
   const hasSecondHalf = isAwayFromHome && getRunMode(plan) === 'live drill';
-  const next = isSuccess && !hasSecondHalf ? undefined : `*Next:* ${formatNextActionAdvice(operation)}`;
+  const next =
+    isSuccess && !hasSecondHalf && !plan.rotation?.isOut ? undefined : `*Next:* ${formatNextActionAdvice(operation)}`;
   const dismissal = (doNow ?? next) === undefined ? NOTHING_NEEDED_TEXT : undefined;
   const lastLine = [dismissal, goesOn].filter((text) => text !== undefined).join(' ');
   const isText = (line: string | undefined): line is string => line !== undefined && line !== '';

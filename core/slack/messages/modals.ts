@@ -33,7 +33,7 @@ import { getStepRules } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { formatSourceRegionDependencies } from '../../plan/needs.ts';
-import { isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
+import { getSubjectRegion, isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
 import { prewarm } from '../../steps/prewarm/definition.ts';
 import { REASON_MODAL } from '../inbound.ts';
 import { formatDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
@@ -142,8 +142,14 @@ export function renderFactsAndFields(
 /** Returns the question of a dialog: `Move shop from us-east-1 to us-west-2? This is a REAL promote.` */
 export function formatPlanQuestion(plan: Plan): string {
   const { application, from, to } = plan;
-  const kindQuestion = KIND_TRAITS[plan.kind].formatQuestion?.(application, to);
+  const kindQuestion = KIND_TRAITS[plan.kind].formatQuestion?.(application, getSubjectRegion(plan));
   return kindQuestion ?? `Move ${application} from ${from} to ${to}? This is a ${getOperationKindTitle(plan)}.`;
+}
+
+function formatUnchangedState(plan: Plan): string {
+  if (plan.rotation !== undefined)
+    return `${getSubjectRegion(plan)} ${plan.rotation.isOut ? 'keeps its users' : 'stays out'}`;
+  return isMove(plan) ? `${plan.application} stays in ${plan.from}` : `${plan.to} stays fenced`;
 }
 
 const NO_APPROVAL_NOTE =
@@ -270,7 +276,7 @@ function formatDeclineEffect(operation: Operation): string {
   const effect = getDeclineEffect(operation);
   switch (effect) {
     case 'ends':
-      return `*Decline ends \`${id}\`.* ${isMove(plan) ? `${application} stays in ${plan.from}` : `${plan.to} stays fenced`}${formatRollbackNote(operation)}. To ask again: \`${formatRequestAgainCommand(operation)}\`.`;
+      return `*Decline ends \`${id}\`.* ${formatUnchangedState(plan)}${formatRollbackNote(operation)}. To ask again: \`${formatRequestAgainCommand(operation)}\`.`;
     case 'waits':
       return `*Decline does not end \`${id}\`.* Muster waits for the ${plan.database.method === 'adopt' ? 'move that had begun before' : plan.database.method} that you approved. It asks again if that does not finish. ${abortHint}`;
     case 'pauses':

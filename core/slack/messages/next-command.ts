@@ -3,7 +3,7 @@ import { assertNever } from '../../base/refusals.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { hasBegunUserMove, isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { getRunMode, withoutDrill } from '../../plan/live-drill.ts';
-import { isMove } from '../../plan/plan.ts';
+import { getSubjectRegion, isMove } from '../../plan/plan.ts';
 import { formatRepeatCommand, formatReverseCommand } from '../../plan/requests.ts';
 import { areUsersLeftBehind } from '../../steps/report/users-left-behind.ts';
 
@@ -33,6 +33,8 @@ export function formatNextActionAdvice(operation: Operation): string {
   const runPrefix = lostRegion?.region === plan.to ? `When ${plan.to} answers again, run` : 'Run';
   switch (ended.outcome) {
     case 'succeeded':
+      if (plan.rotation?.isOut)
+        return `When ${getSubjectRegion(plan)} is healthy, run \`/dr put-back ${application}\`.`;
       if (!isMove(plan)) return `nothing. ${statusCommand} shows what runs in ${plan.to}.`;
       if (KIND_TRAITS[plan.kind].sides.to === 'home') return `nothing. ${application} is home.`;
       return getRunMode(plan) === 'live drill' && !hasHomeFailedDuringDrill(operation)

@@ -32,7 +32,7 @@ import { createToDo, sortFollowUp, type ToDo } from './left-to-do.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from './measured.ts';
 import { formatNextActionAdvice } from './next-command.ts';
 import { formatLocations } from './state.ts';
-import { listDeletionToDos, listSkippedSyncToDos, listSkippedTrafficToDos } from './step-to-dos.ts';
+import { listDeletionToDos, listScaleInToDos, listSkippedSyncToDos, listSkippedTrafficToDos } from './step-to-dos.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 
 export type OperationEnd = NonNullable<Operation['ended']>;
@@ -223,6 +223,7 @@ export function listToDos(
         ]
       : []),
     ...listFollowUpToDos('code', 'snapshot', 'pin'),
+    ...listScaleInToDos(operation),
   ];
   const advice = formatNextActionAdvice(operation);
   const [noStandby] = listFollowUpToDos('standby');
@@ -249,7 +250,9 @@ function isServedAfterMove(operation: Operation): boolean {
 
 /** Returns whether no command has to follow the operation: it moved nothing, or the application is home. */
 const needsNoNextCommand = ({ ended, plan }: Operation): boolean =>
-  ended?.outcome === 'succeeded' && (!isMove(plan) || KIND_TRAITS[plan.kind].sides.to === 'home');
+  ended?.outcome === 'succeeded' &&
+  !plan.rotation?.isOut &&
+  (!isMove(plan) || KIND_TRAITS[plan.kind].sides.to === 'home');
 
 /** A failed check comes first, with a cross. */
 function formatDrillLines(operation: Operation): readonly string[] {

@@ -4,7 +4,7 @@ import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { getOperationKindTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { evaluateDrill, listDrillChecks } from '../../operations/drill-checks.ts';
-import { isMove, type Plan } from '../../plan/plan.ts';
+import { getSubjectRegion, isMove, type Plan } from '../../plan/plan.ts';
 import type { Phase } from './state.ts';
 
 /** Returns a title that fits on one line: `REAL promote of shop to us-west-2`. */
@@ -12,7 +12,7 @@ export function formatShortTitle(plan: Plan, isEnded = false): string {
   const { application, kind, to } = plan;
   const { hasVerdict, dialogTitle } = KIND_TRAITS[kind];
   if (hasVerdict) return `${dialogTitle} of ${application} in ${to} (no users ${isEnded ? 'were' : 'are'} moved)`;
-  return `${getOperationKindTitle(plan)} of ${application} ${isMove(plan) ? 'to' : 'in'} ${to}`;
+  return `${getOperationKindTitle(plan)} of ${application} ${isMove(plan) ? 'to' : 'in'} ${getSubjectRegion(plan)}`;
 }
 
 /** The first words of everything: the answer. */

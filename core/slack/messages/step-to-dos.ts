@@ -1,4 +1,4 @@
-import { formatList, quoteText } from '../../engine/format/block-kit.ts';
+import { escapeEntities, formatList, quoteText } from '../../engine/format/block-kit.ts';
 import { quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -59,4 +59,16 @@ export function listDeletionToDos(operation: Operation): readonly string[] {
     `*Muster ${deletion.outcome === 'done' ? 'deleted' : 'began to delete'} the old database in ${plan.to}.*${keepAdvice}`,
     ...(manualSettings.length === 0 ? [] : [`${settingsLabel}: ${formatList(manualSettings, 4)}.`]),
   ];
+}
+
+/** Where both regions serve again, Muster lowers only minimums. A service without scaling keeps its raised count. */
+export function listScaleInToDos({ ended, facts }: Operation): readonly ToDo[] {
+  const { scaleInCommands = [] } = facts;
+  if (ended?.outcome !== 'succeeded' || scaleInCommands.length === 0) return [];
+  const formatText = (commands: readonly string[]): string => {
+    const rest = scaleInCommands.length - commands.length;
+    return `Lower the count of what has no scaling: ${commands.map((command) => `\`${escapeEntities(command)}\``).join(' and ')}${rest === 0 ? '' : `, and ${rest} more like it`}.`;
+  };
+  const text = formatText(scaleInCommands.slice(0, 2));
+  return [{ text, items: [{ sort: 'later', text }], fullText: formatText(scaleInCommands.slice(0, 10)) }];
 }

@@ -40,7 +40,7 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
       : describeReversibleStep(
           plan.to,
           listCapacityCalls(services),
-          `and waits until the approved capacity is healthy; scaling cannot lower it until ${HOLD_MIN_CAPACITY_MINUTES} minutes after the verification`,
+          `and waits until the approved capacity is healthy; scaling cannot lower it until ${plan.rotation ? 'the put-back' : `${HOLD_MIN_CAPACITY_MINUTES} minutes after the verification`}`,
         );
   },
 };

@@ -1,8 +1,11 @@
 import { filterRecordSetsByName, isTargetInSourceRegion, type RecordSetSummary } from '../../aws/record-sets.ts';
 import { inferRoutingSetting } from '../../aws/routing.ts';
+import { servesBoth } from '../../base/config/serves.ts';
+import type { CheckContext } from '../../checks/check.ts';
 import {
   ARMING_ID_PREFIX,
   type CheckOutcome,
+  fail,
   failArming,
   PASS,
   pass,
@@ -12,6 +15,7 @@ import {
 } from '../../checks/check.ts';
 import { readHostedZone, readTrafficRecords } from '../read-records.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
+import { listTakeOutProblems, listUncheckedHomeSetProblems } from '../rotation.ts';
 import type { RecordTraffic } from './rules.ts';
 import { listForeignSets } from './sets.ts';
 
@@ -48,6 +52,8 @@ const recordSetsCheck: ReadinessCheck = {
   run: async (context) => {
     const { traffic, armed } = context.app;
     if (traffic.strategy !== 'record') return [];
+    if (servesBoth(context.app))
+      return checkRecordSets(context, { runStrategyChecks: async (sets) => checkSetsOfBothRegions(context, sets) });
     if (armed === undefined) return checkRecordSets(context, {});
     // Sets that a promote has written, or that have a fault, say nothing about arming.
     let isArmingChecked = false;
@@ -64,6 +70,19 @@ const recordSetsCheck: ReadinessCheck = {
     return isArmingChecked ? outcomes : [...outcomes, skip(ARMING_ID_PREFIX)];
   },
 };
+
+/** Sets that a promote has written lead to one region on purpose. Doctor has no ledger, and sees that only in the sets. */
+function checkSetsOfBothRegions(
+  { app, isIntendedInStandby }: CheckContext,
+  sets: readonly RecordSetSummary[],
+): readonly CheckOutcome[] {
+  if (isIntendedInStandby ?? !sets.some(({ target }) => isTargetInSourceRegion(target, app.traffic))) return [];
+  const fix =
+    'give each region’s record sets a health check of that region, and name the standby’s in traffic.standbyCheckId';
+  return [...listTakeOutProblems(app, sets), ...listUncheckedHomeSetProblems(app, sets)].map((what) =>
+    fail(`both ${what}`, what, fix),
+  );
+}
 
 /** An armed application needs Route 53 to move its users because home is lost, and for no other reason. */
 export function checkRecordSetsOfArmedApp(

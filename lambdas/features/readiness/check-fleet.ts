@@ -3,6 +3,7 @@ import type { Stream } from '../../../core/base/streams.ts';
 import { findIntentHolder, getIntent, isBackHomeWithoutFailback } from '../../../core/engine/intent.ts';
 import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger.ts';
 import type { Readiness } from '../../../core/engine/readiness.ts';
+import { hasRaisedCounts } from '../../../core/engine/rotation.ts';
 import {
   findReadinessChanges,
   hasReadinessChanges,
@@ -51,7 +52,9 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
   const lastRun = lastRunRecord?.event.type === 'readiness-looked' ? lastRunRecord.event.data : undefined;
   const getReadAws = async (app: ApplicationConfig) => (await accountReaders.getReader(app)).read;
   const [loadSamples, homeInstances] = await Promise.all([
-    sampleFleetLoad(config.applications, lastRun?.load ?? [], getReadAws, now),
+    sampleFleetLoad(config.applications, lastRun?.load ?? [], getReadAws, now, async (name, app) =>
+      hasRaisedCounts((await loadOperationsBackTo(ledger, name)).operations, app, startedAt_ms),
+    ),
     sampleHomeInstanceSizes(config.applications, lastRun?.homeInstances ?? {}, getReadAws),
   ]);
   const updates = await Promise.all(

@@ -7,6 +7,7 @@ import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import {
   findLastMoveIssue,
   findLastPassedDrill,
+  findTakeOutIssue,
   formatLastRecovery,
   isPassedDrill,
   listFindingIssues,
@@ -47,7 +48,7 @@ export async function loadRehearsalHistory(
     lastPassedDrill: findLastPassedDrill(operations, config),
     reminders: foldReminders(events),
     openIssues: [
-      ...(lastMoveIssue === undefined ? [] : [lastMoveIssue]),
+      ...[lastMoveIssue, findTakeOutIssue(moveHistory.operations, timeZone)].filter((issue) => issue !== undefined),
       ...listLockIssues(config, application, locks, timeZone),
       ...listFindingIssues(config, events, today),
     ],

@@ -49,7 +49,7 @@ export async function watchStandby(
   if (isFailing !== (objection !== undefined)) return;
 
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
-  const message = renderStandbyMessage(name, objection);
+  const message = renderStandbyMessage(name, objection, placement.isStandbyOut);
   const edit =
     openMessage && (await slack.updateMessage({ channel: openMessage.channel, ts: openMessage.ts }, message));
   const needsPost = edit === undefined || (!edit.ok && isMessageUneditable(edit.failure));

@@ -1,5 +1,8 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { servesBoth } from '../../../core/base/config/serves.ts';
+import { areUsersPromoted } from '../../../core/engine/rotation.ts';
 import { getWatchContext, type WatchContext } from '../../../core/features/watch/watch-context.ts';
+import { withUsersInBothRegions } from '../../../core/plan/both-regions.ts';
 import { COUNTED_CHECKS, getChecks } from '../../../core/plan/checks.ts';
 import {
   getRegionPlacement,
@@ -41,13 +44,17 @@ function hasFailedCheck(placement: Placement): boolean {
     .some(({ ok, of }) => ok < of);
 }
 
-/** Reads the operations only after a detach. */
+/** Reads the operations only after a detach, or if both regions serve. */
 export async function observeWatchTarget(
   { ledger, name, app }: WatchTarget,
   clients: ObservationClients,
 ): Promise<Placement> {
   const isCounting = Date.now() < (countUntilByApp_ms.get(name) ?? 0);
-  const placement = await observePlacement(app, clients, isCounting ? COUNTED_CHECKS : 1);
+  const [observed, history] = await Promise.all([
+    observePlacement(app, clients, isCounting ? COUNTED_CHECKS : 1),
+    servesBoth(app) ? loadOperationsBackTo(ledger, name) : undefined,
+  ]);
+  const placement = withUsersInBothRegions(observed, app, areUsersPromoted(history?.operations ?? []));
   if (hasFailedCheck(placement)) countUntilByApp_ms.set(name, Date.now() + COUNTING_WINDOW_MS);
   if (!hasUnverifiedEndpoint(placement)) return placement;
   return withEndpointVerified(

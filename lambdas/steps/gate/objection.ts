@@ -1,6 +1,8 @@
 import type { Objection } from '../../../core/plan/assessment.ts';
+import { withUsersInBothRegions } from '../../../core/plan/both-regions.ts';
 import { areChecksMixed, COUNTED_CHECKS, doChecksPass } from '../../../core/plan/checks.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
+import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { assessAtGate, isBeforeGate, listOpenNeeds } from '../../../core/steps/diagnosis/gate.ts';
 import { toObservedOrThrottled } from '../../base/errors.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
@@ -16,7 +18,9 @@ export type GateScope = 'everything' | 'tasks' | 'health-pages';
 
 const observe = ({ configuredApp: app, now_ms, operation }: StepContext, scope: GateScope): Promise<Placement> =>
   scope === 'everything'
-    ? observePlacement({ ...app, workers: [] }, undefined, COUNTED_CHECKS)
+    ? observePlacement({ ...app, workers: [] }, undefined, COUNTED_CHECKS).then((placement) =>
+        withUsersInBothRegions(placement, app, !isMoveFromHome(operation.plan)),
+      )
     : observeLoadBalancers(app, operation.plan.from, scope === 'tasks', now_ms);
 
 /**

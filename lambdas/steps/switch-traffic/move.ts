@@ -4,6 +4,7 @@ import {
   rebaseMoveOnCurrentHome,
 } from '../../../core/aws/record-moves.ts';
 import { summarizeRecordSet } from '../../../core/aws/record-sets.ts';
+import { servesBoth } from '../../../core/base/config/serves.ts';
 import { getTrafficTtl_s, requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { isSuccessfulMove } from '../../../core/engine/intent.ts';
@@ -31,6 +32,9 @@ export const toStepChange = (change: SwitchChange): StepChange<SwitchChange> => 
 
 const isReturningHome = ({ operation, configuredApp }: StepContext): boolean =>
   operation.plan.to === configuredApp.home;
+
+export const isReturningToBothRegions = (context: StepContext): boolean =>
+  isReturningHome(context) && servesBoth(context.configuredApp);
 
 export const findRecordChangeAcceptedAt = ({ notes }: Operation): string | undefined =>
   notes.findLast(({ note }) => note.kind === 'record-change-accepted')?.at;
@@ -70,6 +74,8 @@ export function getRoute53Wait_s(operation: Operation): number {
 export function isTrafficSharedAgain(context: StepContext): boolean {
   const { operation, app, state, now_ms } = context;
   const acceptedAt = findRecordChangeAcceptedAt(operation);
+  // The sets may never have been moved, and the resolvers' answer then says as little as on any day.
+  if (acceptedAt === undefined && isReturningToBothRegions(context)) return (state?.acts.length ?? 0) === 0;
   if (acceptedAt === undefined || !isReturningHome(context)) return false;
   const sets = (state?.acts ?? []).flatMap(({ change }) => change?.sets ?? []);
   const hasSharedRouting = sets.some(

@@ -18,6 +18,7 @@ import {
   findRecordChangeAcceptedAt,
   getRoute53Wait_s,
   getUserMove,
+  isReturningToBothRegions,
   isTrafficSharedAgain,
   recordRoute53Acceptance,
   toStepChange,
@@ -78,7 +79,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     if (observation.isSettling) return { do: 'wait', why: 'Route 53 has no new result of the health check yet' };
     if (!observation.routing.known) return { do: 'wait', why: observation.routing.why };
     const { answer, addresses } = observation.routing.value;
-    if (answer !== 'standby' && isTrafficSharedAgain(context)) {
+    if (answer === 'standby' ? isReturningToBothRegions(context) : isTrafficSharedAgain(context)) {
       const detail = `the record sets are as before the move, and lead users to both regions (${addresses.join(', ')})`;
       return { do: 'done', outcome: 'done', detail, data: { pinned: false, isShared: true } };
     }

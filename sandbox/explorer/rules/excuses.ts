@@ -3,7 +3,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { isWorker } from '../../world/kinds/compute.ts';
 import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import { frontOf } from '../../world/seed-balancers.ts';
-import { movesUsers, type Stage } from '../stage.ts';
+import { MINUTE_MS, movesUsers, type Stage } from '../stage.ts';
 import { findApproval_ms, hasOneRegionTable, type Scene } from './rule.ts';
 
 /** Muster cannot know of a fault that began so shortly before its call. */
@@ -119,11 +119,24 @@ function canCheckTarget(
   return watch && !isCold && setup['needsWriter'] !== 'unsaid' && (writer === undefined || !isWriterHidden);
 }
 
+/** A take-out or a put-back does not answer for what breaks after it. Route 53 needs some minutes after each fault. */
+function listFaultsAfterRotation({ app, stage }: Scene): Span[] {
+  const first = stage.listOperations(app).find(({ plan, noReturn }) => plan.rotation && noReturn);
+  const rotated_ms = Date.parse(first?.noReturn?.at ?? '');
+  return [...stage.faultSpans, ...listRegionLosses(stage)]
+    .filter(({ from_ms }) => from_ms >= rotated_ms - LAST_LOOK_MS)
+    .map(({ from_ms, to_ms }) => ({ from_ms, to_ms: to_ms + 3 * MINUTE_MS }));
+}
+
 export function listExcusedSpans(scene: Scene, moves: readonly ApprovedMove[]): Span[] {
   const { stage } = scene;
   // The twin cannot repeat what people did to a moved application.
   const takeovers = stage.diary
     .filter(({ kind }) => kind === 'hand')
     .map(({ at_ms }) => ({ from_ms: at_ms, to_ms: findNextMove_ms(moves, at_ms) ?? stage.now_ms() }));
-  return [...takeovers, ...moves.flatMap((move) => Object.values(EXCUSES).flatMap((excuse) => excuse(move, scene)))];
+  return [
+    ...takeovers,
+    ...listFaultsAfterRotation(scene),
+    ...moves.flatMap((move) => Object.values(EXCUSES).flatMap((excuse) => excuse(move, scene))),
+  ];
 }

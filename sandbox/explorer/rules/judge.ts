@@ -10,6 +10,7 @@ import { FORESIGHT } from './foresight.ts';
 import { HARM } from './harm.ts';
 import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
+import { ROTATION } from './rotation.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
 import { SAFETY } from './safety.ts';
 import { WAVES } from './waves.ts';
@@ -28,6 +29,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
   ...HONESTY,
   ...FORESIGHT,
   ...WAVES,
+  ...ROTATION,
 };
 
 const formatTruth = ({ users, writer, workers }: Truth): string =>

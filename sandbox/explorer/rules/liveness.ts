@@ -4,6 +4,7 @@ import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { getTrafficKind } from '../../world/kinds/traffic.ts';
+import { getNormalCapacity } from '../../world/seed-services.ts';
 import { STEPS_THAT_ADMIT_USERS } from '../objections.ts';
 import { hampersCopies } from '../settings.ts';
 import { MINUTE_MS } from '../stage.ts';
@@ -180,8 +181,9 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       if (!hasSucceeded) return;
       for (const service of app.config.services) {
         const count = countRunning(app, service, getSide(app.config, move.plan.to));
-        if (count < service.active.min)
-          fail(`${service.name} runs ${count} of at least ${service.active.min} in ${move.plan.to}`);
+        const { min } =
+          move.plan.to === app.config.home ? getNormalCapacity(app.config, service, 'home') : service.active;
+        if (count < min) fail(`${service.name} runs ${count} of at least ${min} in ${move.plan.to}`);
       }
     },
   }),

@@ -1,3 +1,4 @@
+import { servesBoth } from '../../../core/base/config/serves.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
@@ -11,6 +12,7 @@ import type { World } from '../../world/world.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HELD_MINUTES } from '../story.ts';
 import { countRunning, listResources, readDesiredCount, readTruth } from '../truth.ts';
+import { isLeftOut } from './rotation.ts';
 import { hasOneRegionTable, hasSkipped, isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule } from './rule.ts';
 
 const CAPACITY_APIS = [...COMPUTE_APIS, 'elastic-load-balancing-v2'];
@@ -154,12 +156,14 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         if (move === undefined) return;
         const { id, plan, steps } = move;
         const verified_ms = Date.parse(steps.get('verify')?.endedAt ?? '') || at_ms;
+        // Where both regions serve again, the end of the bake gives back the minimum.
+        const held_min = servesBoth(app.config) ? Math.min(HELD_MINUTES, app.config.bake_minutes) : HELD_MINUTES;
         const isHeld =
           (steps.has('prewarm') || steps.has('scale-out')) &&
           // A minimum that followed the load returns before the infrastructure code is planned.
           !(steps.has('restore-infrastructure-code') && (move.facts.load?.grown.length ?? 0) > 0) &&
           (move.ended?.outcome ?? 'succeeded') === 'succeeded' &&
-          at_ms < verified_ms + (HELD_MINUTES - 1) * MINUTE_MS &&
+          at_ms < verified_ms + (held_min - 1) * MINUTE_MS &&
           !stage.isChangedByHand() &&
           !stage.isHindered('capacity');
         const short = (isHeld ? plan.capacity : []).flatMap(({ service: name, desired }) => {
@@ -233,11 +237,17 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
 
   /** An application that is home, and that no person changed by hand, has its first records, listeners, workers and capacity. */
   'as-it-was': ({ stage, world, app, setup, fail }) => {
-    const list = (): string[] => listResources(world, app, setup['scalingPolicies'] === true || 'load' in setup);
+    const doCountsVary = setup['scalingPolicies'] === true || 'load' in setup || servesBoth(app.config);
+    // Where both regions have users, Muster gives back only the minimums.
+    const list = (): string[] =>
+      listResources(world, app, doCountsVary).map((line) =>
+        servesBoth(app.config) ? line.replace(/( scales from \d+) to \d+$/, '$1') : line,
+      );
     const first = list();
     return {
       onEnd: ({ routedTo, servedIn }, operation) => {
         if (stage.isMovedAway(app) || operation !== undefined || stage.isChangedByHand()) return;
+        if (isLeftOut(stage.listOperations(app))) return;
         // A failback that ended between the writer's move and the users' has not brought the application home.
         const last = stage.listOperations(app).findLast(({ noReturn }) => noReturn !== undefined);
         const isHalfWay = last?.plan.kind === 'failback' && last.ended?.outcome !== 'succeeded';

@@ -23,6 +23,11 @@ function withHomeCheck({ armed: _, ...app }: ApplicationConfig): ApplicationConf
   };
 }
 
+export const withPaging = (config: Config, region: string): Config => ({
+  ...config,
+  paging: config.paging ?? { topicArn: `arn:aws:sns:${region}:${config.account ?? ACCOUNT}:muster-pages` },
+});
+
 function changeApplication(
   config: Config,
   name: string,
@@ -30,8 +35,7 @@ function changeApplication(
 ): Config {
   const app = config.applications[name];
   if (app === undefined) throw new Error(`muster.yaml has no application ${name}`);
-  const paging = config.paging ?? { topicArn: `arn:aws:sns:${app.standby}:${config.account ?? ACCOUNT}:muster-pages` };
-  return { ...config, paging, applications: { ...config.applications, [name]: change(app) } };
+  return { ...withPaging(config, app.standby), applications: { ...config.applications, [name]: change(app) } };
 }
 
 /** Adds only what `muster.yaml` lacks. */

@@ -2,7 +2,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { onCall } from '../../world/people.ts';
 import type { World } from '../../world/world.ts';
 import { approveIfCounted, askInDialog, confirmRetry, isInTime, startDrill } from '../actions.ts';
-import type { PauseChoice, Script } from '../scenario.ts';
+import type { PauseChoice, RehearsedKind, Script } from '../scenario.ts';
 import { hasField, isRefusal, offers } from '../seen.ts';
 import { lastOf } from './failback.ts';
 import { answersFor, atTerminal, done } from './without-slack.ts';
@@ -10,7 +10,11 @@ import { answersFor, atTerminal, done } from './without-slack.ts';
 export interface Asked {
   /** People let users in when Muster asks about missing capacity. */
   readonly skipsCapacity?: true;
-  readonly command: 'promote' | 'failback' | 'drill';
+  readonly command: RehearsedKind;
+  /** What people type after `/dr`, if that opens an operation of another name or needs more words. */
+  readonly typed?: string;
+  /** People abort the operation when a step pauses. */
+  readonly abortsWhenPaused?: true;
   /** People ask for the move as a live drill. */
   readonly isLiveDrill?: true;
   readonly application: string;
@@ -30,8 +34,8 @@ export interface Member {
   decide(world: World, asked: Pick<Asked, 'application' | 'region'>, choice: PauseChoice): Promise<void>;
 }
 
-const formatRequest = ({ command, application, isLiveDrill }: Asked): string =>
-  isLiveDrill ? `drill ${application} live` : `${command} ${application}`;
+const formatRequest = ({ command, application, isLiveDrill, typed }: Asked): string =>
+  typed ?? (isLiveDrill ? `drill ${application} live` : `${command} ${application}`);
 
 const inSlack = (user: string, isApprover: boolean): Member => ({
   isApprover,

@@ -99,6 +99,11 @@ async function finish(world: World, script: Script, asked: Asked, roles: Roles):
     const paused = [...(now()?.steps.values() ?? [])].filter(({ status }) => status === 'paused');
     const isPaused = paused.length > 0;
     const hadCommands = paused.some(({ pause }) => pause?.commands !== undefined);
+    if (isPaused && asked.abortsWhenPaused) {
+      await roles.requester.decide(world, asked, 'abort');
+      await watchFor(world, `the abort of the ${asked.command}`, isOver, 600);
+      return false;
+    }
     // The requester cannot decide that alone.
     const [another] = roles.others;
     if (isRetried || !isPaused || another === undefined) break;

@@ -26,8 +26,8 @@ const idsOf = (steps: readonly { readonly id: string }[]): string[] => steps.map
 
 describe('the parts of every operation', () => {
   test('there are these kinds, each with a flow', () => {
-    expect(OPERATION_KINDS).toEqual(['promote', 'failback', 'self-test', 'unfence', 'drill']);
-    expect(Object.keys(OPERATION_DEFINITIONS).sort()).toEqual(['drill', 'failback', 'promote', 'self-test', 'unfence']);
+    expect(OPERATION_KINDS).toEqual(['promote', 'failback', 'self-test', 'unfence', 'drill', 'take-out', 'put-back']);
+    expect(Object.keys(OPERATION_DEFINITIONS).sort()).toEqual(OPERATION_KINDS.toSorted());
   });
 
   test('the flows have their steps, in order', () => {
@@ -67,6 +67,7 @@ describe('the parts of every operation', () => {
       'preflight',
       'promote-database',
       'recreate-home',
+      'set-rotation',
       'snapshot-stale',
       'unfence',
     ]);
@@ -144,9 +145,9 @@ describe('the description of a step in a plan', () => {
 
   test('only the steps with a call that nothing brings back may verify votes, and preflight for a move without one', () => {
     const steps = STEP_DEFINITIONS.filter(({ permissions }) => permissions.includes('verify-votes'));
-    expect(idsOf(steps)).toEqual(['preflight', 'promote-database', 'delete-stale', 'unfence']);
+    expect(idsOf(steps)).toEqual(['preflight', 'promote-database', 'delete-stale', 'unfence', 'set-rotation']);
     const calling = STEP_DEFINITIONS.filter(({ id, ownStepPoint: point }) =>
-      /noReturn: true|destroysResource: true/.test(
+      /noReturn: true|destroysResource: true|needsVerifiedVotes: \(\) => true/.test(
         readFileSync(
           new URL(`../../../lambdas/steps/${point === undefined ? id : 'own'}/step.ts`, import.meta.url),
           'utf8',

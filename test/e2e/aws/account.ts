@@ -10,9 +10,11 @@ import {
   getBalancerName,
   getClusterId,
   HOME,
+  REGIONS,
   type Region,
   SHOP_NAME,
   STANDBY,
+  STANDBY_CHECK_ID,
   type Strategy,
   ZONE_ID,
 } from '../shop.ts';
@@ -32,7 +34,7 @@ export async function createAccount(
 ): Promise<Readonly<Record<Region, Balancer>>> {
   await (database === 'rds-replica' ? createReplica() : createGlobalCluster());
   await createZone(strategy);
-  return { [HOME]: await createSide(HOME, 2), [STANDBY]: await createSide(STANDBY, 1) };
+  return { [HOME]: await createSide(HOME, strategy === 'weighted' ? 1 : 2), [STANDBY]: await createSide(STANDBY, 1) };
 }
 
 async function createZone(strategy: Strategy): Promise<void> {
@@ -40,10 +42,37 @@ async function createZone(strategy: Strategy): Promise<void> {
   await route53.createHostedZone({ Name: 'example.com', CallerReference: 'zone' });
   // Muster's stack Stop brings the records of its strategy.
   if (strategy === 'stop') return;
+  if (strategy === 'weighted') return createWeightedSets(route53);
   const AliasTarget = { DNSName: getBalancerName(HOME), HostedZoneId: 'Z2P70J7EXAMPLE', EvaluateTargetHealth: true };
   await route53.changeResourceRecordSets({
     HostedZoneId: ZONE_ID,
     ChangeBatch: { Changes: [{ Action: 'CREATE', ResourceRecordSet: { Name: SHOP_NAME, Type: 'A', AliasTarget } }] },
+  });
+}
+
+async function createWeightedSets(route53: Route53): Promise<void> {
+  await route53.createHealthCheck({
+    CallerReference: STANDBY_CHECK_ID,
+    HealthCheckConfig: {
+      Type: 'HTTPS',
+      FullyQualifiedDomainName: getBalancerName(STANDBY),
+      Port: 443,
+      ResourcePath: '/healthz',
+      RequestInterval: 10,
+      FailureThreshold: 3,
+    },
+  });
+  const sets = REGIONS.map((region) => ({
+    Name: SHOP_NAME,
+    Type: 'A' as const,
+    SetIdentifier: region,
+    Weight: 1,
+    AliasTarget: { DNSName: getBalancerName(region), HostedZoneId: 'Z2P70J7EXAMPLE', EvaluateTargetHealth: true },
+    ...(region === STANDBY && { HealthCheckId: STANDBY_CHECK_ID }),
+  }));
+  await route53.changeResourceRecordSets({
+    HostedZoneId: ZONE_ID,
+    ChangeBatch: { Changes: sets.map((ResourceRecordSet) => ({ Action: 'CREATE', ResourceRecordSet })) },
   });
 }
 

@@ -122,6 +122,15 @@ def fix_ids():
     from moto.moto_api._internal import mock_random
     from moto.route53 import models
     models.create_route53_zone_id = lambda **_: 'Z0OUTSIDE'
+    create_check = models.Route53Backend.create_health_check
+
+    def create_named_check(self, caller_reference, health_check_args):
+        check = create_check(self, caller_reference, health_check_args)
+        if caller_reference.startswith('00000000-'):
+            self.health_checks[caller_reference] = self.health_checks.pop(check.id)
+            check.id = caller_reference
+        return check
+    models.Route53Backend.create_health_check = create_named_check
     with_fixed_id = mock.patch.object(mock_random, 'get_random_hex', lambda *_, **__: '0123456789abcdef')
     for name in 'create_load_balancer', 'create_target_group', 'create_listener':
         setattr(ELBv2Backend, name, with_fixed_id(getattr(ELBv2Backend, name)))

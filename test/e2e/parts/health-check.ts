@@ -10,10 +10,15 @@ export interface HealthCheck {
   isHealthy: boolean;
 }
 
-/** Starts the checkers of a deployed health check. They begin as if they had asked a home that is active. */
-export function startHealthCheck(route53: Route53, HealthCheckId: string, onChange: () => unknown): HealthCheck {
+/** Starts the checkers of a deployed health check. `isAnswered`: what they have found so far. */
+export function startHealthCheck(
+  route53: Route53,
+  HealthCheckId: string,
+  isAnswered: boolean,
+  onChange: () => unknown,
+): HealthCheck {
   const check: HealthCheck = { isHealthy: true };
-  const checkers = Array.from({ length: CHECKERS }, () => ({ isAnswered: false, contrary: 0 }));
+  const checkers = Array.from({ length: CHECKERS }, () => ({ isAnswered, contrary: 0 }));
 
   async function probe(checker: (typeof checkers)[number]): Promise<void> {
     const config = (await route53.getHealthCheck({ HealthCheckId })).HealthCheck?.HealthCheckConfig;
@@ -23,7 +28,7 @@ export function startHealthCheck(route53: Route53, HealthCheckId: string, onChan
     checker.contrary = (answer?.ok ?? false) === checker.isAnswered ? 0 : checker.contrary + 1;
     if (checker.contrary >= (config?.FailureThreshold ?? 3))
       [checker.isAnswered, checker.contrary] = [!checker.isAnswered, 0];
-    const isUp = config?.Disabled === true || checkers.some(({ isAnswered }) => isAnswered);
+    const isUp = config?.Disabled === true || checkers.some((one) => one.isAnswered);
     const isHealthy = isUp !== (config?.Inverted === true);
     if (isHealthy === check.isHealthy) return;
     check.isHealthy = isHealthy;

@@ -42,6 +42,7 @@ export async function startRegion(
   balancer: Balancer,
   front: Front,
   faults: Faults,
+  databaseRegion = region,
 ): Promise<RegionState> {
   const ecs = new ECS(getDirectOptions(region));
   const elb = new ElasticLoadBalancingV2(getDirectOptions(region));
@@ -66,7 +67,7 @@ export async function startRegion(
     for (const { child } of surplus) child.kill();
     for (const { address } of surplus) await elb.deregisterTargets(nameTarget(address));
     while (state.tasks.length < desired) {
-      const task = await startTask(region, getAddress(region, 10 + started++), password);
+      const task = await startTask(region, getAddress(region, 10 + started++), databaseRegion, password);
       state.tasks.push(task);
       await elb.registerTargets(nameTarget(task.address));
     }
@@ -80,12 +81,12 @@ export async function startRegion(
   return state;
 }
 
-async function startTask(region: Region, address: string, password: string): Promise<Task> {
+async function startTask(region: Region, address: string, databaseRegion: Region, password: string): Promise<Task> {
   const child = spawn(process.execPath, [APPLICATION], {
     env: {
       HOST: address,
       AWS_REGION: region,
-      DATABASE_HOST: getDatabaseAddress(region),
+      DATABASE_HOST: getDatabaseAddress(databaseRegion),
       DATABASE_PASSWORD: password,
       DATABASE_CA: readCertificate().cert,
     },

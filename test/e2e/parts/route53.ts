@@ -13,19 +13,22 @@ export async function listAliases(): Promise<readonly ResourceRecordSet[]> {
   return ResourceRecordSets.filter(({ Type }) => Type === 'A');
 }
 
-/** Route 53's data plane: the name server answers by moto's aliases, and a failover pair follows its health check. */
+/** Route 53's data plane: the name server answers by moto's aliases, and follows their health checks. Healthy weighted sets take turns. */
 export function startRoute53(publish: PublishZone, front: Front): void {
   const checks = new Map<string, HealthCheck>();
-  let published = '';
+  let [published, turn] = ['', 0];
   const update = serialize(async () => {
     const sets = await listAliases();
-    for (const { HealthCheckId: id } of sets)
-      if (id !== undefined && !checks.has(id)) checks.set(id, startHealthCheck(route53, id, update));
+    // No flag answers while home is active. A weighted set's check asks a load balancer that serves.
+    for (const { HealthCheckId: id, Weight } of sets)
+      if (id !== undefined && !checks.has(id))
+        checks.set(id, startHealthCheck(route53, id, Weight !== undefined, update));
     const isHealthy = ({ HealthCheckId = '' }: ResourceRecordSet): boolean =>
       checks.get(HealthCheckId)?.isHealthy ?? true;
     const rank = (set: ResourceRecordSet): number => (set.Failover === 'SECONDARY' ? 1 : isHealthy(set) ? 2 : 0);
     // Of the sets of one name, the last one stays in the map.
-    const addresses = new Map(sets.toSorted((one, other) => rank(one) - rank(other)).flatMap(resolveAlias));
+    const inTurn = turn % 2 === 1 && sets.some(({ Weight }) => Weight) ? sets.toReversed() : sets;
+    const addresses = new Map(inTurn.toSorted((one, other) => rank(one) - rank(other)).flatMap(resolveAlias));
     const answers = [...addresses]
       .map(([name, address]) => `${name} is ${address}`)
       .sort()
@@ -36,7 +39,11 @@ export function startRoute53(publish: PublishZone, front: Front): void {
     publish(addresses);
   });
   front.calls.on('answered', ({ service, action }) => service === 'route53' && !action.startsWith('GET') && update());
-  void repeat(30_000, update);
+  // A turn outlasts the resolver's cache.
+  void repeat(30_000, () => {
+    turn += 1;
+    return update();
+  });
 }
 
 function resolveAlias({ Name = '', AliasTarget }: ResourceRecordSet): readonly (readonly [string, string])[] {

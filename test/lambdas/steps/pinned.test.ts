@@ -213,6 +213,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   ],
   confirm: ['read-view'],
   unfence: ['read-lock', 'verify-votes'],
+  'set-rotation': ['set-rotation', 'verify-votes'],
   'test-record': ['read-records', 'make-test-record'],
   'health-checks': [],
   'smoke-tests': ['run-smoke-tests'],

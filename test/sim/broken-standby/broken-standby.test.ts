@@ -25,12 +25,13 @@ import {
   withNames,
 } from './account.ts';
 import { ARMED_IN_VAIN, arm, changeHomeCheck, WITH_TABLE } from './armed.ts';
+import { BROKEN_ROTATIONS } from './both-regions.ts';
 import { changeRules, DIFFERENCES, HOME_DATABASE } from './differences.ts';
 import { BROKEN_DRIVERS } from './drivers.ts';
 import { MISSING_PARTS } from './missing-parts.ts';
 
 /** The ways in which a standby can be broken without anyone noticing. */
-const BREAKS = [...MISSING_PARTS, ...DIFFERENCES, ...ARMED_IN_VAIN, ...BROKEN_DRIVERS];
+const BREAKS = [...MISSING_PARTS, ...DIFFERENCES, ...BROKEN_ROTATIONS, ...ARMED_IN_VAIN, ...BROKEN_DRIVERS];
 
 const listProblems = async (id: ReadinessCheckId, setup: Break[2]) =>
   (await checkAccount(setup, getReadinessCheck(id).run)).filter((outcome) => outcome.verdict !== 'pass');

@@ -1,6 +1,7 @@
 import { ignoreAbsent, type ReadAws, type ReadinessCheck } from '../../../checks/check.ts';
 import {
   checkVcpuQuota,
+  combineRegionCounts,
   hasSameHomeAndAccount,
   type LoadReader,
   listAppsSharingQuotas,
@@ -49,8 +50,9 @@ export const ECS_LOAD_READER: LoadReader = {
     const services = listEcsServices(app).filter(({ config }) => config.name === name);
     const described = await Promise.all(services.map((service) => ignoreAbsent(readEcsService(read, service))));
     // A daemon takes no count.
-    return Math.max(
-      ...described.map((service) => (service?.schedulingStrategy === 'DAEMON' ? 0 : (service?.desiredCount ?? 0))),
+    return combineRegionCounts(
+      app,
+      described.map((service) => (service?.schedulingStrategy === 'DAEMON' ? 0 : (service?.desiredCount ?? 0))),
     );
   },
   readGrowthShareInQuota: async ({ app, fleet, read }, serviceName, getCount) => {

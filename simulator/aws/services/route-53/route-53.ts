@@ -13,6 +13,7 @@ import { Checks } from './checks.ts';
 import { type AwsName, Propagation, type Route53Links } from './links.ts';
 import { fqdn } from './names.ts';
 import { zoneOperations } from './operations.ts';
+import { regionOfResolver } from './places.ts';
 import type { NameServer, Zone } from './records.ts';
 import { TargetHealth } from './target-health.ts';
 import type { DnsView } from './view.ts';
@@ -36,6 +37,8 @@ export interface Route53 {
   hasCheck(healthCheckId: string): boolean;
   healthy(healthCheckId: string, at_ms: number): boolean;
   nameServers(): readonly NameServer[];
+  /** A public resolver answers from the site that is nearest to its caller. Call it before the first question. */
+  placeResolver(resolver: string, region: string): void;
   /** `from` names the resolver that asks. Left out, the answer is that for an unknown resolver. */
   authoritativeAnswer(name: string, type: string, at_ms: number, from?: string): Answer;
   resolverAnswer(resolver: string, name: string, type: string, at_ms: number): CachedAnswer;
@@ -53,7 +56,8 @@ export function createRoute53(links: Route53Links): Route53 {
     return links.awsName(bare.replace(/^dualstack\./, ''), at_ms);
   };
   const targets = new TargetHealth((name) => awsName(name)?.healthy ?? true);
-  const view = createView(links, { zones, checks, targets, awsName });
+  const resolverPlaces = new Map<string, string>();
+  const view = createView(links, { zones, checks, targets, awsName, resolverPlaces });
   const rules = {
     aliasZoneOf: (name: string) => awsName(name)?.hostedZoneId,
     healthCheckExists: (id: string) => checks.find(id) !== undefined,
@@ -84,6 +88,7 @@ export function createRoute53(links: Route53Links): Route53 {
     touch,
     recover: () => propagation.recover(),
     deleteCheck: (id) => checks.delete(id),
+    placeResolver: (resolver, region) => void resolverPlaces.set(resolver, `platform/${region}`),
     hasCheck: (id) => checks.find(id) !== undefined,
     healthy: (id, at_ms) => checks.healthy(id, at_ms),
     nameServers: () => zones.all().flatMap((zone) => (zone.isPrivate ? [] : zone.nameServers)),
@@ -97,10 +102,14 @@ interface Parts {
   readonly zones: Zones;
   readonly checks: Checks;
   readonly targets: TargetHealth;
+  readonly resolverPlaces: ReadonlyMap<string, string>;
   readonly awsName: (name: string, at_ms: number) => AwsName | undefined;
 }
 
-function createView({ clock, random }: Route53Links, { zones, checks, targets, awsName }: Parts): DnsView {
+function createView(
+  { clock, random }: Route53Links,
+  { zones, checks, targets, awsName, resolverPlaces }: Parts,
+): DnsView {
   return {
     start_ms: clock.now_ms(),
     now_ms: () => clock.now_ms(),
@@ -112,6 +121,7 @@ function createView({ clock, random }: Route53Links, { zones, checks, targets, a
       const published = zones.all().flatMap((zone) => zone.published.map((entry) => entry.at_ms));
       return [...new Set([...published, ...checks.instants(), ...targets.instants()])].sort((a, b) => a - b);
     },
+    locate: (resolver) => regionOfResolver(resolverPlaces.get(resolver) ?? resolver),
     draw: (name) => random.split(`draw/${name}`).next(),
   };
 }

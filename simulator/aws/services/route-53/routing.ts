@@ -3,7 +3,7 @@
  * Amazon Route 53 chooses records when health checking is configured".
  */
 import { fqdn } from './names.ts';
-import { distance, placeOf, regionOfResolver } from './places.ts';
+import { distance, placeOf } from './places.ts';
 import { policyOf, type RecordSet } from './records.ts';
 import { type Lookup, MAX_DEPTH } from './view.ts';
 
@@ -55,7 +55,7 @@ function failover(lookup: Lookup, sets: readonly RecordSet[]): RecordSet | undef
 }
 
 function nearest(lookup: Lookup, sets: readonly RecordSet[]): RecordSet | undefined {
-  const from = regionOfResolver(lookup.salt);
+  const from = lookup.view.locate(lookup.salt);
   const away = (set: RecordSet): number => distance(from, set.Region ?? from);
   return firstHealthy(
     lookup,
@@ -65,7 +65,7 @@ function nearest(lookup: Lookup, sets: readonly RecordSet[]): RecordSet | undefi
 
 /** The most specific location first; a broader one where it is unhealthy. Without a match there is no answer. */
 function located(lookup: Lookup, sets: readonly RecordSet[]): RecordSet | undefined {
-  const { country, subdivision, continent } = placeOf(regionOfResolver(lookup.salt));
+  const { country, subdivision, continent } = placeOf(lookup.view.locate(lookup.salt));
   const fits = ({ GeoLocation: at }: RecordSet): number => {
     if (at?.SubdivisionCode !== undefined)
       return at.CountryCode === country && at.SubdivisionCode === subdivision ? 4 : 0;

@@ -12,6 +12,8 @@ export interface DnsView {
   external(dnsName: string, at_ms: number): readonly string[] | undefined;
   /** Every instant at which some answer may have changed, oldest first. */
   instants(): readonly number[];
+  /** The region in or near which a resolver stands. */
+  locate(resolver: string): string;
   /** A number in [0, 1) that belongs to `name`. */
   draw(name: string): number;
 }

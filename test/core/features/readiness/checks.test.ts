@@ -19,11 +19,16 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
   return actions;
 }
 
-// The example has no Auto Scaling group (ec2.test.ts), no steps of its own (own-steps.test.ts), and is not armed.
+// The example has no Auto Scaling group (ec2.test.ts), no steps of its own (own-steps.test.ts), is not armed, and serves from home.
 describe.each(
   READINESS_CHECK_IDS.filter(
     (id) =>
-      id !== 'launch-templates' && id !== 'own-steps' && id !== 'read-replica' && id !== 'isolation' && id !== 'armed',
+      id !== 'launch-templates' &&
+      id !== 'own-steps' &&
+      id !== 'read-replica' &&
+      id !== 'isolation' &&
+      id !== 'armed' &&
+      id !== 'both-regions',
   ),
 )('%s', (id) => {
   const check = getReadinessCheck(id);

@@ -83,13 +83,15 @@ describe('an execution', () => {
       failback: { executions: [{ name: 'failback-blog-1' }] },
       unfence: {},
       drill: {},
+      'take-out': {},
+      'put-back': {},
     };
     const calls = fakeAws({
       ListExecutions: ({ stateMachineArn }: { stateMachineArn: string }) =>
-        running[stateMachineArn.split('-').at(-1) ?? ''] ?? no('AccessDeniedException'),
+        running[stateMachineArn.split(':muster-').at(-1) ?? ''] ?? no('AccessDeniedException'),
     });
     expect(await listRunningOperations(environment)).toEqual([ID, 'failback-blog-1']);
-    expect(calls.map(({ input }) => input['statusFilter'])).toEqual(['RUNNING', 'RUNNING', 'RUNNING', 'RUNNING']);
+    expect(calls.map(({ input }) => input['statusFilter'])).toEqual(Object.keys(running).map(() => 'RUNNING'));
   });
   test('runs in no machine that is not deployed yet; a machine that cannot be asked is not an idle one', async () => {
     fakeAws({ ListExecutions: no('StateMachineDoesNotExist') });

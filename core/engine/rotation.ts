@@ -1,0 +1,53 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
+import { getRunMode } from '../plan/live-drill.ts';
+import { isMoveFromHome } from '../plan/plan.ts';
+import { hasReachedGoal } from './goal-state.ts';
+import { findIntentHolder, isSuccessfulMove } from './intent.ts';
+import type { Operation } from './operation.ts';
+import type { StepId } from './steps.ts';
+
+const hasActed = ({ steps }: Operation, step: StepId): boolean => (steps.get(step)?.acts.length ?? 0) > 0;
+
+/** Returns whether a take-out or a put-back has changed the pin, or found it changed. Its capacity then stays. */
+export const hasSetRotation = (operation: Operation): boolean =>
+  operation.notes.some(({ note }) => note.kind === 'rotation-set') ||
+  (operation.plan.rotation !== undefined && operation.noReturn !== undefined);
+
+/** Returns the take-out that no put-back has followed. The pin itself is the state: people may have changed it by hand. Pure. */
+export function findStandingTakeOut(newestFirst: readonly Operation[]): Operation | undefined {
+  const newest = newestFirst.find(hasSetRotation);
+  return newest?.plan.rotation?.isOut ? newest : undefined;
+}
+
+/** Returns whether the newest move of the record sets has led all users to the standby. Pure. */
+export function areUsersPromoted(newestFirst: readonly Operation[]): boolean {
+  const hasMovedUsers = (move: Operation): boolean =>
+    isSuccessfulMove(move) ||
+    hasReachedGoal(move, 'switch-traffic') ||
+    // From the first call of a failback, home has users again.
+    (!isMoveFromHome(move.plan) && hasActed(move, 'switch-traffic'));
+  const move = newestFirst.find(hasMovedUsers);
+  return move !== undefined && isMoveFromHome(move.plan);
+}
+
+/** Returns the put-back or failback since which both regions serve, and when its bake ends. Undefined if anything newer changed that. Pure. */
+export function findReturnToBothRegions(
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+): { readonly operation: Operation; readonly bakeEnd_ms: number } | undefined {
+  const intentHolder = findIntentHolder(newestFirst);
+  const operation = newestFirst.find((candidate) => candidate === intentHolder || hasSetRotation(candidate));
+  if (!servesBoth(app) || operation?.ended?.outcome !== 'succeeded') return undefined;
+  if (operation.plan.rotation?.isOut || isMoveFromHome(operation.plan)) return undefined;
+  return { operation, bakeEnd_ms: Date.parse(operation.ended.at) + app.bake_minutes * 60_000 };
+}
+
+/** Returns whether one region has the capacity of both, so that the sum of their counts is no load. Pure. */
+export function hasRaisedCounts(newestFirst: readonly Operation[], app: ApplicationConfig, now_ms: number): boolean {
+  const [newest] = newestFirst;
+  if (newest !== undefined && newest.ended === undefined && getRunMode(newest.plan) !== 'rehearsal') return true;
+  const intentHolder = findIntentHolder(newestFirst);
+  if (intentHolder === undefined && !newestFirst.some(hasSetRotation)) return false;
+  return now_ms < (findReturnToBothRegions(newestFirst, app)?.bakeEnd_ms ?? Number.POSITIVE_INFINITY);
+}

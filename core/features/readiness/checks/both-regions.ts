@@ -1,0 +1,118 @@
+import * as v from 'valibot';
+import { isLocationRouting, isTargetInSourceRegion } from '../../../aws/record-sets.ts';
+import { getStandbyCheckId, servesBoth } from '../../../base/config/serves.ts';
+import type { Side } from '../../../base/side.ts';
+import { SIDES } from '../../../base/side.ts';
+import type { CheckContext, CheckOutcome, ReadAws, ReadinessCheck } from '../../../checks/check.ts';
+import { fail, PASS, warn } from '../../../checks/check.ts';
+import { firstItemSchema } from '../../../checks/response-schemas.ts';
+import { readTrafficRecords } from '../../../traffic/read-records.ts';
+import { readHealthCheck } from '../../../traffic/record-health.ts';
+import { formatRotationCommand } from '../../../traffic/rotation.ts';
+
+export const bothRegionsCheck: ReadinessCheck = {
+  id: 'both-regions',
+  title: 'What both regions need to serve users at once',
+  why: 'With serves: both, the standby has users every day. They must be able to write, and a take-out must be able to move them.',
+  run: async (context) =>
+    servesBoth(context.app) ? [...(await checkPin(context)), ...(await checkWriteForwarding(context)), PASS] : [],
+};
+
+const PinSchema = v.object({ Disabled: v.optional(v.boolean(), false), Inverted: v.optional(v.boolean(), false) });
+
+export const readStandbyCheck = (read: ReadAws, healthCheckId: string): Promise<v.InferOutput<typeof PinSchema>> =>
+  readHealthCheck(read, healthCheckId, PinSchema);
+
+async function checkPin({ app, appName, read }: CheckContext): Promise<readonly CheckOutcome[]> {
+  const id = getStandbyCheckId(app) ?? '';
+  const { Disabled, Inverted } = await readStandbyCheck(read, id);
+  if (Disabled && Inverted)
+    return [
+      warn(
+        `out ${id}`,
+        `${app.standby} is OUT, so ${app.home} has all users`,
+        `when it is healthy: /dr put-back ${appName}`,
+      ),
+    ];
+  if (Inverted)
+    return [
+      fail(
+        `inverted ${id}`,
+        `the health check ${id} is inverted, and a put-back would leave it not inverted`,
+        'use a health check that passes while the standby is healthy',
+      ),
+    ];
+  return Disabled
+    ? [
+        warn(
+          `disabled ${id}`,
+          `the health check ${id} is disabled, so users stay in ${app.standby} when it fails`,
+          formatRotationCommand(id, false),
+        ),
+      ]
+    : [];
+}
+
+async function checkWriteForwarding({
+  app,
+  isIntendedInStandby,
+  read,
+}: CheckContext): Promise<readonly CheckOutcome[]> {
+  const { database, standby } = app;
+  if (database.kind !== 'aurora-global' || database.writesThrough !== 'cluster' || isIntendedInStandby === true)
+    return [];
+  const { GlobalWriteForwardingStatus: status } = await read({
+    action: 'rds:DescribeDBClusters',
+    region: standby,
+    input: { DBClusterIdentifier: database.standby },
+    schema: firstItemSchema(
+      'DBClusters',
+      v.object({ GlobalWriteForwardingStatus: v.optional(v.string(), 'disabled') }),
+    ),
+    ifMissing: {
+      what: `there is no database cluster ${database.standby} in ${standby}`,
+      fix: 'fix database in muster.yaml',
+    },
+  });
+  const what = `users in ${standby} cannot write: tasks use their own cluster (writesThrough: cluster), and write forwarding of ${database.standby} is ${status}`;
+  const fix = `aws rds modify-db-cluster --region ${standby} --db-cluster-identifier ${database.standby} --enable-global-write-forwarding`;
+  return status === 'enabled' ? [] : [fail(`no-forwarding ${database.standby}`, what, fix)];
+}
+
+/** Only doctor runs it, because no change of AWS ends the first warning. */
+export const servesCheck: ReadinessCheck = {
+  id: null,
+  title: 'serves against the record sets',
+  why: 'Without serves: both, a promote starts the tasks of one region for all users, and no one is paged for the region that Muster’s resolvers do not lead to.',
+  run: async ({ app, read }) => {
+    const { home, standby, traffic } = app;
+    if (servesBoth(app)) {
+      const what = `if all of ${standby} is lost, so is Muster: Route 53 moves its users, and only the scaling of ${home} adds tasks for them`;
+      return [
+        warn(
+          'standby-lost',
+          what,
+          `let ${home} scale up to active.max by itself, and keep the runbook at hand (docs/guides/both-regions.md)`,
+        ),
+      ];
+    }
+    if (traffic.strategy !== 'record') return [];
+    const sets = await readTrafficRecords(read, app);
+    const hasUsers = (side: Side): boolean =>
+      sets.some(
+        ({ routing = '', target }) =>
+          (isLocationRouting(routing) || /^weight [1-9]/.test(routing)) &&
+          isTargetInSourceRegion(target, { home: traffic[side] }),
+      );
+    const what = `${traffic.record} sends users to both regions, and Muster treats it as if only ${home} served`;
+    return SIDES.every(hasUsers)
+      ? [
+          warn(
+            'serves-both',
+            what,
+            'set serves: both and traffic.standbyCheckId in muster.yaml (docs/guides/both-regions.md)',
+          ),
+        ]
+      : [];
+  },
+};

@@ -1,0 +1,222 @@
+import { ROUTE_53_REGION } from '../aws/record-sets.ts';
+import { getAccessStackName } from '../base/access.ts';
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { getStandbyCheckId } from '../base/config/serves.ts';
+import type { OperationKind } from '../base/kinds.ts';
+import { known, unknown } from '../base/observed.ts';
+import type { Refusal } from '../base/refusals.ts';
+import { refuse } from '../base/refusals.ts';
+import type { Result } from '../base/result.ts';
+import { err, ok } from '../base/result.ts';
+import { formatCount } from '../base/units.ts';
+import { getComputeRules } from '../compute/kinds.ts';
+import { listTakeOutProblems } from '../traffic/rotation.ts';
+import { assessMove } from './assess-move.ts';
+import { getSourceLoad, isStandbyOut } from './both-regions.ts';
+import { isWorkerService } from './capacity-calls.ts';
+import { doChecksPass, getChecks } from './checks.ts';
+import { toHomeFacts } from './home.ts';
+import { getPlannedCapacity, listLoadNotices, planLoad, toLoadFacts } from './load.ts';
+import { canWriteIfRoutedTo, getApplicationAnswer } from './placement.ts';
+import type { Plan, PlanFacts, PlanResult } from './plan.ts';
+import { toScaleInFacts } from './scale-in.ts';
+import { toPlacement } from './to-placement.ts';
+import type { Topology } from './topology.ts';
+
+type Rotation = NonNullable<Plan['rotation']>;
+
+/** Plans to send all users home, or returns why not. No writer moves, and no task stops. Pure. */
+export function planTakeOut(
+  application: string,
+  app: ApplicationConfig,
+  topology: Topology,
+  termsHash?: string,
+): PlanResult {
+  const { home, standby } = app;
+  const rotation = planRotation(application, app, topology, true);
+  if (!rotation.ok) return rotation;
+  const refusal = findTakeOutRefusal(application, app, topology);
+  if (refusal !== undefined) return err(refusal);
+  const load = topology.draftLoad ?? planLoad(app, topology.loadSamples, getSourceLoad(app, topology, 'standby'));
+  const capacity = app.services.flatMap((service) =>
+    isWorkerService(service) ? [] : { service: service.name, ...getPlannedCapacity(service, load) },
+  );
+  const growth = formatGrowth(app, topology, capacity);
+  if (growth === undefined && isStandbyOut(topology) && !topology.isReplanning)
+    return err(
+      refuse('already-out', { region: standby, advice: `When it is healthy, type \`/dr put-back ${application}\`.` }),
+    );
+  const loadNotices = listLoadNotices(load);
+  const warnings = [
+    ...listApiWarnings(topology),
+    ...listUncheckedWarnings(app, topology, home),
+    ...(app.steps?.capacity === undefined
+      ? []
+      : [`Your own step for capacity does not run. Make sure that ${home} can take all users.`]),
+    ...loadNotices.warnings,
+  ];
+  return ok({
+    plan: buildPlan('take-out', application, home, rotation.value, capacity, termsHash),
+    facts: {
+      ...buildFacts(
+        topology,
+        `${growth ?? ''}No data is lost. If ${home} fails too, Route 53 uses both regions again.`,
+      ),
+      ...toLoadFacts(load),
+      notices: [
+        ...warnings,
+        ...loadNotices.notices,
+        `The tasks in ${standby} keep running. To send users there again, run \`/dr put-back ${application}\`.`,
+      ],
+      warnings,
+    },
+  });
+}
+
+/** Plans to send users to the standby again, or returns why not. Pure. */
+export function planPutBack(
+  application: string,
+  app: ApplicationConfig,
+  topology: Topology,
+  termsHash?: string,
+): PlanResult {
+  const { home, standby } = app;
+  const rotation = planRotation(application, app, topology, false);
+  if (!rotation.ok) return rotation;
+  // After a pin was removed by hand, the put-back still gives back the minimum that the take-out has raised.
+  const mayBeOut =
+    isStandbyOut(topology) || topology.rotationHistory?.wasTakenOut === true || topology.isStandbyOut?.known === false;
+  if (!mayBeOut && !topology.isReplanning) return err(refuse('nothing-to-put-back', { application }));
+  const answer = getApplicationAnswer(toPlacement(topology, app), standby);
+  const warnings = [
+    ...(answer.known && !doChecksPass(getChecks(answer.value))
+      ? [`${standby} still fails (${answer.value.detail}). Muster sends no users there until it passes.`]
+      : []),
+    ...listApiWarnings(topology),
+    ...listUncheckedWarnings(app, topology, standby),
+  ];
+  const bakeNotices =
+    app.services.length === 0
+      ? []
+      : [
+          `${home} keeps its minimum for ${formatCount(app.bake_minutes, 'minute')}. Then both regions get idle.min, and their scaling sets the count.`,
+        ];
+  return ok({
+    plan: buildPlan('put-back', application, standby, rotation.value, [], termsHash),
+    facts: {
+      ...buildFacts(topology, `Muster checks ${standby} first. No data is lost.`),
+      ...toScaleInFacts(app, topology),
+      notices: [...warnings, ...bakeNotices],
+      warnings,
+    },
+  });
+}
+
+export const refuseServesHome = (application: string, { standby }: ApplicationConfig): Refusal =>
+  refuse('serves-home', { application, standby });
+
+function planRotation(
+  application: string,
+  app: ApplicationConfig,
+  { accessError }: Topology,
+  isOut: boolean,
+): Result<Rotation, Refusal> {
+  const healthCheckId = getStandbyCheckId(app);
+  if (healthCheckId === undefined) return err(refuseServesHome(application, app));
+  const account = app.account?.id ?? '';
+  return accessError === undefined
+    ? ok({ region: app.standby, healthCheckId, isOut })
+    : err(refuse('account-closed', { account, why: accessError, stack: getAccessStackName(account) }));
+}
+
+/** Returns a refusal if home cannot take all users, or if the pin would not send them there. */
+function findTakeOutRefusal(application: string, app: ApplicationConfig, topology: Topology): Refusal | undefined {
+  const { home, standby } = app;
+  const placement = toPlacement(topology, app);
+  const refuseLastRegion = (why: string, advice: string): Refusal =>
+    refuse('last-region', { application, region: standby, why, advice });
+  if (
+    topology.intendedRegion === standby ||
+    (placement.writer?.known === true && placement.writer.value.region === standby)
+  )
+    return refuseLastRegion(
+      `${home} is out since a promote`,
+      `When ${home} is healthy, type \`/dr put-back ${application}\` first.`,
+    );
+  const move = { from: standby, to: home, needs: [] };
+  const [objection] = assessMove(app, move, {
+    placement,
+    earlier: { ...topology.earlier, passedWhilePassive: [home] },
+  }).objections;
+  const canWrite = canWriteIfRoutedTo(placement, home);
+  if (objection !== undefined || (canWrite.known && !canWrite.value))
+    return refuseLastRegion(
+      objection?.says ?? `Users could not write in ${home}`,
+      `\`/dr status ${application}\` shows both regions. If only ${home} fails, type \`/dr take-out ${application} ${home}\`.`,
+    );
+  const [problem] = topology.recordSets?.known ? listTakeOutProblems(app, topology.recordSets.value) : [];
+  return problem === undefined ? undefined : refuse('record-not-pinnable', { why: problem });
+}
+
+/** `us-east-2 grows from 6 to 12 tasks first. ` Undefined if home has that capacity. */
+function formatGrowth(
+  app: ApplicationConfig,
+  { homeServices }: Topology,
+  capacity: Plan['capacity'],
+): string | undefined {
+  const counts = app.services.flatMap((service, index) => {
+    const [wanted, observed] = [capacity.find((entry) => entry.service === service.name), homeServices[index]];
+    if (wanted === undefined || (observed?.known && observed.value.isDaemon)) return [];
+    const now = observed?.known ? observed.value.desired : undefined;
+    return { now, next: Math.max(now ?? 0, wanted.desired), noun: getComputeRules(service).countNoun };
+  });
+  if (counts.every(({ now, next }) => now === next)) return undefined;
+  const sum = (key: 'now' | 'next'): number => counts.reduce((total, count) => total + (count[key] ?? 0), 0);
+  const fromText = counts.some(({ now }) => now === undefined) ? '' : `from ${sum('now')} `;
+  return `${app.home} grows ${fromText}to ${formatCount(sum('next'), counts[0]?.noun ?? 'task')} first. `;
+}
+
+const listApiWarnings = ({ isStandbyOut: pin }: Topology): readonly string[] =>
+  pin?.known === false
+    ? [`Route 53’s API in ${ROUTE_53_REGION} does not answer, and Muster waits for it. ${pin.why}.`]
+    : [];
+
+function listUncheckedWarnings(app: ApplicationConfig, topology: Topology, region: string): readonly string[] {
+  const answer = getApplicationAnswer(toPlacement(topology, app), region);
+  return answer.known
+    ? []
+    : [`The application in ${region} was not checked. Muster pauses unless it can check it: ${answer.why}.`];
+}
+
+const buildPlan = (
+  kind: OperationKind,
+  application: string,
+  region: string,
+  rotation: Rotation,
+  capacity: Plan['capacity'],
+  termsHash: string | undefined,
+): Plan => ({
+  version: 1,
+  kind,
+  application,
+  from: region,
+  to: region,
+  database: { method: 'none' },
+  forced: false,
+  capacity,
+  traffic: { strategy: 'none', record: '', target: '' },
+  maxLoss_s: 0,
+  rotation,
+  ...(termsHash === undefined ? {} : { terms: termsHash }),
+});
+
+const buildFacts = ({ at, home }: Topology, why: string): Omit<PlanFacts, 'notices'> => ({
+  observedAt: at,
+  verdict: home.verdict,
+  home: toHomeFacts(home),
+  why,
+  lag: unknown('no writer is moved'),
+  expectedLoss_s: known(0),
+  writesAcross: null,
+  expectedDowntime_s: [0, 0],
+});

@@ -1,0 +1,22 @@
+import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
+import type { StepDefinition } from '../../engine/step-definition.ts';
+import { describeReversibleStep, describeUnneededStep, STEP_DEFAULTS } from '../../engine/step-definition.ts';
+import { STEP_RULES } from '../../engine/steps.ts';
+
+export const setRotation: StepDefinition<'set-rotation'> = {
+  ...STEP_DEFAULTS,
+  ...STEP_RULES['set-rotation'],
+  id: 'set-rotation',
+  comment: 'Checks the region that gains users, and pins or unpins the health check of the standby.',
+  side: 'to',
+  permissions: ['set-rotation', 'verify-votes'],
+  getTypicalDuration_s: () => [120, 200],
+  describe: ({ rotation, to }) =>
+    rotation === undefined
+      ? describeUnneededStep('only one region serves')
+      : describeReversibleStep(
+          ROUTE_53_REGION,
+          ['route53:UpdateHealthCheck'],
+          `${rotation.isOut ? 'pins' : 'unpins'} the health check of ${rotation.region} once ${to} passes its checks, and waits for resolvers; it writes no record`,
+        ),
+};

@@ -1,0 +1,53 @@
+import type { DatabaseObserved } from '../../aws/topology.ts';
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { Observed } from '../../base/observed.ts';
+import type { Side } from '../../base/side.ts';
+import { doChecksPass, doChecksPassMore, doHalfOfChecksPass, getChecks } from '../../plan/checks.ts';
+import type { HealthAnswer } from '../../plan/placement.ts';
+import { toClusterPlacement, toWriterPlacement } from '../../plan/to-placement.ts';
+
+/** What is asked right before the pin changes. */
+export interface RotationEvidence extends Readonly<Record<Side, Observed<HealthAnswer>>> {
+  /** As the standby's RDS describes it. Undefined if there is none. */
+  readonly database: Observed<DatabaseObserved> | undefined;
+}
+
+/** Returns why the region that gains users must not get them, or undefined if it may. Pure. */
+export function findRotationObstacle(
+  app: ApplicationConfig,
+  isOut: boolean,
+  evidence: RotationEvidence,
+): string | undefined {
+  const side = isOut ? 'home' : 'standby';
+  const answer = evidence[side];
+  if (!answer.known) return `the application in ${app[side]} cannot be checked (${answer.why})`;
+  const checks = getChecks(answer.value);
+  // A home that fails a little is still better for the users of a standby that fails far more.
+  const isBetter =
+    isOut &&
+    evidence.standby.known &&
+    doHalfOfChecksPass(checks) &&
+    doChecksPassMore(checks, getChecks(evidence.standby.value));
+  if (!doChecksPass(checks) && !isBetter) return `the application fails in ${app[side]} (${answer.value.detail})`;
+  const { database } = evidence;
+  if (database === undefined) return undefined;
+  if (!isOut) return findFollowerProblem(app, database);
+  // The standby's RDS may be a part of what fails there.
+  return database.known && toWriterPlacement(database.value, app).region !== app.home
+    ? `the database’s writer is not in ${app.home}`
+    : undefined;
+}
+
+function findFollowerProblem(app: ApplicationConfig, database: Observed<DatabaseObserved>): string | undefined {
+  const subject = `the database in ${app.standby}`;
+  if (!database.known) return `${subject} cannot be seen (${database.why})`;
+  const { members, standbyCluster } = database.value;
+  if (!standbyCluster.known) return `${subject} cannot be seen (${standbyCluster.why})`;
+  const writer = toWriterPlacement(database.value, app);
+  const member = members.find(({ region }) => region === app.standby);
+  if (writer.region !== app.home || writer.hasNoFollower || member?.synchronization === 'pending-resync')
+    return `${subject} does not follow the writer in ${app.home}`;
+  const { isDown, status } = toClusterPlacement(standbyCluster.value);
+  if (isDown) return `${subject} does not work (${status})`;
+  return writer.takesRemoteWrites ? undefined : `${subject} does not forward writes to ${app.home}`;
+}

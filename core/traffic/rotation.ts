@@ -1,0 +1,68 @@
+import { listRecordNames } from '../aws/alias.ts';
+import type { RecordSetSummary } from '../aws/record-sets.ts';
+import { isTargetInSourceRegion } from '../aws/record-sets.ts';
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { getStandbyCheckId } from '../base/config/serves.ts';
+import { groupBy } from '../base/group-by.ts';
+import { normalizeHostName } from '../base/host-names.ts';
+import type { Side } from '../base/side.ts';
+
+/** Returns why a pin of the standby's health check would not send all users home, one sentence each. Pure. */
+export function listTakeOutProblems(app: ApplicationConfig, sets: readonly RecordSetSummary[]): readonly string[] {
+  const checkId = getStandbyCheckId(app);
+  return listRoutedGroups(app, sets).flatMap(({ label, home, standby, all }) => [
+    ...(home.length === 0 ? [`${label} has no record set that leads to ${app.home}`] : []),
+    ...(standby.length === 0 ? [`${label} has no record set that leads to ${app.standby}`] : []),
+    ...standby
+      .filter(({ healthCheckId }) => healthCheckId !== checkId)
+      .map(
+        (set) =>
+          `${formatSet(set)} lacks the health check ${checkId} (traffic.standbyCheckId), so a take-out would not move its users`,
+      ),
+    ...standby
+      .filter(({ isDefaultLocation }) => isDefaultLocation)
+      .map((set) => `${formatSet(set)} is the default location, so Route 53 has no other set for its users`),
+    ...all
+      .filter((set) => !standby.includes(set) && set.healthCheckId === checkId)
+      .map((set) => `${formatSet(set)} has the standby’s health check ${checkId}, so a take-out would hit it too`),
+  ]);
+}
+
+/** Returns home's sets that Route 53 goes on answering with while home fails. Pure. */
+export const listUncheckedHomeSetProblems = (
+  app: ApplicationConfig,
+  sets: readonly RecordSetSummary[],
+): readonly string[] =>
+  listRoutedGroups(app, sets)
+    .flatMap(({ home }) => home)
+    .filter(({ healthCheckId, evaluatesHealth }) => healthCheckId === undefined && evaluatesHealth !== true)
+    .map(
+      (set) =>
+        `${formatSet(set)} has neither a health check nor EvaluateTargetHealth, so its users stay when ${app.home} fails`,
+    );
+
+const formatSet = ({ name, type, setIdentifier }: RecordSetSummary): string =>
+  `the record set ${name} (${type}${setIdentifier === undefined ? '' : `, '${setIdentifier}'`})`;
+
+interface RoutedGroup extends Readonly<Record<Side | 'all', readonly RecordSetSummary[]>> {
+  readonly label: string;
+}
+
+/** Route 53 chooses among the sets of one name and type. A name that leads to another name of the application follows it. */
+function listRoutedGroups({ traffic }: ApplicationConfig, sets: readonly RecordSetSummary[]): readonly RoutedGroup[] {
+  const ownNames = listRecordNames(traffic).map(normalizeHostName);
+  const directSets = sets.filter(({ target }) => !ownNames.includes(target));
+  return [...groupBy(directSets, ({ name, type }) => `${name} (${type})`)].map(([label, all]) => {
+    const leadingTo = (side: Side) =>
+      all.filter(({ target }) => isTargetInSourceRegion(target, { home: traffic[side] }));
+    return { label, all, home: leadingTo('home'), standby: leadingTo('standby') };
+  });
+}
+
+/** Returns the command that takes the standby out, or puts it back, without Muster. */
+export const formatRotationCommand = (healthCheckId: string, isOut: boolean): string =>
+  `aws route53 update-health-check --health-check-id ${healthCheckId} ${isOut ? '--disabled --inverted' : '--no-disabled --no-inverted'}`;
+
+/** The sentence for status, reminders and dialogs while the standby's health check is pinned. */
+export const formatStandbyOut = (application: string, standby: string): string =>
+  `${standby} is OUT: \`/dr put-back ${application}\``;

@@ -1,0 +1,35 @@
+import { getStandbyCheckId, servesBoth } from '../../core/base/config/serves.ts';
+import type { DeploymentTarget } from '../deployment-target.ts';
+import { buildGlobalArn } from '../deployment-target.ts';
+import { allowDatabaseAccess } from './database-kinds.ts';
+import type { Grant } from './grant.ts';
+import { grantIfAnyResource, listApplications } from './grant.ts';
+
+const allowOnStandbyChecks = (deployment: DeploymentTarget, sid: string, action: string): readonly Grant[] =>
+  grantIfAnyResource({
+    sid,
+    actions: [action],
+    resources: listApplications(deployment)
+      .flatMap((app) => getStandbyCheckId(app) ?? [])
+      .map((id) => buildGlobalArn('route53', `healthcheck/${id}`)),
+  });
+
+/** The right to see whether the standby of an application with `serves: both` is out. */
+export const allowReadRotation = (deployment: DeploymentTarget): readonly Grant[] =>
+  allowOnStandbyChecks(deployment, 'SeeStandbyChecks', 'route53:GetHealthCheck');
+
+/** The rights of `set-rotation`. It has none to applications that serve from one region. */
+export function allowSetRotation(deployment: DeploymentTarget): readonly Grant[] {
+  const { scopedConfig } = deployment;
+  const applications = Object.fromEntries(
+    Object.entries(scopedConfig.applications).filter(([, app]) => servesBoth(app)),
+  );
+  return [
+    ...allowReadRotation(deployment),
+    ...allowOnStandbyChecks(deployment, 'PinStandbyChecks', 'route53:UpdateHealthCheck'),
+    ...allowDatabaseAccess(
+      'readMembers',
+      'readParts',
+    )({ ...deployment, scopedConfig: { ...scopedConfig, applications } }),
+  ];
+}

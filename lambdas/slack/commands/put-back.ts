@@ -1,0 +1,20 @@
+import { servesBoth } from '../../../core/base/config/serves.ts';
+import { findIntentHolder, isSuccessfulMove } from '../../../core/engine/intent.ts';
+import { isMoveFromHome } from '../../../core/plan/plan.ts';
+import { refuseServesHome } from '../../../core/plan/rotation.ts';
+import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
+import type { CommandHandler } from './handler.ts';
+import { showRefusal } from './respond.ts';
+import { showPlan } from './show-plan.ts';
+
+/** `/dr put-back`: shows the plan that puts the standby back, or after a promote the failback. Starts nothing. */
+export const handlePutBack: CommandHandler<'put-back'> = async (context, command, request) => {
+  const { application } = command;
+  const app = context.config.applications[application];
+  if (app === undefined) throw new Error(`there is no application ${application}`);
+  if (!servesBoth(app)) return showRefusal(context, request, refuseServesHome(application, app));
+  const intentHolder = findIntentHolder((await loadOperationsBackTo(context.ledger, application)).operations);
+  const isHomeOut =
+    intentHolder !== undefined && (isMoveFromHome(intentHolder.plan) || !isSuccessfulMove(intentHolder));
+  return showPlan(context, isHomeOut ? { ...command, name: 'failback' } : command, request);
+};

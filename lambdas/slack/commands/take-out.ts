@@ -1,0 +1,55 @@
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { servesBoth } from '../../../core/base/config/serves.ts';
+import type { Refusal } from '../../../core/base/refusals.ts';
+import { refuse } from '../../../core/base/refusals.ts';
+import { doChecksPass, getChecks } from '../../../core/plan/checks.ts';
+import { refuseServesHome } from '../../../core/plan/rotation.ts';
+import { sanitizeWord } from '../../../core/slack/command-arguments.ts';
+import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
+import { probeHealth } from '../../plan/observe-front-doors.ts';
+import { observeStandbyPin } from '../../traffic/rotation.ts';
+import type { CommandHandler } from './handler.ts';
+import { showRefusal } from './respond.ts';
+import { showPlan } from './show-plan.ts';
+
+/** `/dr take-out`: shows the plan that takes the standby out, or the promote that takes home out. Starts nothing. */
+export const handleTakeOut: CommandHandler<'take-out'> = async (context, command, request) => {
+  const { application, region, reason } = command;
+  const app = context.config.applications[application];
+  if (app === undefined) throw new Error(`there is no application ${application}`);
+  if (!servesBoth(app)) return showRefusal(context, request, refuseServesHome(application, app));
+  if (region === app.standby) return showPlan(context, command, request);
+  const { home, standby } = app;
+  if (region !== home) {
+    const why =
+      region === ''
+        ? '`/dr take-out` needs the region to take out'
+        : `${application} does not run in \`${sanitizeWord(region)}\``;
+    return showRefusal(context, request, refuse('region-missing', { application, home, standby, why }));
+  }
+  const refusal = await checkStandbyCanTakeOver(application, app);
+  return refusal === undefined
+    ? showPlan(context, { name: 'promote', application, reason }, request)
+    : showRefusal(context, request, refusal);
+};
+
+/** Returns a refusal if home serves and the standby does not. If home fails, the promote's own assessment decides. */
+async function checkStandbyCanTakeOver(application: string, app: ApplicationConfig): Promise<Refusal | undefined> {
+  const { checkCount, home_ms } = INTERACTIVE_LIMITS;
+  const [home, standby, pin] = await Promise.all([
+    probeHealth(app, 'home', home_ms, checkCount),
+    probeHealth(app, 'standby', home_ms, checkCount),
+    observeStandbyPin(app, home_ms),
+  ]);
+  if (!home.known || !doChecksPass(getChecks(home.value))) return undefined;
+  const refuseLastRegion = (why: string, advice: string): Refusal =>
+    refuse('last-region', { application, region: app.home, why, advice });
+  if (pin?.known === true && pin.value)
+    return refuseLastRegion(`${app.standby} is OUT`, `Type \`/dr put-back ${application}\` first.`);
+  return standby.known && standby.value.result !== 'ok'
+    ? refuseLastRegion(
+        `The application fails in ${app.standby} (${standby.value.detail})`,
+        `To take that one out, type \`/dr take-out ${application} ${app.standby}\`.`,
+      )
+    : undefined;
+}

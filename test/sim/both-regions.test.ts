@@ -1,0 +1,92 @@
+import { expect, test } from 'vitest';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import type { Routing } from '../../core/base/config/traffic.ts';
+import { HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
+import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
+import { withBothRegions } from '../../sandbox/rehearsal/scenarios/both-regions.ts';
+import { recordTraffic } from '../../sandbox/rehearsal/scenarios/routing.ts';
+import { getShopScenario } from './both-regions.ts';
+import { playScenario } from './runs.ts';
+
+const example = await loadConfigOrExample();
+const BOTH = [HOME, STANDBY];
+
+const play = async (name: string, change = withBothRegions) =>
+  (await playScenario(getShopScenario(example, name, change), '1')).result;
+
+type Result = Awaited<ReturnType<typeof play>>;
+
+const findWeb = ({ world }: Result, side: string) =>
+  world.services.find(({ region, service }) => region === side && service === 'web');
+const listMinimums = (result: Result) => BOTH.map((region) => findWeb(result, region)?.min);
+
+test('a take-out scales home out before it pins, and changes no record or database', async () => {
+  const result = await play('standby-fails');
+  expect(result).toMatchObject({
+    outcome: 'succeeded',
+    world: { writerRegion: HOME, userRegions: [HOME], pinned: true },
+  });
+  expect(result.alerts.join()).toContain(`/dr take-out shop ${STANDBY}`);
+  expect(BOTH.map((region) => findWeb(result, region)?.running)).toEqual([6, 3]);
+  const changes = result.calls
+    .map(({ action }) => action)
+    .filter((action) => /^(Update[SH]|Change|Failover|Switchover)/.test(action));
+  expect([...new Set(changes)]).toEqual(['UpdateService', 'UpdateHealthCheck']);
+});
+
+test('the last region that serves stays in', async () =>
+  expect(await play('last-region')).toMatchObject({
+    outcome: 'refused',
+    world: { userRegions: [STANDBY], pinned: false },
+  }));
+
+test('after a put-back and its bake, both regions have users and the idle minimum', async () => {
+  const result = await play('standby-recovers');
+  expect(result).toMatchObject({ outcome: 'succeeded', world: { userRegions: BOTH, pinned: false } });
+  expect(listMinimums(result)).toEqual([2, 2]);
+});
+
+test('a standby that still fails stays out', async () =>
+  expect(await play('standby-still-fails')).toMatchObject({
+    outcome: 'aborted',
+    world: { userRegions: [HOME], pinned: true },
+  }));
+
+test('a failback does not undo a take-out', async () =>
+  expect(await play('standby-is-out')).toMatchObject({
+    outcome: 'refused',
+    refusal: expect.stringContaining('/dr put-back shop'),
+  }));
+
+test('a promote starts the tasks of both regions, although no resolver has led home', async () => {
+  const result = await play('both-home-fails');
+  expect(result).toMatchObject({ outcome: 'succeeded', world: { writerRegion: STANDBY, userRegions: [STANDBY] } });
+  expect(findWeb(result, STANDBY)?.running).toBe(20);
+});
+
+test('after a promote, the put-back is a failback that restores the records and the minimums', async () => {
+  const result = await play('both-way-back');
+  expect(result).toMatchObject({
+    kind: 'failback',
+    outcome: 'succeeded',
+    world: { writerRegion: HOME, userRegions: BOTH },
+  });
+  expect(result.records.after).toEqual(result.records.before);
+  expect(listMinimums(result)).toEqual([2, 2]);
+});
+
+test.each<[Routing, Partial<ApplicationConfig>]>([
+  ['weighted', { services: [], database: { kind: 'none' }, data: [{ kind: 'dynamodb-table', name: 'carts' }] }],
+  ['geolocation', {}],
+])('%s records get their users back too', async (routing, keys) => {
+  const change = (config: Config): Config =>
+    withBothRegions(
+      changeShop(config, (shop) => ({ ...shop, ...keys, traffic: { ...recordTraffic(shop.traffic), routing } })),
+    );
+  expect(await play('standby-recovers', change)).toMatchObject({
+    kind: 'put-back',
+    outcome: 'succeeded',
+    world: { userRegions: BOTH },
+  });
+});
