@@ -81,5 +81,9 @@ test('the messages and the status of a move out and home use no word of Aurora',
   expect(JSON.stringify(unfence)).toContain('Muster fences the standby of shop');
   expect(words).toContain('Its storage limit in GiB rose from 200 to 209');
   expect(words).toMatch(/new database was created without enhanced monitoring with the role watch/);
-  expect(words).toMatch(/NO STANDBY.*reboot-db-instance.*gives up after 30 minutes/);
+  const wholeEnd = world
+    .person(CHEN)
+    .messages()
+    .findLast(({ text, thread_ts }) => !thread_ts && text.startsWith('DONE'));
+  expect(wholeEnd?.text).toMatch(/NO STANDBY.*reboot-db-instance.*gives up after 30 minutes/);
 });

@@ -52,7 +52,7 @@ export function renderDetailsModal(view: DetailsView): ModalView {
   const resultLines = isDrill ? formatEndedLines(operation, ended, config) : formatResultLines(operation, ended);
   const messageLink = messageUrl === undefined ? '' : ` · <${messageUrl}|its message and thread>`;
   const blocks = [
-    ...packSections(title, resultLines, 2),
+    ...packSections(title, [...(view.isOutdated ? ['At its end:'] : []), ...resultLines], 2),
     divider,
     ...(isDrill ? renderChecks(operation) : renderToDos(view)),
     ...renderConsoleLinks(operation),

@@ -38,7 +38,7 @@ export function explainFollowUp(followUp: FollowUp, app: ApplicationConfig): Exp
         };
       return followUp.isAtRisk
         ? { lines: ['Its name begins with `rds:unplanned-global-failover`.'], commands: listCopyCommands(app, region) }
-        : explain('Aurora saves them when the region is back, but it may not. The thread says what happened.');
+        : explain('Aurora tries that when the region is back, and may fail. Muster says in the thread how it went.');
     case 'pin':
       return explain(
         'Until Route 53’s API answers, only that file keeps users in the standby. If you delete it, they are sent back.',

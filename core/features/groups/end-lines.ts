@@ -35,6 +35,12 @@ export function formatGroupEndLines(
   ].flatMap((line) => (line ? [line] : []));
 }
 
+/** Returns whether the lines of a group's message need people, for the notification that leads to them. */
+export function formatActionHint(lines: readonly string[]): string {
+  if (lines.some((line) => line.startsWith('*Do this now'))) return ' *You have something to do now.*';
+  return lines.some((line) => line.startsWith(NOTHING_NEEDED_TEXT)) ? ` ${NOTHING_NEEDED_TEXT}` : '';
+}
+
 const isInstruction = ({ sort }: LeftItem): boolean => sort === 'do' || sort === 'later';
 
 const withName = (item: LeftItem, { application }: Operation): LeftItem =>

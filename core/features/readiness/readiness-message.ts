@@ -135,8 +135,10 @@ function formatFinding(finding: ReadinessFinding, history: readonly ReadinessSna
   return `${VERDICT_EMOJI[verdict]} *${quoteText(what, 400)}*, since ${formatSlackDateTime(firstSeenAt)}.${lastSeenNote}${flappingNote} ${why}\n      ${formatFix(fix)}`;
 }
 
-const formatFix = (fix: string): string =>
-  /^(aws|npx) /.test(fix) ? `Fix: \`${escapeInline(fix)}\`` : `Fix: ${quoteText(fix, 600)}`;
+function formatFix(fix: string): string {
+  if (fix.startsWith('nothing: it is asked again')) return 'Muster asks again within the hour.';
+  return /^(aws|npx) /.test(fix) ? `Fix: \`${escapeInline(fix)}\`` : `Fix: ${quoteText(fix, 600)}`;
+}
 
 /** With many applications, only the failures are shown, and where to read the rest. */
 const MAX_FAILURES_IN_SUMMARY = 3;

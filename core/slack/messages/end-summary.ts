@@ -111,8 +111,10 @@ export function renderEndNotification(operation: Operation, ended: OperationEnd,
   const [label, title] = [formatStateLabel(operation, phase), formatShortTitle(plan, true)];
   const mentions = formatRootMentionPrefix(operation, config, phase);
   const { headlines } = summarizeEnd(operation, ended, config);
+  const { hasVerdict, dialogTitle } = KIND_TRAITS[plan.kind];
   // Only the result of a successful move says by itself what has ended.
   const needsTitle = ended.outcome !== 'succeeded' || !isMove(plan);
+  const shortTitle = hasVerdict ? `${dialogTitle} of ${plan.application}` : title;
   const body = `${mentions}${headlines.join(headlines.at(-1) === NOTHING_NEEDED_TEXT ? ' ' : '\n')}`;
   const { users } = getRootMessageClaims(operation, phase);
   const text = replaceSlackDatesWithUtc(`${label}: ${title}. ${body}`)
@@ -122,7 +124,7 @@ export function renderEndNotification(operation: Operation, ended: OperationEnd,
     text: truncateMrkdwn(text, SLACK_LIMITS.text),
     blocks: [
       withClaims(
-        renderUnfoldedSection(needsTitle ? `*${label} · ${title}*\n${body}` : prefixIfDrill(plan, body)),
+        renderUnfoldedSection(needsTitle ? `*${label} · ${shortTitle}*\n${body}` : prefixIfDrill(plan, body)),
         users === undefined ? {} : { users },
       ),
       ...actions([renderButton(operation, DETAILS_ACTION, 'Open')]),

@@ -50,7 +50,7 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
     case 'asking':
       return formatApprovalLines(operation, config, phase);
     case 'decided':
-      return [formatDecision(config, phase), ...userLines];
+      return [...userLines, formatDecision(config, phase)];
     case 'aborting':
       return [
         `${formatPersonName(config, phase.by)} aborted it: ${quoteText(phase.reason, 200) || 'no reason given'}.`,

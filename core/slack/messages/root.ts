@@ -58,12 +58,15 @@ export function renderRootMessage(
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
     withClaims((end ? renderUnfoldedSection : section)(topLines.join('\n')), getRootMessageClaims(operation, phase)),
-    ...(end === undefined || end.advice.length === 0 ? [] : [renderUnfoldedSection(end.advice.join('\n'))]),
+    ...(end?.advice ?? []).map(renderUnfoldedSection),
     ...buttons,
     ...nextDecisionLines.map((line) => context(line)),
-    ...(phase.phase === 'ended' ? renderMoveBackButton(operation, now) : []),
     ...(phase.phase === 'ended'
-      ? mergeButtonRows([...renderEndButtons(operation), ...(hasReport(operation) ? renderEndBlocks(operation) : [])])
+      ? mergeButtonRows([
+          ...renderMoveBackButton(operation, now),
+          ...renderEndButtons(operation),
+          ...(hasReport(operation) ? renderEndBlocks(operation) : []),
+        ])
       : []),
     ...renderStepOverview(operation, phase),
     context(footer),

@@ -4,6 +4,7 @@ import type { GroupRequest } from '../../../core/engine/group-request.ts';
 import { type LedgerEvent, toEvents } from '../../../core/engine/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
+import { formatActionHint } from '../../../core/features/groups/end-lines.ts';
 import { getGroupStatus, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { formatMemberLines, formatMemberSummaryLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
 import { listGroupNotices } from '../../../core/features/groups/notices.ts';
@@ -22,7 +23,7 @@ import { POST_INTERVAL_MS } from '../../slack/notify/update-thread.ts';
 import { findRootMessage } from '../../slack/notify/view.ts';
 import type { MessageRef, SlackResult } from '../../slack/slack.ts';
 import { runAllToEnd } from './concurrency.ts';
-import { askInThread, closeAnsweredQuestions, type GroupQuestion } from './questions.ts';
+import { askInThread, type GroupQuestion, updateGroupQuestions } from './questions.ts';
 
 /** The members of a group ask one question within so many seconds. Its first post waits for all: no edit notifies. */
 const QUESTION_BATCH_WINDOW_S = 15;
@@ -50,9 +51,16 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     return;
   const status = getGroupStatus(view);
   const message = renderGroupMessage(view, status);
+  const hasChanged = deps.publishedCache.get(group.id)?.renderedJson !== JSON.stringify(message);
   let root = await postOrUpdateRootMessage(deps, group, message, previousRoot);
   const notifications = firstSnapshot.viewEvents.filter((event) => event.type === 'group-notified');
-  await closeAnsweredQuestions(deps, firstSnapshot.operation.id, firstSnapshot.viewEvents, status.notificationKeys);
+  await updateGroupQuestions(
+    deps,
+    firstSnapshot.operation.id,
+    firstSnapshot.viewEvents,
+    status.notificationKeys,
+    hasChanged ? message.blocks : undefined,
+  );
   let question: GroupQuestion | undefined;
   /** Sends nothing while people know of one of the keys. A key that comes right after the others is the same news. */
   const notifyOnce = async (keys: readonly string[], send: (dedupeKey: string) => Promise<unknown>): Promise<void> => {
@@ -94,7 +102,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const isNewlyPostedInChannel = root.channel === config.slack.channel && root.ts !== previousRoot?.ts;
   const mentions = formatMentionPrefix(status.peopleToNotify, 8);
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
-    const text = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]} <${formatMessageUrl(root)}|Open its message>.`;
+    const text = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]}${formatActionHint(status.lines)} <${formatMessageUrl(root)}|Open its message>.`;
     if (!isNewlyPostedInChannel && status.buttons.length > 0)
       question = await askInThread(deps, root, { text, blocks: message.blocks }, `${dedupeKey}/0`);
     if (!isNewlyPostedInChannel && question === undefined) await replyInThread([text], dedupeKey, true);

@@ -21,20 +21,29 @@ export async function askInThread(
   return undefined;
 }
 
-/** Takes the buttons from the questions that have none of the `openKeys`. `id` is the group's first member. */
-export async function closeAnsweredQuestions(
+/**
+ * Takes the buttons from the questions that have none of the `openKeys`. The others get the `newBlocks` of the group's
+ * message, if it has changed. `id` is the group's first member.
+ */
+export async function updateGroupQuestions(
   { slack, ledger }: PublishDependencies,
   id: string,
   viewEvents: readonly LedgerEvent[],
   openKeys: readonly string[],
+  newBlocks: Message['blocks'] | undefined,
 ): Promise<void> {
   const closedTs = viewEvents.flatMap(({ type, data }) => (type === 'question-closed' ? [data.ts] : []));
-  const answered = viewEvents.flatMap(({ type, data }) =>
-    type === 'group-notified' && !data.keys.some((key) => openKeys.includes(key)) ? (data.question ?? []) : [],
-  );
-  for (const { text, ...messageRef } of answered.filter(({ ts }) => !closedTs.includes(ts))) {
-    const result = await slack.updateMessage(messageRef, { text: `*This question is closed.* ${text}`, blocks: [] });
+  for (const { type, data } of viewEvents) {
+    if (type !== 'group-notified' || data.question === undefined || closedTs.includes(data.question.ts)) continue;
+    const { text, ...messageRef } = data.question;
+    const isOpen = data.keys.some((key) => openKeys.includes(key));
+    const message = isOpen
+      ? newBlocks && { text, blocks: newBlocks }
+      : { text: `*This question is closed.* ${text}`, blocks: [] };
+    if (message === undefined) continue;
+    const result = await slack.updateMessage(messageRef, message);
     if (!result.ok && result.failure.kind !== 'rejected') throw new SlackCallError('update a question', result.failure);
+    if (isOpen) continue;
     await ledger.append(ledger.view(id), () => ({
       type: 'question-closed',
       by: 'muster',
