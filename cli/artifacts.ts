@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { stringify } from 'yaml';
 import type { Config } from '../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../core/base/kinds.ts';
+import { withoutApplicationNames } from '../core/config/application-names.ts';
 import { parseConfig } from '../core/config/parse.ts';
 import { unbindSwitchFunctions } from '../core/config/switches.ts';
 import { embedConfigInBundle } from '../infra/bundles.ts';
@@ -63,7 +64,7 @@ async function loadChangedDeployment(
   scenarioName: string,
   transport: SdkTransport,
 ): Promise<LoadedDeployment> {
-  const yamlText = stringify(unbindSwitchFunctions(config), { aliasDuplicateObjects: false });
+  const yamlText = stringify(unbindSwitchFunctions(withoutApplicationNames(config)), { aliasDuplicateObjects: false });
   const validConfig = requireValidConfig(parseConfig(yamlText), scenarioName);
   return { config: validConfig, artifacts: await loadArtifacts(validConfig, transport) };
 }

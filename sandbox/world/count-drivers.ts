@@ -29,12 +29,14 @@ export function deployCountDrivers(config: Config, { bundles, constants = {} }: 
 
 /** Gives the team's count drivers in a region a handler with this body. By default they obey. */
 export function deployStandIns(app: ApplicationConfig, { id, lambda }: Account, region: string, body?: string): void {
-  const url = `https://${id}.${region}.${STAND_IN_DOMAIN}/`;
-  const obey = `return (await fetch('${url}', { method: 'POST', body: JSON.stringify(event) })).json();`;
-  const source = `exports.handler = async (event) => { ${body ?? obey} };`;
+  const source = `exports.handler = async (event) => { ${body ?? formatObeyingCode(id)} };`;
   for (const name of app.services.flatMap((one) => (one.kind === 'function' ? Object.values(one.function) : [])))
     lambda.define(region, { ...FUNCTION_DEFAULTS, name, source, timeout_s: 30, memory_mb: 256, environment: {} });
 }
+
+/** Returns the body of a handler that passes a count's event on to the simulated system. */
+export const formatObeyingCode = (accountId: string): string =>
+  `return (await fetch('https://${accountId}.' + process.env.AWS_REGION + '.${STAND_IN_DOMAIN}/', { method: 'POST', body: JSON.stringify(event) })).json();`;
 
 const STAND_IN_DOMAIN = 'own-services.test';
 

@@ -3,6 +3,7 @@ import type { SwitchFunctions } from '../../core/base/config/switches.ts';
 import type { SwitchAnswer, SwitchEvent } from '../../core/drivers/protocol.ts';
 import type { FaultPoint } from '../../simulator/aws/faults.ts';
 import type { Accounts } from './accounts.ts';
+import { formatObeyingCode } from './count-drivers.ts';
 
 /** Stand-ins for the switch drivers of teams, which obey. */
 export interface SwitchStandIns {
@@ -63,9 +64,10 @@ export function createSwitchStandIns(
     );
     const observeCode = `${JSON.stringify(answers)}[event.application + '/' + event.name]`;
     for (const { functions } of standIns) {
-      const { lambda } = accounts.of(config.applications[functions.application] ?? {});
+      const { id, lambda } = accounts.of(config.applications[functions.application] ?? {});
       for (const name of [functions.observe, functions.set]) {
-        const source = `exports.handler = async (event) => event.do === 'set' ? {} : ${name === functions.observe ? observeCode : '{}'};`;
+        // The same function may be the driver of a service, whose events name a region.
+        const source = `exports.handler = async (event) => { if (event.region) ${formatObeyingCode(id)} return event.do === 'set' ? {} : ${name === functions.observe ? observeCode : '{}'}; };`;
         const options = {
           name,
           source,

@@ -193,6 +193,7 @@ export function createWorld(options: WorldOptions): World {
     caller: { name: 'seed', region: where },
   });
   seedApplications(config, accounts, flag.host, changes, callIn);
+  deployCountDrivers(config, artifacts, accounts);
   const standIns = createSwitchStandIns(config, accounts, onEffect);
   const applications = createApplications(
     config,
@@ -268,7 +269,6 @@ export function createWorld(options: WorldOptions): World {
   seedWorkers(config, accounts, callIn);
   seedDrills(config, accounts);
   seedOwnFunctions(config, accounts);
-  deployCountDrivers(config, artifacts, accounts);
   const ownCalls = answerOwnCalls({ config, accounts, clock, onArrival }, changes.ownAnswers ?? {});
   seedStores(config, accounts, changes);
   seedDatabaseKeys(config, accounts);

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { COUNT_DRIVER_SCRIPT } from '../../core/compute/driver-script.ts';
+import { withoutApplicationNames } from '../../core/config/application-names.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withDriver } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
 import { hasCli } from '../sim/aws-terminal.ts';
@@ -44,7 +45,9 @@ test.runIf(hasCli && hasDig)(
       ...shop,
       services: shop.services.map((one) => withDriver(one.name === 'web' ? 'eks' : 'function', one)),
     }));
-    const { world, run, state, pass } = await openTerminal(stringify(config, { aliasDuplicateObjects: false }));
+    const { world, run, state, pass } = await openTerminal(
+      stringify(withoutApplicationNames(config), { aliasDuplicateObjects: false }),
+    );
     world.lose('us-east-1');
     expect(await run('promote-dr.sh', [], ['us-west-2'])).toEqual({
       code: 0,

@@ -18,7 +18,6 @@ export const COMPUTE_DESCRIPTIONS = {
       '{home,standby}.vpc.securityGroups': "Security groups that the cluster's endpoint lets in on port 443.",
       'function.observe': 'The Lambda function that tells how much runs. It has this name in both regions.',
       'function.set': 'The Lambda function that changes the count. It has this name in both regions.',
-      application: "Leave it out. Muster sets it to the application's name, which the driver's events carry.",
       '{home,standby}.targetGroupArn':
         "The load balancer's target group. With it, Muster waits for tasks that are healthy behind the load balancer; without it, for running tasks.",
       'active.{min,desired,max}': 'Capacity of the region that serves users. People approve it with the plan.',

@@ -25,14 +25,9 @@ const capacityEntries = {
   /** The capacity of the region that stands by. */
   idle: CapacitySchema,
 };
-const driverEntries = {
-  ...capacityEntries,
-  worker: v.optional(booleanSchema, false),
-  /** `withApplicationNames` sets it. */
-  application: v.optional(ShortNameSchema),
-};
+const driverEntries = { ...capacityEntries, worker: v.optional(booleanSchema, false) };
 const KINDS_FIX = "write 'ecs', 'ec2', 'eks' or 'function'";
-export const ServiceSchema = v.variant(
+const WrittenServiceSchema = v.variant(
   'kind',
   [
     v.strictObject({
@@ -74,4 +69,10 @@ export const ServiceSchema = v.variant(
     /^(ecs|ec2|eks|function|undefined)$/i.test(String(input))
       ? KINDS_FIX
       : `${KINDS_FIX} (your own driver). For Lambda or anything else that needs no scaling, remove this entry, and the key \`services\` if it has no other`,
+);
+
+/** `application` is no key of the file. core/config/application-names.ts gives it to each service with a driver. */
+export const ServiceSchema = v.pipe(
+  WrittenServiceSchema,
+  v.transform((service): typeof service & { readonly application?: string } => service),
 );

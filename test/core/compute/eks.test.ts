@@ -53,7 +53,6 @@ test('one service names the vpc for its cluster, one driver serves several servi
   const result = parseWith(WEB, { ...JOBS, home: { ...JOBS.home, vpc: undefined } }, OWN, {
     ...OWN,
     name: 'mail',
-    application: 'other',
   });
   const services = result.ok ? result.value.config.applications['pay']?.services : result.failure;
   expect(services).toMatchObject(Array.from({ length: 4 }, () => ({ application: 'pay' })));

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
+import { withoutApplicationNames } from '../../../core/config/application-names.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { unbindSwitchFunctions } from '../../../core/config/switches.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
@@ -46,7 +47,9 @@ test('runs that are drawn with features are those of the seed that have them all
 
 test('drawn configurations are valid', () => {
   for (const { seed, setup } of runs.slice(0, 30)) {
-    const text = stringify(unbindSwitchFunctions(configOf(example, setup)), { aliasDuplicateObjects: false });
+    const text = stringify(unbindSwitchFunctions(withoutApplicationNames(configOf(example, setup))), {
+      aliasDuplicateObjects: false,
+    });
     expect(requireValidConfig(parseConfig(text), seed).applications).toHaveProperty('shop');
   }
 });
