@@ -5,7 +5,7 @@ import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.t
 import { renderOpenButton } from '../status/buttons.ts';
 
 /** An application of a group, as `npx muster failback GROUP --json` prints it. */
-export interface FailbackEntry {
+interface FailbackEntry {
   readonly application: string;
   readonly wave: number;
   readonly state: 'away' | 'home' | 'busy' | 'unknown';

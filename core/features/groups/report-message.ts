@@ -6,7 +6,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
 
-export interface ReportedMember {
+interface ReportedMember {
   readonly application: string;
   /** Undefined if it has none. */
   readonly operation: Operation | undefined;

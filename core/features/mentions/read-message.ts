@@ -3,7 +3,7 @@ import { suggestCommands } from '../../slack/command-synonyms.ts';
 import { COMMANDS, type CommandSpec, findCommand, parseCommand } from '../../slack/commands.ts';
 
 /** What answers a mention or a direct message. */
-export interface MessageReading {
+interface MessageReading {
   /** A status or a help, as it is typed behind `/dr`. Never another command. */
   readonly commandText: string;
   /** Comes before the answer, if the person has asked for something else. */

@@ -10,7 +10,7 @@ import { formatRecheckedDetails, formatStatusDetails } from './status-message.ts
 import { formatRecheckedStatus, formatShortStatus } from './status-short-message.ts';
 
 /** The form of status that a person has asked for. */
-export interface StatusForm {
+interface StatusForm {
   readonly wantsDetails: boolean;
   readonly page: number | undefined;
   readonly groupName: string | undefined;
