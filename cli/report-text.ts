@@ -89,7 +89,7 @@ function formatBlockingKeys({ prevented = [] }: RehearsalResult): readonly strin
 }
 
 const formatPromoteFigures = (result: RehearsalResult): readonly string[] => [
-  `  truth      ${formatMeasurement(result.rto_s)} from the disaster or the command to the first write that the standby served; writes lost: ${formatMeasurement(result.trueLoss_s)}`,
+  `  truth      ${result.rto_s === null ? 'no served write was measured in the standby' : `${formatDuration(result.rto_s)} from the disaster or the command to the first write that the standby served`}; writes lost: ${formatMeasurement(result.trueLoss_s)}`,
   ...formatOverhead(result.overhead_s, result.lowerBound_s, ', the least that this scenario allows after approval'),
 ];
 
@@ -105,13 +105,13 @@ function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string
     ...(kind === 'promote'
       ? []
       : [
-          `  downtime   ${formatMeasurement(home.downtime_s)} without a served write${prefixIfMeasured('; the switchover itself took ', home.switchover_s)}`,
+          `  downtime   ${formatMeasurement(home.downtime_s)}${home.downtime_s === null ? '' : ' without a served write'}${prefixIfMeasured('; the switchover itself took ', home.switchover_s)}`,
           ...formatOverhead(home.overhead_s, home.imposed_s, ' that AWS and people imposed, from the request on'),
         ]),
     ...(rows === null
       ? []
       : [
-          `  rows       ${formatRowCount(rows.written)} written: ${formatRowCount(rows.kept)} kept, ${formatRowCount(rows.inSnapshots)} in snapshots only, ${formatRowCount(rows.lost)} lost; ${formatRowCount(rows.missingOfSurvivor)} of the surviving writer missing`,
+          `  rows       ${formatRowCount(rows.written)} written: ${formatRowCount(rows.kept)} kept, ${formatRowCount(rows.inSnapshots)} in snapshots only, ${rows.inOldDatabase > 0 ? `${formatRowCount(rows.inOldDatabase)} in home's old database only, ` : ''}${formatRowCount(rows.lost)} lost; ${formatRowCount(rows.missingOfSurvivor)} of the surviving writer missing`,
         ]),
   ];
 }

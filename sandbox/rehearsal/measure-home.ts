@@ -36,6 +36,8 @@ interface Rows {
   readonly kept: number;
   /** Those of the others that a snapshot at home still has, Aurora's own or Muster's copy. */
   readonly inSnapshots: number;
+  /** Those of the rest that home's old database still has, because no failback has deleted it. */
+  readonly inOldDatabase: number;
   /** Nowhere: a forced move gave them up, and no snapshot has them. */
   readonly lost: number;
   /** Written since the last forced move by who was the writer then, and not on the volume of the one that is now: none may be. */
@@ -85,6 +87,8 @@ function rowsOf(world: World, running: RunningApplication): Rows | null {
   const held = rds.rowsOf(survivor.split(':')[3] ?? '', survivor.split(':')[6] ?? '') ?? [];
   const missing = rowsMissing(written, held);
   const inSnapshots = rds.snapshotsOf(app.home, database.home).flatMap((id) => rds.rowsOfSnapshot(app.home, id) ?? []);
+  const unsaved = rowsMissing(missing, inSnapshots);
+  const atHome = rds.rowsOf(app.home, database.home) ?? [];
   const since = lastForced(rds.writerChanges(getDatabaseId(database)));
   const ofSurvivor = missing.flatMap((row) =>
     since.flatMap((one) => (one.arn === row.clusterArn ? overlap(row, one) : [])),
@@ -93,7 +97,8 @@ function rowsOf(world: World, running: RunningApplication): Rows | null {
     written: countRows(written),
     kept: countRows(rowsIn(written, held)),
     inSnapshots: countRows(rowsIn(missing, inSnapshots)),
-    lost: countRows(rowsMissing(missing, inSnapshots)),
+    inOldDatabase: countRows(rowsIn(unsaved, atHome)),
+    lost: countRows(rowsMissing(unsaved, atHome)),
     missingOfSurvivor: countRows(ofSurvivor),
   };
 }

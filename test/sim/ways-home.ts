@@ -139,7 +139,9 @@ function expectRows({ result }: Run): void {
   const rows = result.home?.rows;
   expect(rows?.written).toBeGreaterThan(0);
   expect(rows?.missingOfSurvivor).toBe(0);
-  expect((rows?.kept ?? 0) + (rows?.inSnapshots ?? 0) + (rows?.lost ?? 0)).toBe(rows?.written);
+  expect((rows?.kept ?? 0) + (rows?.inSnapshots ?? 0) + (rows?.inOldDatabase ?? 0) + (rows?.lost ?? 0)).toBe(
+    rows?.written,
+  );
 }
 
 /** Before every switchover of Muster's two people had approved that very plan, twice on the way home. */
