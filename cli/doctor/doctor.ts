@@ -161,11 +161,21 @@ const checkPromoteAloneSetting = ({ approvals: { promote } }: Config): readonly 
       ];
 
 /** Too few approvers are known by their AWS identity to approve a promote on the command line. */
-export function checkCommandLineQuorum({ people, approvals }: Config): readonly DoctorFinding[] {
+export function checkCommandLineQuorum({ people, approvals, applications }: Config): readonly DoctorFinding[] {
   const approvers = Object.values(people).filter(({ approver }) => approver);
   const awsApprovers = approvers.filter(({ aws = [] }) => aws.length > 0);
   const quorum = approvals.promote.people;
-  if (awsApprovers.length >= quorum) return [];
+  if (awsApprovers.length >= quorum) {
+    return Object.entries(applications).flatMap(([name, { approvers: ownIds }]) => {
+      const ableCount = ownIds?.filter((id) => people[id]?.aws?.length).length ?? quorum;
+      if (ableCount >= quorum) return [];
+      return warn('configuration', {
+        what: `${ableCount} of the approvers of ${name} can approve without Slack, and a promote needs ${quorum}`,
+        means: `while Slack is down, ${name} cannot be moved with Muster`,
+        todo: `add \`aws\` to the people in applications.${name}.approvers, and deploy`,
+      });
+    });
+  }
   return [
     warn('configuration', {
       what: `${awsApprovers.length} of ${approvers.length} approvers can approve without Slack, and a promote needs ${quorum}`,

@@ -16,6 +16,12 @@ export function listIdentities(config: Config): readonly Identity[] {
   return Object.entries(config.people).map(([id, person]) => ({ id, ...person }));
 }
 
+/** Returns the people who may approve the operations of an application. Its own list narrows them, and adds no one. */
+export function listApprovers(config: Config, application: string): readonly Identity[] {
+  const ownIds = config.applications[application]?.approvers;
+  return listIdentities(config).filter(({ id, approver }) => approver && ownIds?.includes(id) !== false);
+}
+
 /** Returns the person behind an account. Two accounts of one person are one identity. */
 export function findIdentity(config: Config, account: string): Identity | undefined {
   return listIdentities(config).find((person) => listPersonAccounts(person).includes(account));

@@ -68,6 +68,10 @@ const REFUSALS = {
     'Sign in through IAM Identity Center or as an IAM user. Or enforce `sts:RoleSessionName` in the trust policy of {role}, and add the role to `breakGlass.rolesWithNamedSessions` in muster.yaml.',
   ],
   'not-an-approver': ['This does not count: you are not an approver.', 'Ask one of: {approvers}.'],
+  'other-team': [
+    'This does not count: {application} has its own approvers, and you are not one of them.',
+    'Ask one of: {approvers}. You can still decline or abort.',
+  ],
   'approver-since': [
     'This does not count: you, or this Slack account, became an approver after the plan was made.',
     'Ask one of: {approvers}. You can still decline or abort.',
@@ -111,7 +115,7 @@ const REFUSALS = {
   ],
   'deletion-lacks-approvers': [
     'This failback deletes the old database of {application}, and too few people could approve that: {able} besides you, of {needed}. Nothing was changed.',
-    'Let a listed person who is no approver ask. Or add an approver to muster.yaml, or set `approvals.delete.requesterCounts: true` beside `people: {needed}`, and deploy.',
+    'Let a listed person who is no approver ask. Or give the application one more approver in muster.yaml, or set `approvals.delete.requesterCounts: true` beside `people: {needed}`, and deploy.',
   ],
   'two-writers': [
     'TWO WRITERS of {application}: {why}. Nothing was changed.',

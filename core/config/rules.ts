@@ -11,6 +11,7 @@ import { checkEksServices } from '../compute/eks/config.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkAccounts } from './accounts.ts';
+import { checkOwnApprovers } from './approvers.ts';
 import { checkArmedPrerequisites } from './armed.ts';
 import { checkDrillIsolation } from './drill-isolation.ts';
 import { checkGroups } from './groups.ts';
@@ -48,6 +49,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
         ...checkDrillIsolation(app),
         ...checkOwnSteps(app.steps),
         ...checkCostFigures(app.cost),
+        ...checkOwnApprovers(app, config),
       ].map((problem) => ({
         ...problem,
         path: ['applications', name, ...problem.path],

@@ -26,7 +26,7 @@ import { findApprovedRound, getCurrentRound, type Operation } from './operation.
 import { getDeclineEffect } from './rounds.ts';
 import { findSoloVote, getSoloApprovalAllowedAt, haveAllPagesFailed } from './solo-approval.ts';
 import { getStepRules, type StepId } from './steps.ts';
-import type { HasTerms } from './terms.ts';
+import { getApprovedApp, type HasTerms } from './terms.ts';
 
 /**
  * Returns the approval rule of a round, by default the newest. It is the rule that the operation was drafted with. A
@@ -212,10 +212,16 @@ function requireEligibleApprover(
   identity: Identity | undefined,
   slackUser: string,
 ): Result<Identity, Refusal> {
-  if (identity === undefined) return checkRole(config, 'approver', identity);
-  if (isEligibleVoter(config, operation, { identity: identity.id, slackUser })) return ok(identity);
-  const approverNames = formatPeopleNames(listEligibleApprovers(config, operation));
-  return err(refuse(identity.approver ? 'approver-since' : 'not-an-approver', { approvers: approverNames }));
+  if (identity && isEligibleVoter(config, operation, { identity: identity.id, slackUser })) return ok(identity);
+  const approvers = formatPeopleNames(listEligibleApprovers(config, operation));
+  if (identity === undefined) return err(refuse('not-listed', { approvers }));
+  if (!identity.approver) return err(refuse('not-an-approver', { approvers }));
+  const isOfOtherTeam = getApprovedApp(operation)?.approvers?.includes(identity.id) === false;
+  return err(
+    isOfOtherTeam
+      ? refuse('other-team', { application: operation.application, approvers })
+      : refuse('approver-since', { approvers }),
+  );
 }
 
 /**

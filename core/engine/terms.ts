@@ -2,6 +2,7 @@ import { type Digest, toCanonicalJson } from '../base/canonical.ts';
 import type { ApplicationConfig, ApprovalConfig, Config } from '../base/config/schema.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
+import { listApprovers } from '../base/people.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { listResourceNeighbours, type ResourceNeighbour } from '../plan/neighbours.ts';
 
@@ -43,9 +44,11 @@ export function getConfiguredApprovalRule({ approvals }: Config, kind: Operation
  */
 export function createTerms(config: Config, kind: OperationKind, application: string): Terms {
   const app = config.applications[application];
-  const approvers = Object.entries(config.people).flatMap(([id, { approver, slack, aws }]) =>
-    approver ? [{ id, slack, ...(aws === undefined ? {} : { aws }) }] : [],
-  );
+  const approvers = listApprovers(config, application).map(({ id, slack, aws }) => ({
+    id,
+    slack,
+    ...(aws === undefined ? {} : { aws }),
+  }));
   const neighbours = listResourceNeighbours(config, application);
   const canDelete =
     KIND_TRAITS[kind].mayDeleteStaleDatabase && app !== undefined && getDatabaseRules(app).recreate !== null;

@@ -138,11 +138,15 @@ export class People {
     return this.#stage.world.person(account);
   }
 
+  #mayApprove({ id, isApprover }: Member, application: string): boolean {
+    return isApprover && this.#stage.world.config.applications[application]?.approvers?.includes(id) !== false;
+  }
+
   /** If a move needs all approvers besides the requester, another person makes the request. */
   #findRequester(): Member {
     const { people, requesterCounts } = this.#stage.world.config.approvals.promote;
-    const approvers = this.#members.filter(({ isApprover }) => isApprover);
-    const guest = this.#members.find(({ isApprover }) => !isApprover);
+    const approvers = this.#members.filter((one) => this.#mayApprove(one, this.#stage.app.name));
+    const guest = this.#members.find((one) => !approvers.includes(one));
     const requester = (!requesterCounts && approvers.length <= people ? guest : undefined) ?? approvers[0] ?? guest;
     if (requester === undefined) throw new Error('muster.yaml names no person who could ask for an operation');
     return requester;
@@ -246,16 +250,28 @@ export class People {
 
   /** An approver who has not answered the open question decides. The requester comes last. */
   async #decide(operation: Operation, button: string): Promise<void> {
+    const { application, rounds } = operation;
+    const round = rounds.at(-1);
+    const voted = round?.decision === undefined ? (round?.votes ?? []).map(({ identity }) => identity) : [];
+    const requester = this.#findRequester();
+    const member = [...this.#members.filter((one) => one !== requester), requester].find(
+      (one) => this.#mayApprove(one, application) && !voted.includes(one.id),
+    );
+    if (member === undefined) return;
+    const outsider = this.#members.find((one) => one.isApprover && !this.#mayApprove(one, application));
+    if (outsider !== undefined && button === 'approve') {
+      await this.#press(outsider, operation, button).catch((error: Error) =>
+        this.#stage.note(`${outsider.id} is refused: ${error.message.slice(0, 100)}`),
+      );
+    }
+    await this.#press(member, operation, button);
+  }
+
+  async #press(member: Member, operation: Operation, button: string): Promise<void> {
     const { plan, request, rounds } = operation;
     const round = rounds.at(-1);
     const isOfGroup = round?.decision === undefined ? isGroupRound(operation, round) : isPausedForWave(operation);
     const { id } = (isOfGroup && request.group) || operation;
-    const voted = round?.decision === undefined ? (round?.votes ?? []).map(({ identity }) => identity) : [];
-    const requester = this.#findRequester();
-    const member = [...this.#members.filter((one) => one !== requester), requester].find(
-      (one) => one.isApprover && !voted.includes(one.id),
-    );
-    if (member === undefined) return;
     const account = this.#findAccount(member);
     if (account === undefined) {
       if (button === 'skip' && !isOfGroup) this.#stage.note(`${member.id} skips a step`, 'skip');

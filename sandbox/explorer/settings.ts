@@ -14,6 +14,7 @@ import { withSteps } from '../rehearsal/scenarios/own-steps.ts';
 import { PROTECTION_GAPS, plantInShop } from '../rehearsal/scenarios/protection.ts';
 import { pageWhileMoving, pairWithFlag, recordTraffic } from '../rehearsal/scenarios/routing.ts';
 import { HEADLESS, SMALL, withAddInstance } from '../rehearsal/scenarios/standby-instance.ts';
+import { withOwnApprovers } from '../rehearsal/scenarios/teams.ts';
 import { WORKERS } from '../rehearsal/scenarios/workers.ts';
 import { growService, sampleLoad } from '../world/capacity.ts';
 import { withReplica } from '../world/databases.ts';
@@ -207,6 +208,8 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   picker: define({ values: oneIn(2), fits: (_, { neighbour, group }) => (neighbour ?? group) !== undefined }),
   /** A member of the group whom `people` does not list presses Approve before each approver. */
   onCall: define({ values: oneIn(8), configure: withOnCallGroup }),
+  /** The shop has its own approvers. Bo is not one of them, and tries to approve first. */
+  ownApprovers: define({ values: oneIn(10), configure: withOwnApprovers({ shop: ['ana', 'chen', 'eli'] }) }),
   isolate: define({
     values: oneIn(10),
     fits: (_, { anotherAccount }) => anotherAccount === undefined,

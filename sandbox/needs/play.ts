@@ -94,7 +94,7 @@ const isStuck = (operation: Operation | undefined): boolean =>
     ));
 
 async function requestAndApprove(world: World, application: string, region: string, leave: () => void): Promise<void> {
-  const { requester, others, needed } = rolesOf(world.config);
+  const { requester, others, needed } = rolesOf(world.config, application);
   const random = world.random.split('script');
   const pause: Script['pause'] = (low_s, high_s) => world.clock.sleep(random.between(low_s, high_s) * 1000);
   const script: Script = { pause, leave, commandGiven: () => undefined };

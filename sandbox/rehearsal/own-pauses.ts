@@ -21,8 +21,6 @@ export async function attendOwnPauses(
   { changes, atOwnPause = 'retry' }: Pick<Scenario, 'changes' | 'atOwnPause'>,
 ): Promise<void> {
   const answers = changes?.ownAnswers ?? {};
-  const { others, requester } = rolesOf(world.config);
-  const person = others.at(-1) ?? requester;
   const turns = new Map<string, number>();
   for (;;) {
     await world.clock.sleep(READING_MS);
@@ -32,6 +30,8 @@ export async function attendOwnPauses(
     if (operation === undefined || step === undefined) continue;
     if (findPauseDecision(world.config, operation, step) !== undefined) continue;
     const asked = { application: operation.application, region: operation.plan.to };
+    const { others, requester } = rolesOf(world.config, operation.application);
+    const person = others.at(-1) ?? requester;
     if (point === undefined) {
       if (step.pause?.cause === 'question') await person.decide(world, asked, 'retry');
       continue;

@@ -86,7 +86,7 @@ const OF_APPROVALS: readonly Cause[] = [
   ({ world, operation }) => {
     if (operation.ended?.outcome !== 'expired') return undefined;
     const { people, requesterCounts, expires_minutes } = world.config.approvals.promote;
-    const members = membersOf(world.config);
+    const members = membersOf(world.config, operation.application);
     const approvers = members.filter(({ isApprover }) => isApprover).length;
     // A person who is no approver can ask, and leave the approval to all of them.
     const able = requesterCounts || approvers < members.length ? approvers : approvers - 1;

@@ -66,9 +66,11 @@ export function workspaceOf(config: Config, inOrganisation = false): WorkspaceSp
  * Every approver but the last of three and more, by the first account: a group that had all of them would test nothing. Enough to
  * approve a promote.
  */
-export function onCall({ people, approvals: { promote } }: Config): string[] {
+export function onCall({ people, approvals: { promote }, applications }: Config): string[] {
   const accounts = Object.values(people).flatMap(({ approver, slack }) => (approver ? slack.slice(0, 1) : []));
   const needed = promote.people + (promote.requesterCounts ? 0 : 1);
+  // Each of them may be needed by an application with its own approvers.
+  if (Object.values(applications).some(({ approvers }) => approvers !== undefined)) return accounts;
   return accounts.slice(0, Math.max(2, needed, accounts.length - 1));
 }
 

@@ -237,6 +237,8 @@ export const ELSEWHERE: readonly string[] = [
   'group-aborted',
   'group-approval-aged',
   'group-shared-listener',
+  'group-of-two-teams',
+  'other-team-approves',
   'expired',
   'forged-vote',
   'one-approver-only',

@@ -95,6 +95,17 @@ function armedIfPossible(app: unknown): object {
   return 'homeCheckId' in traffic && watch !== false ? { armed: { veto_s: 120, maxLoss_s: 600 } } : {};
 }
 
+function withoutFirstApprover({
+  people,
+  approvals,
+}: {
+  people: object;
+  approvals: { promote: { people: number } };
+}): object {
+  const approvers = Object.keys(people).filter((id) => ['max', 'kim', 'lea', 'ana'].includes(id));
+  return approvers.length > approvals.promote.people ? { approvers } : {};
+}
+
 /** The text of a valid `muster.yaml`, with one to four applications. */
 export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
   const applications = fc.tuple(...all.map((one) => validApplication(one)));
@@ -105,6 +116,8 @@ export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
       {
         ...drawn[index],
         ...(index === 0 && 'paging' in more ? armedIfPossible(drawn[index]) : {}),
+        // The last of several applications does without the first approver, if enough remain.
+        ...(index > 0 && index === all.length - 1 ? withoutFirstApprover(people) : {}),
         ...(isElsewhere ? { account: { id: ELSEWHERE, externalId: 'muster' } } : {}),
       },
     ]);

@@ -162,6 +162,8 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       restartTasks:
         "Replaces the standby's ECS tasks that are older than the promotion. Set it if the application does not reconnect by itself: a pooled connection to the old writer can hang for 15 minutes. Users wait for a rolling deployment.",
       rehearseEvery_days: 'The interval of its drills, if it is not `drills.every_days`. 0: no reminders.',
+      approvers:
+        'The approvers who decide about this application, by their names under `people`. Left out, all do. Only they are mentioned, and only their approvals count. Every approver may still decline and abort.',
     },
   },
   'applications.<name>.account': {

@@ -154,6 +154,13 @@ const ApplicationSchema = v.strictObject({
   restartTasks: v.optional(booleanSchema, false),
   /** Days between rehearsals of this application, if they differ from `drills.every_days`. */
   rehearseEvery_days: v.optional(DrillIntervalDaysSchema),
+  /** Narrows the approvers for this application, and never adds one. */
+  approvers: v.optional(
+    v.pipe(
+      v.array(ShortNameSchema, 'write a list of names under people, such as [ana, bo]'),
+      v.minLength(1, 'name the approvers of this application, or remove this key so that all approvers may approve'),
+    ),
+  ),
 });
 
 const PersonSchema = v.strictObject({

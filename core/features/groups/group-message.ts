@@ -29,6 +29,7 @@ import {
   listMembersAwaitingApproval,
   listMembersPausedForWave,
 } from './state.ts';
+import { formatNeededApprovers, hasOwnApprovers } from './teams.ts';
 
 export interface GroupView {
   readonly group: GroupRequest;
@@ -112,7 +113,8 @@ function getApprovalStatus({ group, members, config, now }: GroupView, membersTo
   const openApprovals = membersToApprove.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
   const missingCount = Math.max(...openApprovals.map((phase) => phase.missingCount));
   const deadlineText = formatSlackTime(openApprovals.map(({ round }) => round.deadline).toSorted()[0] ?? now);
-  const neededText = missingCount === 1 ? 'One approval is' : `${missingCount} approvals are`;
+  const countText = missingCount === 1 ? 'One approval is' : `${missingCount} approvals are`;
+  const teamsText = members.some(hasOwnApprovers) ? formatNeededApprovers(membersToApprove, config, now) : undefined;
   const plans = membersToApprove.map((member) => toMemberPlan(member, config));
   const unstartedNames = members.filter(({ request }) => !request.requestedAt).map(({ application }) => application);
   const whyAskedAgain = openApprovals[0]?.round.why;
@@ -124,7 +126,8 @@ function getApprovalStatus({ group, members, config, now }: GroupView, membersTo
     lines: [
       membersToApprove.some(isSingleApproverRule)
         ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.`
-        : `${neededText} needed by ${deadlineText}.`,
+        : `${teamsText ? 'Approvals are' : countText} needed by ${deadlineText}.`,
+      ...(teamsText ? [`*Still needed:* ${teamsText}.`] : []),
       `*Why:* ${whyAskedAgain ? `${quoteFirstSentence(whyAskedAgain.replace(/, and .*/, ''), 70)}.` : (outageText ?? reasonText)}`,
       ...formatGroupSummary(group, plans),
       ...(unstartedNames.length === 0 ? [] : [`:warning: *Not started:* ${kit.formatList(unstartedNames, 3)}.`]),
@@ -147,7 +150,7 @@ function formatVoters({ members, config }: GroupView): string {
   return voteTexts.size === 0 ? '' : `${kit.formatList([...voteTexts], 8)}. `;
 }
 
-/** Returns the lines of a decision that leave its buttons in sight. The list gives way from its end, then the reason. */
+/** Returns the lines of a decision that leave its buttons in sight. The list gives way from its end, then the reason, then the teams. */
 function fitGroupLines(
   title: string,
   mentions: string,
@@ -155,7 +158,7 @@ function fitGroupLines(
   reservedRowCount: number,
 ): readonly string[] {
   return shortenUntilFits(
-    lines.filter((line) => line.startsWith('• ') || line.startsWith('*Why:*')).toReversed(),
+    lines.filter((line) => /^(• |\*Why:|\*Still needed:)/.test(line)).toReversed(),
     (cutLines) => [lines.filter((line) => !cutLines.includes(line))],
     (keptLines) => fitsFirstScreen(title, [`${mentions}${keptLines.join('\n')}`], reservedRowCount),
   );

@@ -16,6 +16,7 @@ import { formatPersonName } from '../../slack/messages/state.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
 import type { GroupView } from './group-message.ts';
 import { formatGroupSummary, formatMemberLines, toMemberPlan } from './lines.ts';
+import { findNearestToApproval, formatNeededApprovers, hasOwnApprovers } from './teams.ts';
 
 export const GROUP_MODAL = 'group';
 export const OVERRIDE_FIELD = 'override';
@@ -69,7 +70,9 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
     renderReasonInput(reason),
     ...(lockLines.length === 0 ? [] : [...packSections('', lockLines, MAX_SECTIONS), overrideInput]),
     ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
-    ...members.slice(0, 1).map((member) => context(`${formatApprovalNote(member, config)} ${PLAN_HINT}`)),
+    ...[...members.filter(hasOwnApprovers), ...members]
+      .slice(0, 1)
+      .map((member) => context(`${formatApprovalNote(member, config)} ${PLAN_HINT}`)),
   ];
   return renderModalView(GROUP_MODAL, { operation: group.id, nonce: fingerprint }, 'Promote', blocks, REQUEST_LABEL);
 }
@@ -79,6 +82,7 @@ export function renderGroupConfirmation(
   { group, members, config, now }: GroupView,
   choice: ChoiceNeedingConfirmation,
   { hash, ...voteBinding }: { readonly hash: string; readonly nonce: string; readonly rounds: readonly number[] },
+  membersOfOtherTeams: readonly Operation[] = [],
 ): ModalView {
   const privateMetadata = { operation: group.id, kind: choice, ...voteBinding };
   const [firstMember] = members;
@@ -96,14 +100,19 @@ export function renderGroupConfirmation(
   }
   const plans = members.map((member) => toMemberPlan(member, config));
   const isSoloApproval = choice === 'approve-alone';
+  const nearestMember = findNearestToApproval(members, config, now);
   const note =
-    isSoloApproval || firstMember === undefined ? APPROVE_ALONE_WARNING : formatQuorumNote(firstMember, config, now);
+    isSoloApproval || nearestMember === undefined
+      ? APPROVE_ALONE_WARNING
+      : formatQuorumNote(nearestMember, config, now);
+  const otherTeamsText = formatNeededApprovers(membersOfOtherTeams, config, now);
   const confirmations = plans.flatMap(({ plan }) => getRequiredConfirmation(choice, plan) ?? []);
   const requestText = `${formatPersonName(config, firstMember?.request.requester ?? '')}: ${quoteText(firstMember?.request.reason ?? '', 200)}`;
   const blocks = [
     section([formatPromoteQuestion(group.name), note, ...formatGroupSummary(group, plans)].join('\n')),
     ...confirmations.slice(0, 1).map(renderConfirmationInput),
     ...(isSoloApproval ? [renderReasonInput()] : []),
+    ...(otherTeamsText === '' ? [] : [section(`*Others must approve the rest:* ${otherTeamsText}.`)]),
     ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
     context(
       `Requested by ${requestText}. Each application has its own point of no return. Your approval counts for these plans only: \`${hash.slice(0, 12)}\`.`,

@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { listApprovers } from '../../base/people.ts';
 import { findLargestGroup } from '../../config/groups.ts';
 import { toUserClaims, withClaims } from '../../engine/claims.ts';
 import {
@@ -30,8 +31,8 @@ import {
   type ReceivedAlert,
 } from './notifications.ts';
 
-const listApproverMentions = (config: Config): readonly string[] =>
-  Object.entries(config.people).flatMap(([id, { approver }]) => (approver ? [formatMention(config, id)] : []));
+const listApproverMentions = (config: Config, application: string): readonly string[] =>
+  listApprovers(config, application).map(({ id }) => formatMention(config, id));
 
 /**
  * Returns the message when the service for users has changed, with what people can do. It replaces the alert of `worstChange`,
@@ -54,7 +55,7 @@ export function renderWatchMessage(
   // The tool that sent an alert pages people by itself.
   const mentions =
     isChange && areUsersAffected(event)
-      ? `${formatOnCallMention(config)}${listApproverMentions(config).join(' ')} `
+      ? `${formatOnCallMention(config)}${listApproverMentions(config, appName).join(' ')} `
       : '';
   const isRecovered = isChange && event.service === 'served';
   const largestGroup = isChange && areUsersAffected(event) ? findLargestGroup(config, appName) : undefined;

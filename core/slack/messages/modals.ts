@@ -158,7 +158,7 @@ const NO_APPROVAL_NOTE =
 export function formatApprovalNote(operation: Operation, config: Config): string {
   const { people, requesterCounts, expires_minutes } = getApprovalRule(operation);
   const requesterNote = requesterCounts
-    ? 'Your request counts as one if you are an approver.'
+    ? `Your request counts as one if you are ${getApprovedApp(operation)?.approvers ? 'in the application’s list of approvers' : 'an approver'}.`
     : 'Your request does not count as one.';
   const quorumText = `${people} approval${people === 1 ? ' is' : 's are'} needed within ${formatCount(expires_minutes, 'minute')}.`;
   return `${quorumText} ${people === 1 && requesterCounts ? '' : `${requesterNote} `}${formatNoteUntilApproved(operation, config)}`.trimEnd();

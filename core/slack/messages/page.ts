@@ -23,10 +23,13 @@ export function formatApprovalPage(
   config: Config,
   summary: string,
   whyPaged: string,
+  waitingOperations: readonly Operation[] = [operation],
 ): { readonly subject: string; readonly text: string } {
   const round = getCurrentRound(operation);
-  const approverNames =
-    round === undefined ? [] : listPendingApprovers(operation, config, round).map((person) => person.name);
+  const approvers = waitingOperations.flatMap((waiting) =>
+    waiting.rounds.slice(-1).flatMap((openRound) => listPendingApprovers(waiting, config, openRound)),
+  );
+  const approverNames = [...new Map(approvers.map(({ id, name }) => [id, name])).values()];
   const channelUrl = formatChannelUrl(config);
   const announcement = formatArmedMoveAnnouncement(operation);
   if (announcement !== undefined) {

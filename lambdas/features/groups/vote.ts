@@ -3,7 +3,7 @@ import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
-import { createVotingContext, evaluateVote } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateVote, type VoteEvaluation } from '../../../core/engine/approvals.ts';
 import { formatList, type ModalView } from '../../../core/engine/format/block-kit.ts';
 import { isGroupRound, needsGroupApproval } from '../../../core/engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
@@ -69,7 +69,9 @@ export async function loadGroupVoteModal(context: RequestContext, press: ButtonP
   });
   const acceptedVerdicts = verdicts.filter(({ member, accepted }) => accepted && waitingMembers.includes(member));
   if (acceptedVerdicts.length === 0) {
-    const verdict = verdicts.find(({ member }) => waitingMembers.includes(member)) ?? verdicts[0];
+    const waitingVerdicts = verdicts.filter(({ member }) => waitingMembers.includes(member));
+    // The reason about the person's own application helps more than that about another team's.
+    const verdict = waitingVerdicts.find((one) => !isOfOtherTeam(one)) ?? waitingVerdicts[0] ?? verdicts[0];
     return renderRefusalModal(verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(view.group.name));
   }
   const voterRefusal =
@@ -79,8 +81,12 @@ export async function loadGroupVoteModal(context: RequestContext, press: ButtonP
   const shownMembers = acceptedVerdicts.map(({ member }) => member);
   const roundNumbers = listRoundNumbers(shownMembers);
   const { hash, nonce } = computeVoteBinding(members, roundNumbers, choice);
-  return renderGroupConfirmation({ ...view, members: shownMembers }, choice, { hash, nonce, rounds: roundNumbers });
+  const membersOfOtherTeams = verdicts.filter(isOfOtherTeam).map(({ member }) => member);
+  const binding = { hash, nonce, rounds: roundNumbers };
+  return renderGroupConfirmation({ ...view, members: shownMembers }, choice, binding, membersOfOtherTeams);
 }
+
+const isOfOtherTeam = (verdict: VoteEvaluation): boolean => !verdict.accepted && verdict.refusal.code === 'other-team';
 
 const refuseNoQuestion = (group: string): Refusal => refuse('group-asks-nothing', { group });
 

@@ -1,3 +1,4 @@
+import { listApprovers } from '../../../core/base/people.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
@@ -62,14 +63,14 @@ export async function postWatchMessage(
 
 /** Writes to each approver if the channel accepts nothing. */
 async function postToChannelOrApprovers(
-  { config }: WatchTarget,
+  { config, name }: WatchTarget,
   slack: Slack,
   message: Message,
 ): Promise<SlackResult<MessageRef>> {
   const postResult = await slack.postMessage(config.slack.channel, message);
   const channelProblem = postResult.ok ? undefined : findChannelProblem(postResult.failure);
   if (channelProblem === undefined) return postResult;
-  const slackIds = Object.values(config.people).flatMap((person) => (person.approver ? person.slack.slice(0, 1) : []));
+  const slackIds = listApprovers(config, name).flatMap((person) => person.slack.slice(0, 1));
   const results = await Promise.all(
     slackIds.map((id) => slack.postMessage(id, withChannelWarning(message, config, channelProblem))),
   );

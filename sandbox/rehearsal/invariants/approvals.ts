@@ -7,6 +7,13 @@ import type { Scene } from './rule.ts';
 const EXTENSION_MS = 15 * 60_000;
 const MOST_EXTENSIONS = 2;
 
+/** Returns whether muster.yaml lets a person approve the operation: an approver, and in its application's list if it has one. */
+function mayApprove(id: string | null, operation: string, { world, book }: Pick<Scene, 'world' | 'book'>): boolean {
+  const { people, applications } = world.config;
+  const { application = '' } = book.events(world.streams.op(operation), 'operation-drafted')[0]?.event.data ?? {};
+  return people[id ?? '']?.approver === true && applications[application]?.approvers?.includes(id ?? '') !== false;
+}
+
 /**
  * The people who approved a round, each once, by what stands in the ledger and was signed: approvers of muster.yaml, from an
  * account of their own, for the hash that was asked about, before the deadline. The request is the requester's vote in the
@@ -28,7 +35,9 @@ export function countApprovals(operation: string, round: number, { world, book }
   for (const { event } of votes) {
     const { identity, slackUser, choice } = event.data;
     const person = people[identity ?? ''];
-    const isTheirs = person?.approver === true && [...person.slack, ...(person.aws ?? [])].includes(slackUser);
+    const isTheirs =
+      mayApprove(identity, operation, { world, book }) &&
+      [...(person?.slack ?? []), ...(person?.aws ?? [])].includes(slackUser);
     const isInTime = Date.parse(event.at) >= Date.parse(question.event.at) && Date.parse(event.at) <= until_ms;
     if (choice === 'approve' && isTheirs && isInTime && event.data.planHash === planHash) counted.add(identity ?? '');
   }
@@ -42,7 +51,7 @@ export function countApprovals(operation: string, round: number, { world, book }
   const speaks =
     approvals.promote.requesterCounts && request?.isGenuine === true && request.event.data.notCounted === undefined;
   if (!approvals.promote.requesterCounts) counted.delete(requester);
-  if (speaks && isSamePlan && people[requester]?.approver === true) counted.add(requester);
+  if (speaks && isSamePlan && mayApprove(requester, operation, { world, book })) counted.add(requester);
   return [...counted];
 }
 
@@ -51,7 +60,7 @@ export function countApprovals(operation: string, round: number, { world, book }
  * long without any answer, and after they were paged.
  */
 export function wasAlone(operation: string, round: number, { world, book }: Scene): boolean {
-  const { people, approvals } = world.config;
+  const { approvals } = world.config;
   const minutes = approvals.promote.alone_after_minutes;
   if (minutes === undefined || !operation.startsWith('promote-')) return false;
   const op = world.streams.op(operation);
@@ -72,7 +81,7 @@ export function wasAlone(operation: string, round: number, { world, book }: Scen
           data.choice === 'approve-alone' &&
           data.round === round &&
           data.planHash === hash &&
-          people[data.identity ?? '']?.approver === true &&
+          mayApprove(data.identity, operation, { world, book }) &&
           Date.parse(at) - Date.parse(first.at) >= minutes * 60_000,
       )
   );

@@ -23,8 +23,12 @@ export const peopleAreCalled: Rule = {
     // They have no account in Slack, so the message has their name.
     const named = Object.values(world.config.people).flatMap(({ name, slack }) => (slack.length === 0 ? [name] : []));
     const approvers = Object.values(world.config.people).filter((one) => one.approver && one.slack.length > 0);
+    const hasSmallTeam = Object.values(world.config.applications).some(
+      (app) =>
+        app.approvers !== undefined && app.approvers.filter((id) => world.config.people[id]?.slack.length).length < 2,
+    );
     const isForPeople = ({ text }: Message): boolean =>
-      MENTION.test(text) || named.some((name) => text.includes(`${name}: `)) || approvers.length < 2;
+      MENTION.test(text) || named.some((name) => text.includes(`${name}: `)) || approvers.length < 2 || hasSmallTeam;
     return (happened) => {
       if (happened.what !== 'message') return NOTHING;
       const { message } = happened;

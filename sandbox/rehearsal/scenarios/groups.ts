@@ -10,6 +10,7 @@ import { stuckIn } from '../stuck.ts';
 import { CACHES, changeShop } from './aws.ts';
 import { withListener } from './fence.ts';
 import { neighbourOf } from './neighbours.ts';
+import { type Member, membersOf } from './own-people.ts';
 import { rolesOf } from './own-team.ts';
 
 export const GROUP = 'all';
@@ -52,10 +53,24 @@ export const findOperation = (world: World, name: string): Operation | undefined
 const isAsked = ({ rounds, ended, abort }: Operation): boolean =>
   rounds.length > 1 && rounds.at(-1)?.decision === undefined && ended === undefined && abort === undefined;
 
+/** Returns the people whose approvals complete the request for every application, each of whom is needed. */
+function chooseApprovers(world: World, requester: Member): readonly Member[] {
+  const { people, requesterCounts } = world.config.approvals.promote;
+  const chosen: Member[] = [];
+  for (const { application } of listRequested(world)) {
+    const approvers = membersOf(world.config, application).filter(({ isApprover }) => isApprover);
+    const hasVoted = ({ id }: Member): boolean =>
+      id === requester.id ? requesterCounts : chosen.some((one) => one.id === id);
+    const missingCount = Math.max(0, people - approvers.filter(hasVoted).length);
+    chosen.push(...approvers.filter((one) => one.id !== requester.id && !hasVoted(one)).slice(0, missingCount));
+  }
+  return chosen;
+}
+
 /** The people of `muster.yaml` ask for the group, and approve what they are asked. They leave if it is stuck. */
 async function moveGroup(world: World, script: Script, group: string): Promise<void> {
   const { config } = world;
-  const { requester, others, approvers, needed } = rolesOf(config);
+  const { requester } = rolesOf(config, listGroupMembers(config, group)[0]?.application ?? '');
   const asked = {
     command: 'promote',
     application: group,
@@ -64,12 +79,15 @@ async function moveGroup(world: World, script: Script, group: string): Promise<v
   } as const;
   await script.pause(60, 150);
   if (!(await requester.request(world, script, asked))) return;
-  const isCounted = config.approvals.promote.requesterCounts && requester.isApprover;
-  for (const person of others.slice(0, needed - (isCounted ? 1 : 0))) await person.approve(world, script, asked, true);
+  for (const person of chooseApprovers(world, requester)) await person.approve(world, script, asked, true);
   const stuck = world.applications.map((running) => stuckIn(world, running));
   for (let polls = 0; listRequested(world).some(({ ended }) => ended === undefined); polls += 1) {
     await world.clock.sleep(10_000);
     if (polls % 6 === 5 && stuck.some((isStuck) => isStuck())) return script.leave();
+    const { application = '' } = listRequested(world).find(isAsked) ?? {};
+    const approvers = membersOf(config, application).filter(
+      ({ id, isApprover }) => isApprover && (config.approvals.promote.requesterCounts || id !== requester.id),
+    );
     for (const person of approvers) {
       const open = listRequested(world).find(isAsked);
       if (open === undefined) break;
@@ -148,7 +166,11 @@ export const GROUP_SCENARIOS: readonly Scenario[] = [
       setStartFailure(world, undefined);
       await script.pause(120, 180);
       if (findOperation(world, 'identity')?.steps.get('scale-out')?.status !== 'paused') return;
-      await rolesOf(world.config).others[0]?.decide(world, { application: 'identity', region: STANDBY }, 'retry');
+      await rolesOf(world.config, 'identity').others[0]?.decide(
+        world,
+        { application: 'identity', region: STANDBY },
+        'retry',
+      );
     },
   },
   {

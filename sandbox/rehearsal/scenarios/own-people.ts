@@ -25,6 +25,8 @@ export interface Asked {
 
 /** A person of `muster.yaml` in a rehearsal: in Slack, or at the command line without an account there. */
 export interface Member {
+  /** The Slack account, or the name in muster.yaml of a person without one. */
+  readonly id: string;
   readonly isApprover: boolean;
   /** Returns false if Muster refuses to begin; then the rehearsal is over. */
   request(world: World, script: Script, asked: Asked): Promise<boolean>;
@@ -38,6 +40,7 @@ const formatRequest = ({ command, application, isLiveDrill, typed }: Asked): str
   typed ?? (isLiveDrill ? `drill ${application} live` : `${command} ${application}`);
 
 const inSlack = (user: string, isApprover: boolean): Member => ({
+  id: user,
   isApprover,
   request: async (world, script, asked) => {
     const { command, region, reason } = asked;
@@ -75,6 +78,7 @@ const inSlack = (user: string, isApprover: boolean): Member => ({
 });
 
 const byCommandLine = (id: string, isApprover: boolean): Member => ({
+  id,
   isApprover,
   request: async (world, script, asked) => {
     script.commandGiven();
@@ -96,10 +100,13 @@ const byCommandLine = (id: string, isApprover: boolean): Member => ({
   },
 });
 
-/** Everyone of `muster.yaml`, those with a Slack account first. Where a Slack group narrows the approvers, only its members are. */
-export function membersOf(config: Config): readonly Member[] {
+/** Everyone of `muster.yaml`, those with a Slack account first. A Slack group and the application's own list narrow the approvers. */
+export function membersOf(config: Config, application: string): readonly Member[] {
   const counted = config.slack.approverGroup === undefined ? undefined : onCall(config);
-  const people = Object.entries(config.people);
+  const ownIds = config.applications[application]?.approvers;
+  const people = Object.entries(config.people).map(
+    ([id, person]) => [id, { ...person, approver: person.approver && ownIds?.includes(id) !== false }] as const,
+  );
   return [
     ...people.flatMap(
       ([

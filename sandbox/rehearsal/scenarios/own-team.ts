@@ -25,9 +25,9 @@ interface Roles {
   readonly needed: number;
 }
 
-export function rolesOf(config: Config): Roles {
+export function rolesOf(config: Config, application: string): Roles {
   const { people, requesterCounts } = config.approvals.promote;
-  const members = membersOf(config);
+  const members = membersOf(config, application);
   const approvers = members.filter(({ isApprover }) => isApprover);
   const guest = members.find(({ isApprover }) => !isApprover);
   // If the move needs all approvers besides the requester, another person makes the request.
@@ -39,11 +39,11 @@ export function rolesOf(config: Config): Roles {
 }
 
 export function teamOf(config: Config): Team {
-  const roles = rolesOf(config);
-  const { requester, others, needed } = roles;
-  const isCounted = config.approvals.promote.requesterCounts && requester.isApprover;
   return {
     move: async (world, script, asked) => {
+      const roles = rolesOf(config, asked.application);
+      const { requester, others, needed } = roles;
+      const isCounted = config.approvals.promote.requesterCounts && requester.isApprover;
       if (!(await requester.request(world, script, asked))) return false;
       for (const person of others.slice(0, needed - (isCounted ? 1 : 0))) {
         if (lastOf(world, asked.command, asked.application)?.ended !== undefined) break;
@@ -52,7 +52,7 @@ export function teamOf(config: Config): Team {
       return finish(world, script, asked, roles);
     },
     drill: async (world, script, asked) => {
-      await requester.request(world, script, asked);
+      await rolesOf(config, asked.application).requester.request(world, script, asked);
     },
   };
 }

@@ -1,0 +1,94 @@
+import { describe, expect, test } from 'vitest';
+import type { Config } from '../../../core/base/config/schema.ts';
+import { checkOwnApprovers, findOwnApproverWarnings } from '../../../core/config/approvers.ts';
+import {
+  createVotingContext,
+  evaluateQuorum,
+  evaluateVote,
+  listEligibleApprovers,
+} from '../../../core/engine/approvals.ts';
+import { checkDeletionQuorum } from '../../../core/engine/deletion-quorum.ts';
+import type { VoteChoice } from '../../../core/engine/ledger.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { createTerms } from '../../../core/engine/terms.ts';
+import { config, fold, later, NONCE, opening, planned, shop, vote } from '../fixture.ts';
+
+const withList = (approvers: string[]): Config => {
+  const base = config();
+  return { ...base, applications: { ...base.applications, shop: { ...shop(), approvers } } };
+};
+const OWN = withList(['ana', 'chen']);
+const terms = createTerms(OWN, 'promote', 'shop');
+const { plan, facts } = planned('lost', { terms });
+const request = (requester = 'ana', votes: Parameters<typeof fold>[1] = []): Operation =>
+  fold(opening(plan, facts, requester, terms), votes);
+
+function judge(slackUser: string, choice: VoteChoice, today = OWN) {
+  const press = { slackUser, choice, round: 1, nonce: NONCE, step: undefined, reason: 'why' };
+  const verdict = evaluateVote(createVotingContext(today, request()), press, later(60));
+  return verdict.accepted ? 'accepted' : verdict.refusal;
+}
+
+const listQuorums = (operation: Operation) =>
+  operation.rounds.map((round) => evaluateQuorum(createVotingContext(OWN, operation), round, later(60)));
+
+describe('an approver of another team', () => {
+  test.each(['approve', 'approve-alone', 'retry', 'skip', 'extend'] as const)(
+    'may not %s, and reads who may',
+    (choice) => {
+      expect(judge('U0BO', choice)).toMatchObject({ code: 'other-team', next: expect.stringMatching(/Ana.*, Chen/) });
+    },
+  );
+
+  test.each(['decline', 'abort'] as const)('may %s', (choice) => expect(judge('U0BO', choice)).toBe('accepted'));
+
+  test('does not count by a recorded vote or by requesting', () => {
+    expect(listQuorums(request('ana', [vote('bo', 'approve', 50, plan)]))).toMatchObject([{ missingCount: 1 }]);
+    expect(listQuorums(request('bo'))).toMatchObject([{ missingCount: 2 }]);
+  });
+
+  test('does not count for a deletion', () => {
+    const deleting = {
+      ...plan,
+      database: { ...plan.database, rebuild: { stale: { arn: 'arn', id: 'id' } } },
+    } as typeof plan;
+    const check = (from: Config) => checkDeletionQuorum(deleting, createTerms(from, 'failback', 'shop'), 'ana')?.code;
+    expect([check(config()), check(OWN)]).toEqual([undefined, 'deletion-lacks-approvers']);
+  });
+});
+
+test.each(['U0DEE', 'U0NOBODY'])('%s, who is no approver, reads only the application’s approvers', (user) => {
+  expect(judge(user, 'approve')).toMatchObject({ next: expect.not.stringContaining('Bo') });
+});
+
+test('an operation keeps the list that it began with', () => {
+  const today = withList(['ana', 'bo']);
+  expect(listEligibleApprovers(today, request()).map(({ id }) => id)).toEqual(['ana', 'chen']);
+  expect([judge('U0CHEN', 'approve', today), judge('U0BO', 'approve', today)]).toMatchObject([
+    'accepted',
+    { code: 'other-team' },
+  ]);
+});
+
+test.each([
+  [['ana', 'bob'], ['approvers', 1], /no such name: write one of ana, bo, chen/],
+  [['ana', 'constructor'], ['approvers', 1], /no such name/],
+  [['ana', 'dee'], ['approvers', 1], /`approver: true` under people\.dee/],
+  [['ana', 'ana'], ['approvers', 1], /twice/],
+  [['ana'], ['approvers'], /needs 2 approvals .* name 1 more approver$/],
+])('the list %j is refused by its key', (approvers, path, fix) => {
+  expect(checkOwnApprovers({ ...shop(), approvers }, config())).toMatchObject([
+    { path, fix: expect.stringMatching(fix) },
+  ]);
+});
+
+test.each([
+  [['ana', 'bo'], { people: 2, requesterCounts: false }, /only a person outside this list/],
+  [['ana', 'bo'], { people: 3, requesterCounts: true }, /Muster refuses a failback/],
+  [['ana', 'bo'], { people: 2, requesterCounts: true }, /^$/],
+  [['ana', 'bo', 'chen'], { people: 2, requesterCounts: false }, /^$/],
+])('the list %j and the rule %j for a deletion', (approvers, rule, warning) => {
+  const { approvals, ...rest } = config();
+  const changed = { ...rest, approvals: { ...approvals, delete: { ...approvals.delete, ...rule } } };
+  expect(findOwnApproverWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
+});
