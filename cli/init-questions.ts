@@ -1,16 +1,22 @@
 import type { Interface } from 'node:readline/promises';
 import { shellQuote } from '../core/base/shell.ts';
-import { promptUntilValid, readLine } from './prompt.ts';
+import { CANCELLED_EXIT_STATUS, promptUntilValid, readLine } from './prompt.ts';
 import { UsageError } from './usage.ts';
 
 /** The questions of `muster init`. Each has a flag that answers it in advance. */
 export class InitQuestions {
   /** Undefined if there is no person to ask. */
   readonly terminal: Interface | undefined;
+  readonly #args: readonly string[];
   readonly #answersAsFlags: string[] = [];
 
-  constructor(terminal: Interface | undefined) {
+  constructor(terminal: Interface | undefined, args: readonly string[]) {
     this.terminal = terminal;
+    this.#args = args;
+  }
+
+  keepAnswer(flag: string, text: string): void {
+    if (text !== '') this.#answersAsFlags.push(flag, text);
   }
 
   /** Asks again until the answer is valid. A flag that is wrong ends the command. */
@@ -27,16 +33,18 @@ export class InitQuestions {
       () => readLine(terminal, `${question}: `),
       async (text) => {
         const answer = await validate(text);
-        if (text !== '') this.#answersAsFlags.push(flag, text);
+        this.keepAnswer(flag, text);
         return answer;
       },
     );
   };
 
   /** Prints the command that continues with the answers so far, if there are any. */
-  printResumeCommand(args: readonly string[]): void {
+  printResumeCommand(): void {
     if (this.#answersAsFlags.length === 0) return;
-    const words = [...args, ...this.#answersAsFlags].map((word) => (/^[\w./-]+$/.test(word) ? word : shellQuote(word)));
+    const words = [...this.#args, ...this.#answersAsFlags].map((word) =>
+      /^[\w./-]+$/.test(word) ? word : shellQuote(word),
+    );
     console.error(`\nTo keep your answers, continue with:\n  npx muster init ${words.join(' ')}`);
   }
 
@@ -44,11 +52,17 @@ export class InitQuestions {
   async runWithoutTerminal<T>(work: () => Promise<T>): Promise<T> {
     const { stdin } = process;
     if (stdin.isRaw !== true) return work();
+    const interrupt = (): void => {
+      this.printResumeCommand();
+      process.exit(CANCELLED_EXIT_STATUS);
+    };
+    process.once('SIGINT', interrupt);
     stdin.setRawMode(false);
     try {
       return await work();
     } finally {
       stdin.setRawMode(true);
+      process.off('SIGINT', interrupt);
     }
   }
 }

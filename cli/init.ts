@@ -113,15 +113,15 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
   const outFile = values.out ?? 'muster.yaml';
   const canOverwrite = values.force === true || (await confirmOverwrite(outFile, terminal));
   await requireWritableOutput('--out', outFile, canOverwrite);
-  const questions = new InitQuestions(terminal);
+  const questions = new InitQuestions(terminal, args);
   const written = await draftAndWrite(values, questions, (text) =>
     writeDraftConfigFile(outFile, text, canOverwrite),
   ).catch((error: unknown) => {
-    questions.printResumeCommand(args);
+    questions.printResumeCommand();
     throw error;
   });
   if (typeof written === 'number') {
-    questions.printResumeCommand(args);
+    questions.printResumeCommand();
     return written;
   }
   const { answers, result } = written;
@@ -143,6 +143,10 @@ async function draftAndWrite(
   const discovery = await questions.runWithoutTerminal(() => readDiscovery(scope));
   if (typeof discovery === 'number') return discovery;
   const writesThrough = await promptForWriteEndpoints(discovery.drafts, values['writes-through'], questions.terminal);
+  // The flag has one value for all applications.
+  const [endpoint = '', ...otherEndpoints] = new Set(writesThrough.values());
+  if (values['writes-through'] === undefined && otherEndpoints.length === 0)
+    questions.keepAnswer('--writes-through', endpoint);
   const result = renderDiscovery(discovery, { ...answers, writesThrough });
   await write(result.text);
   return { answers, result };

@@ -1,0 +1,16 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { InitQuestions } from '../../cli/init-questions.ts';
+import { CANCELLED_EXIT_STATUS } from '../../cli/prompt.ts';
+
+test('Ctrl-C while init reads the account prints the command that keeps the answers', async () => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(process, 'stdin', 'get').mockReturnValue({ isRaw: true, setRawMode: vi.fn() } as never);
+  const [error, exit] = [vi.spyOn(console, 'error').mockReturnValue(), vi.spyOn(process, 'exit').mockReturnThis()];
+  const before = process.listeners('SIGINT');
+  const questions = new InitQuestions(undefined, ['--home', 'eu-west-1']);
+  questions.keepAnswer('--approver', 'Ana Souza');
+  await questions.runWithoutTerminal(async () => process.listeners('SIGINT').at(-1)?.('SIGINT'));
+  expect(error).toHaveBeenCalledWith(expect.stringContaining("init --home eu-west-1 --approver 'Ana Souza'"));
+  expect(exit).toHaveBeenCalledWith(CANCELLED_EXIT_STATUS);
+  expect(process.listeners('SIGINT')).toEqual(before);
+});
