@@ -157,7 +157,7 @@ const ApplicationSchema = v.strictObject({
   /** Narrows the approvers for this application, and never adds one. */
   approvers: v.optional(
     v.pipe(
-      v.array(ShortNameSchema, 'write a list of names under people, such as [ana, bo]'),
+      v.array(textSchema('a name under people, such as ana'), 'write a list of names under people, such as [ana, bo]'),
       v.minLength(1, 'name the approvers of this application, or remove this key so that all approvers may approve'),
     ),
   ),
