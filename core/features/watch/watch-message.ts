@@ -98,7 +98,8 @@ export function renderWatchMessage(
   const blocks: readonly Block[] = [
     withClaims(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
-      isChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
+      // One check of a failing share may pass or fail entirely. The headline rests on several.
+      isChange && event.users ? toUserClaims({ ...event.users, ...(event.isPartial && { canWrite: 'some' }) }) : {},
     ),
     ...(takeOutText === undefined
       ? []

@@ -1,3 +1,4 @@
+import { toCanonicalJson } from '../../../core/base/canonical.ts';
 import { listApprovers } from '../../../core/base/people.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
@@ -31,16 +32,18 @@ export async function postWatchMessage(
     ? lastAlertMessage
     : chooseWatchMessageDestination(changeOrAlert, history, Date.now());
   if (destination === undefined) return;
+  // A slow Slack may post what Muster has given up on, and the next run sends it again.
+  const dedupeKey = `watch/${name}/${toCanonicalJson(changeOrAlert)}`;
   // The operation's own message has told of the move. People who read the alert later must not promote once more.
   const postResult =
     destination === 'channel'
-      ? await postToChannelOrApprovers(target, slack, message)
+      ? await postToChannelOrApprovers(target, slack, message, dedupeKey)
       : isEndedByMove
         ? await slack.updateMessage(destination, message)
         : await slack.postMessage(
             destination.channel,
             { text: message.text, blocks: [] },
-            { threadTs: destination.ts },
+            { threadTs: destination.ts, dedupeKey },
           );
   if (!postResult.ok) {
     logError('Slack did not take the watch’s message', { application: name, failure: postResult.failure });
@@ -66,13 +69,14 @@ async function postToChannelOrApprovers(
   { config, name }: WatchTarget,
   slack: Slack,
   message: Message,
+  dedupeKey: string,
 ): Promise<SlackResult<MessageRef>> {
-  const postResult = await slack.postMessage(config.slack.channel, message);
+  const postResult = await slack.postMessage(config.slack.channel, message, { dedupeKey });
   const channelProblem = postResult.ok ? undefined : findChannelProblem(postResult.failure);
   if (channelProblem === undefined) return postResult;
   const slackIds = listApprovers(config, name).flatMap((person) => person.slack.slice(0, 1));
   const results = await Promise.all(
-    slackIds.map((id) => slack.postMessage(id, withChannelWarning(message, config, channelProblem))),
+    slackIds.map((id) => slack.postMessage(id, withChannelWarning(message, config, channelProblem), { dedupeKey })),
   );
   return results.find(({ ok }) => ok) ?? postResult;
 }

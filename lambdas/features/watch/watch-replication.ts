@@ -82,7 +82,10 @@ async function recordAndPostUpdate(
   const { messageToEdit } = notification;
   const editResult = messageToEdit === undefined ? undefined : await slack.updateMessage(messageToEdit, message);
   const needsNewMessage = editResult === undefined || (!editResult.ok && isMessageUneditable(editResult.failure));
-  const postResult = needsNewMessage ? await slack.postMessage(config.slack.channel, message) : editResult;
+  const dedupeKey = `${stream}/${(await ledger.readNewest(stream, 1))[0]?.event.seq ?? 0}`;
+  const postResult = needsNewMessage
+    ? await slack.postMessage(config.slack.channel, message, { dedupeKey })
+    : editResult;
   if (!postResult.ok) {
     logError('Slack did not take the message about the standby', { application: name, failure: postResult.failure });
     return;

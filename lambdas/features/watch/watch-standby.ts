@@ -53,7 +53,8 @@ export async function watchStandby(
   const edit =
     openMessage && (await slack.updateMessage({ channel: openMessage.channel, ts: openMessage.ts }, message));
   const needsPost = edit === undefined || (!edit.ok && isMessageUneditable(edit.failure));
-  const result = needsPost ? await slack.postMessage(config.slack.channel, message) : edit;
+  const dedupeKey = `${stream}/${event?.seq ?? 0}`;
+  const result = needsPost ? await slack.postMessage(config.slack.channel, message, { dedupeKey }) : edit;
   if (!result.ok)
     return logError('Slack did not take the message about the standby', { application: name, failure: result.failure });
   const data = { channel: result.value.channel, ts: result.value.ts, isOver: !isFailing };

@@ -180,7 +180,7 @@ async function recordAndNotify(
   const { records } = await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data }));
   await awaitAllNotifications([
     pageOutage(target, toEvents(records.slice(-WATCH_HISTORY_EVENT_COUNT))),
-    postWatchMessage(target, change, history),
+    postWatchMessage(target, data, history),
   ]);
 }
 

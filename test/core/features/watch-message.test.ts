@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { readMessageClaims } from '../../../core/engine/claims.ts';
 import { type Availability, collectWatchEvidence } from '../../../core/features/watch/availability.ts';
 import type { AvailabilityChange } from '../../../core/features/watch/notifications.ts';
 import {
@@ -141,4 +142,10 @@ test('an alert asks for no second promote once Muster has requested one', () => 
     );
   expect(read(false)).toMatch(/open the plan.*\[Open promote \.\.\.\]/s);
   expect(read(true)).not.toMatch(/open the plan|\[Open promote \.\.\.\]/);
+});
+
+test('an alert about a failing share claims what its headline says, also if its last check has passed', () => {
+  const change = { ...toChange('at-risk', {}), users: summarizeUsers(placementOf()), isPartial: true } as const;
+  const { blocks } = renderWatchMessage(config(), 'shop', shop(), change);
+  expect(readMessageClaims(blocks).users?.canWrite).toBe('some');
 });
