@@ -102,7 +102,7 @@ function findRepeatedFailure(need: Need, { app, earlier, from, placement }: Case
   // The silence of a region that has since come back says nothing about one of its APIs.
   const [newest, second] = [placement, ...(earlier?.placements ?? []).toReversed()]
     .filter((seen) => need.region in seen.regions && !isRegionLost(seen, need.region))
-    .flatMap((seen) => findApiFailure(need, seen, app) ?? []);
+    .flatMap((seen) => findApiFailure(need, seen, app, from) ?? []);
   return second && newest && `The move needs ${newest.title} in ${need.region}, which fails (${newest.why})`;
 }
 
@@ -110,14 +110,19 @@ function findApiFailure(
   { api, region }: Need,
   { regions }: Placement,
   app: ApplicationConfig,
+  from: string,
 ): { readonly title: string; readonly why: string } | undefined {
-  const { cluster, services } = regions[region] ?? {};
+  const { cluster, services, workers } = regions[region] ?? {};
   const reads = {
     rds: [{ title: 'RDS', observed: cluster }],
-    compute: app.services.map((service) => ({
-      title: getComputeRules(service).title,
-      observed: services?.[service.name],
-    })),
+    compute: [
+      ...app.services.map((service) => ({ title: getComputeRules(service).title, observed: services?.[service.name] })),
+      // A stop of all writes is confirmed only with the workers. Users wait for none in the target.
+      ...(region === from ? app.workers : []).map(({ name }) => ({
+        title: `the API of the worker ${name}`,
+        observed: workers?.[name],
+      })),
+    ],
     'route-53': [],
   }[api];
   return reads.flatMap(({ title, observed }) => (isFailure(observed) ? [{ title, why: observed.why }] : []))[0];

@@ -5,6 +5,8 @@ import type { MethodChoice } from '../data/database-plan.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import { getLargestLoss_s } from '../data/stores.ts';
 import { assessMove } from './assess-move.ts';
+import type { Assessment } from './assessment.ts';
+import { doChecksPass, doHalfOfChecksPass, formatChecks } from './checks.ts';
 import { listNeeds } from './needs.ts';
 import { listPossibleUserRegions } from './placement.ts';
 import { type PlanResult, type PlanWithFacts, planPromoteMethod } from './plan.ts';
@@ -66,6 +68,7 @@ function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, 
   const warnings = objections.flatMap(({ code, says }) =>
     shouldStay || (code === 'users-cannot-follow' && facts.isDowntimeOpen) ? [] : [`${says}.`],
   );
+  const tradeOffs = shouldStay ? [] : listTradeOffs({ plan, facts }, assessment);
   const isTargetUnchecked = !target.known && topology.frontDoors !== undefined;
   const targetNotices = isTargetUnchecked ? [`The application in ${plan.to} was not checked: ${target.why}.`] : [];
   return {
@@ -75,8 +78,19 @@ function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, 
       assessment,
       earlier,
       ...(shouldStay && { stay: objections.map(({ says }) => says).join('. ') }),
-      warnings: [...warnings, ...(facts.warnings ?? [])],
-      notices: [...warnings, ...facts.notices, ...targetNotices],
+      warnings: [...warnings, ...(facts.warnings ?? []), ...tradeOffs],
+      notices: [...warnings, ...facts.notices, ...tradeOffs, ...targetNotices],
     },
   };
+}
+
+/** While most checks pass, a move of the writer first stops users who are served. Only people can guess how long a fault lasts. */
+function listTradeOffs({ plan, facts }: PlanWithFacts, { users }: Assessment): readonly string[] {
+  if (!users.known || !doHalfOfChecksPass(users.value) || doChecksPass(users.value)) return [];
+  if (getMoveRules(plan).call === null) return [];
+  const failedShare = 1 - users.value.ok / users.value.of;
+  const [low_min, high_min] = facts.expectedDowntime_s.map((downtime_s) => Math.ceil(downtime_s / failedShare / 60));
+  return [
+    `Waiting costs less if the failures end within about ${low_min} to ${high_min} minutes. ${formatChecks(users.value)} now, and the move stops all writes during its downtime.`,
+  ];
 }

@@ -49,6 +49,8 @@ export function countTargetChecks(
   if (!answer.known) return unknown(answer.why);
   const { needsWriter } = app.verify;
   if (needsWriter === true) return unknown('its health page needs the writer, as verify.needsWriter says');
+  // A page that lacks the writer fails every time.
+  if (getChecks(answer.value).ok > 0) return known(getChecks(answer.value));
   if (needsWriter === undefined && !passedWhilePassive.includes(to))
     return unknown('its health page may need the writer. If it does not, set verify.needsWriter to false');
   if (

@@ -4,6 +4,7 @@ import { assessMove, type Evidence } from '../../../core/plan/assess-move.ts';
 import { doChecksPass, mergeAnswers } from '../../../core/plan/checks.ts';
 import { listNeeds, type Need } from '../../../core/plan/needs.ts';
 import { getUserAccess, type Placement } from '../../../core/plan/placement.ts';
+import { WORKERS } from '../../../sandbox/rehearsal/scenarios/workers.ts';
 import { planned, shop } from '../fixture.ts';
 import { countedPlacement, HOME, placementOf, STANDBY, withRegion } from '../placements.ts';
 
@@ -155,4 +156,20 @@ test('a region that answers one request is not silent, and a short wait proves n
   });
   expect(mergeAnswers([silent, ok, ok], doChecksPass, 1_200)).toMatchObject({ result: 'ok', checks: { ok: 2, of: 2 } });
   expect(mergeAnswers([silent, silent], doChecksPass, 1_200)).toMatchObject(silent);
+});
+
+test('a standby that passes some checks does not lack the writer, so the others count', () => {
+  expect(listCodes(countedPlacement(7, 4), { earlier: {} })).toEqual(['target-fails']);
+});
+
+test('a stop of all writes needs the APIs of the workers too', () => {
+  const [worker] = WORKERS;
+  if (worker === undefined) throw new Error('there is no worker');
+  const seen = withRegion(placementOf(), HOME, { workers: { [worker.name]: { ...unknown('HTTP 503'), at } } });
+  const { objections } = assessMove(
+    { ...shop(), workers: [worker] },
+    { from: HOME, to: STANDBY, needs: [{ region: HOME, api: 'compute' }] },
+    { placement: placementOf(), earlier: { placements: [seen, { ...seen }] } },
+  );
+  expect(objections).toEqual([{ code: 'needs-failing-api', says: expect.stringContaining(worker.name) }]);
 });

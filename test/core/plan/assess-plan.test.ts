@@ -48,3 +48,20 @@ test('a flag needs Route 53 only after the application was forced home', () => {
   expect(plan('healthy', afterScript)).toHaveProperty('value.facts.stay', expect.stringContaining('force-home.sh'));
   expect(plan('lost', afterScript)).toHaveProperty('value.facts.warnings.0', expect.stringContaining('force-home.sh'));
 });
+
+test('while most checks pass, a plan says for how long the failures must last for the move to pay', () => {
+  const listWarnings = (ok: number) => {
+    const { home } = topology('healthy');
+    const probes = home.probes.map((probe) =>
+      probe.part === 'frontDoor' ? { ...probe, checks: { ok, of: 10 } } : probe,
+    );
+    const samples = home.samples.map((sample) => ({ ...sample, probes }));
+    const result = plan('healthy', { home: { ...home, probes, samples } });
+    return result.ok ? result.value.facts.warnings : undefined;
+  };
+  expect([listWarnings(7), listWarnings(2), listWarnings(10)]).toEqual([
+    [expect.stringMatching(/^Waiting costs less if the failures end within about \d+ to \d+ minutes\. 7 of 10/)],
+    [],
+    [],
+  ]);
+});
