@@ -83,10 +83,10 @@ export function decideStopWrites(
 ): Decision<FenceAction> {
   const { operation, state, now_ms } = context;
   const { plan } = operation;
-  const waitOrPause = (why: string): Decision<FenceAction> =>
+  const waitOrPause = (why: string, isStalled = false): Decision<FenceAction> =>
     getWaitTime_s(context) > MAX_WAIT_S
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
-      : { do: 'wait', why };
+      : { do: 'wait', why, ...(isStalled && { isStalled }) };
   if (!isWriterMoveDone(operation)) {
     return { do: 'wait', why: 'the writer has not moved yet', waitsForStep: true };
   }
@@ -95,10 +95,14 @@ export function decideStopWrites(
   const hasBegunStopping = (state?.acts.length ?? 0) > 0;
   const tableBlockers = listTableBlockers(tables, plan);
   if (!hasBegunStopping && tableBlockers.length > 0)
-    return waitOrPause(`${plan.from} still serves users: ${tableBlockers.join('; ')}`);
+    return waitOrPause(`${plan.from} still serves users: ${tableBlockers.join('; ')}`, true);
   const { changes, fence, detail } = decideFence(oldRegionFence, getStopScope(context));
-  if (changes.length > 0) return { do: 'change', changes };
-  if (fence !== 'fenced') return waitOrPause(detail);
+  if (changes.length > 0) return { do: 'change', changes, canStall: true };
+  if (fence !== 'fenced') {
+    // Tasks that drain end by themselves, and so does throttling.
+    const apiFailure = findApiFailure(oldRegionFence);
+    return apiFailure === undefined ? waitOrPause(detail) : waitOrPause(`${detail} (${apiFailure})`, true);
+  }
   const copyTime_s = Math.max(...tables.map(getReplicationDrainTime_s));
   const stoppedFor_s = (now_ms - (getWritesStoppedAt_ms(context) ?? now_ms)) / 1000;
   if (stoppedFor_s < copyTime_s)
@@ -109,6 +113,11 @@ export function decideStopWrites(
     detail: `${detail}, and its last writes had ${formatDuration(stoppedFor_s)} to arrive`,
   };
 }
+
+const findApiFailure = ({ services, workers }: FenceObservation): string | undefined =>
+  [...services, ...workers.map(({ result }) => result)].flatMap((result) =>
+    result.ok || result.failure.kind === 'throttled' ? [] : result.failure.text,
+  )[0];
 
 /** Seconds since the step could begin, began to stop the region, or was last told to go on. */
 function getWaitTime_s({

@@ -143,7 +143,10 @@ export function decideVerification(
   const problems = [observation.fault, ...observation.goal.regressions, ...capacity.short].filter(
     (fault) => fault !== undefined,
   );
-  const isStalled = observation.isTargetFailing === true || capacity.short.length > 0;
+  // After that Skip, nothing but people moves the users.
+  const areUsersLeftBehind =
+    observation.passedCheckCount === 0 && context.operation.steps.get('switch-traffic')?.outcome === 'skipped';
+  const isStalled = observation.isTargetFailing === true || capacity.short.length > 0 || areUsersLeftBehind;
   if (problems.length > 0) return { do: 'wait', why: problems.join('; '), ...(isStalled && { isStalled }) };
   const { inARow, every_s } = app.verify;
   if (observation.passedCheckCount < inARow)

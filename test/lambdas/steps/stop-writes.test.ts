@@ -183,3 +183,16 @@ test('it observes and stops all services and workers of the old region, and no l
   );
   vi.restoreAllMocks();
 });
+
+test('an API that fails stalls the step with its reason, unlike tasks that drain and calls that are throttled', () => {
+  const decide = (oldRegionFence: FenceObservation) =>
+    decideStopWrites({ oldRegionFence, tables }, looking(130, [stopped]));
+  const failingWith = (failure: typeof silent): FenceObservation => ({
+    ...STILL,
+    services: STILL.services.map(() => ({ ok: false, failure })),
+  });
+  expect(decide(failingWith(silent))).toMatchObject({ isStalled: true, why: expect.stringContaining('(no answer)') });
+  expect(decide(SERVES)).toMatchObject({ do: 'change', canStall: true });
+  expect(decide(left(2, 0))).not.toHaveProperty('isStalled');
+  expect(decide(failingWith(throttled))).not.toHaveProperty('isStalled');
+});

@@ -170,3 +170,13 @@ describe('the region that serves', () => {
     expect(classifyAddresses(addresses, sides)).toBe(side);
   });
 });
+
+test('users who are still in the old region stall the step only after a Skip of their move', () => {
+  const decideAfter = (outcome: 'skipped' | 'done') =>
+    decide(
+      { fault: '1.1.1.1 answers home', passedCheckCount: 0 },
+      contextOf('verify', 200, { events: [ended('switch-traffic', 150, outcome)] }),
+    );
+  expect(decideAfter('skipped')).toHaveProperty('isStalled', true);
+  expect(decideAfter('done')).not.toHaveProperty('isStalled');
+});
