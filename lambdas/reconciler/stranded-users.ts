@@ -1,4 +1,7 @@
+import { findRescueSnapshots } from '../../core/aws/snapshots.ts';
+import type { GlobalClusterMembership } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { getSide } from '../../core/base/side.ts';
 import { type FenceChange, isEverythingStopped } from '../../core/engine/fence/decide.ts';
 import { findFenceLiftByWriter } from '../../core/engine/fence/lift.ts';
 import type { FenceObservation } from '../../core/engine/fence/observation.ts';
@@ -14,8 +17,9 @@ import {
 } from '../../core/steps/fence/stranded-users.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry } from '../base/clients.ts';
+import { hashText } from '../base/digest.ts';
 import { tryCall } from '../base/errors.ts';
-import { getDatabaseClient } from '../data/kinds.ts';
+import { getDatabaseClient, getRebuildClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { applySettings } from '../steps/rollback.ts';
@@ -24,7 +28,7 @@ const CALL_TIMEOUT_MS = 3_000;
 
 /**
  * Returns whether the fenced region is to serve the users whom Muster cannot move. An old writer that wakes up takes writes
- * that are lost, and its health page passes. So the region must first have stopped, and its database must follow the writer.
+ * that are lost, and its health page passes. So the region must first have stopped, and its database must be no writer any more.
  */
 export async function shouldServeStrandedUsers(
   operation: Operation,
@@ -43,10 +47,31 @@ export async function shouldServeStrandedUsers(
   const members = await tryCall(
     getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
   );
-  return (
-    members.ok &&
-    findFenceLiftByWriter(plan, plan.to, members.value, isEverythingStopped(observation))?.cause === 'rejoined'
-  );
+  if (!members.ok || !isEverythingStopped(observation)) return false;
+  if (findFenceLiftByWriter(plan, plan.to, members.value, true)?.cause === 'rejoined') return true;
+  return isFollowerOf(members.value, plan) && (await isOldVolumeRetired(operation, app));
+}
+
+const isFollowerOf = (membership: GlobalClusterMembership | undefined, { from, to }: Operation['plan']): boolean => {
+  const isWriterIn = (region: string) => membership?.members.find((member) => member.region === region)?.isWriter;
+  return isWriterIn(to) === true && isWriterIn(from) === false;
+};
+
+/**
+ * Returns whether the old writer has ended, although the copy of its new volume may take hours. Aurora takes the rescue
+ * snapshot when it gives the old volume up, and RDS in that region must name the new writer too.
+ */
+async function isOldVolumeRetired({ plan, noReturn }: Operation, app: ApplicationConfig): Promise<boolean> {
+  const options = getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS));
+  const client = getRebuildClient(app, options)?.getRescueClient?.(getSide(app, plan.from));
+  if (client === undefined || noReturn === undefined) return false;
+  const [snapshots, members] = await Promise.all([
+    tryCall(client.list()),
+    tryCall(getDatabaseClient(app).observeMembers(plan.from, options)),
+  ]);
+  if (!snapshots.ok || !members.ok || !isFollowerOf(members.value, plan)) return false;
+  // A snapshot without a time might be that of an earlier failover.
+  return findRescueSnapshots(client.cluster, snapshots.value, hashText, noReturn.at).rescue?.createdAt !== undefined;
 }
 
 export const isWorkerStop = ({ action }: FenceChange, { services }: ApplicationConfig): boolean =>

@@ -30,7 +30,7 @@ export interface HomeHistory {
   readonly answeredAt: string | undefined;
   /** When home was last allowed to work again. Earlier observations of home prove nothing any more. */
   readonly openedAt: string | undefined;
-  /** When home first served users whom Muster could not move. It was stopped then, and its database followed the writer. */
+  /** When home first served users whom Muster could not move. It was stopped then, and its database was no writer any more. */
   readonly reopenedAt?: string;
   /** Undefined if nothing at home was restored yet. */
   readonly restoration: TimestampedEventData<'home-restored'> | undefined;

@@ -20,6 +20,7 @@ import { lacksServices } from '../../plan/without-services.ts';
 import { getMoveDuration_s } from '../../slack/messages/measured.ts';
 import { getPhase } from '../../slack/messages/state.ts';
 import { diagnoseUsers } from '../../steps/diagnosis/doubts.ts';
+import { isOpenForUsers } from '../../steps/fence/stranded-users.ts';
 import { getLatestFenceVerdict, isStopLeftToPeople, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
@@ -166,7 +167,7 @@ function getState({
   unread: ledgerError,
   users,
 }: Omit<ApplicationStatus, 'says' | 'state'>): ApplicationState {
-  if (fence !== null && !fence.isConfirmed) return 'unfenced';
+  if (fence !== null && !fence.isConfirmed && !fence.isOpenForUsers) return 'unfenced';
   if (operation !== null) return operation.needsPeople ? 'waiting' : 'moving';
   const isAway = !promote.ready && promote.code === 'already-promoted';
   if (isOutage(users) && (isAway || home.verdict === 'healthy')) return 'down';
@@ -296,6 +297,7 @@ function buildFenceStatus(fenceHolder: Operation | undefined, followUps: readonl
       : !lacksConfirmedFence(fenceHolder),
     ...(lacksServices(getApprovedApp(fenceHolder)) && { isLeftToPeople: true }),
     // Refused while it runs: it decides what works at home.
+    ...(isOpenForUsers(fenceHolder) && { isOpenForUsers: true }),
     canEnd: fenceHolder.ended !== undefined,
   };
 }

@@ -247,6 +247,8 @@ export interface FenceStatus {
   readonly isConfirmed: boolean;
   /** muster.yaml names no service, so only people can stop the region, and confirm it. */
   readonly isLeftToPeople?: true;
+  /** Muster lets the region serve the users who have not left it. */
+  readonly isOpenForUsers?: true;
   /** `/dr unfence` can end it, because the operation is over. */
   readonly canEnd: boolean;
 }

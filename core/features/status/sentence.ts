@@ -14,7 +14,11 @@ export function formatStatusSentence(status: StatusFacts): string {
   const { fence, home, operation, promote } = status;
   const fencedSide = fence?.region === home.region ? 'HOME' : 'STANDBY';
   const unfencedWarning =
-    fence !== null && !fence.isConfirmed ? `${fencedSide} ${fence.region} IS NOT FENCED` : undefined;
+    fence === null || fence.isConfirmed
+      ? undefined
+      : fence.isOpenForUsers
+        ? `${fence.region} stays open until its users have left`
+        : `${fencedSide} ${fence.region} IS NOT FENCED`;
   // A home that the application has left need not work.
   const isHomeFailing =
     !isAwayFromHome(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');

@@ -77,6 +77,8 @@ function formatFence(fence: FenceStatus, { application, followUps, home }: Appli
     : '';
   const [side, fenceEndHint] =
     region === home.region ? ['Home', unfenceHint] : ['Standby', ' The fence ends when its database follows again.'];
+  if (fence.isOpenForUsers)
+    return `• *${side} ${region} is open to users.* Leave it running. Muster stops its tasks when its last users have left.`;
   if (fence.isLeftToPeople) {
     return isConfirmed
       ? `• *${side} ${region} is stopped,* as a person has confirmed. Muster cannot check that.`

@@ -324,6 +324,8 @@ export function formatFenceVerdict(operation: Operation, ended: OperationEnd): s
     return `*fenced later*, at ${formatSlackDateTime(fence.at)}: ${quoteForReport(fence.detail)}`;
   if (fence?.fence === 'closed')
     return `*closed to users*, at ${formatSlackDateTime(fence.at)}: ${quoteForReport(fence.detail)}`;
+  if (fence?.isOpenForUsers)
+    return `*open to users*, since ${formatSlackDateTime(fence.at)}: ${quoteForReport(fence.detail)}`;
   if (fence !== undefined)
     return `*NOT FENCED* (${fence.fence}), seen at ${formatSlackDateTime(fence.at)}: ${quoteForReport(fence.detail)}`;
   if (ended.report !== undefined && ended.report.fence !== '') return quoteForReport(ended.report.fence);

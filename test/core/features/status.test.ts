@@ -97,6 +97,14 @@ describe('a home that users have left', () => {
   });
 });
 
+test('a home that Muster has opened for its users is no alarm', () => {
+  const open = underWay().op('fence-observed', { fence: 'unknown', detail: 'users', isOpenForUsers: true });
+  const recent = [open.pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided' }).operation()];
+  expect(read({ recent })).toMatch(/us-east-1 stays open until its users have left.*is open to users/s);
+  expect(read({ recent })).not.toMatch(/not fenced/i);
+  expect(statusOf({ recent }).state).not.toBe('unfenced');
+});
+
 test('a home without its fence comes first, after any operation, with the way to end the fence', () => {
   const failed = underWay().pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided in time' });
   const recent = () => [failed.operation()];

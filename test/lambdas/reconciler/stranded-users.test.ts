@@ -2,9 +2,9 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { shouldServeStrandedUsers } from '../../../lambdas/reconciler/stranded-users.ts';
 import type { Guard } from '../../../lambdas/steps/guard.ts';
-import { service, shop, timed } from '../../core/fixture.ts';
+import { later, service, shop, timed } from '../../core/fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
-import { fakeAws } from '../aws.ts';
+import { type Call, fakeAws } from '../aws.ts';
 import { acted, ended } from '../steps/fixture.ts';
 import { approvals, approvedBy, noReturn, operationWith } from './operations.ts';
 
@@ -26,12 +26,21 @@ interface Case extends Scene {
   readonly app?: ApplicationConfig;
   readonly running?: number;
   readonly synchronization?: string;
+  /** When Aurora took a rescue snapshot. The point of no return is at second 80. */
+  readonly snapshot_s?: number;
+  readonly isWriterInOwnView?: boolean;
 }
+
+const COPYING = { synchronization: 'pending-resync', snapshot_s: 420 };
 
 test.each<[string, Case, boolean]>([
   ['it has stopped, and follows the writer', {}, true],
   ['its old tasks still run', { running: 6 }, false],
   ['its database has not rejoined', { synchronization: 'pending-resync' }, false],
+  ['its database still copies, and Aurora has given up the old volume', COPYING, true],
+  ['that is so, and its old tasks still run', { ...COPYING, running: 6 }, false],
+  ['that is so, and it names itself as the writer', { ...COPYING, isWriterInOwnView: true }, false],
+  ['the snapshot is of an earlier failover', { ...COPYING, snapshot_s: 10 }, false],
   ['its tasks do not reach the writer, as after a detach', { takesRemoteWrites: false }, false],
   ['the writer is unknown', { writer: 'unknown' }, false],
   ['a table allows one writing region', { app: withTable }, false],
@@ -44,17 +53,32 @@ test.each<[string, Case, boolean]>([
   ['users have left', { events: [waiting, opened, ...moved], dns: [STANDBY], seconds: 900 }, false],
 ])('whether a fenced home serves users if %s', async (_, options, expected) => {
   const { events = [waiting], app = shop(), running = 0, synchronization = 'connected', ...scene } = options;
-  const GlobalClusterMembers = [
-    { DBClusterArn: `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-usw2`, IsWriter: true },
+  const { snapshot_s, isWriterInOwnView = false } = options;
+  const listMembers = (isHomeWriter: boolean) => [
+    { DBClusterArn: `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-usw2`, IsWriter: !isHomeWriter },
     {
       DBClusterArn: `arn:aws:rds:${HOME}:111122223333:cluster:shop-use1`,
-      IsWriter: false,
+      IsWriter: isHomeWriter,
       SynchronizationStatus: synchronization,
     },
   ];
   fakeAws({
-    DescribeGlobalClusters: {
-      GlobalClusters: [{ GlobalClusterIdentifier: 'shop', Status: 'available', GlobalClusterMembers }],
+    DescribeGlobalClusters: (_: never, { region }: Call) => ({
+      GlobalClusters: [
+        {
+          GlobalClusterIdentifier: 'shop',
+          Status: 'available',
+          GlobalClusterMembers: listMembers(isWriterInOwnView && region === HOME),
+        },
+      ],
+    }),
+    DescribeDBClusterSnapshots: {
+      DBClusterSnapshots: (snapshot_s === undefined ? [] : [snapshot_s]).map((seconds) => ({
+        DBClusterSnapshotIdentifier: 'rds:unplanned-global-failover-shop-use1-1',
+        DBClusterIdentifier: 'shop-use1',
+        Status: 'creating',
+        SnapshotCreateTime: new Date(later(seconds)),
+      })),
     },
   });
   const placement = placementOf({ writer: STANDBY, takesRemoteWrites: true, seconds: 450, ...scene });
