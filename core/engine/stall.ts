@@ -12,7 +12,9 @@ export const isAskingAboutStall = (state: StepState | undefined): boolean => sta
 
 /** Returns for how long users have waited for this stalled step alone. Undefined if they do not depend on it yet. */
 export function getStall_s(move: Operation, state: StepState | undefined, now_ms: number): number | undefined {
-  const writerReadyAt = move.steps.get('promote-database')?.endedAt;
+  // A switchover begins only after `scale-out`.
+  const isBeforeWriter = state?.step === 'scale-out' && move.plan.database.method === 'switchover';
+  const writerReadyAt = isBeforeWriter ? state.startedAt : move.steps.get('promote-database')?.endedAt;
   const areUsersWaiting =
     hasReachedGoal(move, 'promote-database') ||
     hasReachedGoal(move, 'switch-traffic') ||

@@ -5,10 +5,13 @@ import { hasTrafficPropagated } from '../../engine/fence/lift.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
+import { isServedOnlyByWorkers } from '../../plan/capacity-calls.ts';
+import { findOwnStep } from '../../plan/own-steps.ts';
 import { listPossibleUserRegions, type Placement } from '../../plan/placement.ts';
 
-/** Returns whether the reconciler lets the fenced region serve the users whom Muster cannot move. */
-export const isOpenForUsers = ({ home }: Operation): boolean => home.fence?.isOpenForUsers === true;
+/** Returns whether Muster lets the fenced region serve the users who have not left it. */
+export const isOpenForUsers = (operation: Operation): boolean =>
+  operation.home.fence === undefined ? shouldFenceSpareUsers(operation) : operation.home.fence.isOpenForUsers === true;
 
 /** Returns whether the move of the users waits for an API or for people, or has ended without them. */
 export function isTrafficStuck(operation: Operation): boolean {
@@ -46,7 +49,7 @@ export function canOldRegionServeSafely(
 }
 
 /**
- * Returns whether the step `fence` leaves home's serving tasks alone: people have approved a move that users cannot follow
+ * Returns whether the step `fence` leaves home's serving tasks alone: they still serve some users, or users cannot follow
  * yet, and no store needs a single writer. The reconciler stops them once users have left. Pure.
  */
 export function shouldFenceSpareUsers(operation: Operation): boolean {
@@ -58,5 +61,13 @@ export function shouldFenceSpareUsers(operation: Operation): boolean {
     facts.assessment?.objections.some(
       ({ code }) => code === 'users-cannot-follow' || code === 'records-not-movable',
     ) === true;
-  return mayUsersStay && getDatabaseRules(app).parts.length + listSingleWriterTables(app).length === 0;
+  const hasSingleWriter = getDatabaseRules(app).parts.length + listSingleWriterTables(app).length > 0;
+  return !hasSingleWriter && (mayUsersStay || canServeUntilSwitch(operation, app));
+}
+
+/** A cache has one primary, and the team's own steps may move a writer that Muster does not know. */
+function canServeUntilSwitch({ facts, plan }: Operation, app: ApplicationConfig): boolean {
+  const mayMoveWriter =
+    (app.caches ?? []).length > 0 || (['capacity', 'ready'] as const).some((point) => findOwnStep(point, app, plan));
+  return facts.users?.canWrite === 'some' && !mayMoveWriter && !isServedOnlyByWorkers(app);
 }

@@ -3,7 +3,8 @@ import { withUsersInBothRegions } from '../../../core/plan/both-regions.ts';
 import { areChecksMixed, COUNTED_CHECKS, doChecksPass } from '../../../core/plan/checks.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
-import { assessAtGate, isBeforeGate, listOpenNeeds } from '../../../core/steps/diagnosis/gate.ts';
+import { isBeforeGate, listOpenNeeds } from '../../../core/steps/diagnosis/gate.ts';
+import { assessBeforeChange, toNoticedMove } from '../../../core/steps/preflight/gate-assessment.ts';
 import { toObservedOrThrottled } from '../../base/errors.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { observePlacement } from '../../plan/observe-placement.ts';
@@ -21,7 +22,7 @@ const observe = ({ configuredApp: app, now_ms, operation }: StepContext, scope: 
     ? observePlacement({ ...app, workers: [] }, undefined, COUNTED_CHECKS).then((placement) =>
         withUsersInBothRegions(placement, app, !isMoveFromHome(operation.plan)),
       )
-    : observeLoadBalancers(app, operation.plan.from, scope === 'tasks', now_ms);
+    : observeLoadBalancers(app, operation, scope === 'tasks', now_ms);
 
 /**
  * Assesses the move again, and returns why it must not begin, or undefined. One observation without any failure is enough,
@@ -33,19 +34,21 @@ export async function findObjection(
   wasClosed: boolean,
 ): Promise<MoveBlocker | undefined> {
   const { configuredApp: app, operation } = context;
-  if (!isBeforeGate(operation)) return undefined;
+  if (!isBeforeGate(toNoticedMove(operation))) return undefined;
   const needsRoute53 = scope === 'everything' && listOpenNeeds(operation).some(({ api }) => api === 'route-53');
   const pendingRecordSets = needsRoute53 ? readRecordSetsOnce(context).then(toObservedOrThrottled) : undefined;
   const placements: Placement[] = [];
   let standing: readonly Objection[] = [];
   while (placements.length < CONFIRMING_OBSERVATIONS) {
     const [placement, recordSets] = await Promise.all([observe(context, scope), pendingRecordSets]);
-    const assess = () => assessAtGate(operation, app, { placement, recordSets, earlier: { placements } });
+    const assess = () => assessBeforeChange(operation, app, { placement, recordSets, earlier: { placements } });
     const { objections, target } = assess();
     // Whether a target that fails in part is the better region shows only in the sum of all observations.
     const isTargetMixed = target.known && areChecksMixed(target.value);
+    // A share of failures passes ten checks now and then. So a recovery counts only if every observation shows it.
+    standing = standing.filter(({ code }) => code !== 'users-served');
     if (objections.length > 0 || !(target.known && doChecksPass(target.value))) standing = objections;
-    if (objections.some(({ code }) => code !== 'target-fails' || !isTargetMixed)) break;
+    if (objections.some(({ code }) => code !== 'users-served' && (code !== 'target-fails' || !isTargetMixed))) break;
     placements.push(placement);
     // Counted twice, a single failure of a needed API shows.
     if (placements.length === 1 && !wasClosed && !isTargetMixed && assess().objections.length === 0) break;

@@ -2,6 +2,8 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
 import type { Placement, RegionPlacement } from '../../../core/plan/placement.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
@@ -14,15 +16,17 @@ const CALL_TIMEOUT_MS = 3_000;
 /** Observes the health pages of both regions, and maybe their tasks. The writer is taken to be in `from`, as `preflight` found. */
 export async function observeLoadBalancers(
   app: ApplicationConfig,
-  from: string,
+  operation: Operation,
   canReadTasks: boolean,
   now_ms: number,
 ): Promise<Placement> {
+  const { from } = operation.plan;
+  const isListenerOpen = hasReachedGoal(operation, 'switch-listener');
   const at = new Date(now_ms).toISOString();
   const notAsked = { ...unknown('not asked'), at };
   const observeRegion = async (side: Side): Promise<RegionPlacement> => {
     const client = createFleetClients().getCapacityClient(app[side], side, getBestEffortOptions(app, CALL_TIMEOUT_MS));
-    const mayShowPage = side === 'standby' && app.listener !== undefined && app.standby !== from;
+    const mayShowPage = side === 'standby' && app.listener !== undefined && app.standby !== from && !isListenerOpen;
     const [frontDoor, behindPage, services] = await Promise.all([
       probeHealth(app, side, CALL_TIMEOUT_MS, COUNTED_CHECKS),
       mayShowPage ? probeBehindPage(app, CALL_TIMEOUT_MS, COUNTED_CHECKS) : undefined,

@@ -1,6 +1,7 @@
 import type { Note } from '../../../core/engine/notes.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { isBeforeGate, isTargetCold, listNoticedSteps } from '../../../core/steps/diagnosis/gate.ts';
+import { isTargetComplete, shouldAwaitCapacity, toNoticedMove } from '../../../core/steps/preflight/gate-assessment.ts';
 import { startStopwatch } from '../../base/stopwatch.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { decideAtGate, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
@@ -28,9 +29,11 @@ export function withGate<Observation, Action, Data>(
     return last?.note.kind === 'gate-closed' ? last.at : undefined;
   };
   const isDue = ({ configuredApp, now_ms, operation, state }: StepContext): boolean => {
-    if (!isBeforeGate(operation) || !listNoticedSteps(operation.plan).includes(id) || state?.status === 'paused')
-      return false;
-    const preflightAt = isTargetCold(operation, configuredApp) ? undefined : operation.steps.get('preflight')?.endedAt;
+    const move = toNoticedMove(operation);
+    if (!isBeforeGate(move) || !listNoticedSteps(move.plan).includes(id) || state?.status === 'paused') return false;
+    const isNewlyVisible = isTargetComplete(move) && move.facts.assessment?.target.known === false;
+    const wasPreflightTooEarly = isTargetCold(move, configuredApp) || shouldAwaitCapacity(move) || isNewlyVisible;
+    const preflightAt = wasPreflightTooEarly ? undefined : move.steps.get('preflight')?.endedAt;
     return [preflightAt, state?.waitEndedAt].every(
       (at) => at === undefined || secondsSince(at, now_ms) > PREFLIGHT_VALID_S,
     );

@@ -1,7 +1,11 @@
 import { formatScalingProgress, getMinHealthyCount, isServiceUp } from '../../../core/aws/capacity.ts';
+import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { isNotFound } from '../../../core/base/observed.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
+import { listLoadBalancedServices } from '../../../core/plan/idle-services.ts';
 import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
+import { isMoveFromHome } from '../../../core/plan/plan.ts';
+import { isOutage } from '../../../core/plan/users.ts';
 import { scaleOut as definition, type ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
 import { isLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
@@ -60,7 +64,8 @@ export const scaleOut = {
       const { health: healthReadProblem } = observation.value.unreadParts ?? {};
       const awaitedCount =
         context.elapsed_s < LOAD_BASED_COUNT_WAIT_S ? target.desired : getTaskCountToWaitFor(service, operation);
-      if (isCappedByBounds && !isServiceUp(observation.value, target.desired)) startingNotes.push(progressText);
+      const mayStartLater = isCappedByBounds || canStartBehindUsers(service, context);
+      if (mayStartLater && !isServiceUp(observation.value, target.desired)) startingNotes.push(progressText);
       else if (!isServiceUp(observation.value, getMinHealthyCount(awaitedCount, app.enough_percent)))
         waitReasons.push(observation.startFailure ? `${progressText} (${observation.startFailure})` : progressText);
       else if (healthReadProblem !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
@@ -92,6 +97,15 @@ export const scaleOut = {
   perform: (action, context) => setStandbyCapacity(action, context, definition.id),
   countCallsPerPoll: (app) => app.services.length,
 } satisfies Step<StartingServices, CapacityAction, ScaleOutData>;
+
+/** Users of an impaired home do not wait for a worker that serves none of them. `verify` does. */
+const canStartBehindUsers = (service: ServiceConfig, { app, operation: { facts, plan } }: StepContext): boolean =>
+  isMoveFromHome(plan) &&
+  facts.verdict === 'impaired' &&
+  facts.users !== undefined &&
+  isOutage(facts.users) &&
+  isWorkerService(service) &&
+  !listLoadBalancedServices(app).some(({ name }) => name === service.name);
 
 /** Returns whether a start fails, or Skip could serve users. A first task that is only slow leaves nothing to decide. */
 const isStalled = (observations: StartingServices, { app, operation }: StepContext): boolean =>

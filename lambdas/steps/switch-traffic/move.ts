@@ -10,10 +10,10 @@ import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../../core/engine/terms.ts';
-import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
+import { getLastDecisionTime, secondsSince } from '../../../core/engine/waiting.ts';
 import { DNS_PROPAGATION_S } from '../../aws/records.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
-import type { StepChange, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { SwitchChange, UserMove } from '../../traffic/client.ts';
 
 /** Returns what a strategy may know of the operation. */
@@ -48,15 +48,23 @@ export async function recordRoute53Acceptance({ ledger, operation }: StepContext
   }));
 }
 
+/** The API of a region that half works often fails only a share of the calls. */
+const QUICK_RETRIES_FOR_S = 120;
+
 /** Muster asks this API for as long as it takes: nothing else can move the users whom no health check has moved. */
-export const createRoute53WaitDecision = (why: string) =>
-  ({
+export function createRoute53WaitDecision(
+  why: string,
+  { now_ms, operation, state }: StepContext,
+): Decision<never, never> {
+  const isEarly = state === undefined || secondsSince(state.startedAt, now_ms) < QUICK_RETRIES_FOR_S;
+  return {
     do: 'wait',
     why: `the Route 53 API does not answer (${why}), and no health check has moved users. Muster tries again every minute`,
-    every_s: 60,
+    every_s: isEarly && operation.facts.verdict === 'impaired' ? 5 : 60,
     ignoresTimeLimit: true,
     waitsFor: 'route53-api',
-  }) as const;
+  };
+}
 
 /** Returns for how long the step had to wait until Route 53 took its change. Users can arrive only after that. */
 export function getRoute53Wait_s(operation: Operation): number {

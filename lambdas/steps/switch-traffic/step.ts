@@ -67,7 +67,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   decide: (observation, context) => {
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
     if (observation.apiProblem !== undefined && !areUsersFullyRouted(observation))
-      return createRoute53WaitDecision(observation.apiProblem);
+      return createRoute53WaitDecision(observation.apiProblem, context);
     // The runner asks people as soon as the reconciler has seen it too (core/engine/holds.ts).
     if (observation.isWriterBack === true)
       return { do: 'wait', why: `the writer is in ${context.operation.plan.from} again, so Muster moves no users` };

@@ -1,0 +1,191 @@
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import { getStall_s } from '../../../core/engine/stall.ts';
+import type { Placement } from '../../../core/plan/placement.ts';
+import type { PlanWithFacts } from '../../../core/plan/plan.ts';
+import { isOpenForUsers, shouldFenceSpareUsers } from '../../../core/steps/fence/stranded-users.ts';
+import { assessBeforeChange } from '../../../core/steps/preflight/gate-assessment.ts';
+import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
+import type { Step } from '../../../lambdas/engine/runner/step.ts';
+import { findObjection } from '../../../lambdas/steps/gate/objection.ts';
+import { withGate } from '../../../lambdas/steps/gate/with-gate.ts';
+import { scaleOut } from '../../../lambdas/steps/scale-out/step.ts';
+import { createRoute53WaitDecision } from '../../../lambdas/steps/switch-traffic/move.ts';
+import { setCapacity } from '../../core/acts.ts';
+import { HOME, later, planned, service, shop, timed } from '../../core/fixture.ts';
+import { countedPlacement, STANDBY, withRegion } from '../../core/placements.ts';
+import { connect, net } from '../web.ts';
+import { acted, ended } from './fixture.ts';
+import { looking } from './observe/context.ts';
+
+type Events = readonly ReturnType<typeof timed>[];
+const STANDBY_IP = '203.0.113.1';
+const bare: ApplicationConfig = { ...shop(), database: { kind: 'none' } };
+const withServices = (change: (entry: ApplicationConfig['services'][number]) => object): ApplicationConfig => ({
+  ...shop(),
+  services: shop().services.map((entry) => ({ ...entry, ...change(entry) })),
+});
+
+/** A move that was planned while so many of ten checks passed at home. */
+function planInOutage(app: ApplicationConfig, ok: number, verdict: 'lost' | 'healthy' = 'lost'): PlanWithFacts {
+  const { plan, facts } = planned(verdict, { app });
+  const canWrite = ok === 0 ? 'none' : ok === 10 ? 'all' : 'some';
+  return {
+    plan,
+    facts: {
+      ...facts,
+      verdict: 'impaired',
+      users: { at: later(0), canWrite, regions: [HOME], routedTo: [HOME], writer: HOME },
+      home: { parts: [{ part: 'frontDoor', verdict: 'impaired', says: '', since: later(0) }], lookedAt: [later(0)] },
+      assessment: { users: known({ ok, of: 10 }), target: unknown('not checked'), objections: [] },
+    },
+  };
+}
+
+const lookAt = (app: ApplicationConfig, from: PlanWithFacts, events: Events = [], seconds = 110) =>
+  looking('switch-traffic', seconds, { app, from, events: [ended('preflight', 100), ...events] }).context;
+
+function listObjections(app: ApplicationConfig, from: PlanWithFacts, placement: Placement, events: Events = []) {
+  return assessBeforeChange(lookAt(app, from, events).operation, app, { placement }).objections.map(({ says }) => says);
+}
+
+const withTasks = (placement: Placement, running: number): Placement =>
+  withRegion(placement, STANDBY, { services: { web: { ...known({ desired: 6, running }), at: placement.at } } });
+
+beforeEach(() => {
+  connect();
+  net.resolve = (_, name) => [name === shop().traffic.standby.target ? STANDBY_IP : '192.0.2.1'];
+});
+afterEach(() => vi.restoreAllMocks());
+
+describe('a target without a task holds the move', () => {
+  test('also after a Skip of scale-out', () => {
+    const skipped = [ended('scale-out', 105, 'skipped')];
+    const listWith = (running: number) =>
+      listObjections(shop(), planInOutage(shop(), 4), withTasks(countedPlacement(4, 10 * running), running), skipped);
+    expect([listWith(0), listWith(1)]).toEqual([[expect.stringContaining('web has no task')], []]);
+  });
+
+  test('also if one sample misses the few users who are served', () => {
+    const placement = withTasks(countedPlacement(0, 0), 0);
+    expect(listObjections(shop(), planInOutage(shop(), 1), placement)).toHaveLength(1);
+    expect(listObjections(shop(), planInOutage(shop(), 0), placement)).toEqual([]);
+  });
+});
+
+test.each([
+  [7, 1, ['us-west-2 runs too few tasks so far: web 1 of 6']],
+  [7, 6, []],
+  [1, 1, []],
+])('a forced move from %i passing checks to %i tasks has the objections %j', (ok, running, expected) => {
+  expect(listObjections(shop(), planInOutage(shop(), ok), withTasks(countedPlacement(ok, 10), running))).toEqual(
+    expected,
+  );
+});
+
+test('a standby that the watch could never check holds a move only while an outage leaves most users served', () => {
+  const cold = withServices(({ idle }) => ({ idle: { ...idle, min: 0, desired: 0 } }));
+  const listFor = (app: ApplicationConfig, ok: number) =>
+    listObjections(app, planInOutage(app, ok), countedPlacement(ok, 0), [ended('scale-out', 105)]);
+  expect(listFor(cold, 7)).toEqual([expect.stringMatching(/fails in us-west-2.*needs the writer, choose Skip/)]);
+  expect([
+    listFor(cold, 1),
+    listFor(cold, 10),
+    listFor(shop(), 7),
+    listFor({ ...cold, verify: { ...cold.verify, needsWriter: true } }, 7),
+  ]).toEqual([[], [], [], []]);
+});
+
+describe('without a database', () => {
+  const isSpared = (app: ApplicationConfig, ok: number) =>
+    shouldFenceSpareUsers(lookAt(app, planInOutage(app, ok)).operation);
+
+  test('a home that serves some users keeps its tasks until they have left, unless something may move a writer', () => {
+    const ready = { on: ['promote'], title: 'Promote our database', ask: 'Done?', within_minutes: 5 };
+    const withOwnStep = { ...bare, steps: { ready } } as unknown as ApplicationConfig;
+    expect([isSpared(bare, 7), isSpared(bare, 0), isSpared(shop(), 7), isSpared(withOwnStep, 7)]).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
+    expect(isOpenForUsers(lookAt(bare, planInOutage(bare, 7)).operation)).toBe(true);
+  });
+
+  test('the standby is checked once its listener is open, although workers were stopped before', async () => {
+    const app = { ...bare, listener: { arn: 'listener', activeTargetGroupArn: 'group' } };
+    const movesUsers: Step<null, null> = {
+      definition: switchTraffic,
+      getTimeLimit_s: () => 15,
+      atLimit: 'pause',
+      observe: async () => null,
+      decide: () => ({ do: 'change', changes: [] }),
+      perform: async () => {},
+    };
+    const context = lookAt(app, planInOutage(app, 4), [
+      acted('fence', setCapacity('ecs orders', HOME, [0, 0, 2]), 101),
+      ended('scale-out', 105),
+      ended('switch-listener', 108),
+    ]);
+    const observeWith = (status: number) => {
+      net.ask = ({ host }) => ({ status: host === STANDBY_IP ? status : 200 });
+      return withGate(movesUsers, 'health-pages').observe(context);
+    };
+    expect([await observeWith(503), await observeWith(200)]).toMatchObject([{ gate: 'closed' }, { gate: 'open' }]);
+  });
+});
+
+describe('a home that has recovered since the approval', () => {
+  const findAt = (seconds: number, ok: number, homeFailsAfter = Number.POSITIVE_INFINITY) => {
+    vi.useFakeTimers({ toFake: ['Date'], now: new Date(later(seconds)) });
+    let asked = 0;
+    net.ask = ({ host }) => ({ status: host !== STANDBY_IP && ++asked > homeFailsAfter ? 503 : 200 });
+    const context = lookAt(shop(), planInOutage(shop(), ok, 'healthy'), [ended('scale-out', 105)], seconds);
+    return findObjection(context, 'health-pages', false);
+  };
+  afterEach(() => vi.useRealTimers());
+
+  test('holds a move that has waited', async () => {
+    expect(await findAt(200, 4)).toMatchObject({ why: expect.stringContaining('Users are served again') });
+  });
+
+  test('holds none that was just approved, was planned without an outage, or met ten lucky checks', async () => {
+    expect([await findAt(110, 4), await findAt(200, 10), await findAt(200, 4, 10)]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
+  });
+});
+
+test('users of an impaired home wait for no worker', () => {
+  const app = withServices(({ name }) => ({ worker: name === 'orders' }));
+  const services = [
+    known(service({ min: 6, desired: 6, max: 24, running: 6, healthy: 6 })),
+    known(service({ name: 'orders', min: 3, desired: 3, max: 12, running: 0, healthy: undefined })),
+  ];
+  const decideFor = (from: PlanWithFacts) => scaleOut.decide(services, lookAt(app, from, [ended('fence', 105)])).do;
+  expect([decideFor(planInOutage(app, 0)), decideFor(planned('lost', { app }))]).toEqual(['done', 'wait']);
+});
+
+test('a stalled scale-out counts while failing users wait for the switchover behind it', () => {
+  const started = timed({ type: 'step-started', by: 'x', data: { step: 'scale-out', region: STANDBY } }, 100);
+  const getStallWith = (ok: number) => {
+    const { operation, now_ms } = lookAt(shop(), planInOutage(shop(), ok, 'healthy'), [started], 230);
+    return getStall_s(operation, operation.steps.get('scale-out'), now_ms);
+  };
+  expect([getStallWith(4), getStallWith(10)]).toEqual([130, undefined]);
+});
+
+test('Route 53’s API in an impaired home is asked again within seconds, and later every minute', () => {
+  const started = timed({ type: 'step-started', by: 'x', data: { step: 'switch-traffic', region: STANDBY } }, 100);
+  const decideAt = (seconds: number, from: PlanWithFacts) =>
+    createRoute53WaitDecision('503', lookAt(shop(), from, [started], seconds));
+  const impaired = planInOutage(shop(), 4);
+  expect([decideAt(110, impaired), decideAt(220, impaired), decideAt(110, planned('lost'))]).toMatchObject([
+    { every_s: 5 },
+    { every_s: 60 },
+    { every_s: 60 },
+  ]);
+});
