@@ -1,6 +1,8 @@
 import type { StepState } from '../../core/engine/folds/steps.ts';
 import type { PlanChoice } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { isMoveFromHome } from '../../core/plan/plan.ts';
+import { isOutage } from '../../core/plan/users.ts';
 import { findWayBack } from '../../core/steps/diagnosis/way-back.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { Stage } from './stage.ts';
@@ -28,13 +30,15 @@ export function chooseMethod({ world }: Stage, app: RunningApplication, wanted: 
 /** The dialog of their Skip says that users stay where they cannot be served. */
 export const STEPS_THAT_ADMIT_USERS = ['switch-listener', 'switch-traffic'] as const;
 
-/** Returns what people who read a pause do in place of a Skip, while the fault that it names lasts. */
+/** Returns what people who read a pause do in place of a Skip, while the fault that it names lasts or once the outage is over. */
 export function reconsiderSkip(
   stage: Stage,
   app: RunningApplication,
-  { noReturn, plan }: Operation,
+  { facts, noReturn, plan }: Operation,
   { step, pause }: StepState,
 ): 'skip' | 'retry' | 'abort' {
+  const hasOutageEnded = facts.users !== undefined && isOutage(facts.users) && readTruth(stage.world, app).isWell;
+  if (pause?.cause === 'gate' && noReturn === undefined && isMoveFromHome(plan) && hasOutageEnded) return 'abort';
   const isBroken = stage.isHindered('capacity', 'database', 'routing') || app.application.faultShare(plan.to) > 0;
   if (!isBroken) return 'skip';
   if (STEPS_THAT_ADMIT_USERS.some((one) => one === step)) return 'retry';

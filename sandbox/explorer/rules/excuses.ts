@@ -19,7 +19,7 @@ export interface ApprovedMove {
   readonly approved_ms: number;
   /** The high estimate of its downtime, also if people read "at least". */
   readonly promised_ms: number;
-  /** Its point of no return, or the fence before it if that stopped users. NaN if it had neither. */
+  /** Its point of no return, or the fence or stop of writes before it that stopped users. NaN if it had neither. */
   readonly committed_ms: number;
   /** The approval of the next move that changed something, or the end of the run. */
   readonly until_ms: number;
@@ -31,7 +31,7 @@ export function listApprovedMoves({ stage, app }: Scene): ApprovedMove[] {
     const approved_ms = movesUsers(plan) ? findApproval_ms(operation) : undefined;
     if (approved_ms === undefined) return [];
     const fencedAt = plan.forced || getDatabaseKind(app).staysWritable ? steps.get('fence')?.acts[0]?.at : undefined;
-    const [committedAt = ''] = [noReturn?.at, fencedAt].toSorted();
+    const [committedAt = ''] = [noReturn?.at, fencedAt, steps.get('stop-writes')?.acts[0]?.at].toSorted();
     return {
       operation,
       approved_ms,
