@@ -49,7 +49,8 @@ export function formatUsersLine({ application, at, awaySince, standby, users }: 
 export function formatSituation(status: ApplicationStatus, isListFollowing: boolean): string {
   const { fence, followUps, operation, standby, unread: ledgerError } = status;
   const isListed = (kind: string): boolean => isListFollowing && followUps.some((entry) => entry.kind === kind);
-  const isUnfenced = operation === null && fence !== null && !fence.isConfirmed && !isListed('fence');
+  const isUnfenced =
+    operation === null && fence !== null && !fence.isConfirmed && !fence.isOpenForUsers && !isListed('fence');
   const rotationAdvice = formatRotationAdvice(status);
   return [
     rotationAdvice && `${rotationAdvice}.`,

@@ -100,7 +100,8 @@ describe('a home that users have left', () => {
 test('a home that Muster has opened for its users is no alarm', () => {
   const open = underWay().op('fence-observed', { fence: 'unknown', detail: 'users', isOpenForUsers: true });
   const recent = [open.pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided' }).operation()];
-  expect(read({ recent })).toMatch(/us-east-1 stays open until its users have left.*is open to users/s);
+  expect(read({ recent })).toContain('Home us-east-1 is open to users');
+  expect(statusOf({ recent }).says).toContain('us-east-1 stays open until its users have left');
   expect(read({ recent })).not.toMatch(/not fenced/i);
   expect(statusOf({ recent }).state).not.toBe('unfenced');
 });
