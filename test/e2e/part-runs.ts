@@ -17,6 +17,11 @@ export const PART_RUNS: Readonly<Record<string, PartRun>> = {
     purpose: 'eks',
     play: async (folder) => (await import('./eks/run.ts')).playEks(folder),
   },
+  'second-dns': {
+    summary: 'examples/second-dns.mjs against PowerDNS',
+    purpose: 'second-dns',
+    play: async (folder) => (await import('./second-dns.ts')).playSecondDns(folder),
+  },
 };
 
 export const isPartRun = (name: string): boolean => Object.hasOwn(PART_RUNS, name);
