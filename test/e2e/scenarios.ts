@@ -25,7 +25,7 @@ export interface Scenario {
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   upgrade: {
     summary: 'the last release promotes, and this checkout fails back on the same ledger',
-    startsAt: '130dee12',
+    startsAt: '8e3499f1',
     async play(world) {
       const promoted = await promoteByForce(world);
       await world.upgrade();
