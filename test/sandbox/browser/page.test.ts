@@ -62,6 +62,8 @@ describe.runIf(executable !== undefined)('in a browser (runs only where `chromiu
     await ana.keyboard.type('us-west-1');
     await ana.keyboard.press('Tab');
     await ana.keyboard.type('it burns');
+    // Over Show all steps and Cancel to the dialog's own button.
+    await ana.keyboard.press('Tab');
     await ana.keyboard.press('Tab');
     await ana.keyboard.press('Tab');
     await ana.keyboard.press('Enter');
