@@ -33,7 +33,7 @@ import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { getManualStep } from '../runbook/commands.ts';
 import { explainFollowUp } from './explanations.ts';
 
-export interface DetailsView {
+interface DetailsView {
   readonly operation: Operation;
   readonly ended: OperationEnd;
   readonly config: Config;

@@ -6,7 +6,7 @@ import type { StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 
 /** A resource's page in AWS's console. AWS does not document these addresses (docs/internals/aws-checks.md). */
-export interface ConsoleLink {
+interface ConsoleLink {
   /** The resource's name, as plain text. */
   readonly name: string;
   readonly url: string;

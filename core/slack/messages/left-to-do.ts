@@ -99,7 +99,7 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
 }
 
 /** Each part is mrkdwn, and undefined if it has no item. */
-export interface LeftToDoLines {
+interface LeftToDoLines {
   /** `*Do this now:* stop whatever writes in eu-west-1.`, or a numbered list. */
   readonly doNow: string | undefined;
   /** `*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.` */

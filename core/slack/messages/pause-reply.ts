@@ -6,7 +6,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { formatShortTitle } from './root-headline.ts';
 import { formatPersonName, getPhase } from './state.ts';
 
-export type AskedPause = NonNullable<EventData['question-posted']['pause']>;
+type AskedPause = NonNullable<EventData['question-posted']['pause']>;
 
 /** Returns what replaces the reply that asked about a pause. Undefined while people are still asked about it. */
 export function renderClosedPauseReply(
