@@ -74,5 +74,5 @@ const WrittenServiceSchema = v.variant(
 /** `application` is no key of the file. core/config/application-names.ts gives it to each service with a driver. */
 export const ServiceSchema = v.pipe(
   WrittenServiceSchema,
-  v.transform((service): typeof service & { readonly application?: string } => service),
+  v.transform((service): v.InferOutput<typeof WrittenServiceSchema> & { readonly application?: string } => service),
 );
