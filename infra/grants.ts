@@ -18,6 +18,7 @@ import {
 } from './grants/compute-kinds.ts';
 import { allowDatabaseAccess, allowReadDatabase, allowReadReplicationLag } from './grants/database-kinds.ts';
 import { type Grant, grantIfAnyResource } from './grants/grant.ts';
+import { SEND_HEARTBEAT_GRANT } from './grants/heartbeat.ts';
 import { allowCheckIsolation } from './grants/isolation.ts';
 import {
   allowDescribeExecutions,
@@ -218,6 +219,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowStartExecutions(deployment),
     ...allowDescribeExecutions(deployment),
     ...allowInvoke(deployment, 'notify', 'readiness'),
+    SEND_HEARTBEAT_GRANT,
   ],
   // The watch checks applications from outside, records news and notifies people. It cannot vote. It may ask
   // `command` for a promote only if an application is armed.

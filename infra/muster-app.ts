@@ -89,10 +89,12 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
       new HomeStack(app, `Home-${home}`, {
         stackName: `${deployment.prefix}-home`,
         description:
-          'Muster: keeps the runbooks in the home region, and forwards events of Aurora to the standby. Optional',
+          'Muster: keeps the runbooks in the home region, rings if Muster is silent, and forwards events of Aurora to the standby. Optional',
         env: { ...env, region: home },
         deployment: musterAccountDeployment,
         home,
+        runbookUrl,
+        alarmEmail,
       }),
   );
   const otherAccounts = listOtherAccounts(config).map((accountConfig) => {

@@ -14,6 +14,7 @@ import {
   NOT_DEPLOYED_ADVICE,
 } from './deployment-target.ts';
 import { bad, collectFindings, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
+import { checkHeartbeat } from './heartbeat.ts';
 import { startLedgerChecks } from './ledger.ts';
 import { checkAccountLimits } from './limits.ts';
 import { checkHomeRunbooks } from './runbooks.ts';
@@ -35,6 +36,7 @@ export function checkDeployment(
     ...startLedgerChecks(deployment),
     checkSelfTest(deployment),
     ...deployment.homeRegions.map((home) => checkHomeRunbooks(config, account, deployment, home)),
+    ...deployment.homeRegions.map((home) => checkHeartbeat(config, deployment, home)),
     ...deployment.homeRegions.map((home) => checkNotDeployedAtHome(deployment, home)),
   ]);
 }

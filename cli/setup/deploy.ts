@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { shellQuote } from '../../core/base/shell.ts';
+import { hasHeartbeatAlarm } from '../doctor/heartbeat.ts';
 import { exists } from '../files.ts';
 import { isYes } from '../prompt.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
@@ -37,6 +38,24 @@ export async function confirmAndDeploy(
     if (!isYes(await prompt('Deploy now? [y/N] '))) throw deployNeededError;
   }
   for (const args of commands) await runCdk(args, cwd, target.region);
+}
+
+/** Shows the commands for each home that would not notice the loss of Muster's region. Only a person's yes runs them. */
+export async function offerHomeStacks({ account, configFile, flags, prompt, target }: SetupContext): Promise<void> {
+  const { cwd, appArgs } = await resolveCdkApp(configFile);
+  for (const home of target.homeRegions) {
+    // Doctor reports a home that cannot be read.
+    if (await hasHeartbeatAlarm(target.prefix, home).catch(() => true)) continue;
+    const commands = [
+      ['bootstrap', `aws://${account}/${home}`, ...appArgs],
+      ['deploy', `Home-${home}`, ...appArgs],
+    ];
+    console.log(`\nOptional: a stack in ${home} tells you if ${target.region} is lost, and keeps the runbooks:`);
+    for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
+    if (prompt === undefined || flags.yes === true || flags['no-deploy'] === true) continue;
+    if (!isYes(await prompt(`Deploy Home-${home} now? [y/N] `))) continue;
+    for (const args of commands) await runCdk(args, cwd, home);
+  }
 }
 
 const quoteIfNeeded = (arg: string): string => (/^[\w./:-]+$/.test(arg) ? arg : shellQuote(arg));

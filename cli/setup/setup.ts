@@ -17,7 +17,7 @@ import { formatSlackIdKey } from '../placeholders.ts';
 import { CANCELLED_EXIT_STATUS, PromptCancelled, promptAtTerminal } from '../prompt.ts';
 import { runWithUsageErrors } from '../usage.ts';
 import { RUN_AGAIN_HINT, type SetupContext, type SetupDependencies, SetupError } from './context.ts';
-import { confirmAndDeploy } from './deploy.ts';
+import { confirmAndDeploy, offerHomeStacks } from './deploy.ts';
 import { fillInIdsAndProtect } from './edit-config.ts';
 import { resolvePlaceholderIds } from './ids.ts';
 import { fitAccountLimits } from './limits.ts';
@@ -102,6 +102,7 @@ async function runSetupStages(initialContext: SetupContext): Promise<void> {
   }
   await waitForChannelInvitation(context, slack.callSlack);
   await ensureSelfTestPassed(context);
+  await offerHomeStacks(context);
   const report = await runDoctor(parseConfigFile(configFile), configFile, target.prefix);
   const closingText = `${formatDoctorReport(report)}
 

@@ -16,6 +16,7 @@ import { endBake, restoreHome, rollBackEndedOperation } from '../reconciler/adju
 import { recordInterruptionCheck } from '../reconciler/check-interruption.ts';
 import { cleanUpDrills } from '../reconciler/clean-drills.ts';
 import { enforceFence } from '../reconciler/enforce-fence.ts';
+import { sendHeartbeats } from '../reconciler/heartbeat.ts';
 import { restoreIdleMinimums } from '../reconciler/idle-minimums.ts';
 import { isInFlight, recordInFlightCount } from '../reconciler/in-flight.ts';
 import { reconcileLock } from '../reconciler/locks.ts';
@@ -70,6 +71,7 @@ async function reconcileAll(): Promise<void> {
   const env = readEnvironment();
   if (streamCache.size > MAX_CACHED_STREAMS) streamCache.clear();
   const baseDeps = { config, environment: env, ledger: createLedger(env, streamCache), now_ms: Date.now() };
+  const pendingHeartbeats = sendHeartbeats(config, env.prefix);
   const historyResults = await Promise.allSettled(
     Object.entries(config.applications).map(
       async ([name, app]): Promise<ApplicationHistory> => ({
@@ -91,6 +93,7 @@ async function reconcileAll(): Promise<void> {
     Promise.allSettled([reconcileLock(recent, deps)]),
   );
   const results = await Promise.allSettled([...dutyRuns, selfTestRun]);
+  await pendingHeartbeats;
   const failures = results
     .flatMap((result) => (result.status === 'fulfilled' ? result.value : [result]))
     .flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as unknown] : []));

@@ -23,10 +23,13 @@ export type FaultOf = (at: FaultPoint) => ReturnType<FaultRule> | undefined;
 
 /** Draws a latency for every call. The first rule that returns a fault decides what happens to the call. */
 export function faultRule(random: Random, rules: readonly FaultOf[]): FaultRule {
+  // A metric that is sent every minute must not change what a seed draws for all other calls.
+  const metricDraws = random.split('put-metric-data');
   return (at) => {
+    const draws = at.action === 'PutMetricData' ? metricDraws : random;
     const [low, high] = USUAL_MS[at.service] ?? OTHERS_MS;
     const far = at.caller.region !== undefined && at.caller.region !== at.region;
-    const latency_ms = random.between(low, high) + (far ? random.between(...BETWEEN_REGIONS_MS) : 0);
+    const latency_ms = draws.between(low, high) + (far ? draws.between(...BETWEEN_REGIONS_MS) : 0);
     for (const rule of rules) {
       const fault = rule(at);
       if (fault !== undefined) return fault;

@@ -1,6 +1,7 @@
 import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runDoctor } from '../../cli/doctor/doctor.ts';
+import { checkHeartbeat } from '../../cli/doctor/heartbeat.ts';
 import { checkHomeRunbooks } from '../../cli/doctor/runbooks.ts';
 import { getRunbookBucketName } from '../../core/base/names.ts';
 import { parseConfig } from '../../core/config/parse.ts';
@@ -15,6 +16,20 @@ beforeAll(async () => {
   Object.assign(process.env, cli.environment);
 });
 afterAll(() => cli.close());
+
+test('the heartbeat is a warning without its alarm at home, and without an address', async () => {
+  const { config, services } = cli.world;
+  const target = { prefix: 'muster', region: 'us-west-2', homeRegions: ['us-east-1'] };
+  const check = (deployment = config.deployment) => checkHeartbeat({ ...config, deployment }, target, 'us-east-1');
+  expect(await check()).toMatchObject([{ status: 'warn', todo: 'npx cdk deploy Home-us-east-1' }]);
+  services.cloudwatch.seedAlarm({
+    region: 'us-east-1',
+    description: { AlarmName: 'muster-heartbeat' },
+    state: () => 'OK',
+  });
+  expect(await check()).toMatchObject([{ status: 'warn', todo: expect.stringContaining('deployment.alarmEmail') }]);
+  expect(await check({ ...config.deployment, alarmEmail: 'dr@example.com' })).toMatchObject([{ status: 'ok' }]);
+});
 
 describe('the runbooks at home', () => {
   const check = (prefix = 'muster') =>

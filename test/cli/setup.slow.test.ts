@@ -62,7 +62,7 @@ describe('from nothing to a self-test that passes', () => {
     changeChannel({ members: [] });
     const tests = team.world.operationIds().length;
     const [signing, token] = [slack.signingSecret, slack.botToken];
-    const answers = [token, signing, token, 'incidnet', '#incident', 'y', 'y', 'n', '@bo', 'y'];
+    const answers = [token, signing, token, 'incidnet', '#incident', 'y', 'y', 'n', '@bo', 'y', 'n', 'n'];
     const onWait = () => {
       changeSlack({});
       return 0;

@@ -139,23 +139,26 @@ describe('the switch of the strategy stop', () => {
   });
 });
 
-test('home has a topic, Aurora’s events, their way to the standby and a bucket for the runbook; nothing else', () => {
+test('home has Aurora’s events, their way to the standby, a bucket for the runbook and the heartbeat; nothing else', () => {
   expect(templates.homes.length).toBeGreaterThan(0);
   for (const home of templates.homes) {
     const types = Object.values(home.resources).map(({ Type }) => Type);
     expect(types.sort()).toEqual([
+      'AWS::CloudWatch::Alarm',
       'AWS::RDS::EventSubscription',
       'AWS::S3::Bucket',
       'AWS::S3::BucketPolicy',
       'AWS::SNS::Subscription',
       'AWS::SNS::Topic',
+      'AWS::SNS::Topic',
+      'AWS::SNS::TopicPolicy',
       'AWS::SNS::TopicPolicy',
     ]);
     expect(home.ofType('AWS::SNS::Subscription')[0]?.Properties.Endpoint).toContain('lambda:us-west-2:');
   }
 });
 
-test('a home without Aurora, or with it in another account, has the bucket for the runbook and nothing else', async () => {
+test('a home without Aurora, or with it in another account, has the bucket for the runbook and the heartbeat’s alarm', async () => {
   const moved = inAnotherAccount(config);
   const { blog } = moved.applications;
   if (blog === undefined) throw new Error('muster.yaml has no application blog');
@@ -166,7 +169,32 @@ test('a home without Aurora, or with it in another account, has the bucket for t
     'muster-runbooks-111122223333-us-east-2',
   ]);
   for (const home of homes)
-    expect(Object.values(home.resources).map(({ Type }) => Type)).toEqual(['AWS::S3::Bucket', 'AWS::S3::BucketPolicy']);
+    expect(Object.values(home.resources).map(({ Type }) => Type)).toEqual([
+      'AWS::S3::Bucket',
+      'AWS::S3::BucketPolicy',
+      'AWS::SNS::Topic',
+      'AWS::SNS::TopicPolicy',
+      'AWS::CloudWatch::Alarm',
+    ]);
+});
+
+test('each home rings after five minutes without Muster’s heartbeat, and writes to alarmEmail', async () => {
+  const { homes } = await synthesize({ ...config, deployment: { ...config.deployment, alarmEmail: 'dr@example.com' } });
+  for (const home of homes) {
+    expect(home.ofType('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties)).toMatchObject([
+      {
+        AlarmDescription: expect.stringMatching(/^Muster in us-west-2 is silent\. .* run force-home\.sh\./),
+        Namespace: 'Muster',
+        MetricName: 'Heartbeat',
+        Period: 60,
+        EvaluationPeriods: 5,
+        TreatMissingData: 'breaching',
+      },
+    ]);
+    expect(home.ofType('AWS::SNS::Subscription').map(({ Properties }) => Properties.Endpoint)).toContain(
+      'dr@example.com',
+    );
+  }
 });
 
 describe('alarms', () => {

@@ -184,6 +184,9 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   ],
   'sns:Publish': (input) => [ask('sns:Publish', text(input['TopicArn']))],
   'cloudwatch:GetMetricData': anywhere('cloudwatch:GetMetricData'),
+  'cloudwatch:PutMetricData': (input) => [
+    ask('cloudwatch:PutMetricData', '*', { 'cloudwatch:namespace': text(input['Namespace']) }),
+  ],
   'cloudwatch:ListMetrics': anywhere('cloudwatch:ListMetrics'),
   'dynamodb:DescribeTable': (input, call) => [ask('dynamodb:DescribeTable', table(input, call))],
   's3:GetBucketEncryption': (input) => [ask('s3:GetEncryptionConfiguration', `arn:aws:s3:::${text(input['Bucket'])}`)],
