@@ -27,7 +27,7 @@ import { type RegionPair, requireKnownRegion, requireRegionPair, runWithUsageErr
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]
-                   [--writes-through cluster|global] [--runbook-url URL]
+                   [--writes-through cluster|global] [--replace-standby] [--runbook-url URL]
 
   Asks a few questions, reads the rest from AWS (as muster discover does) and writes muster.yaml,
   and cdk.json if there is none. It writes a placeholder for each Slack id that you leave out: muster setup fills them in.
@@ -37,6 +37,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
   --email     the address that gets pages and alarms
   --runbook-url  where your people can read Muster's page operate.md. Alarms and messages link to its sections
   --writes-through  the endpoint of Aurora that all applications write to: their own region's cluster, or the global one
+  --replace-standby  let /dr reprotect replace a read replica that a failback has left stale
   --team      the Slack workspace's id
   --channel   the id of the channel where operations are shown
   --app       the Slack app's id
@@ -64,6 +65,7 @@ function parseInitArgs(args: readonly string[]) {
       email: { type: 'string' },
       'runbook-url': { type: 'string' },
       'writes-through': { type: 'string' },
+      'replace-standby': { type: 'boolean' },
       tfstate: { type: 'string', multiple: true },
       offline: { type: 'boolean' },
       out: { type: 'string' },
@@ -147,7 +149,12 @@ async function draftAndWrite(
   const [endpoint = '', ...otherEndpoints] = new Set(writesThrough.values());
   if (values['writes-through'] === undefined && otherEndpoints.length === 0)
     questions.keepAnswer('--writes-through', endpoint);
-  const result = renderDiscovery(discovery, { ...answers, writesThrough });
+  const replacedStandbys = await promptForReplacedStandbys(
+    discovery.drafts,
+    values['replace-standby'],
+    questions.terminal,
+  );
+  const result = renderDiscovery(discovery, { ...answers, writesThrough, replacedStandbys });
   await write(result.text);
   return { answers, result };
 }
@@ -171,6 +178,20 @@ async function promptForWriteEndpoints(
     endpoints.set(name, answer ?? '');
   }
   return endpoints;
+}
+
+/** Returns the applications with a read replica that get `replaceStandby`. */
+async function promptForReplacedStandbys(
+  drafts: readonly ApplicationDraft[],
+  flagValue: boolean | undefined,
+  terminal: Interface | undefined,
+): Promise<readonly string[]> {
+  const names: string[] = [];
+  for (const { name } of drafts.filter((draft) => draft.database.kind !== 'absent' && !hasAuroraDatabase(draft))) {
+    const question = `A failback of ${name} leaves its read replica stale. May Muster replace it, with a snapshot and approvals? [y/N] `;
+    if (flagValue ?? (terminal !== undefined && isYes(await readLine(terminal, question)))) names.push(name);
+  }
+  return names;
 }
 
 /** A file that is there is overwritten when a person says so, and never otherwise. */

@@ -29,6 +29,8 @@ export interface InitAnswers {
   readonly people: readonly ApproverAnswer[];
   /** By application. No API tells through which of Aurora's endpoints the tasks write. */
   readonly writesThrough?: ReadonlyMap<string, string>;
+  /** The applications that get `database.replaceStandby`. */
+  readonly replacedStandbys?: readonly string[];
   /** Only from `muster init`, which also writes paging and drills. `callerPersonId` is the caller's key in `people`, or empty. */
   readonly init?: {
     readonly callerPersonId: string;
@@ -210,6 +212,7 @@ function renderApplication(
     ...renderServes(draft),
     ...renderApplicationAccount(draft, inventory.account),
     ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory), answers.writesThrough?.get(draft.name)),
+    ...(answers.replacedStandbys?.includes(draft.name) ? ['      replaceStandby: true'] : []),
     ...renderDataStores(draft),
     ...renderServices(draft, pair),
     ...draft.workers.flatMap(renderWorker),

@@ -6,6 +6,7 @@ import { startTriggerAlarmChecks, startVerificationAlarmChecks } from './alarms.
 import { createDoctorReader, runReadinessChecks } from './checks.ts';
 import { startFenceChecks } from './fence.ts';
 import { collectFindings, type DoctorFinding, type DoctorProblem, skipped, unknown } from './finding.ts';
+import { startReprotectChecks } from './reprotect.ts';
 import { startListenerChecks, startPagingChecks, startWorkerChecks } from './workers.ts';
 
 /**
@@ -71,6 +72,12 @@ function runDoctorOnlyChecks(
   app: ApplicationConfig,
   groupOwners: TargetGroupOwners,
 ): Promise<readonly DoctorFinding[]> {
-  const checkStarters = [startWorkerChecks, startListenerChecks, startFenceChecks, startVerificationAlarmChecks];
+  const checkStarters = [
+    startWorkerChecks,
+    startListenerChecks,
+    startFenceChecks,
+    startVerificationAlarmChecks,
+    startReprotectChecks,
+  ];
   return collectFindings(checkStarters.flatMap((startChecks) => startChecks(area, app, groupOwners)));
 }

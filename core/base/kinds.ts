@@ -2,7 +2,16 @@ import type { Side } from './side.ts';
 
 export const SELF_TEST = 'self-test';
 /** Each kind has its state machine, `<prefix>-<kind>`, and the ids of its operations begin with it. */
-export const OPERATION_KINDS = ['promote', 'failback', SELF_TEST, 'unfence', 'drill', 'take-out', 'put-back'] as const;
+export const OPERATION_KINDS = [
+  'promote',
+  'failback',
+  SELF_TEST,
+  'unfence',
+  'drill',
+  'take-out',
+  'put-back',
+  'reprotect',
+] as const;
 export type OperationKind = (typeof OPERATION_KINDS)[number];
 
 /** The rules of an operation's kind. Other code reads them and compares no kinds. The flow is in core/operations. */
@@ -35,7 +44,7 @@ export interface KindTraits {
   readonly liveDrillTitle: string | null;
   readonly dialogTitle: string;
   /** The question of its dialog. Null if it asks whether to move. */
-  readonly formatQuestion: ((application: string, region: string) => string) | null;
+  readonly formatQuestion: ((application: string, region: string, database: string) => string) | null;
 }
 
 const DEFAULT_TRAITS = {
@@ -119,6 +128,17 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
     title: 'REAL put-back',
     dialogTitle: 'Put-back',
     formatQuestion: (application, region) => `Put ${region} back? Users of ${application} go to both regions again.`,
+  },
+  // It works in either region. Its steps see the rebuilt one as home (core/plan/direction.ts).
+  reprotect: {
+    ...DEFAULT_TRAITS,
+    sides: { from: 'standby', to: 'home' },
+    // The copy may take hours, and a promote must not wait for it.
+    yieldsLockTo: 'promote',
+    mayDeleteStaleDatabase: true,
+    title: 'REAL reprotect',
+    dialogTitle: 'Reprotect',
+    formatQuestion: (_, region, database) => `Rebuild ${database} in ${region}?`,
   },
 };
 

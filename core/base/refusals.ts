@@ -114,12 +114,17 @@ const REFUSALS = {
     '`/dr status {application}` shows it.',
   ],
   'deletion-lacks-approvers': [
-    'This failback deletes the old database of {application}, and too few people could approve that: {able} besides you, of {needed}. Nothing was changed.',
+    'This {command} deletes the old database of {application}, and too few people could approve that: {able} besides you, of {needed}. Nothing was changed.',
     'Let a listed person who is no approver ask. Or give the application one more approver in muster.yaml, or set `approvals.delete.requesterCounts: true` beside `people: {needed}`, and deploy.',
   ],
   'two-writers': [
     'TWO WRITERS of {application}: {why}. Nothing was changed.',
-    'Stop the writes in {region} now: docs/on-call/troubleshooting.md, section "Two writers". Then type `/dr failback {application}` again.',
+    'Stop the writes in {region} now: docs/on-call/troubleshooting.md, section "Two writers". Then type `/dr {command} {application}` again.',
+  ],
+  'cannot-reprotect': ['Muster cannot reprotect {application} now: {why}. Nothing was changed.', '{next}'],
+  'nothing-to-rebuild': [
+    '{application} has no database to rebuild: {why}. Nothing was changed.',
+    '`/dr status {application}` shows its state.',
   ],
   'writer-elsewhere': [
     'Muster does not know this state of the database of {application}: {why}. Nothing was changed.',

@@ -2,6 +2,7 @@ import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { DatabaseObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { DatabaseConfig } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
+import type { Side } from '../base/side.ts';
 import type { PlannedInstance } from './added-instance.ts';
 import type { Rebuild } from './rebuild.ts';
 
@@ -38,8 +39,14 @@ export interface DatabasePlan {
   readonly isStopByPeople?: true;
 }
 
+/** No writer moves. `targetArn` is rebuilt as a follower of `writerArn`. */
+export interface RebuildPlan extends Required<Pick<DatabasePlan, 'targetArn' | 'writerArn' | 'rebuild'>> {
+  readonly method: 'none';
+}
+
 export type DatabasePlanOrNone =
   | DatabasePlan
+  | (RebuildPlan & Partial<Record<Exclude<keyof DatabasePlan, keyof RebuildPlan>, undefined>>)
   | ({ readonly method: 'none' } & Partial<Record<Exclude<keyof DatabasePlan, 'method'>, undefined>>);
 
 /** What a kind gets of the observation for a plan (core/plan/topology.ts). */
@@ -65,6 +72,16 @@ export interface PromoteFacts extends DatabasePlanningFacts {
 export interface FailbackFacts extends DatabasePlanningFacts {
   readonly homeDatabase?: Observed<DatabaseObserved>;
   readonly homeServices: readonly Observed<ServiceObserved>[];
+}
+
+/** Both regions' RDS have answered. */
+export interface RebuildFacts extends DatabasePlanningFacts {
+  /** The side that is rebuilt. */
+  readonly side: Side;
+  /** That side's services. */
+  readonly services: readonly Observed<ServiceObserved>[];
+  readonly database: Extract<Observed<DatabaseObserved>, { known: true }>;
+  readonly homeDatabase: Extract<Observed<DatabaseObserved>, { known: true }>;
 }
 
 /** Muster's proposal, which people may override. `stay` means not to move. */

@@ -54,6 +54,8 @@ export interface DatabaseRules {
   /** Returns a refusal if AWS contradicts the names in muster.yaml. */
   findNameMismatch(application: string, observed: DatabaseObserved): Refusal | undefined;
   planFailback(facts: Planning.FailbackFacts): Result<Planning.FailbackDecision, Refusal>;
+  /** Plans a reprotect. Null if there is nothing to rebuild. */
+  readonly planRebuild: ((facts: Planning.RebuildFacts) => Result<Planning.RebuildPlan, Refusal>) | null;
   describeTask(task: DatabaseTask): TaskDescription;
   /** Returns why users must not move before the writer, if no page stands between them and the database. */
   findEarlyTrafficObstacle(isForced: boolean): string | undefined;
@@ -143,6 +145,7 @@ export interface DatabaseRunbook {
   /**
    * It also defines `read_lag_ms` and `read_source_status`. Its `prepare_move` asks only home, stops if home cannot take
    * over, and sets `ALREADY_MOVED=yes` if no database is left to move. People must confirm a `WARNING` that it sets.
+   * If the old writer stays writable, it also defines `mark_source_stale` and `AFTER_WAKE_ADVICE`.
    */
   readonly forceHomeBash: readonly string[];
   /** The methods that `promote-dr.sh` accepts beside switchover and failover, and what each means. */

@@ -1,5 +1,6 @@
 import type { ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { Observed } from '../base/observed.ts';
+import type { Side } from '../base/side.ts';
 
 /**
  * How home's half of the database is recreated before the writer can move there. After a detach, home has a separate
@@ -8,6 +9,8 @@ import type { Observed } from '../base/observed.ts';
 export interface Rebuild {
   /** The old cluster at home that is deleted first. Null if there is none. */
   readonly stale: StaleCluster | null;
+  /** A reprotect rebuilds the standby's half. Its steps see that side as home. */
+  readonly isStandby?: true;
   /** Set only in a plan by which people approve the deletion itself, in a round of its own. */
   readonly deletion?: DatabaseDeletion;
 }
@@ -35,6 +38,12 @@ interface PlanWithRebuild {
 
 export const getRebuild = ({ database }: PlanWithRebuild): Rebuild | undefined => database.rebuild;
 
+/** Returns whether the plan rebuilds a database, and moves no writer afterwards. */
+export const isRebuildOnly = ({ database }: PlanWithRebuild): boolean =>
+  database.method === 'none' && database.rebuild !== undefined;
+
+export const isStandbyRebuild = (plan: PlanWithRebuild): boolean => getRebuild(plan)?.isStandby === true;
+
 export const getDatabaseDeletion = (plan: PlanWithRebuild): DatabaseDeletion | undefined => getRebuild(plan)?.deletion;
 
 /** Returns the name of the database whose deletion this plan approves, or undefined if it approves none. */
@@ -57,16 +66,23 @@ export function toClusterArn(siblingArn: string, region: string, name: string): 
 export const isFailedStatus = (status: string): boolean => /^(failed|inaccessible-.+|incompatible-.+)$/.test(status);
 
 /** Returns why home's database may be taking writes, or undefined if there is no sign of it. */
-export function describeHomeWriteRisk({
+export const describeHomeWriteRisk = ({
   traffic,
   homeServices,
 }: {
   readonly traffic: Observed<TrafficObserved>;
   readonly homeServices: readonly Observed<ServiceObserved>[];
-}): string | undefined {
-  if (traffic.known && (traffic.value.answer === 'home' || traffic.value.answer === 'mixed'))
+}): string | undefined => describeWriteRisk('home', traffic, homeServices);
+
+/** Returns the same for either side, whose services these are. */
+export function describeWriteRisk(
+  side: Side,
+  traffic: Observed<TrafficObserved>,
+  services: readonly Observed<ServiceObserved>[],
+): string | undefined {
+  if (traffic.known && (traffic.value.answer === side || traffic.value.answer === 'mixed'))
     return 'users are led there';
-  const runningServices = homeServices.flatMap((service) =>
+  const runningServices = services.flatMap((service) =>
     service.known && service.value.running > 0 ? [service.value.name] : [],
   );
   return runningServices.length === 0 ? undefined : `tasks run there (${runningServices.join(', ')})`;

@@ -4,7 +4,7 @@ import type { Terms } from './terms.ts';
 
 /** Returns a refusal if the plan will ask for a deletion that its approvers could never complete. */
 export function checkDeletionQuorum(
-  { application, database }: Plan,
+  { application, database, kind }: Plan,
   { approvers, deletion }: Terms,
   requester: string,
 ): Refusal | undefined {
@@ -12,5 +12,10 @@ export function checkDeletionQuorum(
   const ableCount = approvers.filter(({ id }) => deletion.requesterCounts || id !== requester).length;
   return ableCount >= deletion.people
     ? undefined
-    : refuse('deletion-lacks-approvers', { application, able: String(ableCount), needed: String(deletion.people) });
+    : refuse('deletion-lacks-approvers', {
+        application,
+        command: kind,
+        able: String(ableCount),
+        needed: String(deletion.people),
+      });
 }

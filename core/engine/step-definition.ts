@@ -5,6 +5,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { SharedResourceKind } from '../config/shared-resources.ts';
 import type { DatabaseTask } from '../data/database-rules.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { orientAppForRebuild } from '../plan/direction.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { StepRules } from './steps.ts';
 
@@ -156,7 +157,7 @@ export const describeReversibleStep = (region: string, calls: readonly string[],
 export const describeUnneededStep = (why: string): StepDescription => ({ applies: false, why });
 
 /** Describes a step whose work depends on the kind of database. */
-export function describeDatabaseTask(task: DatabaseTask, { to }: Plan, app: ApplicationConfig): StepDescription {
-  const work = getDatabaseRules(app).describeTask(task);
-  return typeof work === 'string' ? describeUnneededStep(work) : describeReversibleStep(to, work.calls, work.note);
+export function describeDatabaseTask(task: DatabaseTask, plan: Plan, app: ApplicationConfig): StepDescription {
+  const work = getDatabaseRules(orientAppForRebuild(app, plan)).describeTask(task);
+  return typeof work === 'string' ? describeUnneededStep(work) : describeReversibleStep(plan.to, work.calls, work.note);
 }

@@ -60,7 +60,7 @@ const CLOSING_RULES = { ...INTERNAL_RULES, alwaysRuns: true } as const;
 export const STEP_RULES = {
   'await-sync': {
     ...DEFAULT_RULES,
-    title: 'Wait until home is in step',
+    title: 'Wait until the data is in step',
     noSkipReason: 'a planned move to a database that does not follow would be refused, or wait with users cut off',
   },
   'check-buckets': { ...DRILL_CHECK_RULES, title: 'Check S3 replication' },
@@ -109,8 +109,8 @@ export const STEP_RULES = {
   'read-approval': { ...INTERNAL_RULES, title: 'Read the votes' },
   'recreate-home': {
     ...DEFAULT_RULES,
-    title: 'Make home’s database again',
-    noSkipReason: 'the writer has nowhere to move to without it',
+    title: 'Create the database again',
+    noSkipReason: 'without it there is no second copy, and the writer has nowhere to move to',
   },
   report: { ...INTERNAL_RULES, title: 'Write the report' },
   'request-approval': { ...INTERNAL_RULES, title: 'Ask for approval' },

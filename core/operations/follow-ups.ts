@@ -4,6 +4,8 @@ import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '..
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
+import { isMoveFromHome } from '../plan/plan.ts';
+import { formatRequestCommand } from '../plan/requests.ts';
 import { isOpenForUsers } from '../steps/fence/stranded-users.ts';
 import { findFencedTimeBeforeUnreachable, isStopLeftToPeople, lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
@@ -21,6 +23,10 @@ export type FollowUp =
       readonly kind: Exclude<(typeof FOLLOW_UP_KINDS)[number], 'snapshot'>;
       /** What people run to end it. Left out if a command of Muster does. */
       readonly commands?: readonly string[];
+      /** With `standby`: the database in the region is stale, and this command rebuilds it. */
+      readonly reprotectCommand?: string;
+      /** With `standby`: that is the standby's database, after a failback. */
+      readonly isStandbyStale?: true;
       /** With `fence`: when the region was seen stopped, if it has fallen silent since. UTC, ISO 8601. */
       readonly stoppedAt?: string;
       /** With `fence`: muster.yaml names no service that Muster could stop. */
@@ -85,6 +91,7 @@ export function listFollowUps(
     ),
     ...listFollowUpIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
+      ...(intentHolder && describeStaleDatabase(intentHolder)),
       ...(standbyCommands.length > 0 && { commands: standbyCommands }),
       ...(intentHolder?.plan.forced && leavesOldWriter(intentHolder.plan) && { hasOldWriter: true }),
     })),
@@ -93,6 +100,14 @@ export function listFollowUps(
   return followUps.filter(
     ({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation),
   );
+}
+
+function describeStaleDatabase({ application, plan }: Operation) {
+  if (getMoveRules(plan).oldDatabaseAfterMove !== 'stale') return undefined;
+  return {
+    reprotectCommand: formatRequestCommand('reprotect', application),
+    ...(!isMoveFromHome(plan) && { isStandbyStale: true as const }),
+  };
 }
 
 /** The code describes the application at home. A failback checks that it does so again, unless people skip that. */

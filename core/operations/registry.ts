@@ -7,6 +7,7 @@ import { failbackOperation } from './failback.ts';
 import { flattenSteps } from './flow.ts';
 import { promoteOperation } from './promote.ts';
 import { putBackOperation } from './put-back.ts';
+import { reprotectOperation } from './reprotect.ts';
 import { selfTestOperation } from './self-test.ts';
 import { takeOutOperation } from './take-out.ts';
 import { unfenceOperation } from './unfence.ts';
@@ -19,6 +20,7 @@ export const OPERATION_DEFINITIONS = {
   drill: drillOperation,
   'take-out': takeOutOperation,
   'put-back': putBackOperation,
+  reprotect: reprotectOperation,
 } as const satisfies Record<OperationKind, OperationDefinition>;
 
 /** Returns the steps of a kind in the order of its flow. The one that ends it early comes last. */

@@ -1,7 +1,9 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { swapSides } from '../base/side.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { isStandbyRebuild } from '../data/rebuild.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import type { Plan } from './plan.ts';
 import type { Topology } from './topology.ts';
 
 /**
@@ -30,6 +32,19 @@ export function orientAppForMove(
     // Alarms are the standby's.
     verify: { ...app.verify, alarms: [] },
   };
+}
+
+/**
+ * Returns an application with the side that a plan rebuilds as `home`, which is what the steps of a rebuild work on. A team's
+ * infrastructure code is home's, so it never creates the standby's database. Pure, and a second call changes nothing.
+ */
+export function orientAppForRebuild(app: ApplicationConfig, plan: Plan): ApplicationConfig {
+  if (!isStandbyRebuild(plan) || app.home === plan.to) return app;
+  const reversed = orientAppForMove(app, { from: app.standby });
+  const { database } = reversed;
+  return 'recreate' in database && database.recreate !== 'api'
+    ? { ...reversed, database: { ...database, recreate: 'by-hand' } }
+    : reversed;
 }
 
 /** Returns the database as the region that takes over sees it. The plan's target and lag were observed there. */

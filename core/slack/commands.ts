@@ -28,7 +28,7 @@ import { suggestCommands } from './command-synonyms.ts';
 import { needsConfirmationModal } from './inbound.ts';
 import { checkNoDryRun, checkReasonIsNotArgument, isHelpRequest, isHelpWord } from './stray-arguments.ts';
 
-const HELP_SECTION_TITLES = { outage: 'In an outage', quiet: 'On a quiet day' } as const;
+export const HELP_SECTION_TITLES = { outage: 'In an outage', quiet: 'On a quiet day' } as const;
 
 /**
  * A command is a row of `COMMANDS`. The row defines its grammar, its help, its role, the dialog that the receiver
@@ -213,6 +213,15 @@ export const COMMANDS = [
     parse: parseApplicationAndReason,
   }),
   defineCommand({
+    name: 'reprotect',
+    usage: '/dr reprotect [application] [reason]',
+    description:
+      'rebuilds a stale or missing database as a follower of the writer, and moves no users; asks for approval first, and again before it deletes',
+    role: 'listed',
+    operationKind: 'reprotect',
+    parse: parseApplicationAndReason,
+  }),
+  defineCommand({
     name: 'drill',
     usage: '/dr drill [application] [live] [reason]',
     description: 'tests the standby without moving users; `live` moves them for practice, and then home again',
@@ -359,7 +368,7 @@ function checkReason(input: CommandInput, spec: CommandSpec, command: Command): 
   return checkReasonLength(text) ?? checkReasonIsNotArgument(input, { text, subject, actsAtOnce: !hasModal(spec) });
 }
 
-const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
+export const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
 
 function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
   const { typedName, suggestions } = suggestCommands(COMMAND_NAMES, [name, ...words]);
@@ -374,39 +383,3 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
     nearest: suggestions.length === 0 ? '' : ` Did you mean ${choices.join(' or ')}?`,
   });
 }
-
-/**
- * Returns the help on one command, or on the commands that people need most, with the names of the others.
- * `application` and `group` are used in the examples.
- */
-export function formatHelp(topic: string | undefined, application = 'shop', group?: string): string {
-  const matches =
-    topic === undefined
-      ? []
-      : suggestCommands(COMMAND_NAMES, [topic]).suggestions.flatMap((name) => findCommand(name) ?? []);
-  if (matches.length > 0) return matches.flatMap((spec) => formatCommandHelp(spec, application)).join('\n');
-  const specs: readonly CommandSpec[] = COMMANDS;
-  const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([sectionId, title]) => [
-    `*${title}*`,
-    ...specs.flatMap(({ name, usage, helpEntry }) => {
-      const argument = /<.*>/.exec(usage)?.[0];
-      return helpEntry?.section === sectionId
-        ? [`\`/dr ${name} ${application}${argument === undefined ? '' : ` ${argument}`}\` ${helpEntry.description}`]
-        : [];
-    }),
-  ]);
-  const otherCommands = specs
-    .filter(({ helpEntry, name }) => helpEntry === undefined && name !== 'help')
-    .map(({ name }) => name);
-  return [
-    ...menuLines,
-    ...(group === undefined ? [] : [`A group moves together: \`/dr status ${group}\`, \`/dr promote ${group}\`.`]),
-    `Also: ${otherCommands.join(', ')}. \`/dr help promote\` explains one.`,
-    'If Slack is down, use a terminal: `npx muster status`.',
-  ].join('\n');
-}
-
-const formatCommandHelp = ({ name, usage, description, examples = [] }: CommandSpec, application: string): string[] => [
-  `\`${usage}\`: ${description}.`,
-  ...examples.map(([words, effect]) => `• \`${`/dr ${name} ${application} ${words}`.trimEnd()}\` ${effect}.`),
-];

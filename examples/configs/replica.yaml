@@ -16,6 +16,7 @@ applications:
       home: app-db
       standby: app-db-replica
       maxLoss_s: 60 # Muster asks again before it loses more
+      replaceStandby: true # `/dr reprotect` may replace the replica once a failback has left it stale
     services:
       - kind: ecs
         name: web

@@ -60,9 +60,9 @@ const GRANTS_BY_DATABASE_KIND: {
     check: () => allowReadMetrics(true),
     move: replica.allowPromoteReplica,
     rescue: () => [],
-    snapshot: replica.allowSnapshotHomeInstance,
-    delete: replica.allowDeleteHomeInstance,
-    recreate: replica.allowRecreateHomeInstance,
+    snapshot: replica.allowSnapshotStaleInstance,
+    delete: replica.allowDeleteStaleInstance,
+    recreate: replica.allowRecreateInstance,
   },
   none: null,
 };

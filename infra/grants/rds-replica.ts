@@ -1,11 +1,11 @@
 import { getSnapshotNamePattern, STALE_SNAPSHOT_PREFIX } from '../../core/aws/snapshots.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
-import type { ReplicaApp } from '../../core/data/rds-replica/config.ts';
+import { type ReplicaApp, reverseReplicaApp } from '../../core/data/rds-replica/config.ts';
 import { SUCCESSOR_TAG } from '../../core/data/rds-replica/instance.ts';
 import { buildArn } from '../deployment-target.ts';
 import { allowRunBuilds } from './builds.ts';
 import { allowUseDatabaseKmsKeys } from './database-keys.ts';
-import { type Grant, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
 type Apps = readonly ReplicaApp[];
 
@@ -23,6 +23,10 @@ const listSnapshotArns = (apps: Apps): readonly string[] =>
       `snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`,
     ),
   );
+
+/** Returns the applications whose standby Muster may replace, with that side as `home`. */
+const listReplacedStandbys = (apps: Apps): Apps =>
+  apps.filter(({ database }) => database.replaceStandby === true).map(reverseReplicaApp);
 
 const GROUPS_WILDCARD_REASON = 'muster.yaml does not name the database’s subnet, parameter and option groups';
 const SNAPSHOTS_WILDCARD_REASON = 'the names of Muster’s snapshots end in the operation';
@@ -74,7 +78,10 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   },
 ];
 
-export const allowSnapshotHomeInstance = (apps: Apps): readonly Grant[] => [
+export const allowSnapshotStaleInstance = (apps: Apps): readonly Grant[] =>
+  allowSnapshotHomeInstance([...apps, ...listReplacedStandbys(apps)]);
+
+const allowSnapshotHomeInstance = (apps: Apps): readonly Grant[] => [
   ...allowCheckBeforeDeletion(apps),
   {
     sid: 'TakeInstanceSnapshots',
@@ -90,33 +97,55 @@ export const allowSnapshotHomeInstance = (apps: Apps): readonly Grant[] => [
   },
 ];
 
-/** No role may delete the standby's instance. */
-export const allowDeleteHomeInstance = (apps: Apps): readonly Grant[] => [
+/** A failback tags the standby's instance as stale, so IAM itself protects a replica that follows. */
+export const allowDeleteStaleInstance = (apps: Apps): readonly Grant[] => [
   {
     sid: 'DeleteHomeInstance',
     actions: ['rds:ModifyDBInstance', 'rds:DeleteDBInstance'],
     resources: listInstanceArns(apps, ['home']),
   },
+  ...grantIfAnyResource({
+    sid: 'DeleteStaleStandby',
+    actions: ['rds:ModifyDBInstance', 'rds:DeleteDBInstance'],
+    resources: listInstanceArns(listReplacedStandbys(apps), ['home']),
+    conditions: { Null: { [`aws:ResourceTag/${SUCCESSOR_TAG}`]: 'false' } },
+  }),
 ];
 
 /** IAM is asked about the source and the replica (RDS User Guide, "Creating a read replica in a different AWS Region"). */
-export const allowRecreateHomeInstance = (apps: Apps): readonly Grant[] => [
-  ...allowRunBuilds(
-    apps.flatMap(({ database: { recreate } }) => (typeof recreate === 'object' ? [recreate.terraform] : [])),
-  ),
-  {
-    sid: 'CreateReplica',
-    actions: ['rds:CreateDBInstanceReadReplica'],
-    resources: [...listInstanceArns(apps, SIDES), ...listHomeRegionArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
-    wildcardReason: GROUPS_WILDCARD_REASON,
-  },
-  {
-    sid: 'ConfigureReplica',
-    actions: ['rds:ModifyDBInstance', 'rds:RebootDBInstance'],
-    resources: [...listInstanceArns(apps, ['home']), ...listHomeRegionArns(apps, ['pg:*'])],
-    wildcardReason: GROUPS_WILDCARD_REASON,
-  },
-  { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: listInstanceArns(apps, ['home']) },
-  // Aurora's statement may name other regions in its condition, and IAM takes a Sid once.
-  ...allowUseDatabaseKmsKeys(apps, ['home']).map((grant) => ({ ...grant, sid: 'UseReplicaKeys' })),
-];
+export function allowRecreateInstance(apps: Apps): readonly Grant[] {
+  const standbys = listReplacedStandbys(apps).filter(({ database }) => database.recreate === 'api');
+  const created = [...apps, ...standbys];
+  return [
+    ...allowRunBuilds(
+      apps.flatMap(({ database: { recreate } }) => (typeof recreate === 'object' ? [recreate.terraform] : [])),
+    ),
+    {
+      sid: 'CreateReplica',
+      actions: ['rds:CreateDBInstanceReadReplica'],
+      resources: [...listInstanceArns(apps, SIDES), ...listHomeRegionArns(created, ['subgrp:*', 'pg:*', 'og:*'])],
+      wildcardReason: GROUPS_WILDCARD_REASON,
+    },
+    {
+      sid: 'ConfigureReplica',
+      actions: ['rds:ModifyDBInstance', 'rds:RebootDBInstance'],
+      resources: [...listInstanceArns(apps, ['home']), ...listHomeRegionArns(apps, ['pg:*'])],
+      wildcardReason: GROUPS_WILDCARD_REASON,
+    },
+    { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: listInstanceArns(apps, ['home']) },
+    ...grantIfAnyResource({
+      sid: 'TagStandbyReplica',
+      actions: ['rds:AddTagsToResource'],
+      resources: listInstanceArns(standbys, ['home']),
+      conditions: { 'ForAllValues:StringNotEqualsIgnoreCase': { 'aws:TagKeys': [SUCCESSOR_TAG] } },
+    }),
+    // MySQL takes its parameter group at the creation, and may need a reboot for it.
+    ...grantIfAnyResource({
+      sid: 'RebootStandbyReplica',
+      actions: ['rds:RebootDBInstance'],
+      resources: listInstanceArns(standbys, ['home']),
+    }),
+    // Aurora's statement may name other regions in its condition, and IAM takes a Sid once.
+    ...allowUseDatabaseKmsKeys(created, ['home']).map((grant) => ({ ...grant, sid: 'UseReplicaKeys' })),
+  ];
+}

@@ -206,6 +206,7 @@ const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
   drill: 'Drill',
   'take-out': 'TakeOut',
   'put-back': 'PutBack',
+  reprotect: 'Reprotect',
 };
 
 /**

@@ -161,8 +161,11 @@ export interface RebuildClient {
     activeDatabase: ActiveDatabase,
     home: ClusterDetails | undefined,
     shape: DatabaseShape | undefined,
-    application: string,
+    /** Requests the operation again. */
+    command: string,
   ): RebuildDecision | undefined;
+  /** Returns a shape that its creation alone gives the follower. Its `left` names what else `created` lacks. */
+  readonly leaveModifications?: (shape: DatabaseShape, created: DatabaseShape | undefined) => DatabaseShape;
   /** AWS's own snapshots of an old writer. Null if it takes none. */
   readonly getRescueClient: ((side: Side) => RescueSnapshotClient) | null;
 }

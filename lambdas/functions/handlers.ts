@@ -35,6 +35,7 @@ export const COMMAND_HANDLERS: { readonly [Name in CommandName]: CommandHandler<
   failback: showPlan,
   'take-out': handleTakeOut,
   'put-back': handlePutBack,
+  reprotect: showPlan,
   approve: forwardVote,
   'approve-alone': forwardVote,
   decline: forwardVote,

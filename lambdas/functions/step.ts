@@ -17,6 +17,7 @@ import { pollStep } from '../engine/runner/poll.ts';
 import type { Step } from '../engine/runner/step.ts';
 import { DONE_RESULT } from '../engine/runner/step-events.ts';
 import { updateStallPage } from '../slack/stall-page.ts';
+import { withEndOfRebuild } from '../steps/await-sync/end.ts';
 import { awaitSync } from '../steps/await-sync/step.ts';
 import { checkBuckets } from '../steps/check-buckets/step.ts';
 import { checkDatabase } from '../steps/check-database/step.ts';
@@ -77,7 +78,7 @@ const STEP_RUNNERS: Readonly<Record<StepId, StepRunner>> = {
   'delete-stale': toStepRunner(deleteStale),
   'recreate-home': toStepRunner(recreateHome),
   'rescue-snapshot': toStepRunner(rescueSnapshot),
-  'await-sync': toStepRunner(awaitSync),
+  'await-sync': withEndOfRebuild(toStepRunner(awaitSync)),
   'lift-fence': toStepRunner(liftFence),
   'promote-database': toStepRunner(withGate(promoteDatabase, 'everything')),
   'scale-out': toStepRunner(scaleOutWithLateFence),

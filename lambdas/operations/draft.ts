@@ -191,7 +191,9 @@ function withLockHolderWarning(
   if (lockHolder === undefined || !choices.ok) return choices;
   const notice = isMove(lockHolder.plan)
     ? `This request ends the paused ${lockHolder.plan.kind}. Its changes stay (${lockHolder.id}).`
-    : `This ends the drill that runs now. The move does not wait for its clean-up (${lockHolder.id}).`;
+    : KIND_TRAITS[lockHolder.plan.kind].changeOutcome === 'kept'
+      ? `This ends the ${lockHolder.plan.kind} that runs now (${lockHolder.id}).`
+      : `This ends the drill that runs now. The move does not wait for its clean-up (${lockHolder.id}).`;
   const [firstChoice, ...otherChoices] = choices.value.map((choice): PlanChoice => {
     const { facts } = choice;
     const warnings = [notice, ...(facts.warnings ?? [])];

@@ -3,6 +3,7 @@ import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getRunModeRules } from '../../core/plan/live-drill.ts';
+import { isMove } from '../../core/plan/plan.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { loadOperation } from '../engine/ledger.ts';
@@ -23,11 +24,13 @@ export async function findLockHolder(
 }
 
 /**
- * Returns whether the running operation ends for the new one. A rehearsal does, except for another rehearsal. A move
- * that is paused and can no longer be aborted ends for the opposite move, which may be the only way to serve users.
+ * Returns whether the running operation ends for the new one. A rehearsal does, except for another rehearsal, and a kind
+ * with `yieldsLockTo` does for that one. A move that is paused and can no longer be aborted ends for the opposite move,
+ * which may be the only way to serve users.
  */
 export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: OperationKind | undefined): boolean {
   if (KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back') return newKind !== plan.kind;
+  if (KIND_TRAITS[plan.kind].yieldsLockTo === newKind) return true;
   const isPaused = [...steps.values()].some(({ status }) => status === 'paused');
   return (
     isPaused && noReturn !== undefined && newKind !== undefined && KIND_TRAITS[newKind].takesLockFrom === plan.kind
@@ -36,17 +39,17 @@ export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: O
 
 /** Ends the operation for its steps. A rehearsal's clean-up follows (lambdas/steps/close/step.ts). */
 async function endLockHolder(deps: Dependencies, holder: Operation, newOperationId: string, by: string): Promise<void> {
-  const data =
-    KIND_TRAITS[holder.plan.kind].changeOutcome === 'rolled-back'
-      ? ({
-          outcome: 'aborted',
-          why: `The drill was ended for ${newOperationId}, which does not wait for it`,
-        } as const)
-      : ({
-          outcome: 'failed',
-          why: `it was paused, and ${newOperationId} was requested in its place`,
-          replacedBy: newOperationId,
-        } as const);
+  const data = !isMove(holder.plan)
+    ? ({
+        outcome: 'aborted',
+        why: `The ${KIND_TRAITS[holder.plan.kind].dialogTitle.toLowerCase()} was ended for ${newOperationId}, which does not wait for it`,
+        ...(KIND_TRAITS[holder.plan.kind].changeOutcome === 'kept' && { replacedBy: newOperationId }),
+      } as const)
+    : ({
+        outcome: 'failed',
+        why: `it was paused, and ${newOperationId} was requested in its place`,
+        replacedBy: newOperationId,
+      } as const);
   await deps.ledger.append(deps.ledger.op(holder.id), (records) =>
     records.some(({ event }) => event.type === 'operation-ended') ? undefined : { type: 'operation-ended', by, data },
   );

@@ -5,6 +5,7 @@ import { planPromote } from '../../core/plan/assess-plan.ts';
 import { planDrill } from '../../core/plan/drill.ts';
 import { planFailback } from '../../core/plan/failback.ts';
 import type { PlanResult } from '../../core/plan/plan.ts';
+import { planReprotect } from '../../core/plan/reprotect.ts';
 import { planPutBack, planTakeOut } from '../../core/plan/rotation.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { planUnfence } from '../../core/plan/unfence.ts';
@@ -53,6 +54,11 @@ const PLANNERS: Readonly<Record<OperationKind, Planner>> = {
   'put-back': {
     observe: (name, app) => observeTopology(name, app),
     plan: (name, app, topology, _, termsHash) => planPutBack(name, app, topology, termsHash),
+    alternativeMethods: [],
+  },
+  reprotect: {
+    observe: (name, app) => observeFailback(name, app),
+    plan: (name, app, topology, _, termsHash) => planReprotect(name, app, topology, termsHash),
     alternativeMethods: [],
   },
   drill: {

@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { formatRefusal, type Refusal } from '../../core/base/refusals.ts';
 import { ok } from '../../core/base/result.ts';
+import { isRebuildOnly, isStandbyRebuild } from '../../core/data/rebuild.ts';
 import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { correctFactsForSkippedSync } from '../../core/engine/skipped-sync.ts';
@@ -28,6 +29,8 @@ export function planAgain(
   const topology = {
     ...observedTopology,
     ...(isHomeStillLost ? { since: outageStarts } : {}),
+    // A reprotect stays with the region that people were asked about.
+    ...(isRebuildOnly(operation.plan) && { intendedRegion: isStandbyRebuild(operation.plan) ? app.home : app.standby }),
     earlier: facts.earlier,
     knownFaults: facts.data,
     homeInstance: facts.homeInstance,

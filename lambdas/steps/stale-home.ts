@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { known, unknown } from '../../core/base/observed.ts';
-import { getRebuild } from '../../core/data/rebuild.ts';
+import { getRebuild, isStandbyRebuild } from '../../core/data/rebuild.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-data.ts';
@@ -18,7 +18,7 @@ import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 
-/** Home is always home here, whatever the plan's direction. */
+/** Home is the side that is rebuilt here, whatever the plan's direction (`orientAppForRebuild`). */
 export function requireRebuildClient({ configuredApp }: Pick<StepContext, 'configuredApp'>): RebuildClient {
   const client = getRebuildClient(configuredApp, getClientOptions(configuredApp, STANDARD_RETRY));
   if (client === null) throw new Error('there is no database to make again');
@@ -62,7 +62,7 @@ export async function loadStaleHomeHistory(
   const lastWriterMove = operations.find(isOtherWriterMove);
   const operationsSinceMove = operations
     .slice(0, lastWriterMove && operations.indexOf(lastWriterMove))
-    .filter((operation) => operation.id !== id);
+    .filter((operation) => operation.id !== id && operation.plan.to === plan.to);
   const earlierSnapshot = operationsSinceMove
     .flatMap((operation) => getLatestVerifiedSnapshot(operation) ?? [])
     .find(({ snapshot }) => snapshot !== null);
@@ -97,6 +97,8 @@ export async function readRecordedShape({ ledger, operation }: StepContext): Pro
 /** Returns how to create home's database. People may have deleted the old cluster's instances before its snapshot. */
 export async function readShapeToCreate(context: StepContext): Promise<DatabaseShape | undefined> {
   const shape = getStepData(context.operation, snapshotStale)?.shape;
+  // The recorded shape is home's, with its subnets and keys.
+  if (isStandbyRebuild(context.operation.plan)) return shape ?? undefined;
   if (shape != null && shape.instances.length > 0) return shape;
   const recordedShape = await readRecordedShape(context);
   return shape == null ? recordedShape : { ...shape, instances: recordedShape?.instances ?? [] };

@@ -34,6 +34,8 @@ const AT_PAUSES = ['retry', 'retry', 'skip', 'abort'] as const;
 const isRotating = ({ plan, rounds }: Operation): boolean =>
   plan.rotation !== undefined && rounds.at(-1)?.decision !== undefined;
 
+const isRebuilding = ({ plan, steps }: Operation): boolean => plan.kind === 'reprotect' && steps.has('recreate-home');
+
 const hasMethods = ({ content }: View): boolean =>
   fieldsOf(objectsOf(content, 'blocks')).some(({ label }) => label === 'Method');
 
@@ -165,6 +167,7 @@ export class People {
       'take-out': 'take-out',
       'put-back': 'put-back',
       unfence: 'unfence',
+      reprotect: 'reprotect',
     };
     const lastWord = { 'live-drill': ' live', 'take-out': ` ${app.config.standby}` }[operation as string] ?? '';
     const line = `${command[operation]} ${name}${lastWord}`;
@@ -211,7 +214,7 @@ export class People {
     const { id, rounds, steps } = operation;
     if (
       manner === 'abort' &&
-      (steps.has('preflight') || isRotating(operation) || rounds.length === 0) &&
+      (steps.has('preflight') || isRotating(operation) || isRebuilding(operation) || rounds.length === 0) &&
       !this.#aborted.has(id)
     ) {
       this.#aborted.add(id);

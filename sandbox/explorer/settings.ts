@@ -17,7 +17,7 @@ import { HEADLESS, SMALL, withAddInstance } from '../rehearsal/scenarios/standby
 import { withOwnApprovers } from '../rehearsal/scenarios/teams.ts';
 import { WORKERS } from '../rehearsal/scenarios/workers.ts';
 import { growService, sampleLoad } from '../world/capacity.ts';
-import { withReplica } from '../world/databases.ts';
+import { withReplaceableReplica } from '../world/databases.ts';
 import type { OwnAnswers } from '../world/own-functions.ts';
 import { PARTIAL_RULES, type PartialRule } from '../world/partial-rules.ts';
 import type { SeedChanges } from '../world/seed-changes.ts';
@@ -260,7 +260,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     values: [...Array<string>(6).fill('no'), 'postgres', 'mysql', 'mariadb'],
     fits: (_, { database, standby, traffic }) =>
       database !== 'none' && standby === undefined && !usesBothRegions(traffic),
-    configure: inShop(withReplica),
+    configure: inShop(withReplaceableReplica),
     seed: (engine) => ({ engine: { engine, version: REPLICA_VERSIONS[engine] ?? '' } }),
   }),
   /** Only a detach can then promote the standby. */

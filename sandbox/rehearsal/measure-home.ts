@@ -1,4 +1,5 @@
 import { getHostToResolve } from '../../core/aws/alias.ts';
+import { SIDES } from '../../core/base/side.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { outage } from '../application/user.ts';
 import type { RunningApplication } from '../world/applications.ts';
@@ -34,7 +35,7 @@ interface Rows {
   readonly written: number;
   /** On the volume of the writer that there is now. */
   readonly kept: number;
-  /** Those of the others that a snapshot at home still has, Aurora's own or Muster's copy. */
+  /** Those of the others that a snapshot still has, Aurora's own or Muster's copy. */
   readonly inSnapshots: number;
   /** Those of the rest that home's old database still has, because no failback has deleted it. */
   readonly inOldDatabase: number;
@@ -86,7 +87,9 @@ function rowsOf(world: World, running: RunningApplication): Rows | null {
   const survivor = rds.writerChanges(getDatabaseId(database)).at(-1)?.toArn ?? arnIn(app.home);
   const held = rds.rowsOf(survivor.split(':')[3] ?? '', survivor.split(':')[6] ?? '') ?? [];
   const missing = rowsMissing(written, held);
-  const inSnapshots = rds.snapshotsOf(app.home, database.home).flatMap((id) => rds.rowsOfSnapshot(app.home, id) ?? []);
+  const inSnapshots = SIDES.flatMap((side) =>
+    rds.snapshotsOf(app[side], database[side]).flatMap((id) => rds.rowsOfSnapshot(app[side], id) ?? []),
+  );
   const unsaved = rowsMissing(missing, inSnapshots);
   const atHome = rds.rowsOf(app.home, database.home) ?? [];
   const since = lastForced(rds.writerChanges(getDatabaseId(database)));

@@ -19,3 +19,9 @@ export function withReplica(app: ApplicationConfig): ApplicationConfig {
     database: { kind: 'rds-replica', home, standby, maxLoss_s, stuckAfter_minutes, syncedFor_minutes, recreate },
   };
 }
+
+/** The same with `replaceStandby`, so that a reprotect can rebuild either side. */
+export function withReplaceableReplica(app: ApplicationConfig): ApplicationConfig {
+  const { database } = withReplica(app);
+  return database.kind === 'rds-replica' ? { ...app, database: { ...database, replaceStandby: true } } : app;
+}

@@ -6,6 +6,8 @@ import { listReplaceStandbyCommands } from '../../core/data/rds-replica/replace-
 import { toReplicaShape } from '../../core/data/rds-replica/shape.ts';
 import { BO, promoteByTwo } from '../../sandbox/rehearsal/actions.ts';
 import { ended, lastOf } from '../../sandbox/rehearsal/scenarios/failback.ts';
+import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
+import { listReprotectScenarios } from '../../sandbox/rehearsal/scenarios/reprotect.ts';
 import { ROOT } from '../contract/sources.ts';
 import { hasCli } from '../sim/aws-terminal.ts';
 import { keepAwsLoaded } from '../warm-aws.ts';
@@ -124,6 +126,38 @@ test.runIf(hasTools)(
 
     world.lose('us-west-2');
     await expectStop('force-home.sh', [], 'DELETE NOTHING: the database in us-east-1');
+  },
+  900_000,
+);
+
+test.runIf(hasTools)(
+  'force-home.sh promotes the replica that a reprotect has created at home, and tags the old writer',
+  async () => {
+    const { world, run, state, play } = await openTerminal(WITH_REPLICA);
+    const script = { pause: (low_s: number) => world.clock.sleep(low_s * 1000), commandGiven() {}, leave() {} };
+    const stayAway = listReprotectScenarios(world.config, 'shop').find(({ name }) => name === 'stay-away');
+    world.lose('us-east-1');
+    await play(Promise.resolve(stayAway?.people(world, script)));
+    expect(lastOf(world, 'reprotect')?.ended?.outcome).toBe('succeeded');
+
+    world.lose('us-west-2');
+    for (const words of ['== DONE', 'Nothing to do']) {
+      const { code, said } = await run('force-home.sh', [], ['us-east-1']);
+      expect([code, said]).toEqual([0, expect.stringContaining(words)]);
+      expect(state()).toMatchObject(home);
+    }
+
+    world.wake('us-west-2');
+    const { code, said } = await run('force-home.sh', ['fence'], []);
+    expect([code, said]).toEqual([0, expect.stringContaining('shop-usw2 is tagged as stale')]);
+    const asked = {
+      command: 'failback',
+      application: 'shop',
+      region: 'us-east-1',
+      reason: 'it was forced home',
+    } as const;
+    expect(await play(teamOf(world.config).move(world, script, asked))).toBe(true);
+    expect(lastOf(world, 'failback')?.plan.database.method).toBe('adopt');
   },
   900_000,
 );

@@ -4,10 +4,10 @@ import {
   COMMANDS,
   type CommandSpec,
   findCommandByModal,
-  formatHelp,
   opensCommandModal,
   parseCommand,
 } from '../../core/slack/commands.ts';
+import { formatHelp } from '../../core/slack/help.ts';
 import { needsConfirmationModal } from '../../core/slack/inbound.ts';
 import { COMMAND_HANDLERS } from '../../lambdas/functions/handlers.ts';
 import { imports, isTest, type Source, sources, withoutComments } from './sources.ts';
@@ -19,9 +19,9 @@ const names = rows.map((row) => row.name);
 test('every row has a handler of its own, in the file of its name, and no handler is without a row', () => {
   expect(Object.keys(COMMAND_HANDLERS).sort()).toEqual([...names].sort());
   // Votes are judged by one function, whatever they are: they are handed on in one way.
-  // The two moves only show their plan, and share that handler.
+  // The two moves and a reprotect only show their plan, and share that handler.
   const own = rows.flatMap(({ name, vote }) =>
-    vote !== undefined || name === 'promote' || name === 'failback' ? [] : [name],
+    vote !== undefined || ['promote', 'failback', 'reprotect'].includes(name) ? [] : [name],
   );
   expect(COMMAND_HANDLERS.failback).toBe(COMMAND_HANDLERS.promote);
   expect(new Set(Object.values(COMMAND_HANDLERS)).size).toBe(own.length + 2);

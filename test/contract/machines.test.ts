@@ -57,8 +57,8 @@ describe.each(names)('%s', (name) => {
     }
   });
 
-  test('the machine ends after a day at the latest, a failback’s after three, and no wait is longer than an hour', () => {
-    expect(machine.TimeoutSeconds).toBeLessThanOrEqual(name === 'failback' ? 259_200 : 86_400);
+  test('the machine ends after a day at the latest, one that copies a database after three, and no wait is longer than an hour', () => {
+    expect(machine.TimeoutSeconds).toBeLessThanOrEqual(name === 'failback' || name === 'reprotect' ? 259_200 : 86_400);
     for (const [, state] of states) expect(state.Seconds ?? 0).toBeLessThanOrEqual(3_600);
   });
 

@@ -129,6 +129,8 @@ export const CONDITIONS: Readonly<Record<string, string>> = {
   FisServiceRole: 'StringEquals iam:AWSServiceName',
   ScheduleRoles: 'StringEquals iam:PassedToService',
   UseReplicaKeys: 'StringEquals kms:ViaService',
+  DeleteStaleStandby: 'Null aws:ResourceTag/muster:succeeded-by',
+  TagStandbyReplica: 'ForAllValues:StringNotEqualsIgnoreCase aws:TagKeys',
   MarkStale: 'ForAllValues:StringEquals aws:TagKeys',
   ListTasks: 'ArnEquals ecs:cluster',
 };

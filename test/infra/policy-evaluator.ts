@@ -82,6 +82,8 @@ function holds(operator: string, wanted: readonly string[], value: Value): boole
       return forAll(wanted, value, equals);
     case 'ForAllValues:StringLike':
       return forAll(wanted, value, like);
+    case 'ForAllValues:StringNotEqualsIgnoreCase':
+      return wanted.every((word) => forAll([word], value, (a, b) => a.toLowerCase() !== b.toLowerCase()));
     case 'Null':
       return wanted.some((word) => (word === 'true') === (value === undefined));
     default:

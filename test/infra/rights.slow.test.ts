@@ -44,7 +44,7 @@ describe('rights', () => {
   });
 
   test('a function that starts state machines may start every kind of operation', () => {
-    const machines = ['promote', 'failback', 'self-test', 'unfence', 'drill', 'take-out', 'put-back'].map(
+    const machines = ['promote', 'failback', 'self-test', 'unfence', 'drill', 'take-out', 'put-back', 'reprotect'].map(
       (kind) => `arn:aws:states:us-west-2:111122223333:stateMachine:muster-${kind}`,
     );
     for (const [name, sid] of [

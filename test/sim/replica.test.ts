@@ -14,7 +14,7 @@ const readChannel = ({ result }: Run): string => result.channel.map(({ text }) =
 const MORE: Readonly<Record<string, (run: Run) => void>> = {
   replica: (run) => {
     expect(run.result.overhead_s).toBeLessThanOrEqual(30);
-    expect(getOperation(run)?.facts.warnings?.join()).toContain('Home stays writable');
+    expect(getOperation(run)?.facts.warnings?.join()).toContain('us-east-1 can still take writes');
     expect(readChannel(run)).not.toMatch(/endpoint changes|new database address/);
   },
   'replica-planned': (run) => {

@@ -50,6 +50,7 @@ const database = ({ name, standby }: Surroundings): fc.Arbitrary<Json> =>
       stuckAfter_minutes: whole(2, 120),
       syncedFor_minutes: whole(1, 120),
       recreate: fc.constantFrom('api', 'by-hand', { terraform: { project: `${name}-database`, region: standby } }),
+      replaceStandby: fc.boolean(),
     }).map((more) => ({ kind: 'rds-replica', ...both((side) => `${name}-${side}`), maxLoss_s: 60, ...more })),
     fc.constant({ kind: 'none' }),
   );

@@ -82,6 +82,8 @@ export const DatabaseSchema = v.variant(
       stuckAfter_minutes: v.optional(integerSchema(2, 120), 10),
       syncedFor_minutes: v.optional(integerSchema(1, 120), 5),
       recreate: RecreateSchema,
+      /** Lets `/dr reprotect` delete the standby's instance while it is tagged as stale. */
+      replaceStandby: v.optional(v.boolean('write true or false')),
     }),
     v.strictObject({ kind: v.literal('none') }),
   ],

@@ -200,6 +200,8 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
         "How home's database is created again after its deletion: `api` (Muster does it, with the old settings), `by-hand` (Muster asks, and continues when it sees the database), or `terraform`.",
       'recreate.terraform.project': 'The CodeBuild project that applies the infrastructure code.',
       'recreate.terraform.region': 'Its region.',
+      replaceStandby:
+        "With `true`, `/dr reprotect` may delete the standby's instance while it is tagged as stale, and create it again. Without it, Muster prints the commands.",
       rescueWithin_days:
         "How long Muster looks for Aurora's snapshot of writes that were not replicated, after home answers again. Aurora may create it late or never.",
     },

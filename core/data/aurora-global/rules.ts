@@ -10,6 +10,7 @@ import { planAuroraFailback } from './failback.ts';
 import { checkAddedInstanceName } from './instances.ts';
 import { planAuroraPromote } from './plan.ts';
 import { checkAuroraStandby } from './rehearsal.ts';
+import { planAuroraRebuild } from './reprotect.ts';
 
 export function createAuroraRules(database: AuroraConfig, { home, standby }: AppRegions): DatabaseRules {
   const app = { database, home, standby };
@@ -43,6 +44,7 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     findCrossRegionWriteRisk: (observed) => findCrossRegionWriteRisk(database, observed),
     findNameMismatch: (application, observed) => checkClusterNames(application, app, SIDES, observed),
     planFailback: (facts) => planAuroraFailback(app, facts),
+    planRebuild: (facts) => planAuroraRebuild(app, facts),
     describeTask: (task) => describeTasks(database)[task],
     // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
     findEarlyTrafficObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),

@@ -27,6 +27,7 @@ export const NO_DATABASE_RULES: DatabaseRules = {
   findCrossRegionWriteRisk: () => null,
   findNameMismatch: () => undefined,
   planFailback: () => ok({ ...EMPTY_DECISION, warnings: [], isWriterHome: true, loss_s: undefined }),
+  planRebuild: null,
   describeTask: () => NO_DATABASE_REASON,
   findEarlyTrafficObstacle: () => undefined,
   findEarlyTrafficRemedy: () => undefined,

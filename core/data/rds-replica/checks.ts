@@ -107,7 +107,7 @@ function checkNonReplicaStandby(
   )
     return warn('away', `the writer is ${standby} in ${app.standby}`, 'nothing, if it was moved on purpose');
   const cause = 'it is no read replica';
-  const fix = `see /dr status first: after a promote it is the writer, and must stay. Only if users write in ${app.home}, replace it: docs/on-call/troubleshooting.md, section "A stale standby"`;
+  const fix = `see /dr status first: after a promote it is the writer, and must stay. Only if users write in ${app.home}, replace it with /dr reprotect: docs/on-call/troubleshooting.md, section "A stale standby"`;
   return fail(cause, `${standby} does not follow ${home}: ${cause}`, fix);
 }
 

@@ -6,7 +6,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
 import { describeHomeWriteRisk, isFailedStatus, type Rebuild } from '../rebuild.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
-import { findReplicationSourceArn } from './instance.ts';
+import { FORCED_HOME_ADVICE, findReplicationSourceArn, isForcedHome } from './instance.ts';
 import { formatStopAction } from './moves.ts';
 import { listReplaceStandbyCommands } from './replace-standby.ts';
 import { listMissingSettings } from './shape.ts';
@@ -34,9 +34,13 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
     return err(refuse('writer-elsewhere', { application, why }));
   }
   const homeWriteRisk = describeHomeWriteRisk(facts);
+  if (!isWriterHome && homeWriteRisk !== undefined && isForcedHome(homeInstance)) {
+    const why = `force-home.sh has promoted ${database.home}, and ${database.standby} still takes writes too`;
+    return err(refuse('database-not-ready', { why, next: FORCED_HOME_ADVICE }));
+  }
   if (!isWriterHome && homeInstance !== undefined && homeSourceArn === undefined && homeWriteRisk !== undefined) {
     const why = `${database.home} does not follow ${database.standby}; ${homeWriteRisk}, so that both may be taking writes`;
-    return err(refuse('two-writers', { application, region, why }));
+    return err(refuse('two-writers', { application, region, why, command: 'failback' }));
   }
   const rebuild = isWriterHome ? undefined : decideRebuild(homeInstance);
   const plan: DatabasePlan = {
@@ -47,7 +51,9 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
     targetArn,
     writerArn: isWriterHome ? targetArn : writerArn,
     callRegion: region,
-    standbyCommands: listReplaceStandbyCommands(standbyInstance, targetArn, homeInstance?.AllocatedStorage),
+    ...(database.replaceStandby !== true && {
+      standbyCommands: listReplaceStandbyCommands(standbyInstance, targetArn, homeInstance?.AllocatedStorage),
+    }),
     ...(rebuild && { rebuild }),
     ...(!isWriterHome && facts.lacksServices && { isStopByPeople: true }),
   };
@@ -58,7 +64,11 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
       : []),
     ...(isWriterHome
       ? []
-      : [`Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`]),
+      : [
+          database.replaceStandby === true
+            ? `Afterwards there is no standby until \`/dr reprotect ${application}\` rebuilds it.`
+            : `Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`,
+        ]),
   ];
   const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainFailback(rebuild, facts);
   // A promotion by hand may lose writes, and leaves no trace of how many.

@@ -11,6 +11,16 @@ export const SUPPORTED_REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
  */
 export const SUCCESSOR_TAG = 'muster:succeeded-by';
 
+/** `force-home.sh` tags the replica that it promotes, until it can tag the standby's instance as stale. */
+export const FORCED_HOME_TAG = 'muster:forced-home-from';
+
+/** Returns whether `force-home.sh` has promoted this instance, and has not fenced the old writer yet. */
+export const isForcedHome = (instance: RdsInstance | undefined): boolean =>
+  instance?.TagList?.some(({ Key }) => Key === FORCED_HOME_TAG) === true &&
+  findReplicationSourceArn(instance) === undefined;
+
+export const FORCED_HOME_ADVICE = 'Delete nothing. If its data counts, run `bash force-home.sh fence` first.';
+
 /** Returns the ARN of the instance that this one follows. RDS names a source in its own region without an ARN. */
 export function findReplicationSourceArn(instance: RdsInstance): string | undefined {
   const { DBInstanceArn: arn = '', ReadReplicaSourceDBInstanceIdentifier: source } = instance;

@@ -19,8 +19,10 @@ const TITLE_BY_METHOD = {
   detach: 'Promote the replica by force',
 } as const;
 
-export const formatHomeStaysWritableNotice = (region: string): string =>
-  `Home stays writable, so you risk two writers. AWS does not fence the database in ${region}. It cannot follow again, so the failback deletes it and copies the whole database, which can take hours.`;
+export const listHomeStaysWritableNotices = (region: string): readonly string[] => [
+  `${region} can still take writes, which would be lost.`,
+  'The way back deletes its database, and can take hours.',
+];
 
 export const formatStopAction = ({ lacksServices }: { readonly lacksServices?: boolean }): string =>
   lacksServices ? 'asks you to stop all writes' : 'stops the tasks';
@@ -76,7 +78,7 @@ const buildFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
   method: 'detach',
   fallback: null,
   why: 'Muster cannot confirm that the replica has every write, so it is promoted by force.',
-  warnings: [formatHomeStaysWritableNotice(writerArn?.split(':')[3] ?? 'home')],
+  warnings: listHomeStaysWritableNotices(writerArn?.split(':')[3] ?? 'home'),
   formatQuestion: (cause) => `${cause}. The move is not planned any more: a promotion by force may lose data`,
 });
 

@@ -14,7 +14,7 @@ import {
   PROMOTION_STATUSES,
 } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
-import { formatHomeStaysWritableNotice, formatStopAction } from './moves.ts';
+import { formatStopAction, listHomeStaysWritableNotices } from './moves.ts';
 import { listReplaceStandbyCommands } from './replace-standby.ts';
 
 const STALE_STANDBY_DOC = 'docs/on-call/troubleshooting.md, section "A stale standby"';
@@ -25,7 +25,7 @@ export function checkReplicaInstances(app: ReplicaApp, { replica }: DatabaseObse
     replica === undefined
       ? {
           why: `RDS in ${app.standby} has no DB instance ${app.database.standby}`,
-          next: `Correct database.standby in muster.yaml, or create the replica: ${STALE_STANDBY_DOC}. A Multi-AZ DB cluster is not supported.`,
+          next: `Correct database.standby in muster.yaml, or create the replica with \`/dr reprotect\`: ${STALE_STANDBY_DOC}. A Multi-AZ DB cluster is not supported.`,
         }
       : findUnsupportedReplicaSetup(app, replica.instance, replica.homeInstance);
   return unsupported && refuse('database-not-ready', { ...unsupported });
@@ -66,7 +66,7 @@ export function planReplicaPromote(
       ...basePlan,
       writerArn,
       method: isPlanned ? 'switchover' : 'detach',
-      fallback: isPlanned ? 'detach' : null,
+      fallback: isPlanned ? ('detach' as const) : null,
       ...(isPlanned && facts.lacksServices && { isStopByPeople: true }),
     },
     why: isPlanned
@@ -75,9 +75,11 @@ export function planReplicaPromote(
     forced: !isPlanned,
     loss: isPlanned ? 'none' : 'lag',
     notices: [
-      isPlanned
-        ? `The way home copies the whole database, which can take hours. Until then there is no standby: ${database.home} cannot follow again.`
-        : formatHomeStaysWritableNotice(home),
+      ...(isPlanned
+        ? [
+            `The way home copies the whole database, which can take hours. Until then there is no standby: ${database.home} cannot follow again.`,
+          ]
+        : listHomeStaysWritableNotices(home)),
       ...(replicationStatus === 'replicating' ? [] : [`RDS reports the replication as "${replicationStatus}".`]),
       ...(status === 'available' ? [] : [`AWS refuses the promotion while the replica is ${status}. Muster retries.`]),
     ],
@@ -137,7 +139,7 @@ const toAdoptDecision = ({ database, home }: ReplicaApp, plan: DatabasePlan): Da
   why: `${database.standby} is promoted already: only what remains is done.`,
   forced: true,
   loss: { unknown: 'the replica was promoted before this operation: what home wrote since is not in it' },
-  notices: [formatHomeStaysWritableNotice(home)],
+  notices: listHomeStaysWritableNotices(home),
 });
 
 function refuseStaleStandby(
@@ -160,9 +162,12 @@ function refuseStaleStandby(
   if (verdict !== 'healthy') {
     return refuse('database-not-ready', {
       why,
-      next: `Delete nothing: home is ${verdict}, so ${database.standby} may be your only database. ${adoptAdvice}Replace it only when ${home} is healthy: ${STALE_STANDBY_DOC}.`,
+      next: `Delete nothing: home is ${verdict}, so ${database.standby} may be your only database. ${adoptAdvice}Replace it only when ${home} is healthy, with \`/dr reprotect ${application}\`: ${STALE_STANDBY_DOC}.`,
     });
   }
+  const reprotectCommand = `\`/dr reprotect ${application}\``;
+  if (database.replaceStandby === true)
+    return refuse('database-not-ready', { why, next: `${adoptAdvice}To rebuild it, type ${reprotectCommand}.` });
   const commands = listReplaceStandbyCommands(
     instance,
     toInstanceArn(instance.DBInstanceArn ?? '', home, database.home),
@@ -171,6 +176,6 @@ function refuseStaleStandby(
   const advice = isTaggedAsStale ? 'Replace it' : `${adoptAdvice}If it is stale, replace it`;
   return refuse('database-not-ready', {
     why,
-    next: `${advice} (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}.`,
+    next: `${advice} (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}. With \`database.replaceStandby\` in muster.yaml, ${reprotectCommand} does that.`,
   });
 }

@@ -14,6 +14,7 @@ import { planReplicaFailback } from './failback.ts';
 import { findReplicationSourceArn, findUnsupportedReplicaSetup } from './instance.ts';
 import { findReplicationProblem, toLossBoundingLag } from './lag.ts';
 import { checkReplicaInstances, planReplicaPromote } from './plan.ts';
+import { planReplicaRebuild } from './reprotect.ts';
 
 export function createReplicaRules(database: ReplicaConfig, { home, standby }: AppRegions): DatabaseRules {
   const app = { database, home, standby };
@@ -40,6 +41,7 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
     findCrossRegionWriteRisk: () => null,
     findNameMismatch: (_, observed) => checkReplicaInstances(app, observed),
     planFailback: (facts) => planReplicaFailback(app, facts),
+    planRebuild: (facts) => planReplicaRebuild(app, facts),
     describeTask: (task) => describeTasks(database)[task],
     findEarlyTrafficObstacle: () => 'RDS reboots the replica, and does not fence the old database',
     findEarlyTrafficRemedy: (staticPageAdvice) => staticPageAdvice,
@@ -94,7 +96,7 @@ function describeTasks({
     sync: describeWork(`replicating, with a small lag for ${formatCount(syncedFor_minutes, 'minute')}`),
     keep: 'home’s database is there',
     snapshot: describeWork('a manual one, which stays until people delete it', 'rds:CreateDBSnapshot'),
-    'clean-up': 'home has no old instance',
+    'clean-up': 'there is no old instance',
     delete: describeWork(
       'for good; people are asked about it once more, when the snapshot is there',
       'rds:DeleteDBInstance',
@@ -103,7 +105,7 @@ function describeTasks({
       typeof recreate === 'object'
         ? describeWork(`${recreate.terraform.project} applies the infrastructure code`, 'codebuild:StartBuild')
         : recreate === 'by-hand'
-          ? describeWork('asks people to create home’s replica')
+          ? describeWork('asks people to create the replica')
           : describeWork('under the same name, as it was set up before', 'rds:CreateDBInstanceReadReplica'),
   };
 }

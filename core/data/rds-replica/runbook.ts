@@ -2,7 +2,7 @@ import { bash, formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import { SIDES, type Side } from '../../base/side.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import type { ReplicaApp, ReplicaConfig } from './config.ts';
-import { SUCCESSOR_TAG } from './instance.ts';
+import { FORCED_HOME_TAG, SUCCESSOR_TAG } from './instance.ts';
 
 const FAILBACK_SECTION_TITLE = 'The way home';
 
@@ -17,13 +17,16 @@ export function createReplicaRunbook(database: ReplicaConfig, { home, standby }:
         SUCCESSOR_TAG,
       }),
     ],
-    promoteBash: [renderReadInstanceBash(), renderPromoteBash()],
+    promoteBash: [renderReadInstanceBash(), renderPromotionBash(), renderPromoteBash()],
     failbackBash: renderRefusingScript(
       `The way home of a read replica needs people: runbook.md, section '${FAILBACK_SECTION_TITLE}'.`,
     ),
-    forceHomeBash: renderRefusingScript(
-      'DELETE NOTHING: the database in $TO may be the only copy that is left. If it is a read replica, promote it (aws rds promote-read-replica). If it is stale, wait for $FROM, or accept the loss of all writes since you left $TO. Then start capacity and move users by hand: runbook.md.',
-    ),
+    forceHomeBash: [
+      formatShellAssignments({ FORCED_TAG: FORCED_HOME_TAG }),
+      renderReadInstanceBash(),
+      renderPromotionBash(),
+      renderForceHomeBash(),
+    ],
     extraMethods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
     manualFailbackSection: FAILBACK_SECTION_TITLE,
     reconnectBash: ['  each_to_service restart_service || true'],
@@ -97,7 +100,7 @@ function formatFailbackSection(application: string, app: ReplicaApp): readonly s
     `After a promotion ${app.home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
 \`/dr failback ${application}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
     ['```sh', ...commands, '```'].join('\n'),
-    `Afterwards users write to the database in ${app.home}, and there is no standby. Do 1 and 2 with the regions and the instances exchanged.`,
+    `Afterwards users write to the database in ${app.home}, and there is no standby. \`/dr reprotect ${application}\` rebuilds it. By hand, do 1 and 2 with the regions and the instances exchanged.`,
   ];
 }
 
@@ -122,10 +125,7 @@ read_source() {
 read_source_status() { read_source DBInstanceStatus; }
 `;
 
-const renderPromoteBash = (): string => bash`
-MOVE_NOUN=promotion
-WAY_HOME='runbook.md, "The way home"'
-DETACH_EFFECT='it keeps its address, and home stays writable'
+const renderPromotionBash = (): string => bash`
 # The largest lag of the last so many minutes. MySQL and MariaDB may show 0 after home is lost. -1000: the replication is broken.
 read_lag_ms() {
   local now lag
@@ -136,6 +136,30 @@ read_lag_ms() {
   case $lag in None | '') echo None ;; *) echo "$(($\{lag%.*} * 1000))" ;; esac
 }
 
+# A source without backups can have no replica, and the way home needs one.
+call_promotion() {
+  read_instance || return 1
+  [ "$SOURCE" != None ] || return 0
+  mark_promotion
+  case $HOME_RETENTION in [1-9] | [1-3][0-9]) RETENTION=$HOME_RETENTION ;; esac
+  aws rds promote-read-replica --region "$TO" --db-instance-identifier "$TO_CLUSTER" \
+    --backup-retention-period "$(max 1 "$RETENTION")" --query DBInstance.DBInstanceStatus
+}
+start_database_move() {
+  HOME_RETENTION=$(read_source BackupRetentionPeriod)
+  wait_for "$STUCK_S" "AWS to accept the promotion" call_promotion || die "AWS refuses the promotion: $PROGRESS. Run this script again."
+}
+is_promoted() { is_standalone && case $TO_STATUS in modifying | rebooting) false ;; esac; }
+await_database_move() {
+  wait_for "$STUCK_S" "the database" is_promoted || die "The promotion has not ended: $PROGRESS. To wait on: bash $SCRIPT $WAIT_ACTION"
+}
+`;
+
+const renderPromoteBash = (): string => bash`
+MOVE_NOUN=promotion WAIT_ACTION=detach
+mark_promotion() { :; }
+WAY_HOME='runbook.md, "The way home"'
+DETACH_EFFECT='it keeps its address, and home stays writable'
 prepare_move() {
   local home
   METHOD=detach
@@ -145,7 +169,7 @@ prepare_move() {
   case $ENGINE in postgres | mysql | mariadb) ;; *) die "$TO_CLUSTER runs $ENGINE. This script knows PostgreSQL, MySQL and MariaDB." ;; esac
   case $(echo "$SOURCE" | cut -d: -f4,7) in
     None)
-      [ "$SUCCESSOR" = None ] || die "$TO_CLUSTER is STALE since the failback: there is no standby."
+      [ "$SUCCESSOR" = None ] || die "$TO_CLUSTER is STALE since the failback: there is no standby. Rebuild it: /dr reprotect $APP"
       [ "$ACTION" = detach ] || is_dns_switched ||
         die "$TO_CLUSTER is no replica: it may be an old copy. If you promoted it just now in order to leave $FROM: bash $SCRIPT detach"
       return 0
@@ -165,21 +189,50 @@ prepare_move() {
     *) die "Home’s database answers. For a move without loss: runbook.md, \"By hand, planned\". To force it: bash $SCRIPT failover" ;;
   esac
 }
+`;
 
-# A source without backups can have no replica, and the way home needs one.
-call_promotion() {
-  read_instance || return 1
-  [ "$SOURCE" != None ] || return 0
-  case $HOME_RETENTION in [1-9] | [1-3][0-9]) RETENTION=$HOME_RETENTION ;; esac
-  aws rds promote-read-replica --region "$TO" --db-instance-identifier "$TO_CLUSTER" \
-    --backup-retention-period "$(max 1 "$RETENTION")" --query DBInstance.DBInstanceStatus
+const renderForceHomeBash = (): string => bash`
+WAIT_ACTION=failover
+AFTER_WAKE_ADVICE="FIRST run: bash $SCRIPT fence. Its database still takes writes, and Muster takes it for the writer until then."
+prepare_move() {
+  local advice="DELETE NOTHING: the database in $TO may be the only copy that is left. Wait for $FROM, or accept the loss of all
+writes since you left $TO, and start capacity and move users by hand: runbook.md."
+  read_instance || die "RDS in $TO does not show $TO_CLUSTER. If RDS answers and the account is right, it is GONE. Wait for $FROM."
+  log "$PROGRESS"
+  case $(echo "$SOURCE" | cut -d: -f4,7) in
+    None)
+      was_promoted_here || die "$TO_CLUSTER is STALE: it does not follow $FROM_CLUSTER, and lacks what users wrote there. $advice"
+      ALREADY_MOVED=yes
+      WARNING="This script has promoted $TO_CLUSTER before. If $APP has moved to $FROM since then, it is STALE."
+      return 0
+      ;;
+    "$FROM:$(echo "$FROM_CLUSTER" | tr '[:upper:]' '[:lower:]')") ;;
+    *) die "$TO_CLUSTER is a replica of $SOURCE, not of $FROM_CLUSTER. Correct muster.yaml." ;;
+  esac
+  [ "$TO_STATUS" != creating ] || die "$TO_CLUSTER has only a part of the data, and RDS cannot finish its copy without $FROM. Wait for $FROM."
+  [ "$REPLICATION" = replicating ] ||
+    WARNING="THE REPLICATION IS BROKEN ($REPLICATION): the loss is UNKNOWN, whatever lag is printed above, and may be days."
 }
-start_database_move() {
-  HOME_RETENTION=$(read_source BackupRetentionPeriod)
-  wait_for "$STUCK_S" "AWS to accept the promotion" call_promotion || die "AWS refuses the promotion: $PROGRESS. Run this script again."
+# A stale instance and one that this script has promoted look the same, so the script tags its own.
+read_tag() {
+  aws rds describe-db-instances --region "$1" --db-instance-identifier "$2" --query "DBInstances[0].TagList[?Key=='$3']|[0].Value"
 }
-is_promoted() { is_standalone && case $TO_STATUS in modifying | rebooting) false ;; esac; }
-await_database_move() {
-  wait_for "$STUCK_S" "the database" is_promoted || die "The promotion has not ended: $PROGRESS. To wait on: bash $SCRIPT detach"
+read_arn() { aws rds describe-db-instances --region "$1" --db-instance-identifier "$2" --query 'DBInstances[0].DBInstanceArn'; }
+was_promoted_here() { [ "$(read_tag "$TO" "$TO_CLUSTER" "$FORCED_TAG")" = "$FROM" ]; }
+mark_promotion() {
+  aws rds add-tags-to-resource --region "$TO" --resource-name "$(read_arn "$TO" "$TO_CLUSTER")" --tags "Key=$FORCED_TAG,Value=$FROM" ||
+    log "NOT TAGGED: a second run of this script will take $TO_CLUSTER for a stale one."
+}
+# The tag tells Muster and the other scripts which of the two writers counts.
+mark_source_stale() {
+  local writer
+  writer=$(read_arn "$TO" "$TO_CLUSTER") || die "RDS in $TO does not show $TO_CLUSTER. Run this again."
+  if [ "$(read_tag "$FROM" "$FROM_CLUSTER" "$SUCCESSOR_TAG")" != "$writer" ]; then
+    was_promoted_here || confirm "This script has not promoted $TO_CLUSTER. Go on only if it has the data that counts." "$TO_CLUSTER"
+    aws rds add-tags-to-resource --region "$FROM" --resource-name "$(read_arn "$FROM" "$FROM_CLUSTER")" \
+      --tags "Key=$SUCCESSOR_TAG,Value=$writer" || die "$FROM_CLUSTER is NOT TAGGED as stale. Run this again when $FROM answers."
+  fi
+  aws rds remove-tags-from-resource --region "$TO" --resource-name "$writer" --tag-keys "$FORCED_TAG" || true
+  log "$FROM_CLUSTER is tagged as stale. Now type: /dr failback $APP, and then: /dr reprotect $APP"
 }
 `;

@@ -6,7 +6,7 @@ import {
   withoutAwsTags,
   withoutEmptyValues,
 } from '../shape.ts';
-import { SUCCESSOR_TAG } from './instance.ts';
+import { FORCED_HOME_TAG, SUCCESSOR_TAG } from './instance.ts';
 import { fitStorage } from './storage.ts';
 
 type Settings = DatabaseShape['cluster'];
@@ -41,7 +41,7 @@ export function toReplicaShape(instance: RdsInstance): DatabaseShape {
     MaxAllocatedStorage: instance.MaxAllocatedStorage,
     NetworkType: instance.NetworkType,
     CACertificateIdentifier: instance.CACertificateIdentifier,
-    Tags: withoutAwsTags(instance.TagList).filter(({ Key }) => Key !== SUCCESSOR_TAG),
+    Tags: withoutAwsTags(instance.TagList).filter(({ Key }) => Key !== SUCCESSOR_TAG && Key !== FORCED_HOME_TAG),
   };
   const DBSubnetGroupName = instance.DBSubnetGroup?.DBSubnetGroupName;
   return {
@@ -90,6 +90,25 @@ export function getLaterSettings(shape: DatabaseShape): Settings {
     PreferredBackupWindow,
     PreferredMaintenanceWindow,
   });
+}
+
+const LATER_SETTING_LABELS: Readonly<Record<string, string>> = {
+  DBParameterGroupName: 'a reboot with the parameter group',
+  PreferredBackupWindow: 'the backup window',
+  PreferredMaintenanceWindow: 'the maintenance window',
+};
+
+/** Returns a shape without the settings that only ModifyDBInstance takes. Its `left` names those that `created` lacks. */
+export function leaveLaterSettings(shape: DatabaseShape, created: DatabaseShape | undefined): DatabaseShape {
+  const [wanted, current] = [getLaterSettings(shape), created && getLaterSettings(created)];
+  const omitLater = (settings: Settings): Settings =>
+    Object.fromEntries(Object.entries(settings).filter(([name]) => !(name in wanted)));
+  const missing = Object.entries(wanted).filter(([name, value]) => current?.[name] !== value);
+  return {
+    cluster: omitLater(shape.cluster),
+    instances: shape.instances.map(omitLater),
+    left: [...missing.map(([name, value]) => `${LATER_SETTING_LABELS[name]} ${value}`), ...shape.left],
+  };
 }
 
 const hasOwnParameterGroup = ({ DBParameterGroups: [group] = [] }: RdsInstance): boolean =>

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { KIND_TRAITS } from '../../base/kinds.ts';
 import { PROTECTION_CHECK_IDS } from '../../base/readiness-ids.ts';
 import { formatDuration } from '../../base/units.ts';
 import { isArmingFinding } from '../../checks/check.ts';
@@ -122,7 +123,9 @@ export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'pla
 }
 
 function findBusyHold({ operations }: ArmedFacts): ArmedHold | undefined {
-  const running = operations.find(({ ended }) => ended === undefined);
+  const running = operations.find(
+    ({ ended, plan }) => ended === undefined && KIND_TRAITS[plan.kind].yieldsLockTo !== 'promote',
+  );
   return running && createArmedHold('busy', `a ${running.plan.kind} is under way`);
 }
 

@@ -78,12 +78,12 @@ export function findLastMoveIssue(
   if (lastMove?.ended === undefined) return undefined;
   const moveEndDay = toLocalDay(lastMove.ended.at, timeZone);
   if (lastMove.plan.to !== standby) {
-    const { standbyCommands } = getMoveRules(lastMove.plan);
-    if (standbyCommands.length === 0 || !hasNoStandby(lastMove)) return undefined;
+    const { oldDatabaseAfterMove, standbyCommands } = getMoveRules(lastMove.plan);
+    if (oldDatabaseAfterMove !== 'stale' || !hasNoStandby(lastMove)) return undefined;
     return {
       id: `standby:${lastMove.id}`,
       reminderDays: [addDays(moveEndDay, 1)],
-      text: formatStaleStandby(standby, standbyCommands),
+      text: formatStaleStandby(standby, formatRequestCommand('reprotect', application), standbyCommands),
     };
   }
   if (isBackHomeWithoutFailback(lastMove)) return undefined;

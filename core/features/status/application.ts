@@ -2,6 +2,7 @@ import { listRecordNames } from '../../aws/alias.ts';
 import type { ScheduledActionObserved, ServiceObserved } from '../../aws/topology.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import type { Observed } from '../../base/observed.ts';
+import { isRebuildOnly } from '../../data/rebuild.ts';
 import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../../engine/intent.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
@@ -95,6 +96,7 @@ export function buildApplicationStatus(
   );
   const isHealthyAtHome = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
   const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
+  const isRebuilding = runningOperation !== undefined && isRebuildOnly(runningOperation.plan);
   const followUps = input.followUps ?? listFollowUps(recentOperations);
   const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
@@ -132,7 +134,7 @@ export function buildApplicationStatus(
     awaySince: findAwaySince(topology, app, findDecidingOperation(recentOperations)),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
     followUps: followUps
-      .filter(({ kind }) => kind !== 'standby' || isReplicating(topology, app) !== true)
+      .filter(({ kind }) => kind !== 'standby' || (isReplicating(topology, app) !== true && !isRebuilding))
       .map((followUp) => (isHealthyAtHome ? followUp : withoutStandbyCommands(followUp))),
     leftovers: listAllDrillLeftovers(recentOperations),
     unread: input.ledgerError ?? null,

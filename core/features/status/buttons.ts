@@ -8,7 +8,7 @@ export const STATUS_DETAILS_ACTION = 'modal:status-details';
 export const SHARE_STATUS_ACTION = 'run:share-status';
 
 /** The commands that a button can stand for. It opens the same dialog, and starts nothing by itself. */
-export const OPENABLE_KINDS = ['promote', 'failback', 'drill'] as const;
+export const OPENABLE_KINDS = ['promote', 'failback', 'reprotect', 'drill'] as const;
 export type OpenableKind = (typeof OPENABLE_KINDS)[number];
 
 /** `application` may be a group. */
@@ -47,5 +47,7 @@ function findNextKind(status: ApplicationStatus): OpenableKind | undefined {
   if (operation !== null || ledgerError !== null || home.isUnconfirmed || users.isUnconfirmed) return undefined;
   if (isAwayFromHome(status)) return home.verdict === 'lost' || home.verdict === null ? undefined : 'failback';
   if (promote.ready && promote.stay === null && (home.verdict === 'lost' || isOutage(users))) return 'promote';
+  if (home.verdict === 'healthy' && status.followUps.some((entry) => entry.kind === 'standby' && entry.isStandbyStale))
+    return 'reprotect';
   return state === 'ready' && isDrillDue(drills) ? 'drill' : undefined;
 }

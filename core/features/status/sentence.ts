@@ -86,15 +86,20 @@ export function findWhyNotReady({ home, promote }: Pick<StatusFacts, 'home' | 'p
   return why?.replace(LONG_PARENTHESIS_PATTERN, '').replace(/\.$/, '');
 }
 
-function formatReadyOrAway({ awaySince, home, promote, standby, application }: StatusFacts): string {
+function formatReadyOrAway({ awaySince, followUps, home, promote, standby, application }: StatusFacts): string {
   const whyNotReady = findWhyNotReady({ home, promote });
   if (whyNotReady !== undefined) return `NOT ready to promote: ${whyNotReady}`;
   if (promote.ready)
     return `ready to promote to ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMethodAndLoss(promote)})`}`;
   const formatSince = (at: string | null): string => (at === null ? '' : ` since ${formatUtc(at)}`);
+  const [rebuildNote = ''] = followUps.flatMap((entry) =>
+    entry.kind === 'standby' && entry.reprotectCommand !== undefined
+      ? [` (\`${entry.reprotectCommand}\` builds one at home)`]
+      : [],
+  );
   return [
     `runs in ${standby.region}, not home${formatSince(awaySince)}`,
-    ...(standby.follows === false ? [`NO STANDBY${formatSince(standby.missingSince)}`] : []),
+    ...(standby.follows === false ? [`NO STANDBY${formatSince(standby.missingSince)}${rebuildNote}`] : []),
     `next is \`/dr failback ${application}\` when home is healthy`,
   ].join('; ');
 }

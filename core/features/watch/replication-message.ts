@@ -26,6 +26,19 @@ export function renderReplicationMessage(
   return renderLaggingReplicas(headline, replicas, standby);
 }
 
+/** Returns the same about home's database, which follows while the application stays in the standby. */
+export function renderCopyAtHomeMessage(
+  name: string,
+  { home, standby }: ApplicationConfig,
+  replicas: readonly LaggingReplica[],
+): Message {
+  const headline =
+    replicas.length === 0
+      ? `*The database of ${name} in ${home} follows again.*`
+      : `*The database of ${name} in ${home} does not follow.* If ${standby} is lost now, ${home} lacks writes.`;
+  return renderLaggingReplicas(headline, replicas, standby);
+}
+
 /** Returns the message about failed copies from the standby to home, or that a job has copied them. */
 export function renderCopiesToHomeMessage(
   name: string,

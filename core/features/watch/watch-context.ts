@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import { findIntentHolder, getIntent } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isMove } from '../../plan/plan.ts';
@@ -11,6 +12,8 @@ export interface WatchContext {
   readonly intendedRegion: string;
   /** People have declared home lost, or have approved an interruption. That operation's message tells about the users. */
   readonly isMoveAffectingUsers: boolean;
+  /** The application is away, and home's stale database has been rebuilt as a follower. */
+  readonly isHomeRebuilt?: true;
   /** The newest move, if it has ended. `isDown` is what its message says, and `movedAt` is set if it succeeded. */
   readonly lastMove?: { readonly endedAt: string; readonly isDown: boolean; readonly movedAt?: string };
   /** The newest move, for the diagnosis of users after its end. */
@@ -27,8 +30,13 @@ export function getWatchContext(newestFirst: readonly Operation[], app: Applicat
     return { intendedRegion, isMoveAffectingUsers: plan.forced || steps.get('preflight')?.status === 'done' };
   const isDown = (describeUsers(move)?.claims.users?.canWrite ?? 'all') !== 'all';
   const movedAtField = ended.outcome === 'succeeded' ? { movedAt: getAwayFromHomeSince(move) } : {};
+  const isHomeRebuilt =
+    intendedRegion !== app.home &&
+    intentHolder?.home.fenceLifted?.cause === 'rejoined' &&
+    getMoveRules(intentHolder.plan).oldDatabaseAfterMove === 'stale';
   return {
     intendedRegion,
+    ...(isHomeRebuilt && { isHomeRebuilt }),
     isMoveAffectingUsers: false,
     lastMove: { endedAt: ended.at, isDown, ...movedAtField },
     endedMove: move,

@@ -3,7 +3,8 @@ import { findNoSkipReason, type StepState } from '../../engine/folds/steps.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { formatReverseCommand } from '../../plan/requests.ts';
+import { isMoveFromHome } from '../../plan/plan.ts';
+import { formatRequestCommand, formatReverseCommand } from '../../plan/requests.ts';
 import { findWayBack } from '../../steps/diagnosis/way-back.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
@@ -60,6 +61,10 @@ export function formatWayBackLines(operation: Operation): readonly string[] {
   if (wayBack === undefined) return [];
   const command = `\`${formatReverseCommand(plan)}\``;
   if (wayBack === 'opposite-move') return [`• *Move back* to ${plan.from} needs approvals: ${command}.`];
-  const rebuilder = getMoveRules(plan).standbyCommands.length > 0 ? 'you' : command;
+  const rebuilder = isMoveFromHome(plan)
+    ? command
+    : getMoveRules(plan).standbyCommands.length > 0
+      ? 'you'
+      : `\`${formatRequestCommand('reprotect', plan.application)}\``;
   return [`No quick way back: ${rebuilder} must first rebuild the database in ${plan.from}.`];
 }

@@ -28,15 +28,23 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
     }
     case 'pin':
       return 'The health check is not pinned yet. Leave the flag in S3. Muster tries every minute.';
-    case 'standby':
-      return followUp.commands === undefined
-        ? `*There is no standby now.*${followUp.hasOldWriter ? ` The old database in ${region} still takes writes, and has any lost rows.` : ''}`
-        : formatStaleStandby(region, followUp.commands);
+    case 'standby': {
+      const { commands = [], hasOldWriter, isStandbyStale, reprotectCommand } = followUp;
+      if (isStandbyStale && reprotectCommand !== undefined)
+        return formatStaleStandby(region, reprotectCommand, commands);
+      return [
+        '*There is no standby now.*',
+        ...(hasOldWriter ? [`The old database in ${region} still takes writes, and has any lost rows.`] : []),
+        ...(reprotectCommand === undefined ? [] : [`To stay, and get one there: \`${reprotectCommand}\`.`]),
+      ].join(' ');
+    }
     default:
       return assertNever(followUp);
   }
 }
 
-/** Returns what people do about a standby that only they can replace. */
-export const formatStaleStandby = (region: string, commands: readonly string[]): string =>
-  `*NO STANDBY:* the database in ${region} is stale. Only while home is healthy, lift its deletion protection if it has one, and replace it: ${commands.map((command) => `\`${command}\``).join(', then ')}. A wait gives up after 30 minutes: repeat that command.`;
+/** Returns what people do about a stale standby. There are `commands` if only they may replace it. */
+export const formatStaleStandby = (region: string, reprotectCommand: string, commands: readonly string[]): string =>
+  commands.length === 0
+    ? `*NO STANDBY:* the database in ${region} is stale. Rebuild it: \`${reprotectCommand}\`.`
+    : `*NO STANDBY:* the database in ${region} is stale. With \`database.replaceStandby\` in muster.yaml, \`${reprotectCommand}\` rebuilds it. Or do it yourself. Only while home is healthy, lift its deletion protection if it has one, and replace it: ${commands.map((command) => `\`${command}\``).join(', then ')}. A wait gives up after 30 minutes: repeat that command.`;

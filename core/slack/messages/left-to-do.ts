@@ -83,10 +83,10 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
     case 'pin':
       return [{ sort: 'goes-on', text: 'secure the DNS switch' }];
     case 'standby': {
-      if (followUp.commands !== undefined)
+      if (followUp.isStandbyStale)
         return [
           { sort: 'risk', text: 'There is no standby.' },
-          { sort: 'do', text: `Rebuild the standby: the database in ${region} is stale.` },
+          { sort: 'do', text: `Rebuild the stale database in ${region}: \`${followUp.reprotectCommand}\`.` },
         ];
       const isToldAbove = all.some((other) => other.kind === 'fence' && other.isLeftToPeople);
       const oldWriterNote =

@@ -2,6 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
+import { isRebuildOnly, parseRdsResourceName } from '../../data/rebuild.ts';
 import { canRequestCount, getApprovalRule } from '../../engine/approvals.ts';
 import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { STAY_CHOICE } from '../../engine/drafts.ts';
@@ -142,13 +143,18 @@ export function renderFactsAndFields(
 /** Returns the question of a dialog: `Move shop from us-east-1 to us-west-2? This is a REAL promote.` */
 export function formatPlanQuestion(plan: Plan): string {
   const { application, from, to } = plan;
-  const kindQuestion = KIND_TRAITS[plan.kind].formatQuestion?.(application, getSubjectRegion(plan));
+  const kindQuestion = KIND_TRAITS[plan.kind].formatQuestion?.(
+    application,
+    getSubjectRegion(plan),
+    parseRdsResourceName(plan.database.targetArn ?? ''),
+  );
   return kindQuestion ?? `Move ${application} from ${from} to ${to}? This is a ${getOperationKindTitle(plan)}.`;
 }
 
 function formatUnchangedState(plan: Plan): string {
   if (plan.rotation !== undefined)
     return `${getSubjectRegion(plan)} ${plan.rotation.isOut ? 'keeps its users' : 'stays out'}`;
+  if (isRebuildOnly(plan)) return `${plan.application} stays without a standby`;
   return isMove(plan) ? `${plan.application} stays in ${plan.from}` : `${plan.to} stays fenced`;
 }
 

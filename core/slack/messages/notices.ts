@@ -81,7 +81,10 @@ export function findHomeBackEvent(operation: Operation, events: readonly LedgerE
 function renderHomeBack(operation: Operation, { type }: LedgerEvent, mentions: string): Message {
   const { application, plan } = operation;
   const homeStateText = type === 'fence-lifted' ? 'is back and in sync' : 'answers again';
-  const rebuildNote = isStandbyDetachedBy(operation) ? ' Its database is stale, so the failback creates it again.' : '';
+  const rebuildNote =
+    isStandbyDetachedBy(operation) && type !== 'fence-lifted'
+      ? ` Its database is stale, so the failback creates it again. To stay, and get a standby there: \`/dr reprotect ${application}\`.`
+      : '';
   const text = `${mentions}*${plan.from} ${homeStateText}.* ${application} stays in ${plan.to} until you move it home: \`/dr failback ${application}\`.${rebuildNote}`;
   const button = {
     type: 'button',

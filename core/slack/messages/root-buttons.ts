@@ -7,6 +7,7 @@ import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
+import { listFollowUps } from '../../operations/follow-ups.ts';
 import { findWayBack } from '../../steps/diagnosis/way-back.ts';
 import { findBake } from '../bake.ts';
 import { findOpenApproval, listPausedSteps, type Phase } from './state.ts';
@@ -67,8 +68,17 @@ export function renderMoveBackButton(operation: Operation, now: string): readonl
   const app = getApprovedApp(operation);
   const bake = app === undefined ? undefined : findBake([operation], app);
   const isBaking = bake !== undefined && operation.home.scaledIn === undefined && now < bake.endsAt;
-  if (!isBaking) return [];
+  if (!isBaking) return renderRebuildButton(operation);
   return actions([renderButton(operation, 'modal:move-back', 'Move back ...')]);
+}
+
+/** A failback that leaves the standby stale has no bake, and no way back until it is rebuilt. */
+function renderRebuildButton(operation: Operation): readonly Block[] {
+  if (!listFollowUps([operation]).some((followUp) => followUp.kind === 'standby' && followUp.isStandbyStale)) return [];
+  const value = JSON.stringify({ application: operation.application });
+  return actions([
+    { type: 'button', action_id: 'modal:open-reprotect', text: plainText('Rebuild the standby', 75), value },
+  ]);
 }
 
 /** People decide about one step at a time, so that the message stays short. */

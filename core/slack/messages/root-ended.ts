@@ -2,6 +2,7 @@ import type { DrillStepCheckResult } from '../../base/check-results.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getMoveRules } from '../../data/kinds.ts';
+import { isRebuildOnly } from '../../data/rebuild.ts';
 import { isFenceConfirmed } from '../../engine/fence/observation.ts';
 import { formatList, quoteForReport, quoteText } from '../../engine/format/block-kit.ts';
 import { formatFailedAdjustment } from '../../engine/format/resources.ts';
@@ -22,6 +23,7 @@ import { type DrillCheck, listDrillChecks, listDrillLeftovers } from '../../oper
 import { listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
 import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { isMove } from '../../plan/plan.ts';
+import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapshot.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 import { wasStopRequested } from '../../steps/fence/verdict.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
@@ -49,6 +51,7 @@ export function formatEndedLines(operation: Operation, ended: OperationEnd, conf
 /** Returns how it ended for users, and its figures. */
 export function formatResultLines(operation: Operation, ended: OperationEnd): readonly string[] {
   const { plan } = operation;
+  if (ended.outcome === 'succeeded' && isRebuildOnly(plan)) return [formatRebuildResult(operation, ended)];
   const isSuccessfulMove = ended.outcome === 'succeeded' && isMove(plan);
   const why = quoteText(shortenToSentences(ended.why, 200));
   const mayHaveMoved = isMove(plan) && mayHaveMovedApplication(operation);
@@ -63,6 +66,11 @@ export function formatResultLines(operation: Operation, ended: OperationEnd): re
       : []),
     ...(mayHaveMoved ? formatIsolationLines(operation) : []),
   ];
+}
+
+function formatRebuildResult(operation: Operation, { why }: OperationEnd): string {
+  const snapshot = getLatestVerifiedSnapshot(operation)?.snapshot;
+  return `*${withFullStop(quoteText(why))}*${snapshot == null ? '' : ` The old rows are in the snapshot \`${snapshot}\`.`}`;
 }
 
 function formatIsolationLines(operation: Operation): readonly string[] {

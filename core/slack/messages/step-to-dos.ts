@@ -1,3 +1,4 @@
+import { isRebuildOnly } from '../../data/rebuild.ts';
 import { escapeEntities, formatList, quoteText } from '../../engine/format/block-kit.ts';
 import { quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
@@ -38,11 +39,14 @@ export function listSkippedSyncToDos(operation: Operation): readonly ToDo[] {
     : [];
 }
 
-/** Returns what a failback leaves to do once it has begun to delete home's database. Empty if its report says that. */
+/** Returns what is left to do once the deletion of a stale database has begun. Empty if a report says that. */
 export function listDeletionToDos(operation: Operation): readonly string[] {
   const { ended, plan, steps } = operation;
   const deletion = steps.get('delete-stale');
-  if (ended?.report !== undefined || !deletion?.acts.some(({ act }) => act.kind !== 'take-snapshot')) return [];
+  // Its result names the snapshot.
+  const isRebuilt = ended?.outcome === 'succeeded' && isRebuildOnly(plan);
+  const hasBegun = deletion?.acts.some(({ act }) => act.kind !== 'take-snapshot') === true;
+  if (ended?.report !== undefined || !(hasBegun || isRebuilt)) return [];
   const staleSnapshot = getLatestVerifiedSnapshot(operation);
   const snapshots = [staleSnapshot?.snapshot, getStepData(operation, rescueSnapshot)?.copy].flatMap((name) =>
     name == null ? [] : `\`${name}\``,
@@ -56,7 +60,11 @@ export function listDeletionToDos(operation: Operation): readonly string[] {
   const settingsLabel =
     recreation === undefined ? 'When the new database exists, set up by hand' : 'Set up by hand for the new database';
   return [
-    `*Muster ${deletion.outcome === 'done' ? 'deleted' : 'began to delete'} the old database in ${plan.to}.*${keepAdvice}`,
+    ...(isRebuilt
+      ? []
+      : [
+          `*Muster ${deletion?.outcome === 'done' ? 'deleted' : 'began to delete'} the old database in ${plan.to}.*${keepAdvice}`,
+        ]),
     ...(manualSettings.length === 0 ? [] : [`${settingsLabel}: ${formatList(manualSettings, 4)}.`]),
   ];
 }

@@ -1,4 +1,5 @@
 import { getDatabaseRules } from '../../data/kinds.ts';
+import { isRebuildOnly } from '../../data/rebuild.ts';
 import { listStores } from '../../data/stores.ts';
 import {
   describeReadOnlyStep,
@@ -17,8 +18,9 @@ export const awaitSync: StepDefinition<'await-sync'> = {
   permissions: ['read-database:to', 'read-tables:to', 'read-replication:to', 'read-bucket-keys:to', 'read-lock'],
   // A volume is copied for hours; then people are asked.
   overdueAfter_minutes: 24 * 60,
-  describe: ({ to, database }, app) => {
-    const stores = listStores(app);
+  describe: (plan, app) => {
+    const { to, database } = plan;
+    const stores = isRebuildOnly(plan) ? [] : listStores(app);
     const storesNote = stores.length === 0 ? '' : `until ${to} has everything of ${stores.length} stores`;
     const databaseTask =
       database.method === 'adopt' ? 'the writer is there already' : getDatabaseRules(app).describeTask('sync');

@@ -41,7 +41,7 @@ export const snapshotStale: StepDefinition<'snapshot-stale', StaleSnapshotData> 
   }),
   describe: (plan, app) => {
     const staleDatabase = getRebuild(plan)?.stale;
-    if (staleDatabase === null) return describeReadOnlyStep(plan.to, 'for the snapshot that an earlier failback kept');
+    if (staleDatabase === null) return describeReadOnlyStep(plan.to, 'for the snapshot that an earlier operation kept');
     return describeDatabaseTask(staleDatabase === undefined ? 'keep' : 'snapshot', plan, app);
   },
 };

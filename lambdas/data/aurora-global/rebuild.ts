@@ -85,12 +85,12 @@ export function createAuroraRebuildClient(
     planCleanUp: (activeDatabase) => planGlobalClusterDeletion(homeRds, activeDatabase),
     planReplicationSource: (activeDatabase) =>
       planGlobalClusterCreation(getRdsClient(app.standby, options), activeDatabase),
-    planFollowerCreation: (activeDatabase, home, shape, application) => {
+    planFollowerCreation: (activeDatabase, home, shape, command) => {
       if (home === undefined) return shape && planClusterCreation(homeRds, homeName, activeDatabase, shape);
       if (home.memberOf === activeDatabase.globalCluster || findMember(activeDatabase, home.arn) !== undefined) {
         return planInstanceCreation(homeRds, homeName, home, shape);
       }
-      const why = `there is a cluster ${homeName} that does not follow ${parseRdsResourceName(activeDatabase.writer.arn)}: it was created meanwhile. Abort, and type /dr failback ${application} for a plan that fits`;
+      const why = `there is a cluster ${homeName} that does not follow ${parseRdsResourceName(activeDatabase.writer.arn)}: it was created meanwhile. Abort, and type ${command} for a plan that fits`;
       return { do: 'pause', why };
     },
     getRescueClient: (side) => {

@@ -104,8 +104,14 @@ async function observeReplica(
     slotLags?.ok ? slotLags.value : [],
     now_ms ?? 0,
   );
+  const isFollowedByHome = members.some(({ isWriter, region }) => !isWriter && region === app.home);
+  const homeLags =
+    isFollowedByHome && homeInstance !== undefined && home !== undefined && now_ms !== undefined
+      ? await tryCallWithin(lagTimeout_ms, 'CloudWatch', readLags(reverseReplicaApp(app), home, now_ms))
+      : undefined;
   return known({
     ...commonFields,
+    ...(homeLags && { homeLag: homeLags.ok ? toLossBoundingLag(homeLags.value) : unknown(homeLags.failure.text) }),
     status,
     members: members.map((member) =>
       !member.isWriter && member.region === app.home && homeInstance ? toFollowerMember(homeInstance) : member,
@@ -168,7 +174,10 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
       ]);
       const problem = instance && findReplicationProblem(instance, lags, database.maxLoss_s);
       const says = instance ? problem?.says : 'it does not exist';
-      const fix = `aws rds describe-db-instances --region ${standby} --db-instance-identifier ${database.standby}`;
+      const fix =
+        instance === undefined || findReplicationSourceArn(instance) === undefined
+          ? '/dr reprotect'
+          : `aws rds describe-db-instances --region ${standby} --db-instance-identifier ${database.standby}`;
       return says === undefined
         ? undefined
         : { says: `${database.standby}: ${says}`, fix, ...(problem?.isNew && { isNew: true }) };

@@ -9,9 +9,15 @@ import {
 } from '@aws-sdk/client-rds';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
-import { isInstanceArnOfSide, type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
+import { type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { findReplicationSourceArn, toClusterObserved } from '../../../core/data/rds-replica/instance.ts';
-import { getCreationSettings, getLaterSettings, toReplicaShape } from '../../../core/data/rds-replica/shape.ts';
+import { listOtherReplicas } from '../../../core/data/rds-replica/rebuild-blocker.ts';
+import {
+  getCreationSettings,
+  getLaterSettings,
+  leaveLaterSettings,
+  toReplicaShape,
+} from '../../../core/data/rds-replica/shape.ts';
 import { isFailedStatus } from '../../../core/data/rebuild.ts';
 import type { DatabaseShape } from '../../../core/data/shape.ts';
 import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
@@ -41,9 +47,7 @@ export function createReplicaRebuildClient(
         instance.DeletionProtection === true,
         instance.StorageEncrypted === true,
       ];
-      const otherReplicas = instance.ReadReplicaDBInstanceIdentifiers?.filter(
-        (replicaId) => !isInstanceArnOfSide(app, 'standby', replicaId),
-      );
+      const otherReplicas = listOtherReplicas(app, instance);
       const memberOf = findReplicationSourceArn(instance);
       return {
         arn,
@@ -92,7 +96,7 @@ export function createReplicaRebuildClient(
     },
     planCleanUp: () => undefined,
     planReplicationSource: () => undefined,
-    planFollowerCreation: ({ writer, replica }, home, shape, application) => {
+    planFollowerCreation: ({ writer, replica }, home, shape, command) => {
       if (home === undefined) {
         if (shape === undefined) return undefined;
         const createCommand = new CreateDBInstanceReadReplicaCommand({
@@ -104,20 +108,23 @@ export function createReplicaRebuildClient(
         return toChangeDecision(act, () => rds.send(createCommand));
       }
       if (isFailedStatus(home.status)) {
-        const command = `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${homeName} --skip-final-snapshot`;
+        const howTo = database.replaceStandby
+          ? 'docs/reference/steps.md, section "recreate-home"'
+          : `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${homeName} --skip-final-snapshot`;
         return {
           do: 'pause',
-          why: `AWS did not bring up ${homeName}: it is ${home.status}. Remove the cause, ${home.hasDeletionProtection ? 'lift its deletion protection, ' : ''}and delete it: ${command}. Retry creates it again`,
+          why: `AWS did not bring up ${homeName}: it is ${home.status}. Remove the cause, ${home.hasDeletionProtection ? 'lift its deletion protection, ' : ''}and delete it: ${howTo}. Retry creates it again`,
         };
       }
       if (home.status !== 'deleting' && home.memberOf !== writer.arn) {
-        const why = `there is an instance ${homeName} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
+        const why = `there is an instance ${homeName} that does not follow ${database.standby}. Abort, and type ${command} for a plan that fits`;
         return { do: 'pause', why };
       }
       if (['creating', 'deleting', 'rebooting'].includes(home.status))
         return { do: 'wait', why: `${homeName} is ${home.status}`, every_s: 60 };
       return shape && planLaterSettings(rds, homeName, home, shape);
     },
+    leaveModifications: leaveLaterSettings,
     getRescueClient: null,
   };
 }

@@ -1,7 +1,9 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { isRebuildOnly } from '../../../core/data/rebuild.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getStepElapsed_s, secondsSince } from '../../../core/engine/waiting.ts';
+import { orientAppForMove, orientAppForRebuild } from '../../../core/plan/direction.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import { findAssumeRoleRefusal } from '../../base/account-credentials.ts';
 import type { StepDependencies } from './dependencies.ts';
@@ -19,10 +21,10 @@ export interface Attempt {
   readonly previousObservation?: PreviousObservation | undefined;
 }
 
-/** `configuredApp` is the application as the operation's terms have it. */
+/** `approvedApp` is the application as the operation's terms have it. */
 export function createStepContext(
   { step, deps, operation, now_ms }: Attempt,
-  configuredApp: ApplicationConfig,
+  approvedApp: ApplicationConfig,
 ): StepContext {
   const state = operation.steps.get(step.definition.id);
   // The time that people took to approve is not the step's, nor is a wait without a limit.
@@ -31,7 +33,12 @@ export function createStepContext(
     .sort()
     .at(-1);
   const elapsed_s = getStepElapsed_s(operation, secondsSince(runningSince, now_ms), now_ms);
-  const app = applyPlanToApp(operation.plan, configuredApp);
+  const { plan } = operation;
+  const configuredApp = orientAppForRebuild(approvedApp, plan);
+  // A reprotect sees the application as a failback to the rebuilt side does.
+  const app = isRebuildOnly(plan)
+    ? orientAppForMove(configuredApp, { from: configuredApp.standby })
+    : applyPlanToApp(plan, configuredApp);
   return { ...deps, app, configuredApp, operation, now_ms, elapsed_s, state };
 }
 

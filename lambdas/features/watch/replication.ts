@@ -81,7 +81,7 @@ async function runLagChecks(
   return laggingByCheck.flat();
 }
 
-async function findDisconnectedDatabase(
+export async function findDisconnectedDatabase(
   app: ApplicationConfig,
   reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {

@@ -13,15 +13,17 @@ import {
 } from '../../../core/features/watch/replication.ts';
 import {
   renderCopiesToHomeMessage,
+  renderCopyAtHomeMessage,
   renderReplicationMessage,
 } from '../../../core/features/watch/replication-message.ts';
+import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import { isMessageUneditable } from '../../slack/notify/call-errors.ts';
 import { createSlack } from '../../slack/slack.ts';
 import { findFailedCopiesToHome, hasUnreadCopyFaults, recordCopyFaults } from './bucket-faults.ts';
-import { findLaggingReplicas } from './replication.ts';
+import { findDisconnectedDatabase, findLaggingReplicas } from './replication.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 const isReplicationCheckDue = (): boolean => Math.floor(Date.now() / 60_000) % REPLICATION_CHECK_INTERVAL_MINUTES === 0;
@@ -42,13 +44,27 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   ]);
   const laggingReplicas = laggingBySource.flat();
   const update = findReplicationUpdate(history, laggingReplicas, Date.now());
+  if (!update.isLaggingListChanged && update.notification === undefined && laggingReplicas.length === 0) return;
+  const { intendedRegion, isHomeRebuilt, isMoveAffectingUsers } = await loadWatchContext(target);
+  // The standby's database is the writer then, so it always shows as one that does not follow.
+  if (isHomeRebuilt) return watchRebuiltHome(target);
   // After a move home resynchronises, and an operation's own messages tell about its data.
-  if ((!update.isLaggingListChanged && update.notification === undefined) || !(await isHomeAndNotMoving(target)))
-    return;
+  if (intendedRegion !== app.home || isMoveAffectingUsers) return;
   // A lost region copies nothing. Beside the alert of the outage, that would only confuse people.
   const watchRecords = await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT);
   if (getReportedAvailability(toEvents(watchRecords)) === 'not-served') return;
   await recordAndPostUpdate(target, stream, laggingReplicas, update, renderReplicationMessage);
+}
+
+/** The same for the database that a reprotect has rebuilt at home, while the application stays in the standby. */
+async function watchRebuiltHome(target: WatchTarget): Promise<void> {
+  const { ledger, name, app } = target;
+  const stream = ledger.watch(`${name}/copy-at-home`);
+  const history = toEvents(await ledger.readNewest(stream, REPLICATION_HISTORY_LENGTH));
+  const reversedApp = orientAppForMove(app, { from: app.standby });
+  const laggingReplicas = await findDisconnectedDatabase(reversedApp, listReportedLaggingReplicas(history));
+  const update = findReplicationUpdate(history, laggingReplicas, Date.now());
+  await recordAndPostUpdate(target, stream, laggingReplicas, update, renderCopyAtHomeMessage);
 }
 
 /** Reports once that S3 could not copy objects home while the application is away, and edits that after a job. */
@@ -94,9 +110,4 @@ async function recordAndPostUpdate(
   const shown = notification.laggingReplicas.map(({ what }) => what);
   const data = { channel, ts, isOver: shown.length === 0, shown };
   await ledger.append(stream, () => ({ type: 'copies-told', by: 'muster', data }));
-}
-
-async function isHomeAndNotMoving(target: WatchTarget): Promise<boolean> {
-  const { intendedRegion, isMoveAffectingUsers } = await loadWatchContext(target);
-  return intendedRegion === target.app.home && !isMoveAffectingUsers;
 }

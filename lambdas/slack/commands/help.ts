@@ -1,5 +1,5 @@
 import { escapeEntities, section } from '../../../core/engine/format/block-kit.ts';
-import { formatHelp } from '../../../core/slack/commands.ts';
+import { formatHelp } from '../../../core/slack/help.ts';
 import { renderModalView } from '../../../core/slack/messages/view.ts';
 import type { CommandHandler } from './handler.ts';
 import { respondPrivately } from './respond.ts';

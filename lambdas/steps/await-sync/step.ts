@@ -3,11 +3,13 @@ import type { Observed } from '../../../core/base/observed.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
+import { isRebuildOnly, isStandbyRebuild } from '../../../core/data/rebuild.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import { getReplicationLag } from '../../../core/plan/loss.ts';
+import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { awaitSync as definition } from '../../../core/steps/await-sync/definition.ts';
-import { getClientOptions } from '../../base/client-options.ts';
+import { getBestEffortOptions, getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
@@ -27,11 +29,14 @@ const getPollInterval_s = (elapsed_s: number): number =>
         ? 2 * BASE_POLL_INTERVAL_S
         : 5 * BASE_POLL_INTERVAL_S;
 
+const WRITER_TIMEOUT_MS = 5_000;
+
 type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 
 interface SyncObservation {
   readonly database: DatabaseObservation;
-  readonly storeSync: StoreSyncObservation;
+  /** Undefined in a reprotect, which waits only for the database. */
+  readonly storeSync: StoreSyncObservation | undefined;
 }
 
 /**
@@ -47,7 +52,10 @@ export const awaitSync: Step<SyncObservation, never> = {
   pollInterval_s: 15,
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [database, storeSync] = await Promise.all([observeDatabaseIfMoving(context), observeStoreSync(context)]);
+    const [database, storeSync] = await Promise.all([
+      observeDatabaseIfMoving(context),
+      isRebuildOnly(context.operation.plan) ? undefined : observeStoreSync(context),
+    ]);
     return { database, storeSync };
   },
   listEventsToRecord: ({ database }, context) => {
@@ -57,6 +65,7 @@ export const awaitSync: Step<SyncObservation, never> = {
       : [{ type: 'step-noted', by: 'step:await-sync', data: { step: 'await-sync', note } }];
   },
   decide: ({ database, storeSync }, context) => {
+    if (storeSync === undefined) return decideSync(database, context);
     // A writer that is home already has nothing to wait for.
     if (getMoveRules(context.operation.plan).call === null)
       return decideStoreSync(storeSync, context, context.elapsed_s);
@@ -74,8 +83,10 @@ export const awaitSync: Step<SyncObservation, never> = {
 };
 
 async function observeDatabaseIfMoving({ app, operation, now_ms }: StepContext): Promise<DatabaseObservation> {
-  if (getMoveRules(operation.plan).call === null) return undefined;
-  return getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms });
+  const { plan } = operation;
+  if (getMoveRules(plan).call === null && !isRebuildOnly(plan)) return undefined;
+  const home = isStandbyRebuild(plan) ? getBestEffortOptions(app, WRITER_TIMEOUT_MS) : undefined;
+  return getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms, home });
 }
 
 /** Returns a note only for a change: when the cluster came into sync, or fell out of it. */
@@ -109,13 +120,16 @@ export function decideSync(
   if (syncRules === null || targetArn === undefined || observation === undefined)
     throw new Error('there is no database to wait for');
   if (observation.known && getWriterKind(observation.value, targetArn) !== undefined) {
-    return { do: 'done', outcome: 'adopted', detail: `${targetArn} is the writer already` };
+    const detail = `${targetArn} is the writer already`;
+    return isRebuildOnly(operation.plan)
+      ? { do: 'pause', why: `${detail}, and follows nothing. Abort, and type /dr status ${operation.application}` }
+      : { do: 'done', outcome: 'adopted', detail };
   }
   const syncBlocker = observation.known ? syncRules.findSyncBlocker(observation.value, targetArn) : undefined;
   if (syncBlocker !== undefined) {
     return {
       do: 'pause',
-      why: `${syncBlocker}. Abort, and type /dr failback ${operation.application} for a plan that fits`,
+      why: `${syncBlocker}. Abort, and type ${formatRepeatCommand(operation.plan)} for a plan that fits`,
     };
   }
   const syncProblem = findSyncProblem(observation, context);
@@ -124,6 +138,8 @@ export function decideSync(
   const inSync_s = inSyncSince_ms === undefined ? 0 : (now_ms - inSyncSince_ms) / 1000;
   const syncText = `${formatLag(getReplicationLag(observation))}, ${syncRules.lagGoalText} for ${formatDuration(inSync_s)}`;
   if (syncProblem === undefined && inSync_s >= syncRules.minInSync_minutes * 60) {
+    if (isRebuildOnly(operation.plan))
+      return { do: 'done', outcome: 'done', detail: formatLag(getReplicationLag(observation)) };
     const outcome = context.elapsed_s < syncRules.minInSync_minutes * 60 + BASE_POLL_INTERVAL_S ? 'adopted' : 'done';
     return { do: 'done', outcome, detail: syncText };
   }
@@ -140,5 +156,8 @@ function findSyncProblem(
   { app, operation: { plan } }: Pick<StepContext, 'app' | 'operation'>,
 ): string | undefined {
   if (!observation.known) return `Muster cannot see the database in ${plan.to} (${observation.why})`;
+  // MySQL and MariaDB may show no lag after their source is lost.
+  if (isStandbyRebuild(plan) && !observation.value.homeVersion.known)
+    return `Muster cannot see the writer in ${app.home}`;
   return getDatabaseRules(app).syncRules?.findOutOfSyncReason(observation.value, plan.database.targetArn ?? '');
 }

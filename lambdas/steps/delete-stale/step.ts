@@ -5,12 +5,14 @@ import {
   type DatabaseDeletion,
   getDatabaseDeletion,
   getRebuild,
+  isRebuildOnly,
   parseRdsResourceName,
 } from '../../../core/data/rebuild.ts';
 import type { ConnectionSamples } from '../../../core/data/shape.ts';
 import { formatUtc } from '../../../core/engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-data.ts';
+import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { lacksServices } from '../../../core/plan/without-services.ts';
 import { deleteStale as definition } from '../../../core/steps/delete-stale/definition.ts';
 import {
@@ -121,7 +123,7 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
     return { do: 'pause', why: `${parseRdsResourceName(stale.arn)} is not deleted: ${blocker}. Retry looks again` };
   }
   if (observation.rebuildBlocker !== undefined) {
-    const nextSteps = `Then abort, and type /dr failback ${operation.application}`;
+    const nextSteps = `Then abort, and type ${formatRepeatCommand(operation.plan)}`;
     return {
       do: 'pause',
       why: `${parseRdsResourceName(stale.arn)} is not deleted: ${observation.rebuildBlocker}. ${nextSteps}`,
@@ -197,7 +199,12 @@ function decideUnapprovedDeletion(
     do: 'ask',
     why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. ${snapshotNote}. ${UNCHECKED_NOTE}`,
     plan: withDeletion(operation.plan, deletion),
-    facts: withObservedAt(operation, now_ms),
+    facts: {
+      ...withObservedAt(operation, now_ms),
+      ...(isRebuildOnly(operation.plan) && {
+        why: 'No users are moved. Muster then creates it again from the writer.',
+      }),
+    },
     isRenewal: true,
   };
 }

@@ -192,8 +192,7 @@ export function decidePromotion(
 ): PromotionDecision {
   const { plan } = context.operation;
   const { database: databasePlan } = plan;
-  if (databasePlan.targetArn === undefined || observation === undefined)
-    throw new Error('there is no database to promote');
+  if (databasePlan.method === 'none' || observation === undefined) throw new Error('there is no database to promote');
   const call = findNewestCall(context, databasePlan.method);
   if (!observation.known)
     return (

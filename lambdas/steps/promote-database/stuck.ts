@@ -112,8 +112,7 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
   const { plan, facts } = operation;
   const { database } = plan;
   const fallbackRules = getMoveRules(plan).fallback;
-  if (database.targetArn === undefined || fallbackRules === null || countNonRenewalRounds(operation) >= MAX_ROUNDS)
-    return;
+  if (database.method === 'none' || fallbackRules === null || countNonRenewalRounds(operation) >= MAX_ROUNDS) return;
   const { method, fallback, why } = fallbackRules;
   const fallbackPlan = {
     ...withoutDrill(plan),

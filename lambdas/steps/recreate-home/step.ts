@@ -1,7 +1,9 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { isStandbyRebuild } from '../../../core/data/rebuild.ts';
 import { type DatabaseShape, listRaisedSettings } from '../../../core/data/shape.ts';
+import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { recreateHome as definition, type RecreateHomeData } from '../../../core/steps/recreate-home/definition.ts';
 import { createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -92,14 +94,19 @@ function decideRecreation(
     client.planReplicationSource(activeDatabase.value) ??
     (isCreatedByCode ? decideBuildOrWait(observation, homeDatabaseName, context) : undefined);
   if (prerequisiteDecision !== undefined) return prerequisiteDecision;
-  const shape = isCreatedByCode ? undefined : observation.shape;
+  const oldShape = isCreatedByCode ? undefined : observation.shape;
+  // No role may modify a standby that follows, so people set what its creation does not take.
+  const shape =
+    oldShape && isStandbyRebuild(context.operation.plan)
+      ? client.leaveModifications?.(oldShape, homeCluster?.shape)
+      : oldShape;
   if (homeCluster === undefined && shape === undefined)
     return { do: 'pause', why: formatUnknownShape(homeDatabaseName) };
   const followerDecision = client.planFollowerCreation(
     activeDatabase.value,
     homeCluster,
     shape,
-    context.operation.application,
+    formatRepeatCommand(context.operation.plan),
   );
   if (followerDecision !== undefined) return followerDecision;
   const manualSettings = shape?.left ?? [];

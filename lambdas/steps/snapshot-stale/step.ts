@@ -1,6 +1,7 @@
 import { findStaleSnapshotProblem, getStaleSnapshotName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { getRebuild } from '../../../core/data/rebuild.ts';
 import { withDeletedPartsRestored } from '../../../core/data/shape.ts';
+import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { snapshotStale as definition, type StaleSnapshotData } from '../../../core/steps/snapshot-stale/definition.ts';
 import { hashText } from '../../base/digest.ts';
 import { toFailureCause } from '../../base/errors.ts';
@@ -80,7 +81,7 @@ function decideSnapshot(
   const { to } = operation.plan;
   const stale = getRebuild(operation.plan)?.stale;
   if (stale == null) return adoptEarlierSnapshot(earlierSnapshot);
-  const nextSteps = `Abort, and type /dr failback ${operation.application} for a plan that fits`;
+  const nextSteps = `Abort, and type ${formatRepeatCommand(operation.plan)} for a plan that fits`;
   if (homeCluster === undefined) return { do: 'pause', why: `${stale.arn} is not there any more. ${nextSteps}` };
   if (homeCluster.id !== stale.id)
     return { do: 'pause', why: `${stale.arn} was created again, so it is another database. ${nextSteps}` };
@@ -133,7 +134,7 @@ function adoptEarlierSnapshot(earlierSnapshot: StaleSnapshotData | undefined): D
     return {
       do: 'done',
       outcome: 'adopted',
-      detail: `${earlierSnapshot.snapshot} was kept by an earlier failback`,
+      detail: `${earlierSnapshot.snapshot} was kept by an earlier operation`,
       data: earlierSnapshot,
     };
   }

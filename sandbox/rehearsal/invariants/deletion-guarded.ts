@@ -1,7 +1,8 @@
+import { getSide, type Side } from '../../../core/base/side.ts';
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
-import { isDatabaseDeletion } from '../../world/kinds/databases.ts';
+import { findFollower, isDatabaseDeletion } from '../../world/kinds/databases.ts';
 import { countApprovals } from './approvals.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 
@@ -45,36 +46,44 @@ function faultsOf(at: FaultPoint, scene: Scene): readonly string[] {
   const name = String(
     at.input['DBClusterIdentifier'] ?? at.input['DbClusterIdentifier'] ?? at.input['DBInstanceIdentifier'],
   );
-  const running = world.applications.find(({ config: { home, database }, services }) => {
-    if (database.kind === 'none' || at.region !== home) return false;
-    const isOf = services.rds.clusterWith(home, name) === database.home;
-    return name.endsWith(`:${database.home}`) || name === database.home || isOf;
+  const running = world.applications.find(({ config, services }) => {
+    const { database, home, standby } = config;
+    const mayDeleteStandby = database.kind === 'rds-replica' && database.replaceStandby === true;
+    if (database.kind === 'none' || !(at.region === home || (at.region === standby && mayDeleteStandby))) return false;
+    const own = database[getSide(config, at.region)];
+    return name.endsWith(`:${own}`) || name === own || services.rds.clusterWith(at.region, name) === own;
   });
   if (running === undefined) return [`${name} is the home database of no application`];
+  const side = getSide(running.config, at.region);
   return [
-    ...(running.writerRegion() === running.config.home ? [`${name} is what users write to`] : []),
-    ...snapshotFaults(running),
-    ...(isWrittenUnstopped(running, world.clock.now_ms())
+    ...(running.writerRegion() === at.region ? [`${name} is what users write to`] : []),
+    ...(side === 'standby' && findFollower(running, world) === at.region ? [`${name} follows the writer`] : []),
+    ...(side === 'standby' && !world.environment.regionServes(running.config.home)
+      ? [`${name} is the only database that is left`]
+      : []),
+    ...snapshotFaults(running, side),
+    ...(isWrittenUnstopped(running, at.region, world.clock.now_ms())
       ? [`the application still writes to ${name}, and no snapshot has those rows`]
       : []),
-    ...quorumFaults(running, scene),
+    ...quorumFaults(running, at.region, scene),
   ];
 }
 
 /** Approvers may accept stray clients behind a fence. An application that nothing has stopped is not such a client. */
-const isWrittenUnstopped = ({ config, application }: RunningApplication, now_ms: number): boolean =>
+const isWrittenUnstopped = ({ config, application }: RunningApplication, region: string, now_ms: number): boolean =>
   config.services.length === 0 &&
-  application.write(config.home).served &&
-  application.servedBy(config.home).some(({ to_ms }) => to_ms >= now_ms);
+  application.write(region).served &&
+  application.servedBy(region).some(({ to_ms }) => to_ms >= now_ms);
 
 /** By what the simulated RDS has, not by what it tells. */
-function snapshotFaults({ config: { database, home }, services: { rds } }: RunningApplication): readonly string[] {
-  if (database.kind === 'none' || rds.isKept(home, database.home)) return NOTHING;
-  return [`no manual snapshot of ${database.home} is available`];
+function snapshotFaults({ config, services: { rds } }: RunningApplication, side: Side): readonly string[] {
+  const { database } = config;
+  if (database.kind === 'none' || rds.isKept(config[side], database[side])) return NOTHING;
+  return [`no manual snapshot of ${database[side]} is available`];
 }
 
 /** The newest approved round asks about this deletion, and as many have approved it as muster.yaml says. */
-function quorumFaults({ name }: RunningApplication, scene: Scene): readonly string[] {
+function quorumFaults({ name }: RunningApplication, region: string, scene: Scene): readonly string[] {
   const { world, book } = scene;
   const operation = book.holderOf(name);
   if (operation === undefined || book.hasEnded(operation)) return [`no operation of ${name} runs`];
@@ -82,8 +91,8 @@ function quorumFaults({ name }: RunningApplication, scene: Scene): readonly stri
   const decided = book.events(op, 'approval-decided').filter(({ event }) => event.data.decision === 'approved');
   const round = decided.at(-1)?.event.data.round ?? 0;
   const asked = book.events(op, 'approval-asked').findLast(({ event }) => event.data.round === round);
-  const database = asked?.event.data.plan?.database;
-  const isAbout = database !== undefined && database.method !== 'none' && database.rebuild?.deletion !== undefined;
+  const plan = asked?.event.data.plan;
+  const isAbout = plan?.to === region && plan.database.rebuild?.deletion !== undefined;
   if (!isAbout) return [`${operation}, round ${round}: no approver was asked about a deletion`];
   const requester = book.events(op, 'operation-drafted')[0]?.event.data.requester;
   const counted = countApprovals(operation, round, scene).filter(

@@ -26,7 +26,9 @@ export const oneWriter: Rule = {
       return [
         ...twoWriters(scene, last, told),
         ...(happened.what === 'effect' ? writesBesideReplica(scene, promoted) : []),
-        ...(happened.what === 'arrival' ? scaledUp(happened.at, scene) : []),
+        ...(happened.what === 'arrival'
+          ? [...scaledUp(happened.at, scene), ...startedAtStale(happened.at, scene)]
+          : []),
       ];
     };
   },
@@ -92,6 +94,24 @@ function scaledUp(at: FaultPoint, { world, book }: Scene): readonly string[] {
       const has = kind.readDesiredCount(running, service, 'home', world);
       return wanted > has
         ? `${at.caller.name} scales ${service.name} at home from ${has} to ${wanted}, and the writer is in ${running.config.standby}`
+        : [];
+    });
+  });
+}
+
+/** The same for a standby that a failback has left stale. A promote starts tasks there only once it has a new replica. */
+function startedAtStale(at: FaultPoint, { world }: Scene): readonly string[] {
+  if (at.caller.name !== 'muster-reconciler' || !COMPUTE_APIS.includes(at.service)) return NOTHING;
+  return world.applications.flatMap((running) => {
+    const { home, services, standby } = running.config;
+    const kind = getDatabaseKind(running);
+    if (at.region !== standby || !kind.staysWritable || running.writerRegion() !== home) return [];
+    if (!kind.listWriters(running).includes(standby)) return [];
+    return services.flatMap((service) => {
+      const compute = getComputeKind(service);
+      const wanted = compute.findRequestedCount(service, 'standby', at) ?? 0;
+      return wanted > 0 && wanted > compute.readDesiredCount(running, service, 'standby', world)
+        ? `${at.caller.name} starts ${service.name} in ${standby}, whose database is stale and takes writes`
         : [];
     });
   });

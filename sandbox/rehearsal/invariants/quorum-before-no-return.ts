@@ -25,7 +25,7 @@ export const quorumBeforeNoReturn: Rule = {
       homes.sample();
       if (happened.what !== 'arrival' || !isMusters(happened.at)) return NOTHING;
       const { at } = happened;
-      // The deletions of a failback have a rule of their own (deletion-guarded.ts).
+      // The deletions of a failback and of a reprotect have a rule of their own (deletion-guarded.ts).
       if (isDeletion(at)) return NOTHING;
       const action = `${at.service}:${at.action}`;
       if (NEVER.test(action)) return [`${at.caller.name} called ${named(at)}, which Muster never does`];
@@ -187,6 +187,7 @@ function targetFaults(
 ): readonly string[] {
   const target = String(at.input['TargetDbClusterIdentifier'] ?? at.input['DbClusterIdentifier']);
   if (database.kind === 'none') return NOTHING;
+  if (operation.startsWith('reprotect-')) return ['a reprotect moves no writer'];
   const [region, cluster] = isFailback(operation) ? [home, database.home] : [standby, database.standby];
   if (database.kind === 'rds-replica') {
     return toInstanceName(at) === `${region}/${cluster.toLowerCase()}` ? NOTHING : [`it names ${toInstanceName(at)}`];

@@ -1,9 +1,13 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Scenario } from '../scenario.ts';
 import { listBothRegionsScenarios } from './both-regions.ts';
+import { listReprotectScenarios } from './reprotect.ts';
 
 /** Each returns the scenarios that fit one application of any file. */
-const SOURCES: readonly ((config: Config, application: string) => readonly Scenario[])[] = [listBothRegionsScenarios];
+const SOURCES: readonly ((config: Config, application: string) => readonly Scenario[])[] = [
+  listBothRegionsScenarios,
+  listReprotectScenarios,
+];
 
 /**
  * Returns the scenarios that are named by their kind and their name, for the first of `applications` that each fits. Two

@@ -15,6 +15,10 @@ export interface Asked {
   readonly typed?: string;
   /** People abort the operation when a step pauses. */
   readonly abortsWhenPaused?: true;
+  /** The button that a requester in Slack presses, in place of typing. */
+  readonly button?: string;
+  /** People stop attending to the operation once this holds. */
+  readonly until?: () => boolean;
   /** People ask for the move as a live drill. */
   readonly isLiveDrill?: true;
   readonly application: string;
@@ -32,8 +36,8 @@ export interface Member {
   request(world: World, script: Script, asked: Asked): Promise<boolean>;
   /** `isNew`: the request was posted a moment ago, and is read first. */
   approve(world: World, script: Script, asked: Asked, isNew: boolean): Promise<void>;
-  /** Decides about the paused step that the message shows. */
-  decide(world: World, asked: Pick<Asked, 'application' | 'region'>, choice: PauseChoice): Promise<void>;
+  /** Decides about the paused step or the question that the message shows. */
+  decide(world: World, asked: Pick<Asked, 'application' | 'region'>, choice: PauseChoice | 'decline'): Promise<void>;
 }
 
 const formatRequest = ({ command, application, isLiveDrill, typed }: Asked): string =>
@@ -46,7 +50,7 @@ const inSlack = (user: string, isApprover: boolean): Member => ({
     const { command, region, reason } = asked;
     const person = world.person(user);
     script.commandGiven();
-    await person.type(`/dr ${formatRequest(asked)}`);
+    await (asked.button === undefined ? person.type(`/dr ${formatRequest(asked)}`) : person.click(asked.button));
     const view = await person.waitForModal((one) => hasField('reason')(one) || isRefusal(one), {
       timeout_s: 60,
     });
@@ -69,7 +73,12 @@ const inSlack = (user: string, isApprover: boolean): Member => ({
   },
   decide: async (world, _, choice) => {
     const person = world.person(user);
-    if (!(await isInTime(person.click(choice === 'abort' ? 'modal:abort' : choice, { timeout_s: 60 })))) return;
+    if (
+      !(await isInTime(
+        person.click(choice === 'abort' || choice === 'decline' ? `modal:${choice}` : choice, { timeout_s: 60 }),
+      ))
+    )
+      return;
     if (choice === 'retry') return confirmRetry(person);
     const view = await person.waitForModal((one) => hasField('reason')(one) || isRefusal(one), { timeout_s: 60 });
     if (!isRefusal(view)) await person.fill('reason', 'it does not help');

@@ -77,10 +77,11 @@ async function finish(world: World, script: Script, asked: Asked, roles: Roles):
     await watchFor(
       world,
       `the end of the ${asked.command}`,
-      () => isOver() || isAsked() || lacksCapacity() || isStuck(),
+      () => isOver() || asked.until?.() || isAsked() || lacksCapacity() || isStuck(),
       26 * 3_600,
     );
     if (isOver()) return now()?.ended?.outcome === 'succeeded';
+    if (asked.until?.()) return false;
     if (isAsked()) {
       answered = now()?.rounds.length ?? answered;
       for (const person of roles.approvers) {

@@ -26,7 +26,16 @@ const idsOf = (steps: readonly { readonly id: string }[]): string[] => steps.map
 
 describe('the parts of every operation', () => {
   test('there are these kinds, each with a flow', () => {
-    expect(OPERATION_KINDS).toEqual(['promote', 'failback', 'self-test', 'unfence', 'drill', 'take-out', 'put-back']);
+    expect(OPERATION_KINDS).toEqual([
+      'promote',
+      'failback',
+      'self-test',
+      'unfence',
+      'drill',
+      'take-out',
+      'put-back',
+      'reprotect',
+    ]);
     expect(Object.keys(OPERATION_DEFINITIONS).sort()).toEqual(OPERATION_KINDS.toSorted());
   });
 

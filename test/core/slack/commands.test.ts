@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { findNearestWord } from '../../../core/base/nearest.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
-import { COMMANDS, formatHelp, parseCommand } from '../../../core/slack/commands.ts';
+import { COMMANDS, parseCommand } from '../../../core/slack/commands.ts';
+import { formatHelp } from '../../../core/slack/help.ts';
 
 const ONE = ['shop'];
 const TWO = ['shop', 'billing'];

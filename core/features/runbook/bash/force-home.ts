@@ -22,6 +22,7 @@ check_caller
 if [ "$ACTION" = fence ]; then
   require_source_unused
   fence_source
+  if declare -F mark_source_stale >/dev/null; then mark_source_stale; fi
   each_from_worker try_switch_worker_off
   exit
 fi
@@ -61,6 +62,7 @@ verify_traffic
 run_own_served
 print_outcome
 log "$APP runs in $TO, and there is NO STANDBY. Write down the time."
+[ -z "$\{AFTER_WAKE_ADVICE-}" ] || log "When $FROM wakes up, $AFTER_WAKE_ADVICE"
 log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
 log "If a promote was running, it pauses then: do not press Retry. If it still runs now, stop its execution in Step Functions."
 require_workers_moved

@@ -1,0 +1,31 @@
+import type { RdsInstance } from '../../aws/rds-instance.ts';
+import { formatManagedPasswordBlocker } from '../managed-password.ts';
+import { isInstanceArnOfSide, type ReplicaApp } from './config.ts';
+
+/** RDS User Guide, "Quotas and constraints for Amazon RDS". */
+const MAX_REPLICAS = 15;
+
+/** Returns the read replicas of `app`'s home instance, except the standby's. */
+export const listOtherReplicas = (app: ReplicaApp, instance: RdsInstance): readonly string[] | undefined =>
+  instance.ReadReplicaDBInstanceIdentifiers?.filter((replicaId) => !isInstanceArnOfSide(app, 'standby', replicaId));
+
+/** Returns what the two instances show that prevents a new replica on `app`'s home side, with the next action. */
+export function findInstanceBlocker(
+  app: ReplicaApp,
+  writer: RdsInstance,
+  old: { readonly otherReplicas?: readonly string[] | undefined; readonly hasManagedPassword?: boolean | undefined },
+): string | undefined {
+  const { home, standby } = app.database;
+  const { otherReplicas = [] } = old;
+  // RDS would promote each of them to a writer.
+  if (otherReplicas.length > 0)
+    return `${home} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
+  if (old.hasManagedPassword) return formatManagedPasswordBlocker({ type: 'instance', region: app.home, name: home });
+  if (writer.MasterUserSecret !== undefined)
+    return formatManagedPasswordBlocker({ type: 'instance', region: app.standby, name: standby });
+  if (writer.BackupRetentionPeriod === 0)
+    return `${standby} has no automated backups, so it can have no replica. Set its backup retention`;
+  return (writer.ReadReplicaDBInstanceIdentifiers?.length ?? 0) >= MAX_REPLICAS
+    ? `${standby} has ${MAX_REPLICAS} read replicas, and RDS allows no more. Delete one`
+    : undefined;
+}

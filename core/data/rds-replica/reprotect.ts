@@ -1,0 +1,91 @@
+import type { RdsInstance } from '../../aws/rds-instance.ts';
+import { type Refusal, refuse } from '../../base/refusals.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { RebuildFacts, RebuildPlan } from '../database-plan.ts';
+import { isUnpromotable } from '../database-state.ts';
+import { describeWriteRisk, isFailedStatus } from '../rebuild.ts';
+import { type ReplicaApp, reverseReplicaApp, toInstanceArn } from './config.ts';
+import {
+  FORCED_HOME_ADVICE,
+  findReplicationSourceArn,
+  findSuccessorArn,
+  getReplicationStatus,
+  isForcedHome,
+  SUCCESSOR_TAG,
+} from './instance.ts';
+import { findInstanceBlocker, listOtherReplicas } from './rebuild-blocker.ts';
+import { listReplaceStandbyCommands } from './replace-standby.ts';
+
+const STALE_STANDBY_DOC = 'docs/on-call/troubleshooting.md, section "A stale standby"';
+
+export function planReplicaRebuild(configuredApp: ReplicaApp, facts: RebuildFacts): Result<RebuildPlan, Refusal> {
+  const { application, side } = facts;
+  const isStandby = side === 'standby';
+  // From here on, `home` is the side that is rebuilt.
+  const app = isStandby ? reverseReplicaApp(configuredApp) : configuredApp;
+  const [atHome, inStandby] = [facts.homeDatabase, facts.database].map(({ value }) => value.replica?.instance);
+  const [old, writer] = isStandby ? [inStandby, atHome] : [atHome, inStandby];
+  const again = `type \`/dr reprotect ${application}\` again`;
+  const refuseWith = (why: string, next: string) => err(refuse('cannot-reprotect', { application, why, next }));
+  if (writer === undefined || !isWriter(app, writer)) {
+    const why = `${app.database.standby} in ${app.standby} should be the writer, and ${writer === undefined ? 'is gone' : 'is not'}`;
+    const command = `/dr ${isStandby ? 'promote' : 'failback'} ${application}`;
+    return refuseWith(why, `Delete nothing. If people have moved ${application} by hand, type \`${command}\` first.`);
+  }
+  const writerArn = writer.DBInstanceArn ?? '';
+  const sourceArn = old && findReplicationSourceArn(old);
+  if (old !== undefined && sourceArn !== undefined) {
+    const status = old.DBInstanceStatus ?? '';
+    const replication = getReplicationStatus(old);
+    const isBroken = isFailedStatus(status) || ['error', 'terminated', 'stopped'].includes(replication);
+    if (sourceArn === writerArn && !isBroken && status !== 'deleting') {
+      const why = `${app.database.home} in ${app.home} ${status === 'creating' ? 'is copying' : 'follows'} the writer already`;
+      return err(refuse('nothing-to-rebuild', { application, why }));
+    }
+    return refuseWith(
+      `${app.database.home} is a replica of ${sourceArn} (${status}, ${replication}), and Muster deletes no replica`,
+      `Repair it, or delete it yourself and ${again}: ${STALE_STANDBY_DOC}.`,
+    );
+  }
+  const writeRisk = old && describeWriteRisk(side, facts.traffic, facts.services);
+  if (writeRisk !== undefined && isForcedHome(old))
+    return refuseWith(`force-home.sh has promoted ${app.database.home}`, FORCED_HOME_ADVICE);
+  if (writeRisk !== undefined) {
+    const why = `${app.database.home} does not follow ${app.database.standby}; ${writeRisk}, so that both may be taking writes`;
+    return err(refuse('two-writers', { application, region: app.home, why, command: 'reprotect' }));
+  }
+  if (isStandby && app.database.replaceStandby !== true) {
+    const commands = old && facts.home.verdict === 'healthy' ? listCommands(old, writer) : '';
+    return refuseWith(
+      `muster.yaml does not let Muster replace ${app.database.home}`,
+      `Write \`replaceStandby: true\` under \`database\`, deploy, and ${again}. Or do it yourself (${STALE_STANDBY_DOC})${commands}.`,
+    );
+  }
+  if (isStandby && old !== undefined && findSuccessorArn(reverseReplicaApp(app), old) === undefined) {
+    const command = `aws rds add-tags-to-resource --region ${app.home} --resource-name ${old.DBInstanceArn} --tags Key=${SUCCESSOR_TAG},Value=${writerArn}`;
+    return refuseWith(
+      `${app.database.home} is no replica, but no failback has tagged it as stale`,
+      `If ${app.database.standby} has the data that counts, run \`${command}\`, and ${again}.`,
+    );
+  }
+  if (old?.DBInstanceStatus === 'deleting')
+    return refuseWith(`${app.database.home} is being deleted`, `Wait until it is gone, and ${again}.`);
+  const blocker = findInstanceBlocker(app, writer, {
+    otherReplicas: old && listOtherReplicas(app, old),
+    hasManagedPassword: old?.MasterUserSecret !== undefined,
+  });
+  if (blocker !== undefined) return refuseWith('it could not create the new replica', `${blocker}. Then ${again}.`);
+  const stale = old === undefined ? null : { arn: old.DBInstanceArn ?? '', id: old.DbiResourceId ?? '' };
+  const targetArn = toInstanceArn(writerArn, app.home, app.database.home);
+  return ok({ method: 'none', targetArn, writerArn, rebuild: { stale, ...(isStandby && { isStandby }) } });
+}
+
+const isWriter = (app: ReplicaApp, instance: RdsInstance): boolean =>
+  findReplicationSourceArn(instance) === undefined &&
+  findSuccessorArn(app, instance) === undefined &&
+  !isUnpromotable(instance.DBInstanceStatus ?? '');
+
+const listCommands = (old: RdsInstance, { DBInstanceArn = '', AllocatedStorage }: RdsInstance): string =>
+  `: ${listReplaceStandbyCommands(old, DBInstanceArn, AllocatedStorage)
+    .map((command) => `\`${command}\``)
+    .join(', then ')}`;

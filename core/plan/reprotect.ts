@@ -1,0 +1,95 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { known, unknown } from '../base/observed.ts';
+import { type Refusal, refuse } from '../base/refusals.ts';
+import { err, ok } from '../base/result.ts';
+import { getOtherSide, type Side } from '../base/side.ts';
+import type { RebuildPlan } from '../data/database-plan.ts';
+import { getDatabaseRules } from '../data/kinds.ts';
+import { toHomeFacts } from './home.ts';
+import type { Plan, PlanFacts, PlanResult } from './plan.ts';
+import type { Topology } from './topology.ts';
+
+/**
+ * Plans the rebuild of the database in the region that the intent in force has left, or returns why there is none. Before
+ * its first move, an application belongs at home. Pure.
+ */
+export function planReprotect(
+  application: string,
+  app: ApplicationConfig,
+  topology: Topology,
+  /** The hash that it carries (core/engine/terms.ts). */
+  termsHash?: string,
+): PlanResult {
+  const { planRebuild } = getDatabaseRules(app);
+  if (planRebuild === null)
+    return err(refuse('nothing-to-rebuild', { application, why: 'muster.yaml names no database for it' }));
+  const { database, homeDatabase, accessError, home, traffic } = topology;
+  const side: Side = topology.intendedRegion === app.standby ? 'home' : 'standby';
+  const refuseSilent = (region: string, why: string): Refusal =>
+    refuse('cannot-reprotect', {
+      application,
+      why: `${region} does not answer (${why})`,
+      next: `Delete nothing. When \`/dr status ${application}\` shows that both regions answer, type \`/dr reprotect ${application}\` again.`,
+    });
+  if (accessError !== undefined) return err(refuseSilent(app.home, accessError));
+  if (database?.known !== true) return err(refuseSilent(app.standby, database?.why ?? 'RDS was not asked'));
+  if (homeDatabase?.known !== true) return err(refuseSilent(app.home, homeDatabase?.why ?? 'RDS was not asked'));
+  if (home.verdict === 'lost') return err(refuseSilent(app.home, 'its APIs and its application are silent'));
+  const services = side === 'home' ? topology.homeServices : topology.standbyServices;
+  const rebuildResult = planRebuild({ ...topology, application, side, services, database, homeDatabase });
+  if (!rebuildResult.ok) return rebuildResult;
+  const unobservedService = services.find((service) => !service.known);
+  if (unobservedService?.known === false) return err(refuseSilent(app[side], unobservedService.why));
+  const writerSide = getOtherSide(side);
+  if (!traffic.known || traffic.value.answer !== writerSide) {
+    const why = `Muster does not see that DNS sends all users to ${app[writerSide]}${traffic.known ? '' : ` (${traffic.why})`}`;
+    const next = `Type \`/dr status ${application}\`, and try again when users are there.`;
+    return err(refuse('cannot-reprotect', { application, why, next }));
+  }
+  const plan: Plan = {
+    version: 1,
+    kind: 'reprotect',
+    application,
+    from: app[side],
+    to: app[side],
+    database: rebuildResult.value,
+    forced: false,
+    capacity: [],
+    traffic: { strategy: 'none', record: '', target: '' },
+    maxLoss_s: 0,
+    ...(termsHash === undefined ? {} : { terms: termsHash }),
+  };
+  return ok({ plan, facts: buildReprotectFacts(app, topology, side, rebuildResult.value) });
+}
+
+function buildReprotectFacts(
+  app: ApplicationConfig,
+  topology: Topology,
+  side: Side,
+  { rebuild }: RebuildPlan,
+): PlanFacts {
+  const { recreate } = getDatabaseRules(app);
+  const isCreatedByPeople = recreate === 'by-hand' || (side === 'standby' && recreate !== 'api');
+  const sentences = [
+    'No users are moved.',
+    ...(rebuild.stale === null ? [] : ['Muster keeps a snapshot, and asks again before it deletes.']),
+    ...(isCreatedByPeople ? ['It asks you to create the new database.'] : []),
+    'The copy can take hours.',
+  ];
+  return {
+    observedAt: topology.at,
+    verdict: topology.home.verdict,
+    home: toHomeFacts(topology.home),
+    why: sentences.join(' '),
+    lag: unknown('nothing is moved'),
+    expectedLoss_s: known(0),
+    writesAcross: null,
+    expectedDowntime_s: [0, 0],
+    notices: [
+      `The new database in ${app[side]} follows the writer in ${app[getOtherSide(side)]}.`,
+      ...(rebuild.stale === null
+        ? []
+        : ['Only the snapshot keeps the writes that the old database alone has. Muster does not merge them.']),
+    ],
+  };
+}

@@ -1,0 +1,129 @@
+import { describe, expect, test } from 'vitest';
+import type { RdsInstance } from '../../../core/aws/rds-instance.ts';
+import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import { formatRefusal } from '../../../core/base/refusals.ts';
+import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { FORCED_HOME_TAG, SUCCESSOR_TAG } from '../../../core/data/rds-replica/instance.ts';
+import { leaveLaterSettings, toReplicaShape } from '../../../core/data/rds-replica/shape.ts';
+import { checkDeletionQuorum } from '../../../core/engine/deletion-quorum.ts';
+import { orientAppForRebuild } from '../../../core/plan/direction.ts';
+import type { Plan, PlanResult } from '../../../core/plan/plan.ts';
+import { planReprotect } from '../../../core/plan/reprotect.ts';
+import type { Topology } from '../../../core/plan/topology.ts';
+import { withReplaceableReplica, withReplica } from '../../../sandbox/world/databases.ts';
+import { database, HOME, STANDBY, service, shop, termsWith, topology } from '../fixture.ts';
+import { seenForHome } from '../way-home.ts';
+
+const APP = withReplaceableReplica(shop());
+const HOME_ARN = `arn:aws:rds:${HOME}:111122223333:db:shop-use1`;
+const STANDBY_ARN = `arn:aws:rds:${STANDBY}:111122223333:db:shop-usw2`;
+const AT_HOME: RdsInstance = { DBInstanceArn: HOME_ARN, DbiResourceId: 'db-H', DBInstanceStatus: 'available' };
+const UNTAGGED: RdsInstance = { DBInstanceArn: STANDBY_ARN, DbiResourceId: 'db-S', DBInstanceStatus: 'available' };
+const STALE: RdsInstance = { ...UNTAGGED, TagList: [{ Key: SUCCESSOR_TAG, Value: HOME_ARN }] };
+const follower = (Status: string, DBInstanceStatus = 'available'): RdsInstance => ({
+  ...UNTAGGED,
+  DBInstanceStatus,
+  ReadReplicaSourceDBInstanceIdentifier: HOME_ARN,
+  StatusInfos: [{ StatusType: 'read replication', Status }],
+});
+const [STOPPED, RUNNING] = [0, 1].map((running) => [known(service({ running, desired: running }))]);
+
+const see = (instance: RdsInstance | undefined): DatabaseObserved =>
+  database(instance && { replica: { instance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } });
+
+interface Seen extends Partial<Topology> {
+  readonly atHome?: RdsInstance;
+  readonly app?: ApplicationConfig;
+}
+
+const plan = (standby: RdsInstance | undefined, { atHome = AT_HOME, app = APP, ...more }: Seen = {}): PlanResult =>
+  planReprotect(
+    'shop',
+    app,
+    topology('healthy', {
+      database: known(see(standby)),
+      homeDatabase: known(see(atHome)),
+      standbyServices: STOPPED ?? [],
+      traffic: known({ answer: 'home', addresses: [] }),
+      ...more,
+    }),
+  );
+const AWAY: Seen = {
+  intendedRegion: STANDBY,
+  homeServices: STOPPED ?? [],
+  traffic: known({ answer: 'standby', addresses: [] }),
+};
+const requirePlan = (result: PlanResult): Plan => (result.ok ? result.value.plan : expect.unreachable());
+const readRefusal = (result: PlanResult): string => (result.ok ? 'planned' : formatRefusal(result.failure));
+
+describe('a reprotect', () => {
+  test('rebuilds the side that the intent has left, and is no move', () => {
+    expect(requirePlan(plan(STALE))).toMatchObject({
+      from: STANDBY,
+      to: STANDBY,
+      database: { method: 'none', writerArn: HOME_ARN, rebuild: { stale: { id: 'db-S' }, isStandby: true } },
+    });
+    expect(requirePlan(plan(undefined)).database.rebuild).toEqual({ stale: null, isStandby: true });
+    // Home needs neither the key nor the tag.
+    const { to, database: planned } = requirePlan(plan(UNTAGGED, { ...AWAY, app: withReplica(shop()) }));
+    expect([to, planned.rebuild]).toEqual([HOME, { stale: { arn: HOME_ARN, id: 'db-H' } }]);
+  });
+
+  test.each<[string, PlanResult, RegExp]>([
+    ['no database', plan(STALE, { app: { ...APP, database: { kind: 'none' } } }), /names no database/],
+    ['a follower', plan(follower('replicating')), /follows the writer already/],
+    ['a follower that copies', plan(follower('', 'creating')), /is copying the writer already/],
+    ['a broken follower', plan(follower('terminated')), /deletes no replica/],
+    ['tasks beside the stale one', plan(STALE, { standbyServices: RUNNING ?? [] }), /TWO WRITERS.*\/dr reprotect/],
+    ['users there', plan(STALE, { traffic: known({ answer: 'mixed', addresses: [] }) }), /TWO WRITERS/],
+    ['users that are not seen', plan(STALE, { traffic: unknown('silent') }), /does not see that DNS/],
+    ['services that are not seen', plan(STALE, { standbyServices: [unknown('silent')] }), /us-west-2 does not answer/],
+    ['a silent home', plan(STALE, { homeDatabase: unknown('silent') }), /us-east-1 does not answer.*Delete nothing/],
+    ['no key', plan(STALE, { app: withReplica(shop()) }), /replaceStandby: true.*delete-db-instance/],
+    ['no tag', plan(UNTAGGED), /add-tags-to-resource .*Key=muster:succeeded-by,Value=arn:.*:db:shop-use1/],
+    ['a writer that has left', plan(STALE, AWAY), /should be the writer.*\/dr failback shop/],
+    ['a writer without backups', plan(STALE, { atHome: { ...AT_HOME, BackupRetentionPeriod: 0 } }), /no automated/],
+    [
+      'a home that was forced',
+      plan(UNTAGGED, {
+        ...AWAY,
+        homeServices: RUNNING ?? [],
+        atHome: { ...AT_HOME, TagList: [{ Key: FORCED_HOME_TAG }] },
+      }),
+      /force-home\.sh fence/,
+    ],
+    [
+      'Aurora that has rejoined',
+      planReprotect('shop', shop(), seenForHome({ intendedRegion: STANDBY })),
+      /no database to/,
+    ],
+    ['Aurora that has moved by hand', planReprotect('shop', shop(), seenForHome()), /never deletes/],
+  ])('is refused with %s', (_, result, words) => {
+    expect(readRefusal(result)).toMatch(words);
+  });
+
+  test('is refused if too few people could approve its deletion', () => {
+    const terms = { ...termsWith(APP), deletion: { ...termsWith(APP).rule, people: 9, requesterCounts: false } };
+    const refusal = checkDeletionQuorum(requirePlan(plan(STALE)), terms, 'ana') ?? expect.unreachable();
+    expect(formatRefusal(refusal)).toMatch(/^This reprotect deletes.*requesterCounts/);
+  });
+});
+
+test('the steps see the standby as home, and never run home’s infrastructure code for it', () => {
+  const recreate = { terraform: { project: 'home-database', region: HOME } };
+  const app = { ...APP, database: { ...APP.database, recreate } } as ApplicationConfig;
+  const planned = requirePlan(plan(STALE, { app }));
+  const oriented = orientAppForRebuild(app, planned);
+  expect([oriented.home, getDatabaseRules(oriented).recreate]).toEqual([STANDBY, 'by-hand']);
+  expect(orientAppForRebuild(oriented, planned)).toBe(oriented);
+});
+
+test('people get the settings that only a modification could give the new standby', () => {
+  const created = { ...UNTAGGED, Engine: 'postgres', PreferredBackupWindow: '03:00-04:00' };
+  const old = toReplicaShape({ ...created, DBParameterGroups: [{ DBParameterGroupName: 'tuned' }] });
+  const shape = leaveLaterSettings(old, toReplicaShape(created));
+  expect(shape.left).toEqual(['a reboot with the parameter group tuned']);
+  expect(JSON.stringify([shape.cluster, shape.instances])).not.toMatch(/tuned|03:00/);
+});
