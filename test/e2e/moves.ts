@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { isFenceConfirmed } from '../../core/engine/fence/observation.ts';
 import { checkDowntime, checkLoss, checkOneWriter, DOWNTIME_LABEL, measureDowntime, measureLoss_s } from './claims.ts';
 import { readText } from './parts/blocks.ts';
+import { publishConnections } from './parts/lag-metric.ts';
 import type { Order } from './parts/users.ts';
 import { operate, type Played, printExcerpt, type Request } from './people.ts';
 import { HOME, type Region, STANDBY } from './shop.ts';
@@ -73,10 +74,8 @@ export async function promoteByForce(world: World, options: Pick<Request, 'isStr
   return played;
 }
 
-/** Home returns with its old writer. Muster fences it, Aurora makes it follow, and people fail back. */
-export async function recoverHome(world: World, { operation }: Played): Promise<void> {
-  const { faults, ledger, regions, databases } = world;
-  const first = await waitForOrder(world, STANDBY);
+/** Home returns with its old writer, and Muster fences it. */
+async function wakeHome({ faults, ledger, regions }: World, { operation }: Played): Promise<void> {
   faults.lost = undefined;
   narrate(`${HOME} is back`);
   await waitFor('the fence', () =>
@@ -86,7 +85,31 @@ export async function recoverHome(world: World, { operation }: Played): Promise<
   assert.equal(regions[HOME].fixedResponse?.StatusCode, '503', "Home's listener is open although home is fenced.");
   narrate(`${HOME} is fenced`);
   faults.isReplicationCut = false;
-  await databases.rejoin(HOME, STANDBY);
+}
+
+/** Home returns, and a reprotect makes its PostgreSQL follow the writer. No order may fail meanwhile. */
+export async function reprotectHome(world: World, promoted: Played): Promise<void> {
+  const { databases } = world;
+  const first = await waitForOrder(world, STANDBY);
+  await wakeHome(world, promoted);
+  assert.equal(await databases.query(HOME, 'select pg_is_in_recovery()'), 'f', 'Home should be a stale writer.');
+  await publishConnections(databases, HOME);
+  const { root } = await operate(world, { command: 'reprotect shop', isForced: false });
+  await waitFor('the result in Slack', () => /is protected again/.test(readText(root)));
+  printExcerpt(root);
+  assert.equal(await databases.query(HOME, 'select pg_is_in_recovery()'), 't', 'Home does not follow.');
+  const { id } = await waitForOrder(world, STANDBY);
+  const findAtHome = () => databases.query(HOME, `select id from orders where id = ${id}`);
+  await waitFor('a new order to arrive at home', async () => (await findAtHome()) !== '');
+  const { orders, missing } = await countOrders(world, first, STANDBY);
+  assert.deepEqual([...missing, ...orders.filter(({ region }) => region !== STANDBY)], [], 'Orders have failed.');
+}
+
+/** Home returns, Aurora makes it follow, and people fail back. */
+export async function recoverHome(world: World, promoted: Played): Promise<void> {
+  const first = await waitForOrder(world, STANDBY);
+  await wakeHome(world, promoted);
+  await world.databases.rejoin(HOME, STANDBY);
   await movePlanned(world, HOME);
   const { missing } = await countOrders(world, first, HOME);
   assert.deepEqual(missing, [], 'Orders were lost since home came back.');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { IDLE_LIMIT_MS } from './aws/front.ts';
 import { takeOutAndPutBack } from './both.ts';
-import { countOrders, movePlanned, promoteByForce, recoverHome, waitForOrder } from './moves.ts';
+import { countOrders, movePlanned, promoteByForce, recoverHome, reprotectHome, waitForOrder } from './moves.ts';
 import { readText } from './parts/blocks.ts';
 import { listAliases } from './parts/route53.ts';
 import { operate, operateUntilPause, printExcerpt, readStatus } from './people.ts';
@@ -43,6 +43,13 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'both regions serve; no order reaches the standby while it is taken out, and none fails',
     strategy: 'weighted',
     play: takeOutAndPutBack,
+  },
+  reprotect: {
+    summary: "after `replica`, home's PostgreSQL is made again from the writer, and no order fails meanwhile",
+    database: 'rds-replica',
+    async play(world) {
+      await reprotectHome(world, await promoteByForce(world));
+    },
   },
   'standby-fails': {
     summary: "the standby's server answers 503; a planned promote stops, and no order fails",

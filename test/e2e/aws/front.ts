@@ -52,7 +52,8 @@ export async function startFront({ faults, lambda, slack, databases }: Behind): 
       return appendLog('calls', { ...call, status: 'silent' });
     const [, status, from, to] = /^\/aurora\/(.+)\/(.+)\/(.+)$/.exec(url) ?? [];
     if (status !== undefined) {
-      await databases[status === 'failing-over' ? 'failOver' : 'switchOver'](from as Region, to as Region);
+      if (status === 'copying') await databases.rejoin(to as Region, from as Region);
+      else await databases[status === 'failing-over' ? 'failOver' : 'switchOver'](from as Region, to as Region);
       return response.end();
     }
     await sleep(faults.delay_ms(call));

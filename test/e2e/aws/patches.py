@@ -97,6 +97,42 @@ def promote_replica():
 
 
 @patch
+def create_replica_at_home():
+    """moto creates a replica at once. Here one at home is `creating` until PostgreSQL has copied the writer."""
+    from moto.core.responses import ActionResult
+    from moto.rds.responses import RDSResponse
+
+    def handle(self):
+        source_region, region = self.params['SourceDBInstanceIdentifier'].split(':')[3], self.region
+        replica = self.backend.create_db_instance_read_replica(self.params)
+
+        def copy_writer():
+            urllib.request.urlopen(f'{cloudformation.FRONT}/aurora/copying/{source_region}/{region}', b'').read()
+            replica.status = 'available'
+        if region == 'us-east-1':
+            replica.status = 'creating'
+            threading.Thread(target=copy_writer).start()
+        return ActionResult({'DBInstance': replica})
+    RDSResponse.create_db_instance_read_replica = handle
+
+
+@patch
+def offer_postgres():
+    """moto has no versions, offers or quotas of PostgreSQL, and names an option group that it does not have."""
+    from moto.core.responses import ActionResult
+    from moto.rds.models import DBInstance
+    from moto.rds.responses import RDSResponse
+    DBInstance.option_group_memberships = property(lambda self: [])
+    RDSResponse.describe_account_attributes = lambda self: ActionResult({'AccountQuotas': []})
+    RDSResponse.describe_db_engine_versions = lambda self: ActionResult(
+        {'DBEngineVersions': [{'DBParameterGroupFamily': 'postgres'}]})
+    original = RDSResponse.describe_orderable_db_instance_options
+    RDSResponse.describe_orderable_db_instance_options = lambda self: (
+        ActionResult({'OrderableDBInstanceOptions': [{'DBInstanceClass': self.params['DBInstanceClass']}]})
+        if self.params['Engine'] == 'postgres' else original(self))
+
+
+@patch
 def add_synchronization_status():
     """moto names no SynchronizationStatus, for which a failback waits. parts/postgres.ts writes the file."""
     from moto.rds.models import GlobalCluster

@@ -34,3 +34,26 @@ export function publishLag(databases: Databases, faults: Faults, kind: DatabaseK
   }
   return published_ms;
 }
+
+const CLIENTS =
+  "select count(*) from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()";
+/** Muster deletes a database only after 15 minutes without a client. */
+const BACKDATED_MINUTES = 17;
+
+/** Publishes an instance's real count of clients. The first count stands for the minutes before it too, which no run waits for. */
+export async function publishConnections(databases: Databases, region: Region): Promise<void> {
+  const cloudWatch = new CloudWatch(getDirectOptions(region));
+  const publish = async (minutes: number): Promise<void> => {
+    const count = await databases.query(region, CLIENTS).catch(() => '');
+    if (count === '') return;
+    const MetricData = Array.from({ length: minutes }, (_, age_minutes) => ({
+      MetricName: 'DatabaseConnections',
+      Dimensions: [{ Name: 'DBInstanceIdentifier', Value: getClusterId(region) }],
+      Timestamp: new Date(Date.now() - age_minutes * 60_000),
+      Value: Number(count),
+    }));
+    await cloudWatch.putMetricData({ Namespace: 'AWS/RDS', MetricData });
+  };
+  await publish(BACKDATED_MINUTES);
+  void repeat(30_000, () => publish(1));
+}
