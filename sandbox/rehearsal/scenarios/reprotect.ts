@@ -68,7 +68,7 @@ export function listReprotectScenarios(config: Config, application: string): rea
 
 function createParts(config: Config, application: string, { database, home, standby }: ApplicationConfig) {
   const team = teamOf(config);
-  const { requester, others } = rolesOf(config);
+  const { requester, others } = rolesOf(config, application);
   const findRunning = (world: World) => world.applications.find(({ name }) => name === application);
   const last = (world: World) => lastOf(world, 'reprotect', application);
   const ask = (world: World): Asked => ({
