@@ -21,7 +21,7 @@ export async function checkApplications(
 ): Promise<readonly DoctorFinding[]> {
   const findings: DoctorFinding[] = [];
   const { applications: fleet, deployment } = config;
-  const baseContext = { fleet, deployment, read: createDoctorReader(), now: new Date().toISOString() };
+  const baseContext = { fleet, deployment, isBeforeDeploy, read: createDoctorReader(), now: new Date().toISOString() };
   // One application after the other: together they could be throttled.
   for (const [appName, app] of Object.entries(config.applications)) {
     const area = `application ${appName}`;

@@ -51,6 +51,8 @@ export interface CheckContext {
   readonly isIntendedInStandby?: boolean;
   /** The services in the standby whose scaling Muster has suspended, and will resume. */
   readonly servicesSuspendedByMuster?: readonly string[];
+  /** The deployed Muster may be that of another muster.yaml, or missing. */
+  readonly isBeforeDeploy?: boolean;
   /** Left out: the defaults. */
   readonly deployment?: Config['deployment'];
   /** The samples of the whole fleet. Only the hourly run has them. */

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Side } from '../../base/side.ts';
-import type { ReadinessCheck } from '../../checks/check.ts';
+import { markNotChecked, type ReadinessCheck } from '../../checks/check.ts';
 import { formatMissingServiceFix } from '../checks.ts';
 import { type CheckedDriver, createCountDriversCheck, createDriverLoadReader } from '../driver-checks.ts';
 import { listServicesOfKind } from '../rules.ts';
@@ -25,5 +25,15 @@ const listDrivers = (app: ApplicationConfig, side: Side): readonly CheckedDriver
     };
   });
 
-export const EKS_CHECKS: readonly ReadinessCheck[] = [createCountDriversCheck(listDrivers)];
+const driversCheck = createCountDriversCheck(listDrivers);
+
+export const EKS_CHECKS: readonly ReadinessCheck[] = [
+  {
+    ...driversCheck,
+    run: async (context) =>
+      context.isBeforeDeploy === true
+        ? [markNotChecked('the Deployments on EKS, because only the deployed stack muster-eks can see them')]
+        : driversCheck.run(context),
+  },
+];
 export const EKS_LOAD_READER = createDriverLoadReader(listDrivers);

@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
+import { ReadError } from '../../../core/checks/check.ts';
 import { formatAccessCommands } from '../../../core/compute/eks/access.ts';
+import { EKS_CHECKS } from '../../../core/compute/eks/checks.ts';
 import { getEksFunctions } from '../../../core/compute/eks/names.ts';
 import {
   AutoscalerSchema,
@@ -66,6 +68,17 @@ test('the functions of long cluster names fit Lambda’s limit, and differ', () 
 test('readiness prints the documented Role', () => {
   const [role] = parseAllDocuments(readFileSync('examples/drivers/eks-role.yaml', 'utf8'));
   expect(formatAccessCommands('eu-west-1', 'main', 'pay')).toContain(JSON.stringify(role?.toJS()));
+});
+
+test('before a deployment, a missing driver is no failure', async () => {
+  const result = parseWith(WEB);
+  const { applications: fleet } = result.ok ? result.value.config : expect.unreachable();
+  const read = () => Promise.reject(new ReadError('absent', 'function', 'it does not exist', 'deploy it'));
+  const context = { appName: 'pay', app: fleet['pay'] ?? expect.unreachable(), fleet, read, now: '' };
+  expect(await EKS_CHECKS[0]?.run(context)).toContainEqual(expect.objectContaining({ verdict: 'fail' }));
+  expect(await EKS_CHECKS[0]?.run({ ...context, isBeforeDeploy: true })).toEqual([
+    { verdict: 'pass', notChecked: expect.stringContaining('EKS') },
+  ]);
 });
 
 const autoscaler = v.parse(AutoscalerSchema, {
