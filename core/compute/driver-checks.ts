@@ -15,6 +15,7 @@ import {
 import { readDriver } from '../checks/drivers.ts';
 import { COUNT_OBSERVATION_FORMAT, type DriverError } from '../drivers/answers.ts';
 import type { LoadReader, ServiceNetwork } from './checks.ts';
+import { combineRegionCounts } from './checks.ts';
 import { type DriverService, identifyService } from './driver.ts';
 
 export const COUNT_DRIVERS_CHECK = {
@@ -120,7 +121,7 @@ export const createDriverLoadReader = (listDrivers: ListDrivers): LoadReader => 
           return answer.value.desired;
         }),
     );
-    return Math.max(...(await Promise.all(pending)));
+    return combineRegionCounts(app, await Promise.all(pending));
   },
   readGrowthShareInQuota: null,
 });

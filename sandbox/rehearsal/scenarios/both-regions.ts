@@ -90,7 +90,7 @@ export function listBothRegionsScenarios(config: Config, application: string): r
   };
   const putBack: Asked = { command: 'put-back', application, region: standby, reason: `${standby} is repaired` };
   const failback: Asked = { command: 'failback', application, region: home, reason: 'all is well again' };
-  const common = { application, changes: AS_CONFIGURED, isWatched: true } as const;
+  const common = { application, changes: AS_CONFIGURED, isWatched: true, which: 'last-request' } as const;
   const failIn = (region: string) => (world: World) => getRunning(world, application).fail(region, FAULT);
   const repairStandby = (world: World): void => getRunning(world, application).fail(standby, undefined);
   /** People answer the alert with `first`. If that succeeds, they go on with `next` some minutes later. */

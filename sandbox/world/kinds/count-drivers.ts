@@ -2,7 +2,7 @@ import type { CapacityConfig } from '../../../core/base/config/schema.ts';
 import type { Side } from '../../../core/base/side.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { Workload } from '../../../simulator/aws/services/eks/workload.ts';
-import { seedTargetGroups } from '../seed-services.ts';
+import { getNormalCapacity, seedTargetGroups } from '../seed-services.ts';
 import type { ComputeKind } from './compute-kind.ts';
 import type { ServiceOf, Site } from './site.ts';
 
@@ -49,7 +49,7 @@ export const COUNT_DRIVER: ComputeKind<DriverService> = {
   seed: (site, service, side, changes) => {
     const { eks } = site.services;
     const region = site.config[side];
-    const capacity = side === 'home' ? service.active : service.idle;
+    const capacity = getNormalCapacity(site.config, service, side);
     seedTargetGroups(site, service, side, changes, 'ip');
     const { targetGroupArn } = service[side];
     const seed = { region, replicas: capacity.desired, bounds: toBounds(service, capacity), targetGroupArn };
