@@ -5,6 +5,7 @@ import { TABLE_STREAM_READERS } from '../../infra/grants.ts';
 import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
+import { getShopScenario } from '../sim/both-regions.ts';
 import type { Known } from './asked.ts';
 import { filledIn, STAND_INS } from './call-rights.ts';
 import { changed, faultsOf, type Held, mutationsOf } from './judge.ts';
@@ -15,6 +16,7 @@ import { REMINDERS_SCENARIO } from './reminders-scenario.ts';
 import { SELF_TEST_SCENARIO } from './self-test-scenario.ts';
 import { synthesize, type Template, type Templates } from './template.ts';
 
+const example = await loadConfigOrExample();
 const SCENARIOS = [
   ...PROMOTE_SCENARIOS,
   ...FAILBACK_SCENARIOS,
@@ -23,6 +25,8 @@ const SCENARIOS = [
   REMINDERS_SCENARIO,
   ...DRILL_SCENARIOS,
   ...listIsolationScenarios('shop').filter(({ name }) => name === 'isolated-needs-home'),
+  getShopScenario(example, 'standby-recovers'),
+  getShopScenario(example, 'both-way-back'),
   SELF_TEST_SCENARIO,
 ];
 

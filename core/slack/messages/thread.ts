@@ -1,4 +1,5 @@
 import type { Config } from '../../base/config/schema.ts';
+import { servesBoth } from '../../base/config/serves.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { isSameIgnoringWording } from '../../base/same.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
@@ -12,6 +13,7 @@ import { foldOperation, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { OperationHistory } from '../../engine/stored.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { getStepDefinition } from '../../operations/registry.ts';
 import { isRoute53InSourceRegion } from '../../plan/plan.ts';
 import { formatBakeEnd, formatRollback, formatWorkerRestart, isLeftToOtherOperation } from './adjustments.ts';
@@ -237,6 +239,13 @@ function formatEvent(
     case 'side-scaled-in':
       // A move outside Muster has a message of its own.
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
+      // A standby that serves again keeps its users and its count.
+      if (
+        servesBoth(getApprovedApp(operation)) &&
+        operation.plan.kind === 'failback' &&
+        event.data.done.length + event.data.left.length === 0
+      )
+        return undefined;
       return formatBakeEnd(event.data);
     case 'rescue-observed':
       return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${RESCUE_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
