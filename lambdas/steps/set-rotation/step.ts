@@ -43,23 +43,29 @@ const findChangedAt = ({ notes }: Operation): string | undefined =>
   notes.find(({ note }) => note.kind === 'rotation-set')?.at;
 const getPropagation_s = ({ traffic }: ApplicationConfig): number => getTrafficTtl_s(traffic) + DNS_PROPAGATION_S;
 
+async function findObstacle(app: ApplicationConfig, isOut: boolean): Promise<string | undefined> {
+  const [home, standby, database] = await Promise.all([
+    probeHealth(app, 'home', PROBE_TIMEOUT_MS, COUNTED_CHECKS),
+    probeHealth(app, 'standby', PROBE_TIMEOUT_MS, COUNTED_CHECKS),
+    observeAppDatabase(app, undefined, {
+      home_ms: PROBE_TIMEOUT_MS,
+      standbyRetry: createBestEffortRetry(PROBE_TIMEOUT_MS),
+    }),
+  ]);
+  return findRotationObstacle(app, isOut, { home, standby, database });
+}
+
 async function observe({ configuredApp: app, now_ms, operation }: StepContext): Promise<RotationObservation> {
   const { healthCheckId, isOut } = getRotation(operation);
   const changedAt = findChangedAt(operation);
   const pin = await tryCall(readPin(app, healthCheckId, ROUTE_53_TIMEOUT_MS));
   // Once Route 53 has the change, it works without the API.
-  if (!pin.ok && changedAt === undefined) return { phase: 'unread', failure: pin.failure };
-  if (pin.ok && pin.value !== isOut) {
-    const [home, standby, database] = await Promise.all([
-      probeHealth(app, 'home', PROBE_TIMEOUT_MS, COUNTED_CHECKS),
-      probeHealth(app, 'standby', PROBE_TIMEOUT_MS, COUNTED_CHECKS),
-      observeAppDatabase(app, undefined, {
-        home_ms: PROBE_TIMEOUT_MS,
-        standbyRetry: createBestEffortRetry(PROBE_TIMEOUT_MS),
-      }),
-    ]);
-    return { phase: 'to-change', obstacle: findRotationObstacle(app, isOut, { home, standby, database }) };
+  if (!pin.ok && changedAt === undefined) {
+    // The API may be lost with the very region that would gain users. Then people must not wait for it.
+    const obstacle = await findObstacle(app, isOut);
+    return obstacle === undefined ? { phase: 'unread', failure: pin.failure } : { phase: 'to-change', obstacle };
   }
+  if (pin.ok && pin.value !== isOut) return { phase: 'to-change', obstacle: await findObstacle(app, isOut) };
   const isDue = isOut && secondsSince(changedAt, now_ms) >= getPropagation_s(app);
   const routing = isDue ? await observeTraffic(app) : undefined;
   const { answer, isPartlyElsewhere } = routing?.known

@@ -31,7 +31,7 @@ export const withBothRegions = (config: Config): Config =>
     const traffic = shop.traffic.strategy === 'record' ? shop.traffic : recordTraffic(shop.traffic);
     const services = shop.services.map((service) => {
       const { min, desired, max } = service.active;
-      const idle = { min: Math.ceil(min / 2), desired: Math.ceil(desired / 2), max: Math.ceil(max / 2) };
+      const idle = { min: Math.ceil(min / 2), desired: Math.ceil(desired / 2), max };
       return isWorker(service) ? service : { ...service, idle };
     });
     const routing = traffic.routing ?? 'latency';
