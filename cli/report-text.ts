@@ -56,6 +56,9 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     world.writerRegion == null ? '  no database writer' : `  database writer in ${world.writerRegion}`,
     ...(world.followerRegion == null ? [] : [`  a database in ${world.followerRegion} follows it`]),
     `  users led to ${world.trafficRegion ?? 'nowhere'} (${world.dnsAnswer.join(', ')})`,
+    ...world.switches.map(
+      ({ name, leadsTo }) => `  switch ${name} leads to ${leadsTo.join(' and ') || 'neither region'}`,
+    ),
     ...world.services.map((s) => `  ${s.region}  ${s.service}: ${s.running} of ${s.desired} running`),
     `  home's fence: ${world.fence ?? 'not part of it'}`,
     '',

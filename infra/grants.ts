@@ -52,6 +52,7 @@ import { allowCheckReadiness } from './grants/readiness.ts';
 import { allowReadRotation } from './grants/rotation.ts';
 import { allowAwaitHealthChecks, allowReadFlag } from './grants/stop.ts';
 import { allowReadBucketReplication, allowReadStoreLags, allowReadTables } from './grants/stores.ts';
+import { allowCheckSwitches, allowObserveSwitches, allowUndoSwitches } from './grants/switches.ts';
 import {
   allowCreateBlockRules,
   allowDeleteBlockRules,
@@ -77,6 +78,7 @@ const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
   ...allowReadScheduledScaling(deployment, SIDES),
   ...allowReadRecords(deployment),
   ...allowReadRotation(deployment),
+  ...allowObserveSwitches(deployment),
   ...allowReadListeners(deployment),
   ...allowTrafficAccess(['readPin', 'readStatus'])(deployment),
   ...allowTrafficAccess(['readSwitch'], (app) => !hasZone(app.traffic) || isMoveShownOnlyByRouting(app))(deployment),
@@ -110,6 +112,7 @@ const allowRollback: ApplicationGrantBuilder = (deployment) => [
   ...allowStopWorkers(deployment, SIDES),
   ...allowEnableWorkerRules(deployment),
   ...allowTrafficAccess(['routeHome'])(deployment),
+  ...allowUndoSwitches(deployment),
 ];
 
 const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
@@ -128,6 +131,7 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
     ...allowCheckIsolation(deployment),
     ...allowDatabaseAccess('checkInstance')(deployment),
     ...allowTrafficAccess(['check'])(deployment),
+    ...allowCheckSwitches(deployment),
     ...allowCheckCompute(deployment, SIDES),
     ...allowReadStoreLags(deployment),
   ],

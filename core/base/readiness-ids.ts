@@ -5,6 +5,7 @@ export const READINESS_CHECK_IDS = [
   'routing-controls',
   'traffic-switch',
   'both-regions',
+  'switches',
   'read-replica',
   'engine-versions',
   'kms-keys',

@@ -18,7 +18,7 @@ import { checkGroups } from './groups.ts';
 import { checkResourceOverlaps } from './overlaps.ts';
 import { checkOwnSteps } from './own-steps.ts';
 import { checkServesBoth } from './serves-both.ts';
-import { checkDriverTraffic } from './switches.ts';
+import { checkDriverTraffic, checkSwitches } from './switches.ts';
 
 export function findConfigContradictions(config: Config): readonly KeyProblem[] {
   return [
@@ -33,6 +33,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
     ...checkReservedNames(config),
     ...checkResourceOverlaps(config),
     ...checkEksServices(config),
+    ...checkSwitches(config),
     ...checkAccounts(config),
     ...checkGroups(config),
     ...Object.entries(config.applications).flatMap(([name, app]) =>

@@ -1,7 +1,10 @@
+import { listRecordNames } from '../aws/alias.ts';
 import type { DriverFunctions } from '../base/config/driver-functions.ts';
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import type { SwitchFunctions } from '../base/config/switches.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
+import { normalizeHostName } from '../base/host-names.ts';
+import { TRAFFIC_SWITCH_NAME } from '../drivers/switch-state.ts';
 import { getTrafficApiRegion } from '../traffic/kinds.ts';
 
 type ChangeFunctions = (functions: SwitchFunctions, application: string, app: ApplicationConfig) => DriverFunctions;
@@ -10,7 +13,10 @@ function mapSwitchFunctions(config: Config, change: ChangeFunctions): Config {
   const applications = Object.entries(config.applications).map(([application, app]) => {
     const mapPart = <Part extends object>(part: Part): Part =>
       'function' in part ? { ...part, function: change(part.function as SwitchFunctions, application, app) } : part;
-    return [application, { ...app, traffic: mapPart(app.traffic) }] as const;
+    return [
+      application,
+      { ...app, traffic: mapPart(app.traffic), ...(app.switches && { switches: app.switches.map(mapPart) }) },
+    ] as const;
   });
   return { ...config, applications: Object.fromEntries(applications) };
 }
@@ -53,4 +59,44 @@ export function checkDriverTraffic({ armed, drill, home, traffic, verify }: Appl
       fix: `choose another strategy: only ${home} serves the API that moves these users, so it would be lost with home`,
     },
   ].filter((problem) => problem !== false);
+}
+
+/** Rejects a name or a record that two switches share, and a record that is the users' own. */
+export function checkSwitches({ applications }: Config): KeyProblem[] {
+  const ownerByRecord = new Map<string, string>();
+  const trafficOwners = new Map(
+    Object.entries(applications).flatMap(([name, { traffic }]) =>
+      listRecordNames(traffic).map((record) => [normalizeHostName(record), name]),
+    ),
+  );
+  return Object.entries(applications).flatMap(([appName, { switches = [] }]) =>
+    switches.flatMap((config, index) => {
+      const path = ['applications', appName, 'switches', index];
+      const problems: KeyProblem[] = [];
+      const refuse = (key: string, value: string, fix: string): unknown =>
+        problems.push({ path: [...path, key], value, fix });
+      const { name } = config;
+      if (name === TRAFFIC_SWITCH_NAME)
+        refuse('name', name, 'choose another name: the switch of the strategy has this one');
+      if (switches.findIndex((other) => other.name === name) < index)
+        refuse('name', name, 'give it another name: two switches share it');
+      if (!('record' in config)) return problems;
+      const record = normalizeHostName(config.record);
+      if (normalizeHostName(config.home) === normalizeHostName(config.standby))
+        refuse('standby', config.standby, "write the standby's own host name: this one is home's");
+      // Two applications may each have a private zone with the same name.
+      const keys = [`${config.hostedZoneId} ${record}`, `${appName} ${record}`];
+      const owner = keys.map((key) => ownerByRecord.get(key)).find(Boolean);
+      if (trafficOwners.has(record))
+        refuse(
+          'record',
+          config.record,
+          `remove this switch: applications.${trafficOwners.get(record)}.traffic moves that name, after the capacity is ready`,
+        );
+      else if (owner !== undefined)
+        refuse('record', config.record, `name another, or remove one: ${owner} names it already`);
+      for (const key of keys) ownerByRecord.set(key, owner ?? path.join('.'));
+      return problems;
+    }),
+  );
 }

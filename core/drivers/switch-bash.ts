@@ -1,6 +1,12 @@
-import type { SwitchFunctions } from '../base/config/switches.ts';
+import { ROUTE_53_REGION } from '../aws/record-sets.ts';
+import { dispatchByKind, type HandlersByKind } from '../base/by-kind.ts';
+import type { SwitchConfig, SwitchFunctions } from '../base/config/switches.ts';
+import { normalizeHostName } from '../base/host-names.ts';
 import { bash, shellQuote } from '../base/shell.ts';
+import type { Side } from '../base/side.ts';
+import { getOtherSide } from '../base/side.ts';
 import type { SwitchEvent } from './protocol.ts';
+import type { NameSwitch } from './route53-name.ts';
 
 interface Move {
   readonly from: string;
@@ -62,3 +68,70 @@ observe_function_switch() {
 }
 set_function_switch() { call_switch_function "$SET_FUNCTION" "$SET_EVENT"; }
 `;
+
+/** The same two functions for `route53-name`, by the rules of core/drivers/route53-name.ts. */
+const NAME_SWITCH_BASH = bash`
+observe_name_switch() {
+  local found type value policy
+  NAME_TTL_S='' PROGRESS='Route 53 does not answer. Only us-east-1 serves its API'
+  found=$(aws route53 list-resource-record-sets --region us-east-1 --hosted-zone-id "$NAME_ZONE" --start-record-name "$NAME_RECORD" --max-items 20 \
+    --query "ResourceRecordSets[?Name=='$NAME_RECORD.']|[0].[Type,TTL,ResourceRecords[0].Value,SetIdentifier]") || return 1
+  read -r type NAME_TTL_S value policy <<<"$(echo "$found" | grep -v '^None$')"
+  value=$(echo "$\{value%.}" | tr '[:upper:]' '[:lower:]')
+  PROGRESS="$NAME_RECORD leads to $value"
+  case "$type $policy $value" in
+    "CNAME None $NAME_TO") SETTLE_S=$((NAME_TTL_S + 60)) ;;
+    "CNAME None $NAME_FROM") return 1 ;;
+    *) die "$NAME_RECORD is not one simple CNAME to $NAME_FROM or $NAME_TO, so it is not overwritten. Make it a CNAME to $NAME_TO in the hosted zone $NAME_ZONE." ;;
+  esac
+}
+set_name_switch() {
+  ! observe_name_switch || return 0
+  [ -n "$NAME_TTL_S" ] || return 1
+  aws route53 change-resource-record-sets --region us-east-1 --hosted-zone-id "$NAME_ZONE" --query ChangeInfo.Status --change-batch \
+    '{"Changes":[{"Action":"UPSERT","ResourceRecordSet":{"Name":"'"$NAME_RECORD"'","Type":"CNAME","TTL":'"$NAME_TTL_S"',"ResourceRecords":[{"Value":"'"$NAME_TO"'"}]}}]}'
+}
+`;
+
+/** How people set one of `switches` without Muster. */
+interface SwitchRunbook {
+  readonly commands: readonly string[];
+  /** Defines `observe_$SWITCH_KIND_switch` and `set_$SWITCH_KIND_switch`, which read the variables. */
+  readonly script: string;
+  readonly variables: Readonly<Record<string, string>> & { readonly SWITCH_KIND: string };
+}
+
+function createNameRunbook(config: NameSwitch, to: Side): SwitchRunbook {
+  const { hostedZoneId, record } = config;
+  const ResourceRecordSet = { Name: record, Type: 'CNAME', TTL: 60, ResourceRecords: [{ Value: config[to] }] };
+  const batch = JSON.stringify({ Changes: [{ Action: 'UPSERT', ResourceRecordSet }] });
+  return {
+    commands: [
+      `aws route53 change-resource-record-sets --region ${ROUTE_53_REGION} --hosted-zone-id ${hostedZoneId} --change-batch ${shellQuote(batch)} --query ChangeInfo.Status`,
+    ],
+    script: NAME_SWITCH_BASH,
+    variables: {
+      SWITCH_KIND: 'name',
+      NAME_ZONE: hostedZoneId,
+      NAME_RECORD: normalizeHostName(record),
+      NAME_FROM: normalizeHostName(config[getOtherSide(to)]),
+      NAME_TO: normalizeHostName(config[to]),
+    },
+  };
+}
+
+const SWITCH_RUNBOOKS: HandlersByKind<SwitchConfig, 'kind', SwitchRunbook, [to: Side, move: Move]> = {
+  'route53-name': createNameRunbook,
+  function: (config, _to, move) => ({
+    commands: listSwitchFunctionCommands(config.function, config.name, move),
+    script: SWITCH_FUNCTION_BASH,
+    variables: { SWITCH_KIND: 'function', ...getSwitchFunctionVariables(config.function, config.name, move) },
+  }),
+};
+
+export const getSwitchRunbook = (
+  config: SwitchConfig,
+  regions: Readonly<Record<Side, string>>,
+  to: Side,
+): SwitchRunbook =>
+  dispatchByKind(SWITCH_RUNBOOKS, 'kind', config, to, { from: regions[getOtherSide(to)], to: regions[to] });

@@ -20,6 +20,8 @@ export type Note =
   | { readonly kind: 'deletion-waits' | 'recreation-waits' | 'snapshot-requested' }
   /** Route 53's id of the change. */
   | { readonly kind: 'record-change-accepted'; readonly change: string }
+  /** A switch leads only to the region that takes over, or no longer does. */
+  | { readonly kind: 'switch-seen'; readonly name: string; readonly isSet: boolean }
   | { readonly kind: 'health-check-pinned' }
   /** Route 53 shows the standby's health check as the plan wants it. */
   | { readonly kind: 'rotation-set' }

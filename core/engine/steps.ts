@@ -128,6 +128,7 @@ export const STEP_RULES = {
     title: 'Set the standby’s health check',
     noSkipReason: 'users must never be sent to a region that fails',
   },
+  'set-switches': { ...DEFAULT_RULES, title: 'Set the switches', isRolledBack: true },
   'smoke-tests': { ...DRILL_CHECK_RULES, title: 'Run the smoke tests' },
   'snapshot-stale': {
     ...DEFAULT_RULES,

@@ -2,10 +2,12 @@ import type { Capacity } from '../aws/capacity.ts';
 import type { Change, OwnStepEvent } from '../aws/changes.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../base/config/schema.ts';
 import { servesBoth } from '../base/config/serves.ts';
+import type { SwitchConfig } from '../base/config/switches.ts';
 import { isObject } from '../base/json.ts';
 import { compareByTime } from '../base/order.ts';
 import { getResourceKey } from '../base/resources.ts';
-import { getSide, type Side } from '../base/side.ts';
+import { getOtherSide, getSide, type Side } from '../base/side.ts';
+import { hasDatabase } from '../data/kinds.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
 import { isMove, isMoveFromHome } from '../plan/plan.ts';
 import { getIntent, isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
@@ -23,6 +25,8 @@ export type RestoreTarget = { readonly change: Change; readonly side: Side } & (
   | { readonly kind: 'worker'; readonly worker: WorkerConfig }
   /** Users who were moved before the writer are moved home again. */
   | { readonly kind: 'traffic' }
+  /** A switch of an application without a database leads to `side` again. With a database, it stays with the writer. */
+  | { readonly kind: 'switch'; readonly switch: SwitchConfig }
   /** The team's function is asked to undo this call. */
   | { readonly kind: 'function'; readonly call: OwnStepEvent }
   /** The database instance that Muster added is deleted. */
@@ -178,6 +182,7 @@ export function findRestoreTarget(change: Change, app: ApplicationConfig): Resto
   const { kind, name } = change.resource;
   if (kind === 'test-record') return { kind: 'record', side: 'standby', change, record: name };
   if (kind === 'db-instance') return { kind: 'instance', side: 'standby', change };
+  if (kind === 'switch') return findSwitchTarget(change, app);
   const commonFields = { change, side: getSide(app, change.region) } as const;
   if (change.call !== undefined) return { ...commonFields, kind: 'function', call: change.call };
   const service = app.services.find((candidate) => candidate.kind === kind && candidate.name === name);
@@ -186,6 +191,12 @@ export function findRestoreTarget(change: Change, app: ApplicationConfig): Resto
   if (worker !== undefined) return { ...commonFields, kind: 'worker', worker };
   const listener = app.fence?.listeners.find((arn) => kind === 'listener' && arn === name);
   return listener === undefined ? undefined : { ...commonFields, kind: 'users', listener };
+}
+
+function findSwitchTarget(change: Change, app: ApplicationConfig): RestoreTarget | undefined {
+  const config = app.switches?.find(({ name }) => name === change.resource.name);
+  const side = getOtherSide(getSide(app, String(change.after)));
+  return config === undefined || hasDatabase(app) ? undefined : { kind: 'switch', switch: config, side, change };
 }
 
 export const getPreviousCapacity = ({ before }: Change): Capacity => {

@@ -169,6 +169,7 @@ type NoteKindAfterVersion2 =
   | 'approval-lapsed'
   | 'writes-stopped'
   | 'writes-again'
+  | 'switch-seen'
   | 'fence-broken'
   | 'unknown'
   | 'checks-pass'

@@ -15,6 +15,7 @@ import { rescueSnapshot } from '../steps/rescue-snapshot/definition.ts';
 import { restartTasks } from '../steps/restart-tasks/definition.ts';
 import { restoreInfrastructureCode } from '../steps/restore-infrastructure-code/definition.ts';
 import { scaleOut } from '../steps/scale-out/definition.ts';
+import { setSwitches } from '../steps/set-switches/definition.ts';
 import { snapshotStale } from '../steps/snapshot-stale/definition.ts';
 import { stopWrites } from '../steps/stop-writes/definition.ts';
 import { switchTraffic } from '../steps/switch-traffic/definition.ts';
@@ -48,6 +49,7 @@ export const failbackOperation = defineOperation({
     step(preflight),
     step(fence),
     step(promoteDatabase),
+    step(setSwitches),
     step(stopWrites),
     parallel(
       'make-ready',

@@ -12,6 +12,7 @@ import { report } from '../steps/report/definition.ts';
 import { requestApproval } from '../steps/request-approval/definition.ts';
 import { restartTasks } from '../steps/restart-tasks/definition.ts';
 import { scaleOut } from '../steps/scale-out/definition.ts';
+import { setSwitches } from '../steps/set-switches/definition.ts';
 import { stopWrites } from '../steps/stop-writes/definition.ts';
 import { switchListener } from '../steps/switch-listener/definition.ts';
 import { switchTraffic } from '../steps/switch-traffic/definition.ts';
@@ -22,6 +23,7 @@ import { approval, parallel, step, warmUpLambdas } from './flow.ts';
 
 /** Users wait for each cold start of these. */
 const STEPS_AFTER_WRITER_MOVE = [
+  setSwitches,
   switchWorkers,
   restartTasks,
   ownReady,
@@ -62,7 +64,7 @@ export const promoteOperation = defineOperation({
       'promote-and-scale',
       'The database and the capacity do not need each other; a home that is lost is not waited for, and users may travel meanwhile.',
       [step(fence)],
-      [step(promoteDatabase)],
+      [step(promoteDatabase), step(setSwitches)],
       [step(ownCapacity)],
       [step(scaleOut), step(stopWrites)],
       [step(earlyTraffic)],

@@ -8,6 +8,7 @@ import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts
 
 /** Muster does not return to these. Skipped traffic, copies and infrastructure code have entries of their own. */
 const STEPS_LEFT_TO_PEOPLE: readonly StepId[] = [
+  'set-switches',
   'stop-writes',
   'own-capacity',
   'restart-tasks',

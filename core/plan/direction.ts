@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { swapSides } from '../base/side.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { isStandbyRebuild } from '../data/rebuild.ts';
+import { reverseSwitch } from '../drivers/switches.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import type { Plan } from './plan.ts';
 import type { Topology } from './topology.ts';
@@ -27,6 +28,7 @@ export function orientAppForMove(
     services: app.services.map(swapSides),
     workers: app.workers.map(swapSides),
     ...(app.caches === undefined ? {} : { caches: app.caches.map(swapSides) }),
+    ...(app.switches && { switches: app.switches.map(reverseSwitch) }),
     database: getDatabaseRules(app).reversedConfig,
     traffic: getTrafficRules(app.traffic).reverseSides(),
     // Alarms are the standby's.

@@ -1,6 +1,8 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getTrafficTtl_s } from '../base/config/traffic-zone.ts';
 import type { OperationKind } from '../base/kinds.ts';
+import { hasDatabase } from '../data/kinds.ts';
+import { hasSwitches } from '../drivers/switches.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findOwnStep } from './own-steps.ts';
 
@@ -9,6 +11,9 @@ import { findOwnStep } from './own-steps.ts';
  * load balancer may first drain for five minutes. Then the last writes are copied.
  */
 const WRITE_STOP_DURATION_S = [40, 330] as const;
+
+/** Until no old answer of a switch lives any more. A name with a TTL of 60 s needs two minutes. */
+const SWITCHES_DURATION_S = [60, 120] as const;
 
 /** Returns the low and the high estimate of the downtime. `writerMove_s` is that of the writer's move. */
 export function estimateDowntime(
@@ -23,10 +28,11 @@ export function estimateDowntime(
   // Users wait for the team's step `ready`: for a function up to its limit, and for people without one.
   const ownReadyStep = findOwnStep('ready', app, plan);
   const ownReadyLimit_s = ownReadyStep?.function === undefined ? 0 : ownReadyStep.within_minutes * 60;
+  const switches_s = hasSwitches(app) && hasDatabase(app) ? SWITCHES_DURATION_S : ([0, 0] as const);
   return {
     expectedDowntime_s: [
-      writerMove_s[0] + Math.round(routing_s / 2) + writeStop_s[0],
-      writerMove_s[1] + routing_s + writeStop_s[1] + ownReadyLimit_s,
+      writerMove_s[0] + Math.round(routing_s / 2) + writeStop_s[0] + switches_s[0],
+      writerMove_s[1] + routing_s + writeStop_s[1] + switches_s[1] + ownReadyLimit_s,
     ],
     ...(ownReadyStep?.ask === undefined ? {} : { isDowntimeOpen: true }),
   };

@@ -17,6 +17,7 @@ import { getReplicationLag } from './loss.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
 import { toScaleInFacts } from './scale-in.ts';
 import { listWriteStopNotices, planSingleWriterTables } from './single-writer-tables.ts';
+import { findLossThroughSwitch, listSwitchWarnings } from './switches.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 import { summarizeUsers } from './users.ts';
@@ -141,6 +142,7 @@ function buildFailbackFacts(
     ...listStandbyOutWarnings(app, topology),
     ...listWriteStopNotices(plan, app),
     ...listStopByPeopleWarnings(plan, app),
+    ...listSwitchWarnings(app, plan),
     ...decision.warnings,
     ...loadNotices.warnings,
   ];
@@ -151,7 +153,7 @@ function buildFailbackFacts(
     users: summarizeUsers(toPlacement(topology, app)),
     why: decision.why,
     lag: getReplicationLag(topology.homeDatabase),
-    expectedLoss_s: decision.loss_s ?? getLargestLoss_s(undefined, storeLosses),
+    expectedLoss_s: findLossThroughSwitch(app, plan) ?? decision.loss_s ?? getLargestLoss_s(undefined, storeLosses),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),
     ...(!isStandbyOut(topology) && toScaleInFacts(app, topology, ['home'])),

@@ -26,6 +26,7 @@ import { listPlanWarnings, listStandardNotices } from './notices.ts';
 import { areUsersInStandby, isPromoteComplete } from './promoted.ts';
 import { proposeMethodForTopology } from './proposal.ts';
 import { listWriteStopNotices, planSingleWriterTables } from './single-writer-tables.ts';
+import { findLossThroughSwitch, findSwitchWriteRisk, listSwitchWarnings } from './switches.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 import { listUnobservedServices } from './unobserved-services.ts';
@@ -185,7 +186,7 @@ export function planPromoteMethod(
   const lossyStores = databaseDecision.forced
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
-  const whyCrossRegionWrites = rules.findCrossRegionWriteRisk(topology.database);
+  const whyCrossRegionWrites = rules.findCrossRegionWriteRisk(topology.database) ?? findSwitchWriteRisk(app); 
   const plannedLoad = topology.draftLoad ?? planLoad(app, topology.loadSamples, getSourceLoad(app, topology, 'home'));
   const load = { ...plannedLoad, grown: plannedLoad.grown.filter(({ service }) => !missingServices.includes(service)) };
   const loadNotices = listLoadNotices(load);
@@ -215,6 +216,7 @@ export function planPromoteMethod(
     ...listWriteStopNotices(plan, app, trafficRules.canFailOverWhenHomeStops(recordSets)),
     ...listPlanWarnings(app, topology, plan, databaseDecision.notices, whyCrossRegionWrites),
     ...listStopByPeopleWarnings(plan, app),
+    ...listSwitchWarnings(app, plan),
     ...loadNotices.warnings,
   ];
   return ok({
@@ -228,7 +230,7 @@ export function planPromoteMethod(
       ...(lostSince === undefined ? {} : { lostSince }),
       why: databaseDecision.why,
       lag,
-      expectedLoss_s,
+      expectedLoss_s: findLossThroughSwitch(app, plan) ?? expectedLoss_s,
       ...(storeLosses === undefined ? {} : { data: storeLosses }),
       ...toLoadFacts(load),
       ...(homeInstance === undefined ? {} : { homeInstance }),

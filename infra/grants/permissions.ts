@@ -39,6 +39,7 @@ import {
   allowReadStoreLags,
   allowReadTables,
 } from './stores.ts';
+import { allowObserveSwitches, allowSetSwitches, allowUndoSwitches } from './switches.ts';
 import {
   allowCreateBlockRules,
   allowCreateTestRecords,
@@ -106,6 +107,9 @@ const GRANTS_BY_PERMISSION: Readonly<
   'read-listener': allowReadListeners,
   'read-switch': allowTrafficAccess(['readSwitch']),
   'read-pin': allowTrafficAccess(['readPin']),
+  'observe-switches': allowObserveSwitches,
+  'set-switches': allowSetSwitches,
+  'undo-switches': allowUndoSwitches,
   'read-traffic-driver': allowObserveTrafficDrivers,
   'read-records': (deployment) => [...allowReadRecords(deployment), ...allowReadRotation(deployment)],
   'read-ahead': allowReadStepBlockers,

@@ -1,9 +1,14 @@
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { SwitchFunctions } from '../../core/base/config/switches.ts';
+import { hasDatabase } from '../../core/data/kinds.ts';
+import { listSwitchesOfKind } from '../../core/drivers/switches.ts';
 import type { AcceleratorTraffic } from '../../core/traffic/accelerator/rules.ts';
 import type { FunctionTraffic } from '../../core/traffic/function/rules.ts';
+import type { DeploymentTarget } from '../deployment-target.ts';
 import { buildArn } from '../deployment-target.ts';
-import { type Grant, grantIfAnyResource, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 import type { TrafficGrants } from './traffic.ts';
+import { getZoneArn } from './traffic.ts';
 
 type HasFunctions = { readonly function: SwitchFunctions };
 
@@ -73,3 +78,57 @@ export const ACCELERATOR_GRANTS: TrafficGrants<AcceleratorTraffic> = {
   check: allowReadDials,
   routeAway: allowOnEndpointGroups('TurnDials', [READ_DIAL_ACTION, 'globalaccelerator:UpdateEndpointGroup']),
 };
+
+const listFunctionSwitches = (apps: readonly ApplicationConfig[]) =>
+  apps.flatMap((app) => listSwitchesOfKind(app, 'function'));
+const listNameSwitches = (apps: readonly ApplicationConfig[]) =>
+  apps.flatMap((app) => listSwitchesOfKind(app, 'route53-name'));
+
+const allowReadNames = (apps: readonly ApplicationConfig[]): readonly Grant[] =>
+  grantIfAnyResource({
+    sid: 'SeeNames',
+    actions: ['route53:ListResourceRecordSets'],
+    resources: unique(listNameSwitches(apps).map(getZoneArn)),
+  });
+
+const allowChangeNames = (apps: readonly ApplicationConfig[]): readonly Grant[] => [
+  ...allowReadNames(apps),
+  ...grantIfAnyResource({
+    sid: 'ChangeNames',
+    actions: ['route53:ChangeResourceRecordSets'],
+    resources: unique(listNameSwitches(apps).map(getZoneArn)),
+    conditions: {
+      'ForAllValues:StringEquals': {
+        'route53:ChangeResourceRecordSetsNormalizedRecordNames': unique(
+          listNameSwitches(apps).map(({ record }) => record.toLowerCase()),
+        ),
+        'route53:ChangeResourceRecordSetsRecordTypes': ['CNAME'],
+        'route53:ChangeResourceRecordSetsActions': ['UPSERT'],
+      },
+    },
+  }),
+];
+
+const allowObserveFunctions = allowInvoke('SeeSwitches', ['observe']);
+
+export function allowObserveSwitches(deployment: DeploymentTarget): readonly Grant[] {
+  const apps = listApplications(deployment);
+  return [...allowReadNames(apps), ...allowObserveFunctions(listFunctionSwitches(apps))];
+}
+
+/** Readiness may read every hosted zone already. */
+export function allowCheckSwitches(deployment: DeploymentTarget): readonly Grant[] {
+  const switches = listFunctionSwitches(listApplications(deployment));
+  return [...allowObserveFunctions(switches), ...allowFindFunctions('FindSwitches', switches)];
+}
+
+export function allowSetSwitches(deployment: DeploymentTarget): readonly Grant[] {
+  const apps = listApplications(deployment);
+  return [...allowChangeNames(apps), ...allowInvoke('SetSwitches', ['observe', 'set'])(listFunctionSwitches(apps))];
+}
+
+/** The switches of an application with a database stay with its writer. */
+export function allowUndoSwitches(deployment: DeploymentTarget): readonly Grant[] {
+  const apps = listApplications(deployment).filter((app) => !hasDatabase(app));
+  return [...allowChangeNames(apps), ...allowInvoke('UndoSwitches', ['set'])(listFunctionSwitches(apps))];
+}

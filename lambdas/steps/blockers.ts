@@ -15,6 +15,7 @@ import { getDatabaseClient } from '../data/kinds.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import { getSwitchCheck, getTrafficClient } from '../traffic/kinds.ts';
 import { createRoute53Client } from '../traffic/stop/pin.ts';
+import { findSwitchBlocker } from './set-switches/checks.ts';
 import { findLongDrainProblem } from './stop-writes/drains.ts';
 import { listTableBlockers, observeOneRegionTables } from './stop-writes/tables.ts';
 import { getUserMove } from './switch-traffic/move.ts';
@@ -45,6 +46,7 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
     ...(isPreflightPending(context)
       ? [
           findTrafficSwitchBlocker(context),
+          findSwitchBlocker(context.app),
           findDatabaseCopyBlocker(context),
           findLongDrainProblem(context).then(toBlocker),
         ]

@@ -19,6 +19,7 @@ import { observeActiveTargetGroup } from '../plan/active-target-group.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 import { getTrafficClient } from '../traffic/kinds.ts';
 import { observeStandbyServices } from './prewarm/step.ts';
+import { startSwitchChecks } from './set-switches/checks.ts';
 import { getUserMove } from './switch-traffic/move.ts';
 import { observeUserRouting } from './users.ts';
 
@@ -51,6 +52,7 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
     ...(hasReachedGoal(context.operation, 'switch-listener')
       ? [['the listener', checkListener(context)] as const]
       : []),
+    ...(hasReachedGoal(context.operation, 'set-switches') ? startSwitchChecks(context.app) : []),
     ...startWorkerChecks(context),
     ...startTrafficSwitchChecks(context),
     ...startDnsNameChecks(context),

@@ -3,6 +3,7 @@ import type { Capacity } from '../../core/aws/capacity.ts';
 import type { Adjustment, Adjustments, FailedAdjustment } from '../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { type DesiredSetting, getPreviousCapacity } from '../../core/engine/undo.ts';
+import { getOtherSide } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import type { GuardedChange } from '../../core/steps/guard.ts';
@@ -14,6 +15,8 @@ import { createBestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 import { createBlockRuleClient } from '../compute/block-rule.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
+import { getSwitchStepOptions } from '../drivers/switch-change.ts';
+import { getSwitchDriver } from '../drivers/switches.ts';
 import { getTrafficClient } from '../traffic/kinds.ts';
 import type { Guard } from './guard.ts';
 import { undoOwnCall } from './own/call.ts';
@@ -89,7 +92,7 @@ const withDesiredAtLeast = (capacity: Capacity, desired: number): Capacity => ({
 });
 
 /** Returns what a setting can do to users. No user knows the name of a rehearsal. */
-function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): GuardedChange | undefined {
+function toGuardedChange(setting: DesiredSetting, app: ApplicationConfig): GuardedChange | undefined {
   const { region, before } = setting.change;
   switch (setting.kind) {
     case 'service': {
@@ -115,7 +118,9 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
     case 'instance':
       return { kind: 'lower-capacity', region };
     case 'traffic':
-      return { kind: 'route-users', region: home };
+      return { kind: 'route-users', region: app.home };
+    case 'switch':
+      return { kind: 'route-users', region: app[setting.side] };
     case 'record':
       return undefined;
   }
@@ -152,6 +157,11 @@ async function restoreSetting(
       );
     case 'traffic':
       return getTrafficClient(app).routeHome(change);
+    case 'switch':
+      return getSwitchDriver(setting.switch, app).set(
+        { from: app[getOtherSide(side)], to: app[side] },
+        getSwitchStepOptions(app),
+      );
     case 'function':
       return undoOwnCall(app, change.resource.name, setting.call);
     case 'record':

@@ -25,6 +25,7 @@ import type { HomeTruth } from './measure-home.ts';
 import { type PageShown, pageShown, type watchPage } from './page.ts';
 import type { Prevention } from './prevented.ts';
 import type { RehearsedKind, Scenario } from './scenario.ts';
+import { listSwitchLines, type SwitchLine } from './switches.ts';
 import { isPinned, listUserRegions } from './user-regions.ts';
 
 /** The output of `--json`. Times are virtual seconds from the disaster, or from the command if nothing broke. */
@@ -76,6 +77,7 @@ export interface RehearsalResult {
     readonly userRegions: readonly string[];
     /** A health check of the application is disabled. */
     readonly pinned: boolean;
+    readonly switches: readonly SwitchLine[];
     /** `min` is null for a service without scaling. */
     readonly services: readonly {
       region: string;
@@ -285,6 +287,7 @@ function worldNow(
     dnsAnswer,
     userRegions: listUserRegions(world, running),
     pinned: isPinned(world, running),
+    switches: listSwitchLines(world, running),
     services: SIDES.flatMap((side) =>
       app.services.map((service) => {
         const region = app[side];

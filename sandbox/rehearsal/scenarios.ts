@@ -130,6 +130,7 @@ import { createShortOfCapacityScenario } from './scenarios/stalls.ts';
 import { headlessHome, INSTANCE_SCENARIOS } from './scenarios/standby-instance.ts';
 import { STORE_SCENARIOS, STORE_WAYS_HOME } from './scenarios/stores.ts';
 import { TEAM_SCENARIOS } from './scenarios/teams.ts';
+import { SWITCH_SCENARIOS } from './scenarios/switches.ts';
 import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead, standbyFails } from './scenarios/verdict.ts';
 import { noticedByTheWatch } from './scenarios/watched.ts';
 import { withoutSlack, withoutSlackHome } from './scenarios/without-slack.ts';
@@ -287,6 +288,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   ...STORE_SCENARIOS,
   ...REPLICA_SCENARIOS,
   ...OWN_STEP_SCENARIOS,
+  ...SWITCH_SCENARIOS,
   ...LOAD_SCENARIOS,
   ...INSTANCE_SCENARIOS,
   ...PROTECTION_SCENARIOS,

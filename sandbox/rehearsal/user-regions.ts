@@ -31,6 +31,7 @@ export function listUserRegions(world: World, { config: app, application }: Runn
       .flatMap((from) => resolveAtNameServers(view, getHostToResolve(app), now_ms, from))
       .map((address) => application.regionOf(address, now_ms));
   });
+  regions.push(application.trafficSwitch?.findRegion(now_ms, true));
   return [app.home, app.standby].filter((region) => regions.includes(region));
 }
 

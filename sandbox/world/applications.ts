@@ -18,6 +18,7 @@ import { pagesOf } from '../application/pages.ts';
 import type { Accounts } from './accounts.ts';
 import { getComputeKind } from './kinds/compute.ts';
 import { getDatabaseKind } from './kinds/databases.ts';
+import { findDatabaseName, resolveNameRegion } from './name-switches.ts';
 import { isBehindSame } from './seed.ts';
 import { frontOf, getTargetZoneId, hostsOf, urlsOf } from './seed-balancers.ts';
 import type { SeedChanges } from './seed-changes.ts';
@@ -98,8 +99,11 @@ export function createApplications(
     let usedAt_ms: number | undefined;
     const globalEndpoint =
       database.kind === 'aurora-global' ? services.rds.globalEndpointOf(database.globalCluster) : undefined;
+    const databaseName = findDatabaseName(app);
     const writesTo = (region: string): string | undefined => {
       if (!hasDatabase) return region;
+      if (databaseName !== undefined && endpoints.get(region) === undefined)
+        return resolveNameRegion(app, databaseName, accounts.of(app).route53, base.clock.now_ms());
       const ownCluster = way === 'global-endpoint' ? undefined : services.rds.endpointOf(region, clusterIn(region));
       const host = endpoints.get(region) ?? ownCluster ?? globalEndpoint;
       return host === undefined ? undefined : services.rds.endpointLeadsTo(host)?.region;

@@ -14,6 +14,7 @@ import { hasZone, type ZoneTraffic } from '../../core/base/config/traffic-zone.t
 import type { Side } from '../../core/base/side.ts';
 import { placeOf } from '../../simulator/aws/services/route-53/places.ts';
 import type { Account, Accounts } from './accounts.ts';
+import { buildNameRecord, listNameSwitches, seedNameZones } from './name-switches.ts';
 import { getSwitchAddress, listSwitchNames } from './traffic-switches.ts';
 
 /**
@@ -78,7 +79,15 @@ export function seedZones(
           balancers,
         };
       });
-    seedZonesOf(here, account, flagHost, listSwitchRecords(config));
+    const names = Object.values(config.applications)
+      .filter((app) => accounts.of(app) === account)
+      .flatMap(listNameSwitches);
+    const listFurtherRecords = (zoneId: string): readonly ResourceRecordSet[] => [
+      ...listSwitchRecords(config),
+      ...names.filter(({ hostedZoneId }) => hostedZoneId === zoneId).map((one) => buildNameRecord(one)),
+    ];
+    seedZonesOf(here, account, flagHost, listFurtherRecords);
+    seedNameZones(names, account.route53);
   }
 }
 
@@ -119,7 +128,7 @@ function seedZonesOf(
   all: readonly SeededApplication[],
   { route53, recoveryCluster }: Account,
   flagHost: string,
-  switchRecords: readonly ResourceRecordSet[],
+  listFurtherRecords: (zoneId: string) => readonly ResourceRecordSet[],
 ): void {
   for (const { traffic } of all.map(({ app }) => app)) {
     if (traffic.strategy !== 'arc') continue;
@@ -144,7 +153,7 @@ function seedZonesOf(
     for (const [checkId, check] of checks) route53.seedHealthCheck(check, checkId);
     // A name of another zone has no record here, whatever muster.yaml says.
     const own = [
-      ...switchRecords.filter((one) => isIn(name, one.Name ?? '')),
+      ...listFurtherRecords(id).filter((one) => isIn(name, one.Name ?? '')),
       ...listRegionalRecords(here, name),
       ...shaped.flatMap(({ records }) => records).filter((one) => isIn(name, one.Name ?? '')),
     ];

@@ -42,8 +42,8 @@ export function findSetRegion(
 }
 
 const listStandIns = ({ applications }: Config): StandIn[] =>
-  Object.values(applications).flatMap(({ home, traffic }) =>
-    [{ ...traffic, name: 'traffic' }].flatMap((part) =>
+  Object.values(applications).flatMap(({ home, traffic, switches = [] }) =>
+    [{ ...traffic, name: 'traffic' }, ...switches].flatMap((part) =>
       'function' in part ? [{ functions: part.function, name: part.name, leadsTo: [home] }] : [],
     ),
   );

@@ -28,6 +28,7 @@ const RESULT: RehearsalResult = {
     dnsAnswer: ['192.0.2.1'],
     userRegions: ['us-west-2'],
     pinned: false,
+    switches: [],
     services: [],
     fence: null,
   },

@@ -36,6 +36,7 @@ import { requestApproval } from '../../lambdas/steps/request-approval/step.ts';
 import { rescueSnapshot } from '../../lambdas/steps/rescue-snapshot/step.ts';
 import { restartTasks } from '../../lambdas/steps/restart-tasks/step.ts';
 import { scaleOut } from '../../lambdas/steps/scale-out/step.ts';
+import { setSwitches } from '../../lambdas/steps/set-switches/step.ts';
 import { snapshotStale } from '../../lambdas/steps/snapshot-stale/step.ts';
 import { stopWrites } from '../../lambdas/steps/stop-writes/step.ts';
 import { switchListener } from '../../lambdas/steps/switch-listener/step.ts';
@@ -89,6 +90,7 @@ const REAL = {
   'restart-tasks': restartTasks,
   'switch-listener': switchListener,
   'promote-caches': promoteCaches,
+  'set-switches': setSwitches,
   'switch-traffic': switchTraffic,
   verify,
   // With the longest `within_minutes`.

@@ -49,6 +49,20 @@ export const COMPUTE_DESCRIPTIONS = {
       '{home,standby}': 'The worker in each region.',
     },
   },
+  'applications.<name>.switches[]': {
+    description:
+      'What must follow the writer, such as your own DNS name for the database. Without a database, they move just before the users. At most 10 (docs/guides/drivers.md#switches).',
+    keys: {
+      kind: '`route53-name` (one CNAME in a public or private zone) or `function` (your own switch driver).',
+      name: 'Its name in messages, and in the events of a driver.',
+      record: 'The name that the application uses in both regions.',
+      hostedZoneId: 'The hosted zone of that name.',
+      '{home,standby}': 'The value of the CNAME while the writer is in that region.',
+      'function.observe': 'The Lambda function that says to which regions it leads. It must change nothing.',
+      'function.set': 'The Lambda function that leads it to a region.',
+    },
+    containerKeys: { function: 'Your switch driver. Deploy both functions in both regions.' },
+  },
   'applications.<name>.caches[]': {
     description:
       'ElastiCache Global Datastores. The cache in the new region becomes the primary after the database has moved. At most 20.',

@@ -14,6 +14,7 @@ import { FenceAtHomeSchema, StandbyListenerSchema } from './listeners.ts';
 import { OwnStepsSchema } from './own-steps.ts';
 import { REGION_PATTERN } from './regions.ts';
 import { ServiceSchema } from './services.ts';
+import { SwitchesSchema } from './switches.ts';
 import { TrafficSchema } from './traffic.ts';
 import {
   booleanSchema,
@@ -107,6 +108,7 @@ const ApplicationSchema = v.strictObject({
    */
   account: v.optional(v.strictObject({ id: AccountIdSchema, externalId: ExternalIdSchema })),
   database: DatabaseSchema,
+  switches: v.optional(SwitchesSchema),
   data: v.optional(DataStoresSchema),
   services: v.optional(v.pipe(v.array(ServiceSchema), v.maxLength(50, 'name at most 50 services')), []),
   workers: v.optional(v.pipe(v.array(WorkerSchema), v.maxLength(50, 'name at most 50 workers')), []),

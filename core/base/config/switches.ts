@@ -1,5 +1,7 @@
 import * as v from 'valibot';
+import { awsNameSchema } from './aws-names.ts';
 import { type DriverFunctions, DriverFunctionsSchema } from './driver-functions.ts';
+import { entriesPerSide, HostnameSchema, ShortNameSchema } from './value-schemas.ts';
 
 /** A team's switch driver, and what its events say of the application. A failback does not exchange these regions. */
 export interface SwitchFunctions extends DriverFunctions {
@@ -12,3 +14,23 @@ export const SwitchFunctionsSchema = v.pipe(
   DriverFunctionsSchema,
   v.transform((names): SwitchFunctions => ({ ...names, application: '', regions: ['', ''] })),
 );
+
+const SwitchSchema = v.variant(
+  'kind',
+  [
+    v.strictObject({
+      kind: v.literal('route53-name'),
+      name: ShortNameSchema,
+      record: HostnameSchema,
+      hostedZoneId: awsNameSchema('hostedZone'),
+      ...entriesPerSide(HostnameSchema),
+    }),
+    v.strictObject({ kind: v.literal('function'), name: ShortNameSchema, function: SwitchFunctionsSchema }),
+  ],
+  "write 'route53-name' or 'function'",
+);
+
+export const SwitchesSchema = v.pipe(v.array(SwitchSchema), v.maxLength(10, 'name at most 10 switches'));
+
+export type SwitchConfig = v.InferOutput<typeof SwitchSchema>;
+export type SwitchOf<Kind extends SwitchConfig['kind']> = Extract<SwitchConfig, { readonly kind: Kind }>;

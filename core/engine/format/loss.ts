@@ -25,7 +25,8 @@ export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string): str
 
 function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string): string {
   const { method } = plan.database;
-  if (method === 'switchover') return `none: ${getMoveRules(plan).losslessReason} until ${plan.to} has everything`;
+  if (method === 'switchover' && facts.expectedLoss_s.known)
+    return `none: ${getMoveRules(plan).losslessReason} until ${plan.to} has everything`;
   const { expectedLoss_s, lag } = facts;
   if (method === 'adopt')
     return `unknown: ${expectedLoss_s.known ? 'not measured by Muster' : quoteForReport(expectedLoss_s.why)}`;
@@ -48,7 +49,7 @@ export function formatLossShort(
 ): string {
   const { method } = plan.database;
   const unmeasuredCount = data.filter(({ loss }) => loss === 'not-measured').length;
-  const maxLoss_s = getLargestLoss_s(method === 'switchover' ? known(0) : databaseLoss_s, data);
+  const maxLoss_s = getLargestLoss_s(method === 'switchover' && databaseLoss_s.known ? known(0) : databaseLoss_s, data);
   if (method === 'adopt') return 'data loss unknown: the database was moved before';
   if (!maxLoss_s.known)
     return method === 'failover' || method === 'detach'

@@ -26,6 +26,8 @@ export function formatNote(note: Note): string {
       return `Muster holds the move back. ${note.says}`;
     case 'gate-opened':
       return 'Muster no longer holds the move back';
+    case 'switch-seen':
+      return `the switch ${note.name} ${note.isSet ? 'leads' : 'no longer leads'} to the new region`;
     case 'cache-busy':
       return `${note.globalDatastore} cannot be changed now`;
     case 'deletion-waits':

@@ -27,6 +27,7 @@ import { loadBalancersCheck } from './checks/load-balancers.ts';
 import { ownStepsCheck } from './checks/own-steps.ts';
 import { securityGroupsCheck } from './checks/security-groups.ts';
 import { ipv6Check, regionHeaderCheck, targetGroupsCheck } from './checks/settings.ts';
+import { switchesCheck } from './checks/switches.ts';
 import { tablesCheck } from './checks/tables.ts';
 import { ttlCheck } from './checks/ttl.ts';
 import { webAclsCheck } from './checks/web-acls.ts';
@@ -59,6 +60,7 @@ export const GENERAL_CHECKS = [
   regionHeaderCheck,
   lambdaConcurrencyCheck,
   ownStepsCheck,
+  switchesCheck,
   tablesCheck,
   bucketsCheck,
   loadBalancersCheck,

@@ -7,6 +7,7 @@ import type { Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
+import { getSwitchRunbook } from '../../drivers/switch-bash.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.ts';
 import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
@@ -52,6 +53,12 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   'promote-database': (app, mode) => ({
     plannedOrder: 3,
     ...getDatabaseRunbook(app).buildMoveInstructions(mode === 'forced'),
+  }),
+  'set-switches': (app) => ({
+    plannedOrder: 3.5,
+    commands: (app.switches ?? []).flatMap((config) => getSwitchRunbook(config, app, 'standby').commands),
+    expectedResult: `no error. Then wait until old answers have expired: for a name its TTL and a minute, and for a function until it answers only ${app.standby}.`,
+    troubleshooting: `set it in the console. Until then, the application may go on using ${app.home}.`,
   }),
   'scale-out': (app, mode) => ({
     plannedOrder: 1,

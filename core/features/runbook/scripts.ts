@@ -13,6 +13,7 @@ import { FORCE_HOME_MAIN_BASH } from './bash/force-home.ts';
 import { HELPERS_BASH } from './bash/helpers.ts';
 import { AWAIT_LAST_WRITES_BASH, MANUAL_STOP_WRITES_BASH, STOP_WRITES_BASH } from './bash/one-region.ts';
 import { PROMOTE_MAIN_BASH } from './bash/promote.ts';
+import { listSwitchesBashParts } from './bash/switches.ts';
 import { CACHES_BASH, SWITCH_LISTENER_BASH, VERIFY_TRAFFIC_BASH, WORKERS_BASH } from './bash/traffic.ts';
 import { renderOwnStepsBash } from './own-steps.ts';
 import { renderScriptSettings } from './settings.ts';
@@ -104,6 +105,7 @@ function listSharedBashParts(app: ApplicationConfig, to: Side): readonly string[
       ? ['stop_writes() { :; }']
       : [AWAIT_LAST_WRITES_BASH, hasServicesOrWorkers(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
     getTrafficRunbook(app, to).script,
+    ...listSwitchesBashParts(app, to).filter((part) => !getTrafficRunbook(app, to).script.includes(part)),
     ...(listener === undefined ? [] : [SWITCH_LISTENER_BASH]),
     ...(caches.length === 0 ? [] : [CACHES_BASH]),
     ['finish_move() {', ...(finishMoveLines.length === 0 ? ['  :'] : finishMoveLines), '}'].join('\n'),

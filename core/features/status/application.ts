@@ -73,6 +73,7 @@ export interface ApplicationStatusInput {
 export interface DetailedObservation {
   readonly dnsAnswers: readonly DnsAnswer[];
   readonly healthCheck: HealthCheckStatus | null;
+  readonly switches?: ApplicationStatus['switches'];
   /** The scheduled actions of home's services. The standby's are already read for the plan. */
   readonly homeSchedules: Observed<readonly ScheduledActionObserved[]>;
 }
@@ -130,6 +131,7 @@ export function buildApplicationStatus(
       ...listUnobservedSchedules(app.standby, details === undefined ? undefined : topology.standbySchedules),
     ],
     healthCheck: details?.healthCheck ?? null,
+    ...(details?.switches && { switches: details.switches }),
     fence: buildFenceStatus(findFenceHolder(recentOperations), followUps),
     awaySince: findAwaySince(topology, app, findDecidingOperation(recentOperations)),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.

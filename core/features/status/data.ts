@@ -89,6 +89,8 @@ export interface ApplicationStatus {
   readonly schedulesUnseen: readonly { readonly region: string; readonly why: string }[];
   /** Route 53's health check of the strategy `stop`. Null if there is none, or if Muster did not read it. */
   readonly healthCheck: HealthCheckStatus | null;
+  /** Where each of `switches` leads. Left out if there are none, and in the list of all applications. */
+  readonly switches?: readonly SwitchStatus[];
   /** The fence that stands since home was left. Null if there is none. */
   readonly fence: FenceStatus | null;
   /** What rehearsals left in the standby and Muster could not remove yet, one sentence each. */
@@ -132,6 +134,14 @@ export interface TrafficStatus {
   readonly addresses: readonly string[];
   /** The answers of each resolver and name server for the first name. */
   readonly answers: readonly DnsAnswer[];
+}
+
+export interface SwitchStatus {
+  readonly name: string;
+  /** Null if Muster could not read it. */
+  readonly leadsTo: readonly string[] | null;
+  /** Why it could not, or the switch's problems. */
+  readonly why: string | null;
 }
 
 export interface DnsAnswer {

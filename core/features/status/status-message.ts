@@ -9,6 +9,7 @@ import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from '.
 import { formatSituation, formatUsersLine } from './headline.ts';
 import { formatArmedStatus, formatMethodAndLoss, isAwayFromHome } from './sentence.ts';
 import { formatLedgerStatusLines } from './status-ledger-message.ts';
+import { formatSwitches } from './switches-line.ts';
 
 /** Returns `/dr status` of one application: the answer first, then the facts behind it, each with its age. Pure. */
 export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: string): string {
@@ -29,6 +30,7 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
     ...(status.home.verdict === null ? [] : [...formatDatabase(status), ...formatServices(status)]),
     ...formatTraffic(status),
     ...formatHealthCheck(status),
+    ...formatSwitches(status),
     ...formatLedgerStatusLines(status),
   ];
   return truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text);

@@ -328,7 +328,7 @@ function formatDatabaseLossLine(
   isShort: boolean,
   suffix = ' of writes',
 ): string {
-  if (method === 'switchover' || (method === 'adopt' && loss.known && loss.value === 0)) return 'none.';
+  if (loss.known && (method === 'switchover' || (method === 'adopt' && loss.value === 0))) return 'none.';
   if (!loss.known) return `*UNKNOWN.* Muster could not measure it: ${withFullStop(quoteFirstSentence(loss.why, 90))}`;
   if (lossIfStillDown_s !== undefined)
     return `at most ${formatDuration(Math.ceil(loss.value))} (${formatDuration(Math.ceil(lossIfStillDown_s))} if home stays down).`;

@@ -110,7 +110,7 @@ export const formatMissingCredentialsNotice = (applicationsText: string, home: s
 
 function findRoute53WaitAction(operation: Operation): NextAction | undefined {
   const { application, noReturn, plan, steps } = operation;
-  const state = steps.get('switch-traffic');
+  const state = steps.get('switch-traffic') ?? steps.get('set-switches');
   if (state?.status !== 'running' || state.progress?.waitsFor !== 'route53-api') return undefined;
   const isOutdated = state.progress.at < (state.resumedAt ?? '') || hasRoute53AcceptedChange(operation);
   if (isOutdated || wereUsersServed(operation)) return undefined;

@@ -19,5 +19,6 @@ export const close: StepDefinition<'close'> = {
     'stop-workers:from',
     'restore-workers',
     'route-home',
+    'undo-switches',
   ],
 };

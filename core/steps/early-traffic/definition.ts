@@ -3,6 +3,7 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { SERVED_ANYWHERE_REASON } from '../../data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
+import { hasSwitches } from '../../drivers/switches.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
@@ -61,6 +62,7 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   const { forced, database, oneRegion } = plan;
   const { method } = database;
   if (!hasZone(app.traffic)) return `the strategy ${app.traffic.strategy} moves users only after the writer`;
+  if (hasSwitches(app)) return 'users come after the switches';
   if (!app.traffic.early) return 'muster.yaml says traffic.early: false';
   if (oneRegion !== undefined) return 'users move when nothing writes in the old region any more';
   const movesWriter = forced ? method === 'failover' || method === 'detach' : method === 'switchover';

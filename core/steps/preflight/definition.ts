@@ -40,6 +40,7 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
     'read-running:from',
     'read-running:to',
     'read-ahead:from',
+    'observe-switches',
     'read-lock',
     'verify-votes',
   ],

@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
+import { hasSwitches } from '../../drivers/switches.ts';
 import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
@@ -33,7 +34,7 @@ export function findEarlyTrafficHint(operation: Operation): string | undefined {
 function findEarlyTrafficRemedy(app: ApplicationConfig): string | undefined {
   const { home, listener, traffic } = app;
   // Users cannot move early while the API that moves them is lost with home.
-  const canMoveEarly = hasZone(traffic) && traffic.early && !needsTrafficApiIn(home, traffic);
+  const canMoveEarly = hasZone(traffic) && !hasSwitches(app) && traffic.early && !needsTrafficApiIn(home, traffic);
   if (!canMoveEarly || listener?.page === true) return undefined;
   const staticPageAdvice = 'let the standby’s listener show a fixed page (listener.page in muster.yaml)';
   return getDatabaseRules(app).findEarlyTrafficRemedy(staticPageAdvice, listener !== undefined);

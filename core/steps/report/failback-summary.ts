@@ -1,4 +1,4 @@
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import type { StoreLoss } from '../../data/store.ts';
 import { NO_STORE_REASON } from '../../data/stores.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
@@ -74,6 +74,10 @@ function findResyncTime({ steps, notes }: Operation, { home: { fenceLifted } }: 
 const mayHaveLostDatabaseWrites = (operation: Operation): boolean =>
   getMoveRules(operation.plan).losslessReason !== null && getStepData(operation, promoteDatabase)?.by !== 'switchover';
 
+/** Returns why a move that waited for the last write may have lost some all the same. */
+const findLossDoubt = ({ plan, facts: { expectedLoss_s } }: Operation): string | undefined =>
+  needsWritesStopped(plan) && !expectedLoss_s.known ? `not measured, ${expectedLoss_s.why}` : undefined;
+
 function formatFailbackLoss(operation: Operation, storeLosses: readonly StoreLoss[] | undefined): string {
   const storesText = formatStoreLosses(storeLosses);
   if (mayHaveLostDatabaseWrites(operation)) {
@@ -83,6 +87,8 @@ function formatFailbackLoss(operation: Operation, storeLosses: readonly StoreLos
         : 'the writes that were not replicated, the move was forced';
     return storesText === '' ? databaseText : `${databaseText}; ${storesText}`;
   }
+  const doubt = findLossDoubt(operation);
+  if (doubt !== undefined) return [doubt, storesText].filter(Boolean).join('; ');
   if (storesText !== '') return storesText;
   const { losslessReason } = getMoveRules(operation.plan);
   if (losslessReason !== null) return `nothing, ${losslessReason}`;
@@ -93,7 +99,8 @@ function formatMoveAwayLoss(moveAway: Operation): string {
   const { plan, ended } = moveAway;
   const report = ended?.report;
   const storesText = formatStoreLosses(report?.data);
-  const wasPlannedAndLossless = !plan.forced && !mayHaveLostDatabaseWrites(moveAway);
+  const wasPlannedAndLossless =
+    !plan.forced && !mayHaveLostDatabaseWrites(moveAway) && findLossDoubt(moveAway) === undefined;
   if (wasPlannedAndLossless && storesText !== '') return storesText;
   const isMeasured = getMoveRules(plan).losslessReason !== null || report?.data !== undefined;
   if (wasPlannedAndLossless && isMeasured) return 'nothing, it was planned';

@@ -14,6 +14,7 @@ import { tryCall } from '../../base/errors.ts';
 import { sleep } from '../../base/wait-budget.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { resolveStandbyAddress, sendToStandby } from '../probe-standby.ts';
+import { checkSwitchesInDrill } from '../set-switches/checks.ts';
 
 const REQUEST_COUNT = 10;
 const REQUEST_INTERVAL_MS = 1_000;
@@ -22,6 +23,8 @@ const REQUEST_TIMEOUT_MS = 3_000;
 export interface HealthObservation {
   readonly addressProblem: string | undefined;
   readonly responses: readonly { readonly took_ms: number; readonly fault: string | undefined }[];
+  /** Left out if the application has no switch. */
+  readonly switchChecks?: readonly DrillStepCheck[];
   /** The scale test is still starting the standby's first tasks. */
   readonly isStandbyStarting?: true;
 }
@@ -42,7 +45,9 @@ export const healthChecks: Step<HealthObservation, never, DrillStepCheckData> = 
       return { addressProblem: undefined, responses: [], isStandbyStarting: true };
     }
     const address = await resolveStandbyAddress(context);
-    if (!address.known) return { addressProblem: address.why, responses: [] };
+    const switchChecks = await checkSwitchesInDrill(app);
+    const switchFields = switchChecks.length === 0 ? {} : { switchChecks };
+    if (!address.known) return { addressProblem: address.why, responses: [], ...switchFields };
     const responses: HealthObservation['responses'][number][] = [];
     for (let index = 0; index < REQUEST_COUNT; index += 1) {
       if (index > 0) await sleep(REQUEST_INTERVAL_MS);
@@ -56,13 +61,13 @@ export const healthChecks: Step<HealthObservation, never, DrillStepCheckData> = 
           : { took_ms: REQUEST_TIMEOUT_MS, fault: result.failure.text },
       );
     }
-    return { addressProblem: undefined, responses };
+    return { addressProblem: undefined, responses, ...switchFields };
   },
   decide: (observation, { app }) => {
     if (observation.isStandbyStarting === true)
       return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
-    const check = evaluateHealthResponses(observation, app);
-    return { do: 'done', outcome: 'done', detail: formatDrillStepChecks([check]), data: { checks: [check] } };
+    const checks = [evaluateHealthResponses(observation, app), ...(observation.switchChecks ?? [])];
+    return { do: 'done', outcome: 'done', detail: formatDrillStepChecks(checks), data: { checks } };
   },
   perform: async () => undefined,
 };

@@ -3,7 +3,7 @@ import type { StoreConfig } from '../../../core/base/config/data.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
-import { getMoveRules } from '../../../core/data/kinds.ts';
+import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
 import { isWithinMetricWindow, type StoreCopyFaults, type StoreLoss } from '../../../core/data/store.ts';
 import { findDeclaredStores } from '../../../core/data/stores.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
@@ -67,6 +67,8 @@ function computeDatabaseLoss(
 ): Loss {
   const { plan, facts } = operation;
   if (promotionData === undefined) return { rpo_s: null, how: 'not measured' };
+  if (promotionData.by === 'switchover' && !facts.expectedLoss_s.known && needsWritesStopped(plan))
+    return { rpo_s: null, how: `not measured: ${facts.expectedLoss_s.why}` };
   if (promotionData.by === 'switchover')
     return { rpo_s: 0, how: `${getMoveRules(plan).losslessReason} until everything is copied` };
   const { copiedUntil } = promotionData;

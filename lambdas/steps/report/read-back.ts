@@ -2,9 +2,10 @@ import { toCapacity } from '../../../core/aws/capacity.ts';
 import type { Change } from '../../../core/aws/changes.ts';
 import type { InstanceObserved } from '../../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { getResourceKey } from '../../../core/base/resources.ts';
+import { getResourceKey, isSameResource } from '../../../core/base/resources.ts';
 import { findInstance, formatDeleteInstanceCommand } from '../../../core/data/added-instance.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
+import { formatLeadsTo } from '../../../core/drivers/switch-state.ts';
 import { LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/engine/fence/observation.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findRestoreTarget } from '../../../core/engine/undo.ts';
@@ -16,6 +17,7 @@ import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
 import { getAddedInstanceClient, getDatabaseClient } from '../../data/kinds.ts';
+import { getSwitchDriver } from '../../drivers/switches.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 
 /** Nothing waits for it, and one of the regions may be lost. */
@@ -42,6 +44,8 @@ export async function readCurrentValues(
 /** Reads the present value in the form in which the change was written. Returns undefined if Muster cannot read it. */
 function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unknown> | undefined {
   const clientOptions = getBestEffortOptions(app, CALL_TIMEOUT_MS);
+  const switchConfig = app.switches?.find(({ name }) => isSameResource(change.resource, { kind: 'switch', name }));
+  if (switchConfig !== undefined) return getSwitchDriver(switchConfig, app).observe(clientOptions).then(formatLeadsTo);
   const target = findRestoreTarget(change, app);
   switch (target?.kind) {
     case 'service':

@@ -1,5 +1,5 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
-import type { SwitchFunctions } from '../../../core/base/config/switches.ts';
+import type { SwitchFunctions, SwitchOf } from '../../../core/base/config/switches.ts';
 import type { DriverTraffic } from '../../../core/base/config/traffic-zone.ts';
 import { changeShop } from './aws.ts';
 
@@ -43,3 +43,24 @@ export const byTrafficFunction = (config: Config): Config =>
   changeShop(config, (shop) =>
     withoutZone(shop, (shared) => ({ ...shared, strategy: 'function', function: buildFunctions(shop, 'traffic') })),
   );
+
+export const DATABASE_NAME: SwitchOf<'route53-name'> = {
+  kind: 'route53-name',
+  name: 'db',
+  record: 'db.shop.internal',
+  hostedZoneId: 'Z0SHOPPRIVATE',
+  home: 'shop-use1.cluster-c0example.us-east-1.rds.amazonaws.com',
+  standby: 'shop-usw2.cluster-c1example.us-west-2.rds.amazonaws.com',
+};
+
+export const withDatabaseName = (config: Config): Config =>
+  changeShop(config, (shop) => ({ ...shop, switches: [...(shop.switches ?? []), DATABASE_NAME] }));
+
+export const withFunctionSwitch = (config: Config): Config =>
+  changeShop(config, (shop) => ({
+    ...shop,
+    switches: [
+      ...(shop.switches ?? []),
+      { kind: 'function', name: 'uploads', function: buildFunctions(shop, 'uploads') },
+    ],
+  }));

@@ -21,6 +21,7 @@ import { rescueSnapshot } from '../../../lambdas/steps/rescue-snapshot/step.ts';
 import { restartTasks } from '../../../lambdas/steps/restart-tasks/step.ts';
 import { restoreInfrastructureCode } from '../../../lambdas/steps/restore-infrastructure-code/step.ts';
 import { scaleOut } from '../../../lambdas/steps/scale-out/step.ts';
+import { setSwitches } from '../../../lambdas/steps/set-switches/step.ts';
 import { snapshotStale } from '../../../lambdas/steps/snapshot-stale/step.ts';
 import { stopWrites } from '../../../lambdas/steps/stop-writes/step.ts';
 import { switchListener } from '../../../lambdas/steps/switch-listener/step.ts';
@@ -39,6 +40,7 @@ const LIMITS: readonly (readonly [StepId, Pinned, limit_s: number, Pinned['atLim
   ['prewarm', prewarm, 5, 'go-on'],
   ['preflight', preflight, 300, 'pause'],
   ['promote-database', promoteDatabase, 3_600, 'pause'],
+  ['set-switches', setSwitches, 600, 'pause'],
   ['scale-out', scaleOut, 900, 'pause'],
   ['stop-writes', stopWrites, 21_600, 'pause'],
   ['early-traffic', earlyTraffic, 21_600, 'go-on'],
@@ -126,7 +128,15 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   prewarm: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to', 'read-instance-cluster', 'add-instance'],
   'request-approval': ['wake-execution', 'page-people', 'ask-approve', 'read-view'],
   'read-approval': ['page-people', 'read-view', ...SEE_BOTH, 'read-listener'],
-  preflight: [...SEE_BOTH, 'read-listener', ...SEE_RUNNING, 'read-ahead:from', 'read-lock', 'verify-votes'],
+  preflight: [
+    ...SEE_BOTH,
+    'read-listener',
+    ...SEE_RUNNING,
+    'read-ahead:from',
+    'observe-switches',
+    'read-lock',
+    'verify-votes',
+  ],
   fence: [...FENCE, 'stop-writers:from'],
   'snapshot-stale': ['read-clusters:to', 'read-clusters:from', 'read-global-cluster', 'snapshot-home', 'read-lock'],
   'delete-stale': [
@@ -176,6 +186,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   'own-ready': ['run-own-ready'],
   'own-served': ['run-own-served'],
   isolate: ['run-experiment'],
+  'set-switches': ['set-switches'],
   'switch-listener': ['switch-listener'],
   'promote-caches': ['promote-caches', 'read-lock'],
   'switch-traffic': ['switch-traffic', 'read-global-cluster', 'read-lock'],
@@ -190,6 +201,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'read-listener',
     'read-workers:to',
     'read-switch',
+    'observe-switches',
     'read-alarms',
   ],
   'restore-infrastructure-code': ['plan-infrastructure-code'],
@@ -206,6 +218,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'read-block:from',
     'read-block:to',
     'read-switch',
+    'observe-switches',
     'read-pin',
     'read-lock',
     'read-watch',
@@ -215,7 +228,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   unfence: ['read-lock', 'verify-votes'],
   'set-rotation': ['set-rotation', 'verify-votes'],
   'test-record': ['read-records', 'make-test-record'],
-  'health-checks': [],
+  'health-checks': ['observe-switches', 'read-traffic-driver'],
   'smoke-tests': ['run-smoke-tests'],
   'check-database': ['read-database:to'],
   'check-tables': ['read-tables:to', 'read-store-lag'],
@@ -242,6 +255,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'stop-workers:from',
     'restore-workers',
     'route-home',
+    'undo-switches',
   ],
 };
 

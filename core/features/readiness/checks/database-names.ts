@@ -1,5 +1,5 @@
 import { findDataEndpointKind, listHostNames, ZONE_PER_REGION_ADVICE } from '../../../aws/data-endpoints.ts';
-import { hasRegionCode } from '../../../base/host-names.ts';
+import { hasRegionCode, normalizeHostName } from '../../../base/host-names.ts';
 import type { Side } from '../../../base/side.ts';
 import {
   type CheckContext,
@@ -15,6 +15,7 @@ import {
 import { listCandidateGroupIds } from '../../../compute/ecs/checks/caches.ts';
 import { listEcsServices } from '../../../compute/ecs/checks/services.ts';
 import { readContainers } from '../../../compute/ecs/checks/tasks.ts';
+import { listSwitchesOfKind } from '../../../drivers/switches.ts';
 import { listTargets, readHostedZones } from '../hosted-zones.ts';
 import { readDatabase, readStandbyNetworks, readVpcId } from '../resources.ts';
 
@@ -84,7 +85,7 @@ async function checkName(
 export const databaseNamesCheck: ReadinessCheck = {
   id: 'database-names',
   title: 'Your own DNS names for home’s database, proxy or cache',
-  why: 'Muster does not move these names. After a promote, the standby would still connect to home.',
+  why: 'Muster moves such a name only if `switches` has it. Otherwise, after a promote, the standby would still connect to home.',
   run: async (context) => {
     const { home, standby } = context.app;
     const usedHosts = await readUsedHosts(context, 'standby');
@@ -97,9 +98,11 @@ export const databaseNamesCheck: ReadinessCheck = {
     const targetsByName = new Map(
       [...names].map((name) => [name, listTargets(zones, name, { region: standby, vpcIds })]),
     );
+    const movedNames = listSwitchesOfKind(context.app, 'route53-name').map(({ record }) => normalizeHostName(record));
     const isAtHome = (host: string): boolean => findDataEndpointKind(host, home) !== undefined;
     const outcomes = await checkEach([...targetsByName], async ([name, targets]) => {
       const endpoint = targets.find(isAtHome);
+      if (endpoint !== undefined && [name, ...targets].some((host) => movedNames.includes(host))) return PASS;
       if (endpoint !== undefined) return checkName(context, { usedHosts, targetsByName }, name, endpoint);
       const isUnresolved = isComplete && targets.length === 0 && usedHosts.includes(name);
       if (!isUnresolved || !listTargets(zones, name, { region: home, vpcIds: [] }).some(isAtHome)) return [];

@@ -78,6 +78,7 @@ const STEP_TITLES: Readonly<Partial<Record<StepId, string>>> = {
   'restore-infrastructure-code': 'Restore the infrastructure code',
   'scale-out': 'Scale out',
   'scale-test': 'Start a share of the capacity',
+  'set-switches': 'Set the switches',
   'smoke-tests': 'Run the smoke tests',
   'snapshot-stale': 'Keep the old database',
   'stop-writes': 'Stop writes in the old region',

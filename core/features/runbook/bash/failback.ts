@@ -21,12 +21,14 @@ fence_workers
 print_heading 'Move the writer'
 start_database_move switchover
 await_database_move
+set_switches_after_writer
 stop_writes
 start_worker_services
 
 print_heading 'Workers'
 each_from_worker switch_worker off || WORKERS_STOPPED=no
 switch_workers_on
+set_switches_before_users
 run_own_ready
 finish_move
 print_heading "Lead users to $TO"

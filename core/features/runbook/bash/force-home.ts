@@ -31,6 +31,8 @@ print_heading 'Check'
 prepare_move
 check_traffic
 if is_routed_home && [ "$ALREADY_MOVED" = yes ] && are_services_up && is_served; then
+  set_switches_after_writer
+  set_switches_before_users
   switch_workers_on
   run_own_served
   print_outcome
@@ -49,11 +51,13 @@ start_database_move failover
 each_to_service scale_out_unless_worker || true
 run_own_capacity
 await_database_move
+set_switches_after_writer
 print_heading "Lift the fence of $TO, and start its workers"
 each_home_listener open_listener
 start_worker_services
 switch_workers_on
 wait_for 900 "$TO" are_user_services_up || die "After 15 minutes too little runs: $PROGRESS. The events of the service in the console say why."
+set_switches_before_users
 run_own_ready
 finish_move
 print_heading "Lead users to $TO"

@@ -12,6 +12,7 @@ move_planned() {
   print_heading 'Move the writer'
   start_database_move switchover
   await_database_move
+  set_switches_after_writer
   stop_writes
   start_worker_services
 }
@@ -36,6 +37,7 @@ move_forced() {
   start_worker_services
   run_own_capacity
   await_database_move
+  set_switches_after_writer
 }
 
 finish_promote() {
@@ -45,6 +47,7 @@ finish_promote() {
   # After a forced move, the region that is left need not answer.
   each_from_worker try_switch_worker_off || [ "$METHOD" != switchover ] || WORKERS_STOPPED=no
   switch_workers_on
+  set_switches_before_users
   run_own_ready
   finish_move
   print_heading "Lead users to $TO"

@@ -1,0 +1,29 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import type { SwitchConfig, SwitchOf } from '../base/config/switches.ts';
+import { swapSides } from '../base/side.ts';
+
+interface SwitchKind {
+  /** The call that sets it. */
+  readonly call: string;
+  /** Only Route 53's API in us-east-1 sets it. */
+  readonly needsRoute53: boolean;
+}
+
+const SWITCH_KINDS: Readonly<Record<SwitchConfig['kind'], SwitchKind>> = {
+  'route53-name': { call: 'route53:ChangeResourceRecordSets', needsRoute53: true },
+  function: { call: 'lambda:InvokeFunction', needsRoute53: false },
+};
+
+export const getSwitchKind = ({ kind }: SwitchConfig): SwitchKind => SWITCH_KINDS[kind];
+
+type HasSwitches = Pick<ApplicationConfig, 'switches'>;
+
+export const hasSwitches = ({ switches = [] }: HasSwitches): boolean => switches.length > 0;
+
+export const listSwitchesOfKind = <Kind extends SwitchConfig['kind']>(
+  { switches = [] }: HasSwitches,
+  kind: Kind,
+): SwitchOf<Kind>[] => switches.filter((candidate): candidate is SwitchOf<Kind> => candidate.kind === kind);
+
+/** Returns a switch as a failback sees it. A team's function is told regions, and has no sides. */
+export const reverseSwitch = (config: SwitchConfig): SwitchConfig => ('home' in config ? swapSides(config) : config);

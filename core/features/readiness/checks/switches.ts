@@ -1,0 +1,85 @@
+import { readAllRecordSets } from '../../../aws/record-pages.ts';
+import { ROUTE_53_REGION } from '../../../aws/record-sets.ts';
+import { dispatchByKind, type HandlersByKind } from '../../../base/by-kind.ts';
+import type { SwitchConfig } from '../../../base/config/switches.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  checkEach,
+  fail,
+  type ReadinessCheck,
+  warn,
+} from '../../../checks/check.ts';
+import type { SwitchObservation } from '../../../drivers/protocol.ts';
+import { evaluateNameRecord, formatLostApiWarning, type NameSwitch } from '../../../drivers/route53-name.ts';
+import { getSwitchRunbook } from '../../../drivers/switch-bash.ts';
+import { formatLeadsTo, leadsOnlyTo } from '../../../drivers/switch-state.ts';
+import { RecordSetsPage } from '../../../traffic/read-records.ts';
+import { checkSwitchFunctions, readFunctionSwitch, toSwitchOutcomes } from '../../../traffic/switch-checks.ts';
+
+interface SwitchChecker {
+  observe(): Promise<SwitchObservation>;
+  checkSetup(): Promise<readonly CheckOutcome[]>;
+}
+
+const createNameChecker = (config: NameSwitch, { app, read }: CheckContext, key: string): SwitchChecker => ({
+  observe: async () => {
+    const { hostedZoneId, record } = config;
+    const ifMissing = {
+      what: `there is no hosted zone ${hostedZoneId} in Route 53`,
+      fix: `correct ${key}.hostedZoneId in muster.yaml`,
+    };
+    const sets = await readAllRecordSets(hostedZoneId, record, (input) =>
+      read({
+        action: 'route53:ListResourceRecordSets',
+        region: ROUTE_53_REGION,
+        input: { ...input },
+        schema: RecordSetsPage,
+        ifMissing,
+      }),
+    );
+    return evaluateNameRecord(config, sets, app);
+  },
+  checkSetup: async () => {
+    const fix =
+      'give each region a private zone in which that name leads to its own database, and remove the switch. Accelerated recovery is only for public zones';
+    return app.home === ROUTE_53_REGION
+      ? [warn(`api-at-home ${config.name}`, formatLostApiWarning(config, app.home), fix)]
+      : [];
+  },
+});
+
+const CHECKERS: HandlersByKind<SwitchConfig, 'kind', SwitchChecker, [context: CheckContext, key: string]> = {
+  'route53-name': createNameChecker,
+  function: (config, context, key) => ({
+    observe: () => readFunctionSwitch(context, config.function, config.name, `${key}.function`),
+    checkSetup: () => checkSwitchFunctions(context, config.function, `${key}.function`),
+  }),
+};
+
+function evaluateSwitch(
+  { app, appName, isIntendedInStandby }: CheckContext,
+  config: SwitchConfig,
+  observation: SwitchObservation,
+): readonly CheckOutcome[] {
+  const subject = `the switch ${config.name}`;
+  const outcomes = toSwitchOutcomes(subject, observation);
+  const side = isIntendedInStandby === true ? 'standby' : 'home';
+  if (leadsOnlyTo(observation, app[side]) || (observation.problems ?? []).length > 0) return outcomes;
+  // Doctor has no ledger, so the application may rightly be in the standby.
+  const report = isIntendedInStandby === undefined && leadsOnlyTo(observation, app.standby) ? warn : fail;
+  const what = `${subject} leads to ${formatLeadsTo(observation)}, and ${appName} belongs in ${app[side]}`;
+  const fix = `if \`/dr status ${appName}\` shows it there too: ${getSwitchRunbook(config, app, side).commands[0]}`;
+  return [...outcomes, report(`leads-to ${config.name} ${observation.leadsTo.join()}`, what, fix)];
+}
+
+export const switchesCheck: ReadinessCheck = {
+  id: 'switches',
+  title: 'The switches that follow the writer',
+  why: 'A move pauses at a switch that Muster cannot set, after the writer has moved. One that leads elsewhere sends the application to the wrong region.',
+  run: (context) =>
+    checkEach([...(context.app.switches ?? []).entries()], ([index, config]) => {
+      const { observe, checkSetup } = dispatchByKind(CHECKERS, 'kind', config, context, `switches.${index}`);
+      return checkEach([async () => evaluateSwitch(context, config, await observe()), checkSetup], (check) => check());
+    }),
+};

@@ -1,0 +1,114 @@
+import type { PendingChange } from '../../../core/aws/changes.ts';
+import { isWriterMove } from '../../../core/data/kinds.ts';
+import { findSwitchFault, formatLeadsTo, leadsOnlyTo } from '../../../core/drivers/switch-state.ts';
+import { getSwitchKind } from '../../../core/drivers/switches.ts';
+import { getElapsed_s } from '../../../core/engine/format/text.ts';
+import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepId } from '../../../core/engine/steps.ts';
+import { getLastDecisionTime, secondsSince } from '../../../core/engine/waiting.ts';
+import { setSwitches as definition } from '../../../core/steps/set-switches/definition.ts';
+import { createSwitchChange, getSwitchStepOptions, isSetStillPending } from '../../drivers/switch-change.ts';
+import { getSwitchDriver, observeSwitches, type SwitchReading } from '../../drivers/switches.ts';
+import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+
+const ID = definition.id;
+const TIME_LIMIT_S = 10 * 60;
+/** Route 53 accepts five calls a second from an account, and a team pays for each call of its function. */
+const POLL_INTERVAL_S = 5;
+
+/** Sets each switch, sees it, and waits until its old answer has expired. */
+export const setSwitches: Step<readonly SwitchReading[], PendingChange> = {
+  definition,
+  getTimeLimit_s: (_, operation) => TIME_LIMIT_S + getWaitForSteps_s(operation),
+  delaysUsers: () => true,
+  atLimit: 'pause',
+  pollsWhilePaused: true,
+  observe: async ({ app, operation }) =>
+    areEarlierStepsDone(operation) ? observeSwitches(app, getSwitchStepOptions(app)) : [],
+  listEventsToRecord: (readings, { operation }) =>
+    readings.flatMap(({ config: { name }, result }): NewEvent[] => {
+      const isSet = result.ok && leadsOnlyTo(result.value, operation.plan.to);
+      if (!result.ok || isSet === (findSetSince(operation, name) !== undefined)) return [];
+      return [{ type: 'step-noted', by: `step:${ID}`, data: { step: ID, note: { kind: 'switch-seen', name, isSet } } }];
+    }),
+  decide: (readings, context) => {
+    const { operation, state } = context;
+    if (readings.length === 0)
+      return {
+        do: 'wait',
+        why: `${operation.plan.to} is not ready for its users yet`,
+        waitsForStep: true,
+        ignoresTimeLimit: true,
+      };
+    const decisions = readings.flatMap((reading) => decideSwitch(reading, context) ?? []);
+    // One switch that needs people does not hold up the others.
+    const changes = decisions.flatMap((decision) => (decision.do === 'change' ? decision.changes : []));
+    if (changes.length > 0) return { do: 'change', changes };
+    const faults = decisions.flatMap((decision) => (decision.do === 'pause' ? decision.why : []));
+    if (faults.length > 0) return { do: 'pause', why: `${faults.join('; ')}. Then choose Retry` };
+    const waits = decisions.filter((decision) => decision.do === 'wait');
+    const longestWait = waits.find(({ waitsFor }) => waitsFor !== undefined) ?? waits[0];
+    if (longestWait !== undefined) return longestWait;
+    const detail = readings.map(({ config }) => `${config.name} leads to ${operation.plan.to}`).join('; ');
+    return { do: 'done', outcome: (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted', detail };
+  },
+  perform: (change) => change.apply(),
+};
+
+/** Returns what one switch needs, or undefined if it is set and has settled. */
+function decideSwitch(
+  { config, result }: SwitchReading,
+  { app, operation, state, now_ms }: StepContext,
+): Decision<PendingChange> | undefined {
+  const { name } = config;
+  const wait = (why: string): Decision<PendingChange> => ({ do: 'wait', why, every_s: POLL_INTERVAL_S });
+  if (!result.ok) {
+    const { kind, text } = result.failure;
+    const why = `Muster cannot read the switch ${name} (${text})`;
+    if (kind === 'refused') return { do: 'pause', why: `${why}: correct that` };
+    if (kind === 'throttled' || !getSwitchKind(config).needsRoute53) return wait(why);
+    // Nothing else can move the name, so Muster asks for as long as it takes.
+    const apiWhy = `the Route 53 API does not answer (${text}), and the switch ${name} needs it. Muster tries again`;
+    const every_s = secondsSince(state?.startedAt, now_ms) < 60 ? POLL_INTERVAL_S : 60;
+    return { do: 'wait', why: apiWhy, every_s, ignoresTimeLimit: true, waitsFor: 'route53-api' };
+  }
+  const observation = result.value;
+  if (leadsOnlyTo(observation, operation.plan.to)) {
+    const { settle_s = 0 } = observation;
+    const setSince = findSetSince(operation, name);
+    const hasSettled = (setSince === undefined ? 0 : secondsSince(setSince, now_ms)) >= settle_s;
+    return hasSettled ? undefined : wait(`the switch ${name} is set, and its old answer may live for ${settle_s} s`);
+  }
+  const fault = findSwitchFault(observation);
+  if (fault !== undefined) return { do: 'pause', why: `Muster does not overwrite the switch ${name}. ${fault}` };
+  const setAt = state?.acts.findLast(({ change }) => change?.resource.name === name)?.at;
+  if (
+    setAt !== undefined &&
+    setAt >= getLastDecisionTime(operation, state) &&
+    isSetStillPending(secondsSince(setAt, now_ms))
+  )
+    return wait(`the switch ${name} still leads to ${formatLeadsTo(observation)}`);
+  const pendingChange = createSwitchChange(getSwitchDriver(config, app), name, observation, app);
+  return { do: 'change', changes: [{ action: pendingChange, act: pendingChange.act, change: pendingChange.change }] };
+}
+
+/** Returns since when every observation has shown the switch set, or undefined if the newest did not. */
+function findSetSince({ notes }: Operation, name: string): string | undefined {
+  const newest = notes.findLast(({ note }) => note.kind === 'switch-seen' && note.name === name);
+  return newest?.note.kind === 'switch-seen' && newest.note.isSet ? newest.at : undefined;
+}
+
+/** Without a database, the switches move just before the users. A failback has done these steps, and stops writes afterwards. */
+function listEarlierSteps({ plan }: Operation): readonly StepId[] {
+  return isWriterMove(plan) || plan.kind !== 'promote' ? [] : ['own-capacity', 'scale-out', 'stop-writes'];
+}
+
+const areEarlierStepsDone = (operation: Operation): boolean =>
+  listEarlierSteps(operation).every((id) => operation.steps.get(id)?.status === 'done');
+
+function getWaitForSteps_s(operation: Operation): number {
+  const startedAt = operation.steps.get(ID)?.startedAt;
+  const endTimes = listEarlierSteps(operation).flatMap((id) => operation.steps.get(id)?.endedAt ?? []);
+  return startedAt === undefined ? 0 : Math.max(0, ...endTimes.map((endedAt) => getElapsed_s(startedAt, endedAt)));
+}
