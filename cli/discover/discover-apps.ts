@@ -1,5 +1,6 @@
 import { isWildcardName } from '../../core/aws/alias.ts';
 import { groupBy } from '../../core/base/group-by.ts';
+import { listAcceleratorApps, preferAccelerators } from './accelerators.ts';
 import { attachGatewayWorkloads, findAppsWithoutRecord } from './apps-without-record.ts';
 import { findBalancersByHost, listTargetGroupArnsBehind } from './balancers.ts';
 import {
@@ -52,7 +53,10 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
     return [createAppFromNames({ names, targetGroupArns }, gatewayBalancerArns[0], notes, inventory)];
   });
   const apps = attachGatewayWorkloads(
-    [...appsWithRecord, ...listGatewayAppsWithoutRecord(inventory, new Set(namesByHomeHost.keys()))],
+    [
+      ...preferAccelerators(listAcceleratorApps(inventory), appsWithRecord),
+      ...listGatewayAppsWithoutRecord(inventory, new Set(namesByHomeHost.keys())),
+    ],
     inventory,
   );
   return [...apps, ...findAppsWithoutRecord(inventory, apps)];

@@ -26,6 +26,8 @@ export interface TrafficDraft {
   /** The TTL of a CNAME. Undefined for an alias. */
   readonly ttl_s?: number | undefined;
   readonly strategyDraft: StrategyDraft;
+  /** Set if Global Accelerator moves the users. Then nothing about zones and records applies. */
+  readonly accelerator?: { readonly host: string; readonly home: string; readonly standby: string };
 }
 export interface DnsTarget {
   readonly target: string;

@@ -2,6 +2,7 @@ import type { CacheConfig } from '../../core/base/config/cache.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
 import { getStoreName } from '../../core/base/config/data-rules.ts';
 import { groupBy } from '../../core/base/group-by.ts';
+import type { NameSwitch } from '../../core/drivers/route53-name.ts';
 import { findTargetGroupsByArn, sortTargetGroupsPublicFirst } from './balancers.ts';
 import { findBalancerBehind } from './chains.ts';
 import { type DatabaseDraft, findDatabase, listDatabaseNotes } from './database.ts';
@@ -12,12 +13,14 @@ import { indexBy } from './lookup.ts';
 import { claimUniqueName, listWordPrefixes, toConfigKey, toNameStem } from './names.ts';
 import { type Listing, type SearchResult, toSearchResult } from './search-result.ts';
 import { claimServices, draftServices, type ServiceDraft } from './services.ts';
+import { draftSwitches } from './switches.ts';
 import { classifyWorkers, formatWorker, type WorkerPair } from './workers.ts';
 
 /** One application as far as the sources show it: what they do not show is `not seen`, never left out. */
 export interface ApplicationDraft {
   readonly name: string;
   readonly database: SearchResult<DatabaseDraft>;
+  readonly switches: readonly NameSwitch[];
   readonly services: Listing<ServiceDraft>;
   readonly unclaimedServices: readonly string[];
   readonly workers: readonly WorkerDraft[];
@@ -92,6 +95,7 @@ function draftApplication(
   return {
     name,
     database,
+    switches: draftSwitches(database, inventory),
     services,
     workers: draftWorkers(nameStems, inventory, context),
     stores: context.storesByApp.get(app) ?? [],

@@ -36,19 +36,21 @@ export const listCloudFrontSiteNames = (inventory: Inventory, record: string): r
     listNamesOfEdge(inventory, edge),
   );
 
-/** Returns a note for each distribution and accelerator. `movedNames` has the drafted names and those that follow them. */
+/** Returns a note for each distribution and accelerator. `movedNames` has the drafted names, those that follow them, and drafted accelerators. */
 export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<string>): readonly string[] {
-  return listEdges(inventory).map((edge) => {
-    const names = listNamesOfEdge(inventory, edge);
-    const service = edge.kind === 'accelerator' ? 'Global Accelerator' : 'CloudFront';
-    const subject =
-      names.length === 0
-        ? `${service} ${edge.host} receives users`
-        : `${formatNameList(names)} ${names.length === 1 ? 'leads' : 'lead'} to ${service} (${edge.host})`;
-    if (edge.kind === 'accelerator')
-      return `${subject}, which Muster does not support: it fails over by itself and ignores a traffic dial of 0, so Muster cannot hold users back. As traffic.record, a promote would replace the accelerator's alias by a load balancer. Lead the name to the load balancers first (docs/reference/limits.md#what-is-not-supported)`;
-    return `${subject}${formatOriginAdvice(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;
-  });
+  return listEdges(inventory)
+    .filter(({ kind, host }) => kind !== 'accelerator' || !movedNames.has(host))
+    .map((edge) => {
+      const names = listNamesOfEdge(inventory, edge);
+      const service = edge.kind === 'accelerator' ? 'Global Accelerator' : 'CloudFront';
+      const subject =
+        names.length === 0
+          ? `${service} ${edge.host} receives users`
+          : `${formatNameList(names)} ${names.length === 1 ? 'leads' : 'lead'} to ${service} (${edge.host})`;
+      if (edge.kind === 'accelerator')
+        return `${subject}, and no listener of it was seen with an endpoint group in both regions. Only Terraform state shows those. Write traffic.strategy: accelerator (docs/start/traffic.md#the-traffic-strategy-accelerator). With another strategy, a promote would replace the accelerator's alias by a load balancer`;
+      return `${subject}${formatOriginAdvice(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;
+    });
 }
 
 function formatOriginAdvice({ origins, hasOriginGroup }: EdgeService, isMoved: (host: string) => boolean): string {

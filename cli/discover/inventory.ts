@@ -23,6 +23,8 @@ export interface Inventory {
   readonly caches: Listing<CacheConfig>;
   /** Only Terraform state has them. Without it they are known by the records that lead to them. */
   readonly edges?: readonly EdgeService[];
+  /** The host names of databases and proxies in any region. Only Terraform state gives them. */
+  readonly databaseHosts?: readonly string[];
   /** What Muster cannot move, and is global or in no known region. */
   readonly unmovedResources?: readonly UnmovedResource[];
   /** Notes about the sources themselves. */
@@ -155,6 +157,15 @@ export interface EdgeService {
   /** Host names. */
   readonly origins: readonly string[];
   readonly hasOriginGroup: boolean;
+  /** Of a standard accelerator whose groups were read. Those of a listener on port 443 come first. */
+  readonly endpointGroups?: readonly EndpointGroup[];
+}
+export interface EndpointGroup {
+  readonly arn: string;
+  readonly region: string;
+  readonly listenerArn: string;
+  /** ARNs of load balancers, and ids of anything else. */
+  readonly endpointIds: readonly string[];
 }
 export interface UnmovedResource {
   readonly kind: UnmovedKind;
@@ -278,6 +289,7 @@ export function mergeInventories(fromAws: Inventory, fromState: Inventory): Inve
     stores: merge(fromAws.stores, fromState.stores, (each) => `${each.kind} ${getStoreName(each)}`),
     caches: merge(fromAws.caches, fromState.caches, (each) => each.globalDatastore),
     edges: fromState.edges ?? [],
+    databaseHosts: fromState.databaseHosts ?? [],
     unmovedResources: fromState.unmovedResources ?? [],
     notes: [...fromAws.notes, ...fromState.notes, ...(isOtherAccount ? [otherAccountNote] : [])],
   };

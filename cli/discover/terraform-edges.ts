@@ -1,6 +1,7 @@
 import { asString } from '../../core/base/json.ts';
 import {
   asBlocks,
+  asNumber,
   asStrings,
   dedupeNonEmpty,
   getBalancerArn,
@@ -8,6 +9,7 @@ import {
   type ListAttributesOfType,
   type TerraformAttributes,
 } from './attributes.ts';
+import type { EndpointGroup } from './inventory.ts';
 import { type ApiGatewayDomain, type EdgeService, normalizeHostName } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
@@ -30,8 +32,27 @@ export const listTerraformEdges = (listByType: ListAttributesOfType): readonly E
     aliases: [],
     origins: [],
     hasOriginGroup: false,
+    endpointGroups: listEndpointGroups(getResourceArn(attributes), listByType),
   })),
 ];
+
+function listEndpointGroups(acceleratorArn: string, listByType: ListAttributesOfType): readonly EndpointGroup[] {
+  const hasHttpsPort = (range: TerraformAttributes): boolean =>
+    asNumber(range['from_port']) <= 443 && asNumber(range['to_port']) >= 443;
+  const httpsListenerArns = listByType('aws_globalaccelerator_listener')
+    .filter((attributes) => asBlocks(attributes['port_range']).some(hasHttpsPort))
+    .map(getResourceArn);
+  const getRank = ({ listenerArn }: EndpointGroup): number => Number(!httpsListenerArns.includes(listenerArn));
+  return listByType('aws_globalaccelerator_endpoint_group')
+    .map((attributes) => ({
+      arn: getResourceArn(attributes),
+      region: asString(attributes['endpoint_group_region']),
+      listenerArn: getResourceArn(attributes).replace(/\/endpoint-group\/.*/, ''),
+      endpointIds: asBlocks(attributes['endpoint_configuration']).map((each) => asString(each['endpoint_id'])),
+    }))
+    .filter(({ arn }) => arn.startsWith(`${acceleratorArn}/`))
+    .toSorted((a, b) => getRank(a) - getRank(b));
+}
 
 /**
  * Returns the regional custom domains of REST and HTTP APIs. Mappings and integrations have no ARN and may have no

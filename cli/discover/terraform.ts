@@ -14,6 +14,7 @@ import { listTerraformCaches } from './caches.ts';
 import { type ArcCluster, type Inventory, normalizeHostName, normalizeRdsId } from './inventory.ts';
 import { toPartialListing } from './search-result.ts';
 import { readTerraformStateFile, type TerraformResource, type TerraformState } from './state-file.ts';
+import { listTerraformDatabaseHosts } from './switches.ts';
 import { listTerraformEdges } from './terraform-edges.ts';
 import { indexResourcesByType, listUnmovedTerraformResources, toTerraformRegionInventory } from './terraform-region.ts';
 import { listTerraformStores } from './terraform-stores.ts';
@@ -74,6 +75,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
     stores: toPartialListing(listTerraformStores(resources, { home, standby })),
     caches: toPartialListing(listTerraformCaches(resources, { home, standby })),
     edges: listTerraformEdges(listByType),
+    databaseHosts: listTerraformDatabaseHosts(listByType),
     unmovedResources: listUnmovedTerraformResources(resources.filter((resource) => resource.region === undefined)),
     notes: [
       ...states.flatMap((state) => state.notes),

@@ -78,7 +78,7 @@ export const UNMOVED_TYPES = {
   aws_s3control_multi_region_access_point: defineType(
     'S3 Multi-Region Access Point',
     'id',
-    'Muster does not change its routes, so switch an active-passive one yourself',
+    'to move an active-passive one, add a switch with examples/drivers/s3-access-point.mjs',
   ),
   aws_eks_cluster: defineType(
     'EKS cluster',

@@ -26,18 +26,20 @@ export function renderPaging({ account, standby }: Inventory, callerArn = 'arn:a
 
 /** A drill writes and deletes its test record, so the name is proposed only where the zone was seen not to have it. */
 export function renderDrill(
-  { traffic: { record, zoneId } }: ApplicationDraft,
+  { traffic: { record, zoneId, accelerator } }: ApplicationDraft,
   { zones }: Inventory,
   healthUrl: string | undefined,
 ): string[] {
   if (record.kind !== 'known' || healthUrl === undefined) return [];
   const name = `${TEST_RECORD_PREFIX}${record.value.replace(/^\*\./, '')}`;
   const usedTestNames = zones.items.find(({ id }) => zoneId.kind === 'known' && id === zoneId.value)?.testRecordNames;
-  return [
-    '    drill:',
+  const recordLine =
     usedTestNames === undefined || usedTestNames.includes(name)
       ? `      # record: ... # CHECK: name a spare name of the zone; ${name} ${usedTestNames === undefined ? 'may be' : 'is'} in use`
-      : `      record: ${toYamlScalar(name)} # CHECK: a spare name, which leads to the standby during a drill`,
+      : `      record: ${toYamlScalar(name)} # CHECK: a spare name, which leads to the standby during a drill`;
+  return [
+    '    drill:',
+    ...(accelerator === undefined ? [recordLine] : []),
     '      smokeTests:',
     `        - { kind: http, name: health, url: ${toYamlScalar(healthUrl)} } # CHECK: a drill sends it to the standby`,
   ];

@@ -2,6 +2,7 @@ import { hasSharedAddresses } from '../../core/aws/alias.ts';
 import { parseFlagPath } from '../../core/aws/flag-path.ts';
 import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
 import type { RegionPair } from '../usage.ts';
+import { renderAcceleratorTraffic } from './accelerators.ts';
 import { listRegionalNames } from './chains.ts';
 import type { TrafficDraft } from './discovered-app.ts';
 import type { Inventory } from './inventory.ts';
@@ -19,6 +20,7 @@ import {
 const listZoneIds = memoize(({ zones }: Inventory) => new Set(zones.items.map((item) => item.id)));
 
 export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory: Inventory): string[] {
+  if (traffic.accelerator !== undefined) return renderAcceleratorTraffic(traffic, traffic.accelerator, pair);
   const { dependentNames = [], strategyDraft } = traffic;
   const strategyLines = dispatchByKind(STRATEGY_LINE_RENDERERS, 'strategy', strategyDraft, traffic, pair, inventory);
   const isHomeApiGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);

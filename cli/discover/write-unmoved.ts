@@ -31,9 +31,15 @@ export function listUnmovedAndUnclaimedNotes(
     ...(regionalNames.length === 0
       ? []
       : [`a region's own name is not moved, and these count as such: ${formatNameList(regionalNames)}`]),
-    ...listEdgeNotes(inventory, new Set(movedNames)),
+    ...listEdgeNotes(
+      inventory,
+      new Set([...movedNames, ...drafts.flatMap(({ traffic }) => traffic.accelerator?.host ?? [])]),
+    ),
     ...listPrivateNameNotes(inventory),
-    ...listDataNameNotes(inventory),
+    ...listDataNameNotes(
+      inventory,
+      drafts.flatMap(({ switches }) => switches.map(({ record }) => record)),
+    ),
     ...listUnmovedNotes(inventory),
     ...listWorkerNotes(inventory, new Set(drafts.flatMap((draft) => draft.workers.map((worker) => worker.home)))),
   ];

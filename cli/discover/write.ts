@@ -6,6 +6,7 @@ import type { RegionPair } from '../usage.ts';
 import type { ApplicationDraft } from './draft.ts';
 import type { Inventory } from './inventory.ts';
 import type { FailedRead } from './reader.ts';
+import { renderSwitches } from './switches.ts';
 import { formatUnmovedDatabases } from './unmoved.ts';
 import {
   renderApplicationAccount,
@@ -213,6 +214,7 @@ function renderApplication(
     ...renderApplicationAccount(draft, inventory.account),
     ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory), answers.writesThrough?.get(draft.name)),
     ...(answers.replacedStandbys?.includes(draft.name) ? ['      replaceStandby: true'] : []),
+    ...renderSwitches(draft.switches, pair),
     ...renderDataStores(draft),
     ...renderServices(draft, pair),
     ...draft.workers.flatMap(renderWorker),
@@ -261,6 +263,15 @@ function renderVerify(draft: ApplicationDraft): string[] {
     ...(isHomeApiGateway
       ? ["      # regionHeader: x-region # API Gateway's addresses do not tell the region: let the application name it"]
       : []),
+    ...(traffic.accelerator === undefined
+      ? []
+      : [
+          renderFillIn(
+            'regionHeader',
+            "the response header in which the application names its region, such as x-region: the accelerator's addresses do not tell it",
+            6,
+          ),
+        ]),
     '      resolvers: [1.1.1.1, 8.8.8.8]',
   ];
 }

@@ -165,7 +165,10 @@ describe('what receives users outside the regions', () => {
   });
 
   test.each([
-    ['a1.awsglobalaccelerator.com', /app\.desk\.example leads to Global Accelerator.*dial of 0.*would replace/],
+    [
+      'a1.awsglobalaccelerator.com',
+      /app\.desk\.example leads to Global Accelerator.*strategy: accelerator.*would replace/,
+    ],
     ['d2.cloudfront.net', /app\.desk\.example leads to CloudFront.*origins were not read/],
   ])("a certificate's name that leads to %s is not drafted", async (edge, note) => {
     const { open, notes } = await draft(...DESK, ...certified('app.desk.example'), alias('app', edge));

@@ -1,0 +1,81 @@
+import { describe, expect, test } from 'vitest';
+import type { TrafficObserved } from '../../../core/aws/topology.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import { evaluateEndpointGroups } from '../../../core/drivers/accelerator.ts';
+import { evaluateNameRecord } from '../../../core/drivers/route53-name.ts';
+import { findSwitchFault } from '../../../core/drivers/switch-state.ts';
+import { combineWithSwitch } from '../../../core/traffic/driver-routing.ts';
+import { DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
+
+const REGIONS = { home: 'us-east-1', standby: 'us-west-2' };
+const { home: HOME, standby: STANDBY } = REGIONS;
+
+test.each<[TrafficObserved['answer'], string[] | undefined, object | undefined]>([
+  ['standby', [STANDBY], { answer: 'standby' }],
+  ['standby', [HOME, STANDBY], { answer: 'mixed' }],
+  ['standby', [HOME], { answer: 'standby', isAgainstSwitch: true }],
+  ['home', [STANDBY], { answer: 'home', isAgainstSwitch: true }],
+  ['standby', undefined, { answer: 'standby', isIncomplete: true }],
+  ['neither', [STANDBY], { answer: 'standby', isIncomplete: true }],
+  ['neither', [], { answer: 'neither' }],
+  ['neither', undefined, undefined],
+])('the header says %s, and the switch leads to %j', (answer, leadsTo, expected) => {
+  const combined = combineWithSwitch(
+    known({ answer, addresses: [] }),
+    leadsTo ? known({ leadsTo }) : unknown('silent'),
+    REGIONS,
+  );
+  expect(combined.known ? combined.value : undefined).toEqual(expected && { addresses: [], ...expected });
+});
+
+describe('endpoint groups', () => {
+  const group = (EndpointGroupRegion: string, TrafficDialPercentage: number, Weight = 1) => ({
+    EndpointGroupRegion,
+    TrafficDialPercentage,
+    EndpointDescriptions: [{ Weight }],
+  });
+
+  test('lead to each region whose dial is above 0', () => {
+    expect(evaluateEndpointGroups({ home: group(HOME, 100), standby: group(STANDBY, 5) }, REGIONS)).toEqual({
+      leadsTo: [HOME, STANDBY],
+      setting: 'dial 100 in us-east-1, dial 5 in us-west-2',
+      problems: [],
+    });
+  });
+  test('that are exchanged are not set', () => {
+    const observed = evaluateEndpointGroups({ home: group(STANDBY, 0), standby: group(HOME, 100) }, REGIONS);
+    expect(findSwitchFault(observed)).toContain('correct traffic.endpointGroups');
+  });
+  test('without a weighted endpoint have a problem that keeps no user at home', () => {
+    const observed = evaluateEndpointGroups({ home: group(HOME, 100, 0), standby: group(STANDBY, 0) }, REGIONS);
+    expect([observed.problems, findSwitchFault(observed)]).toEqual([
+      [expect.stringContaining('weight above 0')],
+      undefined,
+    ]);
+  });
+});
+
+describe('a name', () => {
+  const cname = (Value: string, more = {}) => ({ Type: 'CNAME', TTL: 30, ResourceRecords: [{ Value }], ...more });
+
+  test.each([
+    [30, []],
+    [300, [expect.stringContaining('TTL of 300 s')]],
+  ])('with a TTL of %i s settles a minute after it', (TTL, warnings) => {
+    const set = cname(`${DATABASE_NAME.standby.toUpperCase()}.`, { TTL });
+    expect(evaluateNameRecord(DATABASE_NAME, [set], REGIONS)).toEqual({
+      leadsTo: [STANDBY],
+      settle_s: TTL + 60,
+      warnings,
+    });
+  });
+  test.each([
+    ['has no record', []],
+    ['is an alias', [{ Type: 'CNAME', AliasTarget: { DNSName: DATABASE_NAME.home } }]],
+    ['has a routing policy', [cname(DATABASE_NAME.home, { SetIdentifier: 'a', Weight: 1 })]],
+    ['is an A record', [cname('192.0.2.1', { Type: 'A' })]],
+    ['leads to other.example.com', [cname('other.example.com')]],
+  ])('that %s is not overwritten', (why, sets) => {
+    expect(findSwitchFault(evaluateNameRecord(DATABASE_NAME, sets, REGIONS))).toContain(why);
+  });
+});

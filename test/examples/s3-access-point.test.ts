@@ -1,0 +1,96 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { createSwitchObservationFormat, parseDriverAnswer } from '../../core/drivers/answers.ts';
+import type { SwitchAnswer } from '../../core/drivers/protocol.ts';
+import { type Call, fakeAws, no } from '../lambdas/aws.ts';
+
+const EXAMPLE_URL = new URL('../../examples/drivers/s3-access-point.mjs', import.meta.url).href;
+const { handler } = (await import(EXAMPLE_URL)) as { handler(event: object): Promise<SwitchAnswer> };
+
+const [HOME, STANDBY] = ['us-east-1', 'us-west-2'];
+const Mrap = 'arn:aws:s3::111122223333:accesspoint/mfzwi23gnjvgw.mrap';
+const OBSERVE = { version: 1, do: 'observe', application: 'shop', name: 'uploads', regions: [HOME, STANDBY] };
+const SET = { version: 1, do: 'set', application: 'shop', name: 'uploads', from: HOME, to: STANDBY };
+const toRoutes = (dials: Record<string, number>) => ({
+  Routes: Object.entries(dials).map(([Region, TrafficDialPercentage]) => ({ Region, TrafficDialPercentage })),
+});
+const silence = (): Error => Object.assign(new Error('Request aborted'), { name: 'AbortError' });
+const listRegions = (calls: readonly Call[]): string[] => calls.map(({ region }) => region);
+
+beforeEach(() => {
+  vi.stubEnv('ACCESS_POINT_ARN', Mrap);
+  vi.stubEnv('MAY_SET', 'yes');
+  vi.stubEnv('AWS_REGION', STANDBY);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
+
+test.each([
+  [
+    { [HOME]: 100, [STANDBY]: 0 },
+    { leadsTo: [HOME], settle_s: 120, warnings: [] },
+  ],
+  [{ [STANDBY]: 100, [HOME]: 100 }, { leadsTo: [HOME, STANDBY] }],
+  [
+    { [HOME]: 0, [STANDBY]: 100, 'eu-west-1': 100 },
+    { leadsTo: [STANDBY], warnings: [expect.stringContaining('eu-west-1')] },
+  ],
+  [{ [HOME]: 100 }, { leadsTo: [], problems: [expect.stringContaining(`no bucket in ${STANDBY}`)] }],
+])('Muster understands the observation of the routes %j', async (dials, value) => {
+  fakeAws({ GetMultiRegionAccessPointRoutes: toRoutes(dials) });
+  const response = { body: JSON.stringify(await handler(OBSERVE)), hasThrown: false };
+  expect(parseDriverAnswer('f', response, createSwitchObservationFormat([HOME, STANDBY]))).toMatchObject({
+    ok: true,
+    value,
+  });
+});
+
+test('one call sets both regions', async () => {
+  const calls = fakeAws({ SubmitMultiRegionAccessPointRoutes: {} });
+  expect(await handler(SET)).toEqual({});
+  const RouteUpdates = toRoutes({ [STANDBY]: 100, [HOME]: 0 }).Routes;
+  expect(calls).toMatchObject([{ region: STANDBY, input: { AccountId: '111122223333', Mrap, RouteUpdates } }]);
+});
+
+test('after a silence it tries the next of the five regions, and the one that is left last', async () => {
+  const calls = fakeAws({ SubmitMultiRegionAccessPointRoutes: () => Promise.reject(silence()) });
+  expect(await handler(SET)).toMatchObject({ error: { kind: 'silent' } });
+  expect(listRegions(calls)).toEqual([STANDBY, 'eu-west-1', 'ap-southeast-2', 'ap-northeast-1', HOME]);
+});
+
+test('a function outside those regions stops at the first that answers', async () => {
+  vi.stubEnv('AWS_REGION', 'eu-central-1');
+  const routes = toRoutes({ 'eu-west-1': 100, 'eu-central-1': 0 });
+  const calls = fakeAws({
+    GetMultiRegionAccessPointRoutes: (_: object, { region }: Call) =>
+      region === HOME ? Promise.reject(silence()) : routes,
+  });
+  expect(await handler({ ...OBSERVE, regions: ['eu-west-1', 'eu-central-1'] })).toMatchObject({
+    leadsTo: ['eu-west-1'],
+  });
+  expect(listRegions(calls)).toEqual([HOME, STANDBY]);
+});
+
+test.each([
+  ['at once', [], 'refused'],
+  ['after a silence, whose call may have had its effect', [STANDBY], 'failing'],
+])('a refusal %s ends the tries', async (_, silentRegions: string[], kind) => {
+  const calls = fakeAws({
+    SubmitMultiRegionAccessPointRoutes: (_input: object, { region }: Call) =>
+      silentRegions.includes(region) ? Promise.reject(silence()) : no('AccessDenied'),
+  });
+  expect(await handler(SET)).toMatchObject({ error: { kind, detail: expect.stringContaining('AccessDenied') } });
+  expect(calls).toHaveLength(silentRegions.length + 1);
+});
+
+test.each([
+  ['a set that comes too late', { ...SET, notAfter: '2020-01-01T00:00:00Z' }, {}, 'silent'],
+  ['a set at the function that observes', SET, { MAY_SET: '' }, 'refused'],
+  ['an access point by its name', OBSERVE, { ACCESS_POINT_ARN: 'uploads' }, 'refused'],
+  ['a newer event', { ...OBSERVE, version: 2 }, {}, 'refused'],
+])('%s calls nothing', async (_, event, environment, kind) => {
+  for (const [name, value] of Object.entries<string>(environment)) vi.stubEnv(name, value);
+  const calls = fakeAws({});
+  expect([await handler(event), calls]).toMatchObject([{ error: { kind } }, []]);
+});
