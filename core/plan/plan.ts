@@ -186,7 +186,7 @@ export function planPromoteMethod(
   const lossyStores = databaseDecision.forced
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
-  const whyCrossRegionWrites = rules.findCrossRegionWriteRisk(topology.database) ?? findSwitchWriteRisk(app); 
+  const whyCrossRegionWrites = rules.findCrossRegionWriteRisk(topology.database) ?? findSwitchWriteRisk(app);
   const plannedLoad = topology.draftLoad ?? planLoad(app, topology.loadSamples, getSourceLoad(app, topology, 'home'));
   const load = { ...plannedLoad, grown: plannedLoad.grown.filter(({ service }) => !missingServices.includes(service)) };
   const loadNotices = listLoadNotices(load);

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Random } from '../../simulator/random.ts';
-import { getTrafficKind } from '../world/kinds/traffic.ts';
+import { needsRoute53 } from '../world/kinds/traffic.ts';
 import { pick, repeat } from './lots.ts';
 import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } from './run.ts';
 
@@ -21,6 +21,7 @@ export const PARTIAL_OUTAGE_SETTINGS: readonly string[] = [
   'replica',
   'needsWriter',
   'armed',
+  'trafficDriver',
 ];
 
 const repeatNone = (count: number): undefined[] => repeat(count, () => undefined);
@@ -77,11 +78,11 @@ export function drawPartialOutage(random: Random, fits: (what: string) => boolea
 export const isPartialOutage = ({ acts }: Run): boolean => acts.some(({ waitsOut }) => waitsOut);
 
 /** Returns whether the standby is well and users can be moved. Only the drawn faults decide that, never what Muster did. */
-export function canMoveHelp({ acts }: Run, { traffic }: ApplicationConfig): boolean {
+export function canMoveHelp({ acts }: Run, app: ApplicationConfig): boolean {
   const obstacles = [
     ...STANDBY_FAULTS,
     'certificate-expired',
-    ...(getTrafficKind(traffic).needsRoute53 ? ['route-53-silent', 'home-apis-silent'] : []),
+    ...(needsRoute53(app) ? ['route-53-silent', 'home-apis-silent'] : []),
   ];
   return !acts.some(({ troubles }) => troubles.some(({ what }) => obstacles.includes(what)));
 }

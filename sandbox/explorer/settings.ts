@@ -25,6 +25,7 @@ import type { World } from '../world/world.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 import { createNeighbour } from './neighbour.ts';
 import { OWN_ANSWERS, OWN_STEP_SETS, SHAPES, STORES } from './setting-values.ts';
+import { SWITCH_SETTINGS } from './switch-settings.ts';
 
 export type SettingValue = string | boolean;
 
@@ -337,6 +338,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
       !['one-region', 'both'].includes(`${setup['store']}`),
     configure: withBothRegions,
   }),
+  ...SWITCH_SETTINGS,
 };
 
 /** Returns whether a bucket's objects arrive late or never, so that a move may rightly pause for them. */

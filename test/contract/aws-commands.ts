@@ -9,6 +9,7 @@ import * as loadBalancing from '@aws-sdk/client-elastic-load-balancing-v2';
 import * as elastiCache from '@aws-sdk/client-elasticache';
 import * as eventBridge from '@aws-sdk/client-eventbridge';
 import * as fis from '@aws-sdk/client-fis';
+import * as globalAccelerator from '@aws-sdk/client-global-accelerator';
 import * as kms from '@aws-sdk/client-kms';
 import * as lambda from '@aws-sdk/client-lambda';
 import * as rds from '@aws-sdk/client-rds';
@@ -32,6 +33,7 @@ const CLIENTS: Readonly<Record<string, object>> = {
   elasticache: elastiCache,
   elbv2: loadBalancing,
   events: eventBridge,
+  globalaccelerator: globalAccelerator,
   kms,
   lambda,
   logs: cloudWatchLogs,

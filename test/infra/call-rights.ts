@@ -2,6 +2,7 @@ import { getSecretName, SECRET_NAME_SUFFIXES, type SecretKind } from '../../core
 import { listDependentActions } from '../../infra/grants/dependent-actions.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import type { CallRecord } from '../../simulator/aws/faults.ts';
+import { ACCELERATOR_RIGHTS } from './accelerator-rights.ts';
 import { anywhere, arn, ask, CALLED, type Input, type Known, type Rights, text } from './asked.ts';
 import { handedOn, INSTANCE_RIGHTS, tagging } from './instance-rights.ts';
 import type { Asked } from './policy-evaluator.ts';
@@ -370,6 +371,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   's3:PutObject': object('s3:PutObject'),
   's3:DeleteObject': object('s3:DeleteObject'),
   ...ROUTING_CONTROL_RIGHTS,
+  ...ACCELERATOR_RIGHTS,
   ...ROUTE_53_RIGHTS,
   'eventbridge:DescribeRule': rule('events:DescribeRule'),
   'eventbridge:EnableRule': rule('events:EnableRule'),

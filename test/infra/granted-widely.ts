@@ -133,4 +133,5 @@ export const CONDITIONS: Readonly<Record<string, string>> = {
   TagStandbyReplica: 'ForAllValues:StringNotEqualsIgnoreCase aws:TagKeys',
   MarkStale: 'ForAllValues:StringEquals aws:TagKeys',
   ListTasks: 'ArnEquals ecs:cluster',
+  ChangeNames: REVIEWED.find(({ sid }) => sid === 'ChangeRecords')?.conditions ?? '',
 };

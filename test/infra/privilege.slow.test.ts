@@ -14,6 +14,7 @@ import { READINESS_OF_CONTROLS_SCENARIO, READINESS_SCENARIO } from './readiness-
 import { type Needed, type Recording, recordedNeeds } from './recorded-calls.ts';
 import { REMINDERS_SCENARIO } from './reminders-scenario.ts';
 import { SELF_TEST_SCENARIO } from './self-test-scenario.ts';
+import { READINESS_OF_SWITCHES_SCENARIOS } from './switch-readiness-scenarios.ts';
 import { synthesize, type Template, type Templates } from './template.ts';
 
 const example = await loadConfigOrExample();
@@ -22,6 +23,7 @@ const SCENARIOS = [
   ...FAILBACK_SCENARIOS,
   READINESS_SCENARIO,
   READINESS_OF_CONTROLS_SCENARIO,
+  ...READINESS_OF_SWITCHES_SCENARIOS,
   REMINDERS_SCENARIO,
   ...DRILL_SCENARIOS,
   ...listIsolationScenarios('shop').filter(({ name }) => name === 'isolated-needs-home'),

@@ -278,6 +278,13 @@ export const ELSEWHERE: readonly string[] = [
   'eks-scaled-back',
   'eks-forbidden',
   'driver-answers-nonsense',
+  // switches.test.ts
+  'accelerator-both-open',
+  'accelerator-ignores-dial',
+  'name-changed-by-hand',
+  'name-api-lost',
+  'switch-functions',
+  'switches-undone',
   // own-steps.test.ts
   'own-steps',
   'own-step-fails',

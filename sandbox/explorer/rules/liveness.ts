@@ -3,7 +3,7 @@ import { getSide } from '../../../core/base/side.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
-import { getTrafficKind } from '../../world/kinds/traffic.ts';
+import { needsRoute53 } from '../../world/kinds/traffic.ts';
 import { getNormalCapacity } from '../../world/seed-services.ts';
 import { STEPS_THAT_ADMIT_USERS } from '../objections.ts';
 import { hampersCopies } from '../settings.ts';
@@ -25,14 +25,14 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
    */
   'acts-or-asks': ({ stage, app, posts, fail, countMinutes }) => ({
     onSample: ({ at_ms, isDown, users }, operation) => {
-      const canRoute =
-        !getTrafficKind(app.config.traffic).needsRoute53 ||
-        (stage.serves(ROUTE_53_REGION) && !stage.isHindered('routing'));
+      const canRoute = !needsRoute53(app.config) || (stage.serves(ROUTE_53_REGION) && !stage.isHindered('routing'));
       // People have approved the minutes that a headless standby's instance takes.
       const instance = operation && findPlannedInstance(operation.plan, 'before-move');
       const isCreating =
         instance !== undefined && app.services.rds.statusOf(app.config.standby, instance.id) === 'creating';
-      const switching_ms = Date.parse(operation?.steps.get('switch-traffic')?.startedAt ?? '');
+      const switching_ms = Date.parse(
+        (operation?.steps.get('switch-traffic') ?? operation?.steps.get('set-switches'))?.startedAt ?? '',
+      );
       const isWaitTold =
         !canRoute &&
         (stage.isHindered('slack') || posts.some((one) => one.isNew && one.isInChannel && one.at_ms >= switching_ms));

@@ -5,6 +5,8 @@ import type { World } from '../../world/world.ts';
 import { BO, byHand, HOME, promoteByTwo, retry } from '../actions.ts';
 import type { Scenario } from '../scenario.ts';
 import { offers } from '../seen.ts';
+import { changeShop } from './aws.ts';
+import { OWN_STEPS } from './own-steps.ts';
 import { homeReturns } from './routing.ts';
 import {
   byAccelerator,
@@ -97,10 +99,26 @@ const switchFunctions: Scenario = {
   people: (world, script) => promoteByTwo(world, script, { reason: LOST_REASON }),
 };
 
+const switchesUndone: Scenario = {
+  name: 'switches-undone',
+  says: 'an application without a database: its switches move once the capacity is ready, people abort before users move, and Muster sets them back',
+  application: 'shop',
+  config: (config) =>
+    changeShop(withFunctionSwitch(withDatabaseName(config)), (shop) => ({
+      ...shop,
+      database: { kind: 'none' },
+      steps: { ready: OWN_STEPS.ready },
+    })),
+  changes: { ownAnswers: { ready: ['failed'] } },
+  atOwnPause: 'abort',
+  people: (world, script) => promoteByTwo(world, script, { reason: 'maintenance in us-east-1 tomorrow' }),
+};
+
 export const SWITCH_SCENARIOS: readonly Scenario[] = [
   acceleratorBothOpen,
   acceleratorIgnoresDial,
   nameChangedByHand,
   nameApiLost,
   switchFunctions,
+  switchesUndone,
 ];

@@ -1,6 +1,6 @@
 import type { ChangeResourceRecordSetsRequest, ResourceRecordSet } from '@aws-sdk/client-route-53';
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
-import type { TrafficConfig } from '../../../core/base/config/schema.ts';
+import type { ApplicationConfig, TrafficConfig } from '../../../core/base/config/schema.ts';
 import { SIDES } from '../../../core/base/side.ts';
 import { ACCELERATOR_API_REGION } from '../../../core/drivers/accelerator.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
@@ -156,3 +156,7 @@ export const TRAFFIC_KINDS: { readonly [K in Strategy]: TrafficKind<TrafficOf<K>
 };
 
 export const getTrafficKind = ({ strategy }: TrafficConfig): TrafficKind => TRAFFIC_KINDS[strategy];
+
+/** Returns whether a move needs Route 53's API, for its users or for a name that follows the writer. */
+export const needsRoute53 = ({ traffic, switches = [] }: ApplicationConfig): boolean =>
+  getTrafficKind(traffic).needsRoute53 || switches.some(({ kind }) => kind === 'route53-name');
