@@ -1,14 +1,10 @@
 import * as v from 'valibot';
 import type { SwitchFunctions } from '../base/config/switches.ts';
 import { type CheckContext, type CheckOutcome, fail, ignoreAbsent, pass, ReadError, warn } from '../checks/check.ts';
-import { createSwitchObservationFormat, parseDriverAnswer } from '../drivers/answers.ts';
+import { readDriver } from '../checks/drivers.ts';
+import { createSwitchObservationFormat } from '../drivers/answers.ts';
 import type { SwitchObservation, SwitchObserveEvent } from '../drivers/protocol.ts';
 import { formatLeadsTo } from '../drivers/switch-state.ts';
-
-const InvokeResponse = v.object({
-  FunctionError: v.optional(v.string()),
-  Payload: v.custom<Uint8Array>((value) => ArrayBuffer.isView(value)),
-});
 
 /** Asks a team's switch driver, in Muster's region. Rejects with `ReadError`. `key` is its place in muster.yaml. */
 export async function readFunctionSwitch(
@@ -19,18 +15,16 @@ export async function readFunctionSwitch(
 ): Promise<SwitchObservation> {
   const event: SwitchObserveEvent = { version: 1, do: 'observe', application, name, regions };
   const [, region] = regions;
-  const { FunctionError, Payload } = await read({
-    action: 'lambda:InvokeFunction',
+  const answer = await readDriver(read, {
+    functionName: observe,
+    event,
+    format: createSwitchObservationFormat(regions),
     region,
-    input: { FunctionName: observe, Payload: new TextEncoder().encode(JSON.stringify(event)) },
-    schema: InvokeResponse,
     ifMissing: {
       what: `the function ${observe} does not exist in ${region}`,
       fix: `deploy it there, or correct ${key}.observe`,
     },
   });
-  const response = { body: new TextDecoder().decode(Payload), hasThrown: FunctionError !== undefined };
-  const answer = parseDriverAnswer(observe, response, createSwitchObservationFormat(regions));
   if (answer.ok) return answer.value;
   const { kind, detail } = answer.failure;
   // A move could not see this switch either. Only a silence may pass by itself.

@@ -129,8 +129,8 @@ import { botRemoved, channelArchived, enterpriseGrid, otherAppHasTheCommand } fr
 import { createShortOfCapacityScenario } from './scenarios/stalls.ts';
 import { headlessHome, INSTANCE_SCENARIOS } from './scenarios/standby-instance.ts';
 import { STORE_SCENARIOS, STORE_WAYS_HOME } from './scenarios/stores.ts';
-import { TEAM_SCENARIOS } from './scenarios/teams.ts';
 import { SWITCH_SCENARIOS } from './scenarios/switches.ts';
+import { TEAM_SCENARIOS } from './scenarios/teams.ts';
 import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead, standbyFails } from './scenarios/verdict.ts';
 import { noticedByTheWatch } from './scenarios/watched.ts';
 import { withoutSlack, withoutSlackHome } from './scenarios/without-slack.ts';

@@ -58,7 +58,7 @@ test('a name with a third value is not overwritten, and users move only after it
   expect(JSON.stringify(stepEvents)).toContain('shop-restored.c2example');
   const [change, ...others] = run.result.calls.filter(({ action }) => action === 'ChangeResourceRecordSets');
   expect(others).toEqual([]);
-  expect(getStep(run, 'set-switches').endedAt_s - (change?.at_s ?? Number.NaN)).toBeGreaterThanOrEqual(90);
+  expect(getStep(run, 'set-switches').endedAt_s - (change?.t_s ?? Number.NaN)).toBeGreaterThanOrEqual(90);
   expect(getStep(run, 'early-traffic').outcome).toBe('not-needed');
 });
 
@@ -92,7 +92,7 @@ test('without a database, the switches move after the capacity, and an abort set
   expect(getStep(run, 'set-switches').outcome).toBe('done');
   const changes = run.result.calls.filter(({ action }) => action === 'ChangeResourceRecordSets');
   expect(changes).toHaveLength(2);
-  expect(changes[0]?.at_s).toBeGreaterThan(getStep(run, 'scale-out').endedAt_s);
+  expect(changes[0]?.t_s).toBeGreaterThan(getStep(run, 'scale-out').endedAt_s);
 });
 
 test('readiness and the status say where switches lead, and what their drivers find', async () => {
@@ -125,7 +125,7 @@ test('readiness and the status say where switches lead, and what their drivers f
         { timeout_s: 60 },
       );
   });
-  world.switchStandIns.answerWith('shop', 'uploads', { leadsTo: ['eu-west-1'] });
+  world.switchStandIns.answerWith('shop', 'uploads', 'yes');
   expect(await listFindings()).toEqual([
     expect.stringMatching(/^fail: shop-uploads-observe gave no valid answer/),
     lostApiWarning,

@@ -99,6 +99,12 @@ const NAMING_RULES = {
     arn: ['elasticache', 'replicationgroup:'],
   },
   project: { hint: "a CodeBuild project's name", name: '[A-Za-z0-9][\\w-]{1,254}', arn: ['codebuild', 'project/'] },
+  switchZone: {
+    hint: "the hosted zone's id, such as 'Z0123456789ABC'",
+    name: 'Z[A-Z0-9]{3,}',
+    responsePrefix: '/hostedzone/',
+    arn: ['route53', 'hostedzone/'],
+  },
   hostedZone: {
     hint: "the public hosted zone's id, such as 'Z0123456789ABC'",
     name: 'Z[A-Z0-9]{3,}',

@@ -22,7 +22,7 @@ const SwitchSchema = v.variant(
       kind: v.literal('route53-name'),
       name: ShortNameSchema,
       record: HostnameSchema,
-      hostedZoneId: awsNameSchema('hostedZone'),
+      hostedZoneId: awsNameSchema('switchZone'),
       ...entriesPerSide(HostnameSchema),
     }),
     v.strictObject({ kind: v.literal('function'), name: ShortNameSchema, function: SwitchFunctionsSchema }),

@@ -1,6 +1,4 @@
-import { getOtherSide } from '../../base/side.ts';
 import { checkEach, type ReadinessCheck } from '../../checks/check.ts';
-import { listSwitchFunctionCommands } from '../../drivers/switch-bash.ts';
 import { TRAFFIC_SWITCH_NAME } from '../../drivers/switch-state.ts';
 import { evaluateTrafficSwitch, TRAFFIC_SWITCH_CHECK } from '../driver-check.ts';
 import { checkSwitchFunctions, readFunctionSwitch } from '../switch-checks.ts';
@@ -14,13 +12,11 @@ const functionCheck: ReadinessCheck = {
     if (app.traffic.strategy !== 'function') return [];
     const functions = app.traffic.function;
     const checkObservation = async () =>
-      evaluateTrafficSwitch(context, await readFunctionSwitch(context, functions, TRAFFIC_SWITCH_NAME, KEY), (side) => {
-        const [setCommand = ''] = listSwitchFunctionCommands(functions, TRAFFIC_SWITCH_NAME, {
-          from: app[getOtherSide(side)],
-          to: app[side],
-        });
-        return setCommand;
-      });
+      evaluateTrafficSwitch(
+        context,
+        await readFunctionSwitch(context, functions, TRAFFIC_SWITCH_NAME, KEY),
+        (side) => `set it to ${app[side]} in the system behind ${functions.set}`,
+      );
     return checkEach([checkObservation, () => checkSwitchFunctions(context, functions, KEY)], (check) => check());
   },
 };

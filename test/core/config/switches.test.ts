@@ -50,7 +50,7 @@ test.each([
     'switches.1.record',
     'names it already',
     addSwitch(
-      '      - { kind: route53-name, name: sql, record: DB.tasks.internal., hostedZoneId: Z0B, home: a.example.com, standby: b.example.com }\n',
+      '      - { kind: route53-name, name: sql, record: DB.tasks.internal., hostedZoneId: Z0OTHER, home: a.example.com, standby: b.example.com }\n',
     ),
   ],
   ['switches', 'at most 10', addSwitch(FUNCTION_SWITCH.repeat(10))],

@@ -2,6 +2,7 @@ import { readAllRecordSets } from '../../../aws/record-pages.ts';
 import { ROUTE_53_REGION } from '../../../aws/record-sets.ts';
 import { dispatchByKind, type HandlersByKind } from '../../../base/by-kind.ts';
 import type { SwitchConfig } from '../../../base/config/switches.ts';
+import type { Side } from '../../../base/side.ts';
 import {
   type CheckContext,
   type CheckOutcome,
@@ -12,7 +13,6 @@ import {
 } from '../../../checks/check.ts';
 import type { SwitchObservation } from '../../../drivers/protocol.ts';
 import { evaluateNameRecord, formatLostApiWarning, type NameSwitch } from '../../../drivers/route53-name.ts';
-import { getSwitchRunbook } from '../../../drivers/switch-bash.ts';
 import { formatLeadsTo, leadsOnlyTo } from '../../../drivers/switch-state.ts';
 import { RecordSetsPage } from '../../../traffic/read-records.ts';
 import { checkSwitchFunctions, readFunctionSwitch, toSwitchOutcomes } from '../../../traffic/switch-checks.ts';
@@ -20,6 +20,8 @@ import { checkSwitchFunctions, readFunctionSwitch, toSwitchOutcomes } from '../.
 interface SwitchChecker {
   observe(): Promise<SwitchObservation>;
   checkSetup(): Promise<readonly CheckOutcome[]>;
+  /** Returns how people set it to a side. */
+  formatFix(side: Side): string;
 }
 
 const createNameChecker = (config: NameSwitch, { app, read }: CheckContext, key: string): SwitchChecker => ({
@@ -40,6 +42,7 @@ const createNameChecker = (config: NameSwitch, { app, read }: CheckContext, key:
     );
     return evaluateNameRecord(config, sets, app);
   },
+  formatFix: (side) => `point ${config.record} to ${config[side]} in the hosted zone ${config.hostedZoneId}`,
   checkSetup: async () => {
     const fix =
       'give each region a private zone in which that name leads to its own database, and remove the switch. Accelerated recovery is only for public zones';
@@ -53,6 +56,7 @@ const CHECKERS: HandlersByKind<SwitchConfig, 'kind', SwitchChecker, [context: Ch
   'route53-name': createNameChecker,
   function: (config, context, key) => ({
     observe: () => readFunctionSwitch(context, config.function, config.name, `${key}.function`),
+    formatFix: (side) => `set it to ${context.app[side]} in the system behind ${config.function.set}`,
     checkSetup: () => checkSwitchFunctions(context, config.function, `${key}.function`),
   }),
 };
@@ -61,6 +65,7 @@ function evaluateSwitch(
   { app, appName, isIntendedInStandby }: CheckContext,
   config: SwitchConfig,
   observation: SwitchObservation,
+  formatFix: SwitchChecker['formatFix'],
 ): readonly CheckOutcome[] {
   const subject = `the switch ${config.name}`;
   const outcomes = toSwitchOutcomes(subject, observation);
@@ -69,7 +74,7 @@ function evaluateSwitch(
   // Doctor has no ledger, so the application may rightly be in the standby.
   const report = isIntendedInStandby === undefined && leadsOnlyTo(observation, app.standby) ? warn : fail;
   const what = `${subject} leads to ${formatLeadsTo(observation)}, and ${appName} belongs in ${app[side]}`;
-  const fix = `if \`/dr status ${appName}\` shows it there too: ${getSwitchRunbook(config, app, side).commands[0]}`;
+  const fix = `if \`/dr status ${appName}\` shows it there too, ${formatFix(side)}`;
   return [...outcomes, report(`leads-to ${config.name} ${observation.leadsTo.join()}`, what, fix)];
 }
 
@@ -79,7 +84,9 @@ export const switchesCheck: ReadinessCheck = {
   why: 'A move pauses at a switch that Muster cannot set, after the writer has moved. One that leads elsewhere sends the application to the wrong region.',
   run: (context) =>
     checkEach([...(context.app.switches ?? []).entries()], ([index, config]) => {
-      const { observe, checkSetup } = dispatchByKind(CHECKERS, 'kind', config, context, `switches.${index}`);
-      return checkEach([async () => evaluateSwitch(context, config, await observe()), checkSetup], (check) => check());
+      const { observe, checkSetup, formatFix } = dispatchByKind(CHECKERS, 'kind', config, context, `switches.${index}`);
+      return checkEach([async () => evaluateSwitch(context, config, await observe(), formatFix), checkSetup], (check) =>
+        check(),
+      );
     }),
 };
