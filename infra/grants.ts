@@ -52,7 +52,7 @@ import { allowCheckReadiness } from './grants/readiness.ts';
 import { allowReadRotation } from './grants/rotation.ts';
 import { allowAwaitHealthChecks, allowReadFlag } from './grants/stop.ts';
 import { allowReadBucketReplication, allowReadStoreLags, allowReadTables } from './grants/stores.ts';
-import { allowCheckSwitches, allowObserveSwitches, allowUndoSwitches } from './grants/switches.ts';
+import { allowCheckSwitches, allowReadSwitches, allowUndoSwitches } from './grants/switches.ts';
 import {
   allowCreateBlockRules,
   allowDeleteBlockRules,
@@ -78,7 +78,7 @@ const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
   ...allowReadScheduledScaling(deployment, SIDES),
   ...allowReadRecords(deployment),
   ...allowReadRotation(deployment),
-  ...allowObserveSwitches(deployment),
+  ...allowReadSwitches(deployment),
   ...allowReadListeners(deployment),
   ...allowTrafficAccess(['readPin', 'readStatus'])(deployment),
   ...allowTrafficAccess(['readSwitch'], (app) => !hasZone(app.traffic) || isMoveShownOnlyByRouting(app))(deployment),

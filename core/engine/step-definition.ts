@@ -36,7 +36,7 @@ export type Permission =
   | 'read-pin'
   | 'read-records'
   | 'read-traffic-driver'
-  | `${'observe' | 'set' | 'undo'}-switches`
+  | `${'read' | 'set' | 'undo'}-switches`
   | 'read-ahead:from'
   | 'route-away'
   | 'route-home'

@@ -39,7 +39,7 @@ import {
   allowReadStoreLags,
   allowReadTables,
 } from './stores.ts';
-import { allowObserveSwitches, allowSetSwitches, allowUndoSwitches } from './switches.ts';
+import { allowReadSwitches, allowSetSwitches, allowUndoSwitches } from './switches.ts';
 import {
   allowCreateBlockRules,
   allowCreateTestRecords,
@@ -107,7 +107,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'read-listener': allowReadListeners,
   'read-switch': allowTrafficAccess(['readSwitch']),
   'read-pin': allowTrafficAccess(['readPin']),
-  'observe-switches': allowObserveSwitches,
+  'read-switches': allowReadSwitches,
   'set-switches': allowSetSwitches,
   'undo-switches': allowUndoSwitches,
   'read-traffic-driver': allowObserveTrafficDrivers,

@@ -111,7 +111,7 @@ const allowChangeNames = (apps: readonly ApplicationConfig[]): readonly Grant[] 
 
 const allowObserveFunctions = allowInvoke('SeeSwitches', ['observe']);
 
-export function allowObserveSwitches(deployment: DeploymentTarget): readonly Grant[] {
+export function allowReadSwitches(deployment: DeploymentTarget): readonly Grant[] {
   const apps = listApplications(deployment);
   return [...allowReadNames(apps), ...allowObserveFunctions(listFunctionSwitches(apps))];
 }

@@ -40,7 +40,7 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
     'read-running:from',
     'read-running:to',
     'read-ahead:from',
-    'observe-switches',
+    'read-switches',
     'read-lock',
     'verify-votes',
   ],

@@ -19,7 +19,7 @@ export const report: StepDefinition<'report'> = {
     'read-block:from',
     'read-block:to',
     'read-switch',
-    'observe-switches',
+    'read-switches',
     'read-pin',
     'read-lock',
     'read-watch',

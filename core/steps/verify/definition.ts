@@ -42,7 +42,7 @@ export const verify: StepDefinition<'verify', VerifyData> = {
     'read-listener',
     'read-workers:to',
     'read-switch',
-    'observe-switches',
+    'read-switches',
     'read-alarms',
   ],
   dataSchema: v.object({

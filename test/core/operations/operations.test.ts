@@ -98,6 +98,7 @@ describe('the parts of every operation', () => {
     expect(idsOf(STEP_DEFINITIONS.filter(({ isRolledBack }) => isRolledBack))).toEqual([
       'prewarm',
       'fence',
+      'set-switches',
       'own-capacity',
       'scale-out',
       'stop-writes',
