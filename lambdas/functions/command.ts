@@ -1,4 +1,4 @@
-import { checkRole, findIdentity, type Identity } from '../../core/base/people.ts';
+import { checkRole, findIdentity, formatApproverNames, type Identity } from '../../core/base/people.ts';
 import { findOverlongField } from '../../core/base/reason-length.ts';
 import { assertNever, formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { ok, type Result } from '../../core/base/result.ts';
@@ -120,14 +120,24 @@ const formatRequestReceipt = (operationId: string): string =>
 async function handleCommand(context: RequestContext, payload: CommandPayload, inbound: InboundRequest): Promise<void> {
   const request: CommandRequest = { payload, inbound, viewId: getViewId(inbound), person: undefined };
   const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
+  // Guests can type commands and mention Muster. The help's examples and most refusals name applications.
+  const isUnlisted = context.terminal === undefined && findIdentity(context.config, payload.user) === undefined;
+  if (isUnlisted && !parsed.ok && parsed.failure.code !== 'unknown-command')
+    return showRefusal(context, request, refuse('not-listed', { approvers: formatApproverNames(context.config) }));
   if (!parsed.ok)
     return (await tryShowApplicationPicker(context, request))
       ? undefined
       : showRefusal(context, request, parsed.failure);
   const person = await authorizeCommand(context, parsed.value.spec, payload.user);
   if (!person.ok) return showRefusal(context, request, person.failure);
-  await runCommandHandler(context, parsed.value.command, { ...request, person: person.value });
+  const shownContext = isUnlisted && parsed.value.spec.role === 'anyone' ? withoutApplications(context) : context;
+  await runCommandHandler(shownContext, parsed.value.command, { ...request, person: person.value });
 }
+
+const withoutApplications = (context: RequestContext): RequestContext => ({
+  ...context,
+  config: { ...context.config, applications: {}, groups: {} },
+});
 
 /**
  * Returns the person who typed a command, if they have its role. Undefined if the command does not need one. This is

@@ -52,6 +52,16 @@ test('a person who is not listed reads no name there, and gets no status for a m
   expect(read(answer)).not.toContain(HOME);
 });
 
+test.each([
+  ['status shpo', /does not list you/],
+  ['help', /dr promote/],
+  ['help status', /dr status/],
+])('the answer to their "%s" names no application', async (words, expected) => {
+  const [answer] = await say(findGuest(), `@muster ${words}`);
+  expect(read(answer)).toMatch(expected);
+  expect(read(answer)).not.toContain('identity');
+});
+
 test('a mention gets the status in private, in its thread, and once if Slack repeats it', async () => {
   const { world, config } = stage;
   await say(BO, 'good morning');

@@ -1,5 +1,6 @@
-import { type Block, section } from '../../../core/engine/format/block-kit.ts';
+import type { Block } from '../../../core/engine/format/block-kit.ts';
 import type { MessageEvent } from '../../../core/slack/events.ts';
+import { renderAnswerBlocks } from '../../../core/slack/query-result.ts';
 import type { RequestContext } from '../../slack/context.ts';
 import type { SlackResult } from '../../slack/slack.ts';
 
@@ -15,7 +16,7 @@ export function withReplyTo(context: RequestContext, event: MessageEvent, notice
     const text = notice === undefined ? answer : `${notice}\n${answer}`;
     if (event.kind === 'mention') return slack.postEphemeral(channel, user, text, { blocks, threadTs });
     replyCount += 1;
-    const message = { text, blocks: blocks.length > 0 ? blocks : [section(text)] };
+    const message = { text, blocks: blocks.length > 0 ? blocks : renderAnswerBlocks(text, []) };
     const result = await slack.postMessage(channel, message, { threadTs, dedupeKey: `${event.id}/${replyCount}` });
     return result.ok ? { ok: true, value: null } : result;
   };

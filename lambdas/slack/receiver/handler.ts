@@ -1,3 +1,4 @@
+import { isJsonBody } from '../../../core/slack/events.ts';
 import { logError } from '../../base/log.ts';
 import { startTimeBudget, type TimeBudget } from './calls.ts';
 import { type ReceiverEnvironment, readReceiverEnvironment } from './environment.ts';
@@ -176,11 +177,13 @@ function rejectForeignApp(payload: PayloadSummary): FunctionUrlResponse {
 
 /**
  * Slack shows the answer to a slash command. For a button or a dialog, only an error status makes Slack report the
- * failure.
+ * failure. It sends an event again after an error status.
  */
 function rejectUnverifiable({ body }: ReceivedRequest): FunctionUrlResponse {
-  const isInteraction = body.subarray(0, 8).toString() === 'payload=';
-  return isInteraction ? createTextResponse(503, CANNOT_VERIFY_TEXT) : createEphemeralResponse(CANNOT_VERIFY_TEXT);
+  const start = body.subarray(0, 8).toString();
+  return start === 'payload=' || isJsonBody(start)
+    ? createTextResponse(503, CANNOT_VERIFY_TEXT)
+    : createEphemeralResponse(CANNOT_VERIFY_TEXT);
 }
 
 /** Slack shows the text to the person only if the status is 200. */

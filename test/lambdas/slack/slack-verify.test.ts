@@ -279,6 +279,8 @@ describe('the two secrets', () => {
   test('that cannot be read makes Slack mark a button as failed', async () => {
     world.secretsManager = () => new Response('{}', { status: 500 });
     expect((await world.answer(signedEvent(interaction({ type: 'block_actions' })))).statusCode).toBe(503);
+    const event = signedEvent('{"type":"event_callback"}', { contentType: 'application/json' });
+    expect((await world.answer(event)).statusCode).toBe(503);
   });
 
   test('that cannot be read again goes on serving', async () => {
