@@ -5,6 +5,7 @@ import * as kit from '../../engine/format/block-kit.ts';
 import { capitalize, formatPlanTitle, formatSlackTime, prefixIfDrill } from '../../engine/format/text.ts';
 import { isGroupRound } from '../../engine/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { formatArmedMoveAnnouncement } from '../../slack/messages/armed.ts';
 import { renderPauseButtons } from '../../slack/messages/root-buttons.ts';
 import { formatPersonName, getPhase, listPeopleToNotify } from '../../slack/messages/state.ts';
 import { formatPhase, isAwaitingDecision } from '../status/operation.ts';
@@ -36,8 +37,11 @@ export function listQuestions(
     const { group, reason, requester } = operation.request;
     const askingGroup = isGroupRound(operation, phase.round) ? group : undefined;
     const ids = askingGroup ? { operation: askingGroup.id } : { operation: operation.id, round: phase.round.round };
+    const announcement = formatArmedMoveAnnouncement(operation);
     const lines = [
-      `*${askingGroup ? `REAL promote of the group ${askingGroup.name}` : title}* needs ${formatCount(phase.missingCount, 'approval')} by ${formatSlackTime(phase.round.deadline)}.`,
+      announcement
+        ? `:warning: *${announcement},* unless an approver declines.`
+        : `*${askingGroup ? `REAL promote of the group ${askingGroup.name}` : title}* needs ${formatCount(phase.missingCount, 'approval')} by ${formatSlackTime(phase.round.deadline)}.`,
       `${formatPersonName(config, requester)}: ${kit.quoteText(reason ?? '', 120).replace(/\.$/, '') || 'no reason given'}.${askingGroup ? '' : link}`,
     ];
     blocksById.set(ids.operation, [kit.section(lines.join('\n')), ...renderVoteButtons(operation, ids)]);

@@ -1,5 +1,6 @@
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
+import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { formatDuration, getElapsed_s, getStepTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { Phase } from '../../slack/messages/state.ts';
@@ -12,8 +13,12 @@ export function formatPhase(operation: Operation, phase: Phase, now: string): st
   switch (phase.phase) {
     case 'starting':
       return 'starting';
-    case 'asking':
-      return `waiting for ${formatCount(phase.missingCount, 'approval')}`;
+    case 'asking': {
+      const vetoEndsAt = findOpenVetoWindow(operation)?.endsAt;
+      return vetoEndsAt === undefined
+        ? `waiting for ${formatCount(phase.missingCount, 'approval')}`
+        : `Muster moves it by itself at ${vetoEndsAt.slice(11, 19)} UTC, unless an approver declines`;
+    }
     case 'decided':
       return phase.outcome;
     case 'aborting':

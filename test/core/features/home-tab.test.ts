@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { listIdentities } from '../../../core/base/people.ts';
+import { MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { replaceSlackDatesWithUtc } from '../../../core/engine/format/text.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { createNextPlacementRecord } from '../../../core/engine/placement-history.ts';
@@ -9,7 +10,7 @@ import { renderHomeView } from '../../../core/features/home-tab/home-view.ts';
 import { type ApplicationOverview, buildOverview } from '../../../core/features/home-tab/overview.ts';
 import { listHomeRows } from '../../../core/features/home-tab/rows.ts';
 import { complaintsOfView } from '../../../simulator/slack/blocks.ts';
-import { later } from '../fixture.ts';
+import { later, shop } from '../fixture.ts';
 import { asked, config, over, underWay } from '../messages-world.ts';
 import { placementOf, type Scene, STANDBY } from '../placements.ts';
 
@@ -81,6 +82,16 @@ test('a question is shown only to the people who can answer it', () => {
   expect(listActions(request, 'bo')).toEqual(['approve', 'modal:decline']);
   expect(listActions(request, 'ana')).toEqual([]);
   expect(listActions(pause, 'ana')).toContain('retry');
+});
+
+test('an armed promote says when Muster moves by itself, and not that it waits for approvals', () => {
+  const streams = asked();
+  const { request, ...rest } = streams.operation();
+  const terms = { ...request.terms, app: { ...shop(), armed: { veto_s: 120, maxLoss_s: 60 } } };
+  const operation = { ...rest, request: { ...request, requester: MUSTER_IDENTITY, terms } };
+  const shown = JSON.stringify(render([overviewOf('shop', {}, [operation])], 'bo', streams.now));
+  expect(shown).toMatch(/Muster moves shop to us-west-2 at .*modal:decline.*by itself at \d\d:\d\d:\d\d UTC/);
+  expect(shown).not.toMatch(/\d approval/);
 });
 
 test('Slack takes the tab of 120 applications, which counts those that it leaves out', () => {
