@@ -31,6 +31,9 @@ import {
 } from './state.ts';
 import { formatNeededApprovers, hasOwnApprovers } from './teams.ts';
 
+/** More mentions would push the buttons off a phone's first screen. */
+export const MAX_GROUP_MENTIONS = 8;
+
 export interface GroupView {
   readonly group: GroupRequest;
   readonly members: readonly Operation[];
@@ -168,7 +171,7 @@ function fitGroupLines(
 export function renderGroupMessage(view: GroupView, status = getGroupStatus(view)): kit.Message {
   const { group, members, config } = view;
   const isAwaitingApproval = status.buttons.some(([action]) => action === 'approve');
-  const mentions = `${isAwaitingApproval ? formatOnCallMention(config) : ''}${formatMentionPrefix(status.peopleToNotify, 8)}`;
+  const mentions = `${isAwaitingApproval ? formatOnCallMention(config) : ''}${formatMentionPrefix(status.peopleToNotify, MAX_GROUP_MENTIONS)}`;
   const title = `${status.headline} · REAL promote of the group ${group.name}`;
   // Where Decline ends every operation, Abort would do the same.
   const declinable = listMembersAwaitingApproval(members, config, view.now).filter(

@@ -11,7 +11,9 @@ import {
   formatRoute53WaitNotice,
   listNextActions,
 } from '../../slack/messages/next-action.ts';
-import { formatMentionPrefix } from '../../slack/messages/state.ts';
+import { formatMentionPrefix, getPhase, listPeopleToNotify } from '../../slack/messages/state.ts';
+import { type GroupView, getGroupStatus, MAX_GROUP_MENTIONS } from './group-message.ts';
+import { getTeamKey, hasOwnApprovers } from './teams.ts';
 
 /** A reply in the group's thread about what running members need. */
 export interface GroupNotice {
@@ -23,7 +25,7 @@ export interface GroupNotice {
 
 /**
  * Returns what is due and not yet in `notifiedKeys`, for members without a message of their own. People are mentioned
- * once for each wave and kind of action. Each new address is a line in the thread. Pure.
+ * once for each wave, team and kind of action. Each new address is a line in the thread. Pure.
  */
 export function listGroupNotices(
   group: GroupRequest,
@@ -33,8 +35,9 @@ export function listGroupNotices(
 ): readonly GroupNotice[] {
   const actions = members.flatMap(({ operation, op: events }) => {
     const wave = group.members.find((member) => member.operation === operation.id)?.wave;
+    const teamSuffix = hasOwnApprovers(operation) ? `/${getTeamKey(operation)}` : '';
     return listNextActions(operation).map(({ kind, statusSentence, shouldNotifyOn }) => {
-      const keys = { waveKey: `${kind}/wave-${wave}`, memberKey: `${kind}/${operation.id}` };
+      const keys = { waveKey: `${kind}/wave-${wave}${teamSuffix}`, memberKey: `${kind}/${operation.id}` };
       return { operation, kind, sentence: statusSentence, isDue: events.some(shouldNotifyOn), ...keys };
     });
   });
@@ -65,4 +68,30 @@ export function listGroupNotices(
     return [{ keys: [waveKey], lines: [`${mentions}${text}`], isBroadcast: true }];
   });
   return [...(addressActions.length === 0 ? [] : [addressNotice]), ...broadcasts];
+}
+
+/**
+ * Returns a mention for each team that the group's question has not reached: the message has room for few people, and a
+ * team's members may begin to ask after it was posted. `postedKeys` are the questions that were open then. Pure.
+ */
+export function listTeamNotices(view: GroupView, postedKeys: readonly string[]): readonly GroupNotice[] {
+  const { group, members, config, now } = view;
+  if (new Set(members.map(getTeamKey)).size < 2) return [];
+  const { headline, notificationKeys, peopleToNotify } = getGroupStatus(view);
+  const mentionedIds = peopleToNotify.slice(0, MAX_GROUP_MENTIONS).map(({ id }) => id);
+  const questions = members.flatMap((member) =>
+    notificationKeys.filter((key) => key.startsWith(`${member.id}/`)).map((key) => ({ member, key })),
+  );
+  return [...groupBy(questions, ({ member }) => getTeamKey(member)).values()].flatMap((teamQuestions) => {
+    const wasAsked = teamQuestions.some(({ key }) => postedKeys.includes(key));
+    const askedIds = teamQuestions.flatMap(({ member }) =>
+      listPeopleToNotify(member, config, getPhase(member, config, now)).map(({ id }) => id),
+    );
+    const people = peopleToNotify.filter(({ id }) => askedIds.includes(id) && !(wasAsked && mentionedIds.includes(id)));
+    if (people.length === 0) return [];
+    const names = teamQuestions.map(({ member }) => member.application);
+    const text = `*${headline} for ${formatList(names, 3)}.* The buttons are in the message of the group ${group.name}.`;
+    const keys = teamQuestions.map(({ key }) => `team/${key}`);
+    return [{ keys, lines: [`${formatMentionPrefix(people)}${text}`], isBroadcast: false }];
+  });
 }

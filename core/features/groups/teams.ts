@@ -11,6 +11,9 @@ const MAX_NAMES = 3;
 
 export const hasOwnApprovers = (member: Operation): boolean => getApprovedApp(member)?.approvers !== undefined;
 
+/** Returns the same text for members with the same list of approvers, and '' for those without a list. */
+export const getTeamKey = (member: Operation): string => getApprovedApp(member)?.approvers?.toSorted().join('+') ?? '';
+
 /** Returns who must still approve which members: `1 of Bo, Chen for shop; Dee for blog`. */
 export function formatNeededApprovers(members: readonly Operation[], config: Config, now: string): string {
   const needs = members.flatMap((member) => {

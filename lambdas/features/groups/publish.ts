@@ -5,9 +5,9 @@ import { type LedgerEvent, toEvents } from '../../../core/engine/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { formatActionHint } from '../../../core/features/groups/end-lines.ts';
-import { getGroupStatus, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
+import { getGroupStatus, MAX_GROUP_MENTIONS, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { formatMemberLines, formatMemberSummaryLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
-import { listGroupNotices } from '../../../core/features/groups/notices.ts';
+import { listGroupNotices, listTeamNotices } from '../../../core/features/groups/notices.ts';
 import { buildRefusedVotesNotice } from '../../../core/features/groups/refused-votes.ts';
 import { findHomeBackEvent } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
@@ -100,7 +100,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   );
   // The post of the message has notified people of what it showed. An edit does not.
   const isNewlyPostedInChannel = root.channel === config.slack.channel && root.ts !== previousRoot?.ts;
-  const mentions = formatMentionPrefix(status.peopleToNotify, 8);
+  const mentions = formatMentionPrefix(status.peopleToNotify, MAX_GROUP_MENTIONS);
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
     const text = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]}${formatActionHint(status.lines)} <${formatMessageUrl(root)}|Open its message>.`;
     if (!isNewlyPostedInChannel && status.buttons.length > 0)
@@ -113,13 +113,16 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     for (const { slack: accounts } of recipients)
       throwIfRetryable(await slack.postMessage(accounts[0] ?? '', message, { dedupeKey }));
   });
+  const firstPost = notifications.find(({ data }) => data.keys.some((key) => status.notificationKeys.includes(key)));
+  for (const { keys, lines } of listTeamNotices(view, firstPost?.data.keys ?? status.notificationKeys))
+    await notifyOnce(keys, (dedupeKey) => replyInThread(lines, dedupeKey));
   const homeBackMember = snapshots.find(
     ({ operation, op: opEvents }) => findHomeBackEvent(operation, opEvents) !== undefined,
   )?.operation;
   await notifyOnce(homeBackMember && status.notificationKeys.includes('end') ? ['home'] : [], async (dedupeKey) => {
     const haveFailback = await Promise.all(members.map(({ application }) => isFailbackOpenOrDone(ledger, application)));
     if (haveFailback.includes(true)) return;
-    const text = `${mentions}*${homeBackMember?.plan.from} is back.* The applications of ${group.name} stay in ${homeBackMember?.plan.to} until you move each home: \`/dr failback ${homeBackMember?.application}\`.`;
+    const text = `${mentions}*${homeBackMember?.plan.from} is back.* The applications of ${group.name} stay in ${homeBackMember?.plan.to} until you move each home: \`/dr failback ${group.name}\` lists them in a safe order.`;
     await replyInThread([text], dedupeKey, true);
   });
   const notifiedKeys = notifications.flatMap(({ data }) => data.keys);

@@ -3,16 +3,18 @@ import { findGroupName } from '../../../core/config/groups.ts';
 import type { GroupRequest } from '../../../core/engine/group-request.ts';
 import { isGroupRound } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { renderGroupMessage } from '../../../core/features/groups/group-message.ts';
+import { createTerms } from '../../../core/engine/terms.ts';
+import { getGroupStatus, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { renderGroupModal } from '../../../core/features/groups/group-modals.ts';
 import { findLeftOutReason, formatGroupSummary } from '../../../core/features/groups/lines.ts';
-import { listGroupNotices } from '../../../core/features/groups/notices.ts';
+import { listGroupNotices, listTeamNotices } from '../../../core/features/groups/notices.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { decideWave } from '../../../core/steps/preflight/waves.ts';
 import { dialogFaults, messageFaults } from '../../../sandbox/rehearsal/invariants/short-decisions.ts';
 import type { Message, View } from '../../../simulator/slack/model.ts';
+import { shop } from '../fixture.ts';
 import { asked, choicesOf, config, NONCE, over, type Streams, underWay } from '../messages-world.ts';
 
 const createGroup = (...waves: readonly (readonly string[])[]): GroupRequest => ({
@@ -234,5 +236,52 @@ describe('a hundred applications that need people', () => {
       listNotices(streams, count, notifiedKeys).map(({ lines, isBroadcast }) => [lines.length, isBroadcast]);
     expect([first[1]?.isBroadcast, countLines(2), countLines(99)]).toEqual([true, [], [[97, false]]]);
     expect(countLines(100).at(-1)).toEqual([1, true]);
+  });
+});
+
+describe('four teams of three approvers', () => {
+  const names = ['a', 'b', 'c', 'd'];
+  const group = { ...createGroup(names), leftOut: [] };
+  const listIds = (name: string): string[] => [1, 2, 3].map((nth) => `${name}${nth}`);
+  const toPerson = (id: string) => ({ name: id, slack: [`U${id}`], approver: true });
+  const people = names.flatMap(listIds).map((id) => [id, toPerson(id)] as const);
+  const teamsConfig = {
+    ...config,
+    people: Object.fromEntries(people),
+    applications: Object.fromEntries(names.map((name) => [name, { ...shop(), approvers: listIds(name) }])),
+  };
+  const listMembers = (streams: Streams, count: number): Operation[] =>
+    names.slice(0, count).map((name) => {
+      const member = toMember(streams, name, group);
+      return { ...member, request: { ...member.request, terms: createTerms(teamsConfig, 'promote', name) } };
+    });
+  const toView = (count: number) => ({
+    group,
+    members: listMembers(asked(), count),
+    config: teamsConfig,
+    now: asked().now,
+  });
+  const listMentions = (notices: readonly { readonly lines: readonly string[] }[]) =>
+    notices.map(({ lines }) => lines[0]?.match(/(?<=<@U)\w+/g));
+
+  test('are all mentioned: in the thread, if the message has no room', () => {
+    const view = toView(4);
+    expect(renderGroupMessage(view).text.match(/<@U/g)).toHaveLength(8);
+    const notices = listTeamNotices(view, getGroupStatus(view).notificationKeys);
+    expect(listMentions(notices)).toEqual([['c3'], ['d1', 'd2', 'd3']]);
+    expect(notices[1]?.lines[0]).toContain('APPROVAL NEEDED for d.');
+  });
+
+  test('get a mention of their own if they are asked after the others', () => {
+    expect(listTeamNotices(toView(2), ['a/1', 'b/1'])).toEqual([]);
+    expect(listMentions(listTeamNotices(toView(2), ['a/1']))).toEqual([['b1', 'b2', 'b3']]);
+  });
+
+  test('each hear of their own new database address, also in one wave', () => {
+    const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone: true };
+    const streams = underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
+    const members = listMembers(streams, 2).map((operation) => ({ operation, op: streams.events() }));
+    const broadcasts = listGroupNotices(group, members, [], teamsConfig).filter(({ isBroadcast }) => isBroadcast);
+    expect(listMentions(broadcasts)).toEqual([listIds('a'), listIds('b')]);
   });
 });
