@@ -22,6 +22,14 @@ export function checkOwnApprovers({ approvers }: ApplicationConfig, { people, ap
   return [...problems, { path: ['approvers'], value: approvers, fix }];
 }
 
+/** If a request does not count, a list that is just long enough cannot approve the request of one of its people. */
+export function findOwnRequesterWarnings({ approvers }: ApplicationConfig, { approvals }: Config): KeyProblem[] {
+  const { people, requesterCounts } = approvals.promote;
+  if (approvers === undefined || requesterCounts || approvers.length > people) return [];
+  const fix = `a promote needs ${formatCount(people, 'approval')} besides the requester’s (approvals.promote). So too few can approve a request by a person in this list: name 1 more approver`;
+  return [{ path: ['approvers'], value: approvers, fix }];
+}
+
 /** A list that is enough for a promote may be too short for the deletion in a failback. */
 export function findOwnApproverWarnings(app: ApplicationConfig, { approvals }: Config): KeyProblem[] {
   const { approvers } = app;

@@ -4,7 +4,7 @@ import { hasZone } from '../base/config/traffic-zone.ts';
 import { SIDES } from '../base/side.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { findFenceAccountWarnings } from './accounts.ts';
-import { findOwnApproverWarnings } from './approvers.ts';
+import { findOwnApproverWarnings, findOwnRequesterWarnings } from './approvers.ts';
 import { findSharingWarnings } from './shared-warnings.ts';
 
 /** Settings that are valid but surprise people during a move. Every command that reads `muster.yaml` shows them. */
@@ -15,6 +15,7 @@ export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
       ...findZoneWarnings(app),
       ...findArmingWarnings(app),
       ...findFenceAccountWarnings(app, config),
+      ...findOwnRequesterWarnings(app, config),
       ...findOwnApproverWarnings(app, config),
     ].map((warning) => ({
       ...warning,

@@ -1,6 +1,7 @@
 import { type Day, isWeekend } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { compareStrings } from '../../base/order.ts';
+import { listApprovers } from '../../base/people.ts';
 import {
   filterDueTopics,
   findScheduledRehearsal,
@@ -53,8 +54,8 @@ export const getRehearsalInterval = ({ drills, applications }: Config, applicati
   remind_days: drills.remind_days,
 });
 
-export const getRota = ({ drills, people }: Config): readonly string[] =>
-  drills.rota ?? Object.keys(people).filter((id) => people[id]?.approver === true);
+export const getRota = (config: Config, application: string): readonly string[] =>
+  config.drills.rota ?? listApprovers(config, application).map(({ id }) => id);
 
 /** Returns today's reminder for one application, or undefined if there is none. */
 export function findDueReminder(config: Config, state: ApplicationReminders, today: Day): DueReminder | undefined {
@@ -86,7 +87,7 @@ export const takeMostUrgentReminders = (reminders: readonly DueReminder[], maxCo
 export function assignReminders(
   dueReminders: readonly DueReminder[],
   allApplications: readonly ApplicationReminders[],
-  rota: readonly string[],
+  config: Config,
   deactivatedPeople: ReadonlySet<string>,
   now: string,
 ): readonly AssignedReminder[] {
@@ -96,6 +97,7 @@ export function assignReminders(
   return dueReminders.map((entry) => {
     const { lastPassedDrillId } = entry.rehearsal;
     const currentTurn = findCurrentTurn(entry.reminders, lastPassedDrillId);
+    const rota = getRota(config, entry.application);
     const { person, passedOver } = resolveTurn(rota, deactivatedPeople, currentTurn, turns);
     if (person !== currentTurn?.person)
       turns.push({ lastPassedDrillId, person, startedAt: now, passedOnBy: [], isOpen: true });

@@ -53,7 +53,7 @@ async function loadModalState(
   if (rehearsal.lastPassedDrillId !== lastPassedDrillId)
     return err(refuse('reminder-over', { application, due: formatDay(rehearsal.dueOn, today) }));
   const turn = findCurrentTurn(reminders, lastPassedDrillId);
-  const nextPerson = pickSuccessor(getRota(config), turn, listTurns(reminders, lastPassedDrillId));
+  const nextPerson = pickSuccessor(getRota(config, application), turn, listTurns(reminders, lastPassedDrillId));
   return ok({
     ids,
     rehearsal,

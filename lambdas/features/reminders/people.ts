@@ -4,7 +4,6 @@ import {
   type AssignedReminder,
   assignReminders,
   type DueReminder,
-  getRota,
 } from '../../../core/features/reminders/round.ts';
 import type { Slack } from '../../slack/slack.ts';
 
@@ -18,7 +17,7 @@ export async function assignRemindersToActivePeople(
   const hasLeftByPerson = new Map<string, boolean>();
   for (;;) {
     const departedPeople = new Set([...hasLeftByPerson].flatMap(([person, hasLeft]) => (hasLeft ? [person] : [])));
-    const assignments = assignReminders(dueReminders, allApplications, getRota(config), departedPeople, now);
+    const assignments = assignReminders(dueReminders, allApplications, config, departedPeople, now);
     const uncheckedPeople = new Set(
       assignments.flatMap(({ person }) => (person === null || hasLeftByPerson.has(person) ? [] : [person])),
     );

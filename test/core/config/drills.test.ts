@@ -20,7 +20,19 @@ test('by default people are reminded every 90 days, by day, and the approvers ta
     timeZone: 'UTC',
     quietHours: { from: '18:00', to: '09:00' },
   });
-  expect(getRota(written)).toEqual(['ana', 'bo', 'chen']);
+  expect(getRota(written, 'shop')).toEqual(['ana', 'bo', 'chen']);
+});
+
+test('an application’s own approvers take turns, unless the file has a rota', () => {
+  const listRota = (drills: object) =>
+    getRota(
+      config((raw) => {
+        raw['drills'] = drills;
+        raw.applications.shop['approvers'] = ['ana', 'chen'];
+      }),
+      'shop',
+    );
+  expect([listRota({}), listRota({ rota: ['dee'] })]).toEqual([['ana', 'chen'], ['dee']]);
 });
 
 test('an application can have an interval of its own', () => {

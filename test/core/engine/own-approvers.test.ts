@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { checkOwnApprovers, findOwnApproverWarnings } from '../../../core/config/approvers.ts';
+import {
+  checkOwnApprovers,
+  findOwnApproverWarnings,
+  findOwnRequesterWarnings,
+} from '../../../core/config/approvers.ts';
 import {
   createVotingContext,
   evaluateQuorum,
@@ -91,4 +95,14 @@ test.each([
   const { approvals, ...rest } = config();
   const changed = { ...rest, approvals: { ...approvals, delete: { ...approvals.delete, ...rule } } };
   expect(findOwnApproverWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
+});
+
+test.each([
+  [['ana', 'bo'], false, /too few can approve a request by a person in this list/],
+  [['ana', 'bo'], true, /^$/],
+  [['ana', 'bo', 'chen'], false, /^$/],
+])('the list %j for a promote, with requesterCounts: %s', (approvers, requesterCounts, warning) => {
+  const { approvals, ...rest } = config();
+  const changed = { ...rest, approvals: { ...approvals, promote: { ...approvals.promote, requesterCounts } } };
+  expect(findOwnRequesterWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
 });

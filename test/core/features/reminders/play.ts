@@ -60,7 +60,7 @@ export class Play {
     const all = this.#watched();
     const due = all.flatMap((one) => findDueReminder(this.config, one, day) ?? []);
     const now = new Date(this.now_ms).toISOString();
-    for (const entry of assignReminders(due, all, getRota(this.config), leftSlack, now)) {
+    for (const entry of assignReminders(due, all, this.config, leftSlack, now)) {
       const { person, passedOver, rehearsal } = entry;
       const said = { after: rehearsal.lastPassedDrillId, on: day, about: listDueTopicIds(entry), person };
       const { id } = this.#append(entry.application, {
@@ -107,7 +107,7 @@ export class Play {
       case 'pass': {
         const turn = findCurrentTurn(foldReminders(application.events), after);
         const turns = this.#watched().flatMap((one) => listTurns(one.reminders, one.lastPassedDrill?.id ?? null));
-        const to = pickSuccessor(getRota(this.config), turn, turns);
+        const to = pickSuccessor(getRota(this.config, application.name), turn, turns);
         if (to === undefined) return;
         const data = { ...said, from: turn?.person ?? null, to };
         this.#append(application.name, { type: 'turn-passed', by: 'ana', data });
