@@ -9,6 +9,7 @@ import type { Host } from '../../simulator/network/hosts.ts';
 import type { Account, Accounts } from './accounts.ts';
 import type { Artifacts } from './deployment.ts';
 import { toWorkloadKey } from './kinds/count-drivers.ts';
+import { formatObeyingCode, STAND_IN_DOMAIN } from './stand-in-code.ts';
 
 const FUNCTION_DEFAULTS = { handler: 'index.handler', retries: 0, maximumAge_s: 60 } as const;
 
@@ -33,12 +34,6 @@ export function deployStandIns(app: ApplicationConfig, { id, lambda }: Account, 
   for (const name of app.services.flatMap((one) => (one.kind === 'function' ? Object.values(one.function) : [])))
     lambda.define(region, { ...FUNCTION_DEFAULTS, name, source, timeout_s: 30, memory_mb: 256, environment: {} });
 }
-
-/** Returns the body of a handler that passes a count's event on to the simulated system. */
-export const formatObeyingCode = (accountId: string): string =>
-  `return (await fetch('https://${accountId}.' + process.env.AWS_REGION + '.${STAND_IN_DOMAIN}/', { method: 'POST', body: JSON.stringify(event) })).json();`;
-
-const STAND_IN_DOMAIN = 'own-services.test';
 
 /** Returns the API server of a cluster, or the system that a stand-in asks. */
 export function findCountDriverHost({ own, others }: Accounts, name: string): Host | undefined {

@@ -3,7 +3,7 @@ import type { SwitchFunctions } from '../../core/base/config/switches.ts';
 import type { SwitchAnswer, SwitchEvent } from '../../core/drivers/protocol.ts';
 import type { FaultPoint } from '../../simulator/aws/faults.ts';
 import type { Accounts } from './accounts.ts';
-import { formatObeyingCode } from './count-drivers.ts';
+import { formatObeyingCode } from './stand-in-code.ts';
 
 /** Stand-ins for the switch drivers of teams, which obey. */
 export interface SwitchStandIns {
