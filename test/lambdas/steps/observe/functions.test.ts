@@ -85,6 +85,7 @@ describe('an execution', () => {
       drill: {},
       'take-out': {},
       'put-back': {},
+      reprotect: {},
     };
     const calls = fakeAws({
       ListExecutions: ({ stateMachineArn }: { stateMachineArn: string }) =>
