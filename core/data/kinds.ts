@@ -46,9 +46,12 @@ export const isWriterMove = <Plan extends { readonly database: DatabasePlanOrNon
   plan: Plan,
 ): plan is Plan & { readonly database: DatabasePlan } => getMoveRules(plan).decidingStep === 'promote-database';
 
+export const keepsOldWriterRunning = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
+  getMoveRules(plan).findCallObstacle !== null;
+
 /** Returns whether AWS leaves the old writer running, so that a planned move stops all that writes there first. */
 export const needsWritesStopped = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
-  plan.database.method === 'switchover' && getMoveRules(plan).findCallObstacle !== null;
+  plan.database.method === 'switchover' && keepsOldWriterRunning(plan);
 
 export const needsStopConfirmed = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   needsWritesStopped(plan) && plan.database.isStopByPeople === true;

@@ -1,4 +1,4 @@
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { findProbableLoss, formatDowntime, formatUpperBound } from '../../engine/format/figures.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
@@ -27,10 +27,11 @@ export function formatMeasuredDowntime({ ended, request }: Pick<Operation, 'ende
  * is never shown as none.
  */
 export function formatMeasuredLoss(operation: MeasuredOperation, style: LossStyle = 'slack'): string {
-  const { data, isUnbounded } = operation.ended?.report ?? {};
+  const { data, databaseRpo_s, isUnbounded, rpo_s } = operation.ended?.report ?? {};
   const [databaseText, storesText] = [formatDatabaseLoss(operation, style), formatStoreLosses(data)];
   if (storesText === '') return databaseText;
-  const isOnlyInStores = getMoveRules(operation.plan).isLossless && isUnbounded !== true;
+  const isDatabaseInDoubt = needsWritesStopped(operation.plan) && (databaseRpo_s ?? rpo_s) === null;
+  const isOnlyInStores = getMoveRules(operation.plan).isLossless && isUnbounded !== true && !isDatabaseInDoubt;
   return isOnlyInStores ? storesText : `${databaseText}. ${capitalize(storesText)}`;
 }
 

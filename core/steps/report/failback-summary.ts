@@ -1,4 +1,4 @@
-import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import type { StoreLoss } from '../../data/store.ts';
 import { NO_STORE_REASON } from '../../data/stores.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
@@ -6,6 +6,7 @@ import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/tex
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
+import { findSwitchoverLossDoubt } from '../../plan/switches.ts';
 import { getLatestVerifiedSnapshot, wasDeletedDespiteClients } from '../delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';
@@ -75,8 +76,10 @@ const mayHaveLostDatabaseWrites = (operation: Operation): boolean =>
   getMoveRules(operation.plan).losslessReason !== null && getStepData(operation, promoteDatabase)?.by !== 'switchover';
 
 /** Returns why a move that waited for the last write may have lost some all the same. */
-const findLossDoubt = ({ plan, facts: { expectedLoss_s } }: Operation): string | undefined =>
-  needsWritesStopped(plan) && !expectedLoss_s.known ? `not measured, ${expectedLoss_s.why}` : undefined;
+function findLossDoubt(operation: Operation): string | undefined {
+  const doubt = findSwitchoverLossDoubt(operation);
+  return doubt === undefined ? undefined : `not measured, ${doubt}`;
+}
 
 function formatFailbackLoss(operation: Operation, storeLosses: readonly StoreLoss[] | undefined): string {
   const storesText = formatStoreLosses(storeLosses);

@@ -11,6 +11,7 @@ import {
   getLatestReplicatedUntil,
 } from '../../../core/plan/loss.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
+import { findLossAfterSwitchover, findLossThroughSwitch } from '../../../core/plan/switches.ts';
 import { toPlacement } from '../../../core/plan/to-placement.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
@@ -45,9 +46,10 @@ export function replanPromotion(
   }
   const replanResult = planAgain(operation, configuredApp, { ...topology, isReplanning: true });
   if (!replanResult.ok) return { ok: false, failure: formatReplanRefusal(replanResult.failure) };
-  // Unlike a writer that others moved, this one is known to have everything.
+  // Unlike a writer that others moved, this one is known to have everything, unless tasks wrote through a switch.
   const wasMoveLossless = getStepData(operation, promoteDatabase)?.by === 'switchover';
-  const facts = wasMoveLossless ? { ...replanResult.value.facts, expectedLoss_s: known(0) } : replanResult.value.facts;
+  const expectedLoss_s = findLossAfterSwitchover(configuredApp, operation.plan) ?? known(0);
+  const facts = wasMoveLossless ? { ...replanResult.value.facts, expectedLoss_s } : replanResult.value.facts;
   // `scale-out` has left the workers to a later step because of these tables.
   const { oneRegion } = operation.steps.has('scale-out') ? operation.plan : {};
   return { ok: true, value: { plan: { ...replanResult.value.plan, ...(oneRegion && { oneRegion }) }, facts } };
@@ -72,9 +74,8 @@ function refreshFacts(operation: Operation, app: ApplicationConfig, topology: To
     home: toHomeFacts(home),
     users: summarizeUsers(toPlacement(topology, app)),
     lag,
-    expectedLoss_s: computeLossBound_s(
-      lag.known ? getLatestReplicatedUntil(facts, lag, at) : lag,
-      addSeconds(at, approvalTime_s),
-    ),
+    expectedLoss_s:
+      findLossThroughSwitch(app, plan) ??
+      computeLossBound_s(lag.known ? getLatestReplicatedUntil(facts, lag, at) : lag, addSeconds(at, approvalTime_s)),
   };
 }

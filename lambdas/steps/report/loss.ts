@@ -3,7 +3,7 @@ import type { StoreConfig } from '../../../core/base/config/data.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
-import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
+import { getMoveRules } from '../../../core/data/kinds.ts';
 import { isWithinMetricWindow, type StoreCopyFaults, type StoreLoss } from '../../../core/data/store.ts';
 import { findDeclaredStores } from '../../../core/data/stores.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
@@ -12,6 +12,7 @@ import type { Report } from '../../../core/engine/report.ts';
 import { correctLossesForSkippedSync, getTotalLoss_s } from '../../../core/engine/skipped-sync.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
+import { findSwitchoverLossDoubt } from '../../../core/plan/switches.ts';
 import {
   findFencedTimeBeforeUnreachable,
   getLatestFenceVerdict,
@@ -67,8 +68,8 @@ function computeDatabaseLoss(
 ): Loss {
   const { plan, facts } = operation;
   if (promotionData === undefined) return { rpo_s: null, how: 'not measured' };
-  if (promotionData.by === 'switchover' && !facts.expectedLoss_s.known && needsWritesStopped(plan))
-    return { rpo_s: null, how: `not measured: ${facts.expectedLoss_s.why}` };
+  const doubt = findSwitchoverLossDoubt(operation);
+  if (promotionData.by === 'switchover' && doubt !== undefined) return { rpo_s: null, how: `not measured: ${doubt}` };
   if (promotionData.by === 'switchover')
     return { rpo_s: 0, how: `${getMoveRules(plan).losslessReason} until everything is copied` };
   const { copiedUntil } = promotionData;

@@ -6,8 +6,10 @@ import type { Topology } from '../../../core/plan/topology.ts';
 import { isFailoverRetryDue } from '../../../lambdas/steps/promote-database/refused.ts';
 import { replanPromotion } from '../../../lambdas/steps/promote-database/replan.ts';
 import { decidePromotion, promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
+import { computeLargestLoss } from '../../../lambdas/steps/report/loss.ts';
+import { DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { DETACH, FAILOVER, SWITCHOVER } from '../../core/acts.ts';
-import { database, later, planned, topology } from '../../core/fixture.ts';
+import { database, later, planned, shop, topology } from '../../core/fixture.ts';
 import { actsIn, ended } from './fixture.ts';
 import { accepted, before, healthy, lost, moved, resumed } from './promotion.ts';
 import {
@@ -170,5 +172,33 @@ describe('a renewed approval', () => {
     const result = renew(healthy, [done], observe('lost', { database: moved }));
     const loss = result.ok ? result.value.facts.expectedLoss_s : expect.unreachable();
     expect(loss.known && loss.value === 0).toBe(isLossless);
+  });
+});
+
+describe('a read replica with a switch', () => {
+  const app = { ...shop(), switches: [DATABASE_NAME] };
+  const toReplica = <Plan extends Planned['plan']>(plan: Plan): Plan => ({
+    ...plan,
+    database: { ...plan.database, kind: 'rds-replica' },
+  });
+  const replica = { ...healthy, plan: toReplica(healthy.plan) };
+  const IN_DOUBT = { value: { facts: { expectedLoss_s: { known: false, why: expect.stringContaining('a switch') } } } };
+
+  test('is promised no lossless move when an accepted promotion is approved again', () => {
+    const context = createContext(replica, [called(SWITCHOVER, 100), accepted(SWITCHOVER, 101)], 2_000, app);
+    expect(replanPromotion(context, topology('healthy', { at: later(2_000) }))).toMatchObject(IN_DOUBT);
+  });
+
+  test('has no measured loss after a plan that adopts the promotion', () => {
+    const data = { by: 'switchover', copiedUntil: null, why: '' } as const;
+    const context = createContext(replica, [ended('promote-database', 150, 'done', data)], 2_000, app);
+    const renewed = replanPromotion(context, topology('lost', { at: later(2_000), database: moved }));
+    expect(renewed).toMatchObject(IN_DOUBT);
+    const { plan, facts } = renewed.ok ? renewed.value : expect.unreachable();
+    const operation = { ...context.operation, plan: toReplica(plan), facts };
+    expect([plan.database.method, computeLargestLoss(operation, data, 'silent', undefined).rpo_s]).toEqual([
+      'adopt',
+      null,
+    ]);
   });
 });
