@@ -16,7 +16,7 @@ import { readDriver } from '../checks/drivers.ts';
 import { COUNT_OBSERVATION_FORMAT, type DriverError } from '../drivers/answers.ts';
 import type { LoadReader, ServiceNetwork } from './checks.ts';
 import { combineRegionCounts } from './checks.ts';
-import { type DriverService, identifyService } from './driver.ts';
+import { type DriverService, identifyService, pinDeployment } from './driver.ts';
 
 export const COUNT_DRIVERS_CHECK = {
   id: 'count-drivers',
@@ -44,11 +44,17 @@ const describeMissing = (functionName: string, region: string, { deployFix }: Ch
   fix: deployFix,
 });
 
-const observe = (read: CheckContext['read'], driver: CheckedDriver, region: string) =>
+const observe = (read: CheckContext['read'], driver: CheckedDriver, region: string, side: Side) =>
   readDriver(read, {
     region,
     functionName: driver.functions.observe,
-    event: { version: 1, do: 'observe', ...identifyService(driver.service, region), isCheck: true },
+    event: {
+      version: 1,
+      do: 'observe',
+      ...identifyService(driver.service, region),
+      ...pinDeployment(driver.service, side),
+      isCheck: true,
+    },
     format: COUNT_OBSERVATION_FORMAT,
     ifMissing: describeMissing(driver.functions.observe, region, driver),
   });
@@ -60,7 +66,7 @@ async function checkObservation(
 ): Promise<readonly CheckOutcome[]> {
   const region = app[side];
   const subject = `${driver.service.name} in ${region}`;
-  const answer = await observe(read, driver, region);
+  const answer = await observe(read, driver, region, side);
   if (!answer.ok) {
     const { kind, detail } = answer.failure;
     const [id, what, fix] = [`${kind} ${subject}`, `${subject}: ${detail}`, driver.formatFailureFix(answer.failure)];
@@ -116,7 +122,7 @@ export const createDriverLoadReader = (listDrivers: ListDrivers): LoadReader => 
       listDrivers(app, side)
         .filter(({ service }) => service.name === name)
         .map(async (driver) => {
-          const answer = await observe(read, driver, app[side]);
+          const answer = await observe(read, driver, app[side], side);
           if (!answer.ok) throw new Error(answer.failure.detail);
           return answer.value.desired;
         }),

@@ -15,6 +15,15 @@ export const identifyService = ({ application = '', name }: DriverService, regio
   region,
 });
 
+/**
+ * Returns the field by which the driver of EKS refuses an event if its stack was deployed from an older muster.yaml. It would
+ * otherwise fence another Deployment, and answer 0.
+ */
+export function pinDeployment(service: DriverService, side: Side): { readonly deployment?: string } {
+  const target = service[side];
+  return 'namespace' in target ? { deployment: `${target.namespace}/${target.deployment}` } : {};
+}
+
 /** `fileb://` works with both versions of the AWS command line. */
 const formatInvokeCommand = (functions: DriverFunctions, event: CountEvent): string =>
   `aws lambda invoke --region ${event.region} --function-name ${functions[event.do]} --payload fileb://<(echo ${shellQuote(JSON.stringify(event))}) --query 'FunctionError || \`""\`' --output text /dev/stdout`;

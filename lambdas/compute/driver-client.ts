@@ -1,6 +1,6 @@
 import type { DriverFunctions } from '../../core/base/config/driver-functions.ts';
 import type { Side } from '../../core/base/side.ts';
-import { type DriverService, identifyService } from '../../core/compute/driver.ts';
+import { type DriverService, identifyService, pinDeployment } from '../../core/compute/driver.ts';
 import { countHealthyTargets } from '../aws/targets.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { observeCountDriver, setDriver } from '../drivers/invoke.ts';
@@ -15,7 +15,7 @@ export function createDriverClient(
   clientOptions: ClientOptions,
 ): ComputeClient {
   const address = { functions, region, clientOptions };
-  const identity = identifyService(service, region);
+  const identity = { ...identifyService(service, region), ...pinDeployment(service, side) };
 
   const observeWith = async (
     scope: Parameters<ComputeClient['observe']>[0],

@@ -13,6 +13,7 @@ const EventSchema = v.object({
   application: v.string(),
   name: v.string(),
   region: v.string(),
+  deployment: v.optional(v.string()),
   isCheck: v.optional(v.boolean(), false),
   desired: CountSchema,
   min: CountSchema,
@@ -46,6 +47,11 @@ export async function handler(input: unknown): Promise<CountAnswer> {
     const service = `${event.name} of ${event.application} in ${event.region}`;
     return refuse(`the stack muster-eks was deployed from a muster.yaml without the service ${service}`);
   }
+  const deployed = `${target.namespace}/${target.deployment}`;
+  if (event.deployment !== undefined && event.deployment !== deployed)
+    return refuse(
+      `the stack muster-eks knows ${event.name} as ${deployed}, and the stack muster as ${event.deployment}: deploy both from one muster.yaml`,
+    );
   try {
     const call = await connectToCluster(cluster);
     if (event.do === 'observe') return await observeDeployment(call, target, event.isCheck);

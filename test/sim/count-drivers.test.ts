@@ -26,6 +26,8 @@ test('a forced promote with EKS needs nothing of home, and adds at most 12 s', {
   expect(capacity(run, STANDBY)).toEqual({ web: 6, orders: 3 });
   expect(run.result.calls.map(({ action }) => action)).toContain('DescribeCluster');
   expect(run.result.world.fence).toBe('unreachable');
+  const setEvents = run.world.calls.map(parseInvocation).filter((event) => event?.['do'] === 'set');
+  expect(setEvents).toContainEqual(expect.objectContaining({ name: 'web', deployment: 'shop/web' }));
 });
 
 test('home is fenced only when its last terminating pod has ended', async () => {
@@ -90,4 +92,14 @@ test('readiness has the problems and warnings of a team’s driver', async () =>
   expect(found).toMatch(/"verdict":"fail"[^}]*web in us-west-2: no licence/);
   expect(found).toMatch(/"verdict":"warn"[^}]*web in us-west-2: an old version/);
   expect(found).not.toContain('web in us-east-1');
+});
+
+test('the driver of EKS refuses an event that names another Deployment than its own muster.yaml', async () => {
+  const { config } = COUNT_DRIVER_SCENARIOS.find((one) => one.name === 'eks') as Required<Scenario>;
+  const { world, play: wait } = await createUnwatchedWorld({ config });
+  const event = { version: 1, do: 'observe', application: 'shop', name: 'web', region: STANDBY };
+  const ask = async (deployment: string): Promise<string> =>
+    JSON.stringify(await wait(world.lambda.invoke(STANDBY, 'muster-eks-observe-main', { ...event, deployment })));
+  expect(await ask('shop/web')).toContain('present');
+  expect(await ask('shop/web-2')).toContain('knows web as shop/web, and the stack muster as shop/web-2');
 });

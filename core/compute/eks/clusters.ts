@@ -2,6 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { SIDES } from '../../base/side.ts';
 import type { ServiceOfKind } from '../rules.ts';
+import { hashName } from './names.ts';
 
 type EksTarget = ServiceOfKind<'eks'>['home'];
 
@@ -50,9 +51,23 @@ export const listEksClusters = (config: Pick<Config, 'applications'>): readonly 
     return [{ account, region, cluster, vpc, deployments }];
   });
 
-/** Returns the variables by which a function of the stack `muster-eks` knows its job. */
-export const getEksVariables = ({ account, cluster }: EksCluster, verb: string): Readonly<Record<string, string>> => ({
+/** Returns the variables by which a function of the stack `muster-eks` knows its job, and `setup` whether it is up to date. */
+export const getEksVariables = (
+  { account, cluster, vpc, deployments }: EksCluster,
+  verb: string,
+): Readonly<Record<string, string>> => ({
   MUSTER_EKS_CLUSTER: cluster,
   MUSTER_EKS_VERB: verb,
+  MUSTER_EKS_STAMP: hashName(
+    JSON.stringify([
+      vpc,
+      deployments.map(({ application, service, namespace, deployment }) => [
+        application,
+        service.name,
+        namespace,
+        deployment,
+      ]),
+    ]),
+  ),
   ...(account === undefined ? {} : { MUSTER_EKS_ACCOUNT: account }),
 });

@@ -7,8 +7,8 @@ export const DRIVER_VERBS: readonly DriverVerb[] = ['observe', 'set'];
 /** Lambda's names have at most 64 characters, and `muster-eks-observe-` has 19. */
 const MAX_CLUSTER_LENGTH = 45;
 
-/** FNV-1a. It only tells long names apart. */
-const hashName = (name: string): string =>
+/** FNV-1a. It only tells texts apart. */
+export const hashName = (name: string): string =>
   ([...name].reduce((hash, letter) => Math.imul(hash ^ letter.charCodeAt(0), 0x01000193), 0x811c9dc5) >>> 0)
     .toString(16)
     .padStart(8, '0');
