@@ -8,23 +8,29 @@ import { isYes } from '../prompt.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 import { SECRET_ENV_VARIABLES } from './secrets.ts';
 
+interface StackToDeploy {
+  readonly isFirstDeployment: boolean;
+  readonly stackId?: string;
+  readonly region?: string;
+}
+
 /** Shows the commands, asks, and runs them. Throws SetupError. */
 export async function confirmAndDeploy(
   context: SetupContext,
   reason: string,
-  { isFirstDeployment }: { isFirstDeployment: boolean },
+  { isFirstDeployment, stackId = 'Muster', region = context.target.region }: StackToDeploy,
 ): Promise<void> {
-  const { configFile, account, target, flags } = context;
+  const { configFile, account, flags } = context;
   const { cwd, appArgs } = await resolveCdkApp(configFile);
   const commands = [
-    ...(isFirstDeployment ? [['bootstrap', `aws://${account}/${target.region}`, ...appArgs]] : []),
+    ...(isFirstDeployment ? [['bootstrap', `aws://${account}/${region}`, ...appArgs]] : []),
     // Otherwise CDK lists the changes of rights, and asks.
-    ['deploy', 'Muster', ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
+    ['deploy', stackId, ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
   ];
   const folderText = cwd === process.cwd() ? '' : `, from ${cwd}`;
-  console.log(`\n${reason}. To deploy it in account ${account}, region ${target.region}${folderText}:`);
+  console.log(`\n${reason}. To deploy it in account ${account}, region ${region}${folderText}:`);
   for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
-  if (isFirstDeployment && context.config.deployment.protected)
+  if (isFirstDeployment && stackId === 'Muster' && context.config.deployment.protected)
     console.log(
       `If this deployment fails, it cannot be removed: first set deployment.protected: false in ${configFile}.`,
     );
@@ -37,7 +43,7 @@ export async function confirmAndDeploy(
     const prompt = requirePrompt(context, 'add --yes to deploy, or --no-deploy');
     if (!isYes(await prompt('Deploy now? [y/N] '))) throw deployNeededError;
   }
-  for (const args of commands) await runCdk(args, cwd, target.region);
+  for (const args of commands) await runCdk(args, cwd, region);
 }
 
 /** Shows the commands for each home that would not notice the loss of Muster's region. Only a person's yes runs them. */

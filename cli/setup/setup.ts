@@ -19,6 +19,7 @@ import { runWithUsageErrors } from '../usage.ts';
 import { RUN_AGAIN_HINT, type SetupContext, type SetupDependencies, SetupError } from './context.ts';
 import { confirmAndDeploy, offerHomeStacks } from './deploy.ts';
 import { fillInIdsAndProtect } from './edit-config.ts';
+import { ensureEksStacks } from './eks.ts';
 import { resolvePlaceholderIds } from './ids.ts';
 import { fitAccountLimits } from './limits.ts';
 import { ensureSlackSecrets, type InstalledSlackApp } from './secrets.ts';
@@ -102,6 +103,7 @@ async function runSetupStages(initialContext: SetupContext): Promise<void> {
   }
   await waitForChannelInvitation(context, slack.callSlack);
   await ensureSelfTestPassed(context);
+  await ensureEksStacks(context);
   await offerHomeStacks(context);
   const report = await runDoctor(parseConfigFile(configFile), configFile, target.prefix);
   const closingText = `${formatDoctorReport(report)}

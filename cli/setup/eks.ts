@@ -1,0 +1,42 @@
+import { groupBy } from '../../core/base/group-by.ts';
+import { type EksCluster, getEksVariables, listEksClusters } from '../../core/compute/eks/clusters.ts';
+import { DRIVER_VERBS, getEksFunctions, getEksStackId } from '../../core/compute/eks/names.ts';
+import { listDeployedFunctions } from '../doctor/deployment-target.ts';
+import type { SetupContext } from './context.ts';
+import { confirmAndDeploy } from './deploy.ts';
+
+/** Deploys each stack `muster-eks` of Muster's account that is missing or differs from muster.yaml, and names the others. */
+export async function ensureEksStacks(context: SetupContext): Promise<void> {
+  const { config, configFile, target } = context;
+  const clustersByStack = groupBy(listEksClusters(config), ({ region, account }) => getEksStackId(region, account));
+  for (const [stackId, clusters] of clustersByStack) {
+    const { region, account } = clusters[0] as EksCluster;
+    if (account !== undefined) {
+      console.log(
+        `\nThe services on EKS in account ${account} need this, with its credentials: npx cdk deploy ${stackId}`,
+      );
+      continue;
+    }
+    // A lost home must not stop setup. Doctor reports it.
+    const functions = await listDeployedFunctions(region, target.prefix).catch(() => undefined);
+    if (functions === undefined) continue;
+    const findVariables = (name: string) =>
+      functions.find(({ FunctionName }) => FunctionName === name)?.Environment?.Variables;
+    const isUpToDate = clusters.every((cluster) =>
+      DRIVER_VERBS.every((verb) => {
+        const variables = findVariables(getEksFunctions(cluster.cluster)[verb]);
+        return Object.entries(getEksVariables(cluster, verb)).every(([key, value]) => variables?.[key] === value);
+      }),
+    );
+    if (isUpToDate) continue;
+    const isMissing = !functions.some(({ FunctionName }) => FunctionName?.startsWith(getEksFunctions('').observe));
+    const reason = isMissing
+      ? `The services on EKS need the stack muster-eks in ${region}`
+      : `The stack muster-eks in ${region} differs from ${configFile}`;
+    await confirmAndDeploy(context, reason, {
+      isFirstDeployment: isMissing && region !== target.region,
+      stackId,
+      region,
+    });
+  }
+}
