@@ -63,6 +63,9 @@ observe_function_switch() {
   local settle='"settle_s":([0-9]+)'
   SETTLE_S=0
   call_switch_function "$OBSERVE_FUNCTION" "$OBSERVE_EVENT" || return 1
+  if [[ $SWITCH_ANSWER == *'"leadsTo":[]'* && $SWITCH_ANSWER == *'"problems":["'* ]]; then
+    die "The switch is not the one that muster.yaml describes, so it is not overwritten. Lead it to $TO by hand. $PROGRESS"
+  fi
   if [[ $SWITCH_ANSWER =~ $settle ]]; then SETTLE_S=$\{BASH_REMATCH[1]}; fi
   [[ $SWITCH_ANSWER == *"\"leadsTo\":[\"$TO\"]"* ]]
 }

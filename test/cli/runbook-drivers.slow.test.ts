@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { COUNT_DRIVER_SCRIPT } from '../../core/compute/driver-script.ts';
 import { withoutApplicationNames } from '../../core/config/application-names.ts';
+import { SWITCH_FUNCTION_BASH } from '../../core/drivers/switch-bash.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withDriver } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
 import { hasCli } from '../sim/aws-terminal.ts';
@@ -36,6 +37,20 @@ test.each([
 
 test('the scripts take no count from a function that threw', () => {
   expect(readRemaining('{"present":0}', 'Unhandled')).toBe('unknown');
+});
+
+test.each([
+  ['{"leadsTo": ["b"]}', 'set'],
+  ['{"leadsTo": ["a"], "problems": ["slow"]}', 'to be set'],
+  ['{"leadsTo": [], "problems": []}', 'to be set'],
+  ['{"leadsTo": [], "problems": ["it leads elsewhere"]}', 'stopped'],
+])('the scripts take a switch that answers %s as %s', (answer, verdict) => {
+  const script = `${SWITCH_FUNCTION_BASH}
+aws() { printf %s "$ANSWER" >"\${!#}"; echo None; }
+die() { echo stopped; exit 1; }
+observe_function_switch && echo set || echo to be set`;
+  const env = { PATH: process.env['PATH'], ANSWER: answer, TO: 'b' };
+  expect(spawnSync('bash', ['-c', script], { encoding: 'utf8', env }).stdout.trim()).toBe(verdict);
 });
 
 test.runIf(hasCli && hasDig)(
