@@ -69,6 +69,10 @@ function checkArnAccounts(app: ApplicationConfig, account: string | undefined): 
         arn: service[side].targetGroupArn,
       })),
     ),
+    ...SIDES.map((side) => ({
+      path: ['traffic', 'endpointGroups', side],
+      arn: 'endpointGroups' in app.traffic ? app.traffic.endpointGroups[side] : undefined,
+    })),
     { path: ['listener', 'arn'], arn: app.listener?.arn },
     { path: ['listener', 'activeTargetGroupArn'], arn: app.listener?.activeTargetGroupArn },
   ];

@@ -3,8 +3,8 @@ import type { SwitchFunctions, SwitchOf } from '../../../core/base/config/switch
 import type { DriverTraffic } from '../../../core/base/config/traffic-zone.ts';
 import { changeShop } from './aws.ts';
 
-const LISTENER_ARN =
-  'arn:aws:globalaccelerator::111122223333:accelerator/0b7c1d52-3e4f-4a60-9b71-8c92da03eb14/listener/5a6b7c8d';
+const getListenerArn = ({ account }: ApplicationConfig): string =>
+  `arn:aws:globalaccelerator::${account?.id ?? '111122223333'}:accelerator/0b7c1d52-3e4f-4a60-9b71-8c92da03eb14/listener/5a6b7c8d`;
 
 const buildFunctions = ({ home, standby }: ApplicationConfig, name: string): SwitchFunctions => ({
   observe: `shop-${name}-observe`,
@@ -33,8 +33,8 @@ export const byAccelerator = (config: Config): Config =>
       ...shared,
       strategy: 'accelerator',
       endpointGroups: {
-        home: `${LISTENER_ARN}/endpoint-group/0a1b2c3d4e5f`,
-        standby: `${LISTENER_ARN}/endpoint-group/6a7b8c9d0e1f`,
+        home: `${getListenerArn(shop)}/endpoint-group/0a1b2c3d4e5f`,
+        standby: `${getListenerArn(shop)}/endpoint-group/6a7b8c9d0e1f`,
       },
     })),
   );

@@ -64,3 +64,13 @@ test.each([
     }),
   );
 });
+
+test('an endpoint group of another account is refused', () => {
+  const result = parseConfig(`account: "999988887777"\n${ACCELERATOR}`);
+  expect(result.ok ? [] : result.failure).toMatchObject(
+    ['home', 'standby'].map((side) => ({
+      key: `applications.diary.traffic.endpointGroups.${side}`,
+      fix: expect.stringContaining('in account 999988887777'),
+    })),
+  );
+});
