@@ -14,7 +14,7 @@ module "muster" {
   region = "us-west-2"
 }
 
-# Optional: a copy of the runbooks in home, and Aurora's own events from there. No operation needs it.
+# A copy of the runbooks in home, and Aurora's own events from there. Optional, unless a service has `kind: eks`.
 module "muster_home" {
   source     = "./muster"
   region     = "us-east-1"
