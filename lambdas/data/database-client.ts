@@ -98,6 +98,8 @@ export interface ClusterDetails {
   readonly memberOf: string | undefined;
   /** Its read replicas beside the standby. */
   readonly otherReplicas?: readonly string[] | undefined;
+  /** An instance outside Aurora has the tag that names the writer as its successor. */
+  readonly isTaggedAsStale?: boolean;
   readonly hasDeletionProtection: boolean;
   readonly hasManagedPassword?: boolean;
   /** Whether the parameter group of an instance outside Aurora is in effect, as `ParameterApplyStatus` says it. */

@@ -35,13 +35,19 @@ export function toActiveDatabase(observation: Observed<DatabaseObserved>): Obser
   return writer.known ? known({ ...observation.value, writer: writer.value }) : writer;
 }
 
-/** The roles are those of the last deployment, and so are the names that they reach. */
-export const findRebuildBlocker = (context: StepContext, homeCluster: ClusterDetails, engineVersion: string) =>
-  requireRebuildClient(context).findRebuildBlocker(
-    homeCluster,
-    engineVersion,
-    context.config.applications[context.operation.application]?.database,
-  );
+export async function findRebuildBlocker(
+  context: StepContext,
+  homeCluster: ClusterDetails,
+  engineVersion: string,
+): Promise<string | undefined> {
+  const { application, plan } = context.operation;
+  const client = requireRebuildClient(context);
+  // People remove the tag to use the instance again. IAM would refuse too, but only after people had approved.
+  if (isStandbyRebuild(plan) && homeCluster.isTaggedAsStale !== true)
+    return `${client.homeDatabaseName} is no longer tagged as stale, so it may be in use. Check who removed the tag`;
+  // The roles are those of the last deployment, and so are the names that they reach.
+  return client.findRebuildBlocker(homeCluster, engineVersion, context.config.applications[application]?.database);
+}
 
 export interface StaleHomeHistory {
   /** Until when the writer has everything that home had. UTC, ISO 8601. */

@@ -52,6 +52,11 @@ export function planReplicaPromote(
       ? ok(toAdoptDecision(app, plan))
       : err(refuseStaleStandby(app, facts, replica));
   }
+  if (status === 'creating' && facts.home.verdict === 'lost') {
+    const why = `the replica ${database.standby} has only a part of the data, and RDS cannot finish its copy without ${home}`;
+    const next = `Delete nothing. Wait for ${home}, or restore a snapshot in ${app.standby} by hand and accept the loss of all later writes.`;
+    return err(refuse('database-not-ready', { why, next }));
+  }
   if (isUnpromotable(status) || status === 'creating') {
     const next = `Wait until it is available (/dr status ${facts.application} shows it), or see ${STALE_STANDBY_DOC}.`;
     return err(refuse('database-not-ready', { why: `the replica ${database.standby} is ${status}`, next }));

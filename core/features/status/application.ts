@@ -98,13 +98,14 @@ export function buildApplicationStatus(
   const isHealthyAtHome = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
   const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
   const isRebuilding = runningOperation !== undefined && isRebuildOnly(runningOperation.plan);
+  const decidingOperation = findDecidingOperation(recentOperations.slice(isRebuilding ? 1 : 0));
   const followUps = input.followUps ?? listFollowUps(recentOperations);
   const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
     at: topology.at,
     home: buildHomeStatus(topology, app),
     standby: {
-      ...buildStandbyStatus(topology, app, findDecidingOperation(recentOperations)),
+      ...buildStandbyStatus(topology, app, decidingOperation),
       ...toRotationStatus(placement, app),
     },
     traffic: buildTrafficStatus(topology, placement, app, details),
@@ -133,7 +134,7 @@ export function buildApplicationStatus(
     healthCheck: details?.healthCheck ?? null,
     ...(details?.switches && { switches: details.switches }),
     fence: buildFenceStatus(findFenceHolder(recentOperations), followUps),
-    awaySince: findAwaySince(topology, app, findDecidingOperation(recentOperations)),
+    awaySince: findAwaySince(topology, app, decidingOperation),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
     followUps: followUps
       .filter(({ kind }) => kind !== 'standby' || (isReplicating(topology, app) !== true && !isRebuilding))

@@ -2,7 +2,7 @@ import { type Button, plainText, SLACK_LIMITS } from '../../engine/format/block-
 import { isOutage } from '../../plan/users.ts';
 import { renderTakeOutButton } from '../watch/both-regions.ts';
 import type { ApplicationStatus, DrillsStatus } from './data.ts';
-import { isAwayFromHome } from './sentence.ts';
+import { isAwayFromHome, isPromoteDueDuringOperation } from './sentence.ts';
 
 export const STATUS_DETAILS_ACTION = 'modal:status-details';
 export const SHARE_STATUS_ACTION = 'run:share-status';
@@ -44,9 +44,11 @@ export function renderNextButtons(status: ApplicationStatus): readonly Button[] 
 
 function findNextKind(status: ApplicationStatus): OpenableKind | undefined {
   const { drills, home, operation, promote, state, unread: ledgerError, users } = status;
-  if (operation !== null || ledgerError !== null || home.isUnconfirmed || users.isUnconfirmed) return undefined;
+  if (ledgerError !== null || home.isUnconfirmed || users.isUnconfirmed) return undefined;
+  if (operation !== null && !isPromoteDueDuringOperation(status)) return undefined;
   if (isAwayFromHome(status)) return home.verdict === 'lost' || home.verdict === null ? undefined : 'failback';
   if (promote.ready && promote.stay === null && (home.verdict === 'lost' || isOutage(users))) return 'promote';
+  if (operation !== null) return undefined;
   if (home.verdict === 'healthy' && status.followUps.some((entry) => entry.kind === 'standby' && entry.isStandbyStale))
     return 'reprotect';
   return state === 'ready' && isDrillDue(drills) ? 'drill' : undefined;

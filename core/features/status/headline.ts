@@ -3,7 +3,7 @@ import { formatDuration, formatSlackDateTime, formatSlackTime, getElapsed_s } fr
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import type { ApplicationStatus } from './data.ts';
 import { formatRotationAdvice } from './rotation.ts';
-import { findWhyNotReady, isAwayFromHome } from './sentence.ts';
+import { findWhyNotReady, isAwayFromHome, isPromoteDueDuringOperation } from './sentence.ts';
 
 /** The two lines with which every status begins: whether users are served, and then what that rests on. */
 
@@ -59,6 +59,7 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
       : `*Muster could not read its ledger* (${escapeEntities(ledgerError)}), so an operation may be under way.`,
     formatHomeState(status),
     formatMoveState(status),
+    formatReadinessDuringOperation(status),
     isAwayFromHome(status) && standby.follows === false && !isListed('standby') ? 'There is no standby.' : undefined,
     isUnfenced ? `${fence.region} is not confirmed to be stopped.` : undefined,
     formatRouting(status),
@@ -100,12 +101,20 @@ function formatMoveState(status: ApplicationStatus): string | undefined {
       : `${application} was moved to ${standby.region}, its standby${awaySince === null ? '' : ` (${formatPastTime(awaySince, at)})`}.`;
   const isNeedless =
     promote.ready && !home.isUnconfirmed && promote.objections?.some(({ code }) => code === 'users-served') === true;
+  return `${isNeedless ? 'Users are served, so do not move. ' : ''}${formatReadiness(status)}`;
+}
+
+function formatReadiness(status: ApplicationStatus): string {
+  const { application, standby } = status;
   const whyNotReady = findWhyNotReady(status);
-  const readiness =
-    whyNotReady === undefined
-      ? `${application} is ready to promote to ${standby.region}.`
-      : `*${application} is NOT ready to promote:* ${escapeEntities(whyNotReady)}.`;
-  return `${isNeedless ? 'Users are served, so do not move. ' : ''}${readiness}`;
+  return whyNotReady === undefined
+    ? `${application} is ready to promote to ${standby.region}.`
+    : `*${application} is NOT ready to promote:* ${escapeEntities(whyNotReady)}.`;
+}
+
+function formatReadinessDuringOperation(status: ApplicationStatus): string | undefined {
+  if (!isPromoteDueDuringOperation(status)) return undefined;
+  return `${formatReadiness(status)}${status.promote.ready ? ` A promote ends the ${status.operation?.kind}.` : ''}`;
 }
 
 /** Returns where users are sent, unless the first line has said it. */

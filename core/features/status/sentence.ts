@@ -1,3 +1,4 @@
+import { KIND_TRAITS } from '../../base/kinds.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
@@ -47,6 +48,7 @@ export function formatStatusSentence(status: StatusFacts): string {
     ledgerWarning,
     stayAdvice,
     mainClause,
+    isPromoteDueDuringOperation(status) ? formatReadyOrAway(status) : undefined,
     formatRouting(status),
   ]
     .filter((part) => part !== undefined)
@@ -65,8 +67,18 @@ function formatOutageClause(status: StatusFacts): string | undefined {
 }
 
 /** The application runs in the standby, and no operation moves it. */
-export const isAwayFromHome = ({ operation, promote }: StatusFacts): boolean =>
-  operation === null && !promote.ready && promote.code === 'already-promoted';
+export const isAwayFromHome = (status: StatusFacts): boolean =>
+  isLockOpenToPromote(status) && !status.promote.ready && status.promote.code === 'already-promoted';
+
+const isLockOpenToPromote = ({ operation }: StatusFacts): boolean =>
+  operation === null || KIND_TRAITS[operation.kind].yieldsLockTo === 'promote';
+
+/** Home fails during an operation that a promote would end, such as a reprotect, which may run for hours. */
+export const isPromoteDueDuringOperation = (status: StatusFacts): boolean =>
+  status.operation !== null &&
+  isLockOpenToPromote(status) &&
+  !isAwayFromHome(status) &&
+  (status.home.verdict === 'lost' || isOutage(status.users));
 
 const formatOperationClause = (
   { at }: StatusFacts,

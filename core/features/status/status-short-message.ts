@@ -9,7 +9,7 @@ import { SELF_TEST_DOCS_SECTION } from '../self-test/self-test-message.ts';
 import { isDrillDue } from './buttons.ts';
 import type { ApplicationStatus, SelfTestStatus } from './data.ts';
 import { formatSituation, formatUsersLine } from './headline.ts';
-import { formatArmedStatus, isAwayFromHome } from './sentence.ts';
+import { formatArmedStatus, isAwayFromHome, isPromoteDueDuringOperation } from './sentence.ts';
 
 /**
  * Returns `/dr status` of one application: whether users are served, what people must do or avoid, the cost of a move,
@@ -54,9 +54,11 @@ function formatLocks(config: Config, locks: ApplicationStatus['locks']): string 
   return ` :lock: *Locked by ${formatPersonName(config, firstLock.by)}:* ${quoteText(firstLock.reason, 100).replace(/\.$/, '')}.${overflowNote}`;
 }
 
-function formatPromoteLines({ home, operation, promote }: ApplicationStatus): readonly string[] {
+function formatPromoteLines(status: ApplicationStatus): readonly string[] {
+  const { home, operation, promote } = status;
+  if (operation !== null && !isPromoteDueDuringOperation(status)) return [];
   // The method, and with it the cost, follows from the verdict.
-  if (operation !== null || (promote.ready && home.isUnconfirmed)) return [];
+  if (promote.ready && home.isUnconfirmed) return [];
   if (!promote.ready) return promote.code === 'already-promoted' ? [] : [`*Next:* ${escapeEntities(promote.next)}`];
   const { data: storeLosses, loss_s, lossWhy, downtime_s, stay: whyNotToMove } = promote;
   const unmeasuredStores = (storeLosses ?? []).filter(({ loss }) => loss === 'not-measured').map(formatStoreName);
@@ -117,7 +119,9 @@ function listToDos(status: ApplicationStatus, selfTest: SelfTestStatus): readonl
   const isQuiet = operation === null && !isAway && home.verdict === 'healthy';
   const worstFinding = readiness?.isOutdated || isAway ? undefined : readiness?.worst;
   return [
-    ...(isAway && home.verdict === 'healthy' ? [`move it home with \`/dr failback ${application}\``] : []),
+    ...(isAway && operation === null && home.verdict === 'healthy'
+      ? [`move it home with \`/dr failback ${application}\``]
+      : []),
     ...(!isAway && operation === null && standby.follows === false
       ? [`the database in ${standby.region} does not follow. Run \`/dr readiness ${application}\``]
       : []),

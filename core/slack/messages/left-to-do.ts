@@ -91,7 +91,11 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
       const isToldAbove = all.some((other) => other.kind === 'fence' && other.isLeftToPeople);
       const oldWriterNote =
         followUp.hasOldWriter && !isToldAbove ? ` The old database in ${region} still takes writes.` : '';
-      return [{ sort: 'risk', text: `There is no standby.${oldWriterNote}` }];
+      const risk = { sort: 'risk', text: `There is no standby.${oldWriterNote}` } as const;
+      const { reprotectCommand } = followUp;
+      return reprotectCommand === undefined
+        ? [risk]
+        : [risk, { sort: 'later', text: `To stay, get a standby in ${region}: \`${reprotectCommand}\`.` }];
     }
     default:
       return assertNever(followUp);

@@ -10,7 +10,11 @@ import {
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
-import { findReplicationSourceArn, toClusterObserved } from '../../../core/data/rds-replica/instance.ts';
+import {
+  findReplicationSourceArn,
+  findSuccessorArn,
+  toClusterObserved,
+} from '../../../core/data/rds-replica/instance.ts';
 import { listOtherReplicas } from '../../../core/data/rds-replica/rebuild-blocker.ts';
 import {
   getCreationSettings,
@@ -54,6 +58,7 @@ export function createReplicaRebuildClient(
         id,
         status,
         memberOf,
+        isTaggedAsStale: findSuccessorArn(reversedApp, instance) !== undefined,
         hasDeletionProtection,
         hasManagedPassword: instance.MasterUserSecret !== undefined,
         parameterStatus: instance.DBParameterGroups?.[0]?.ParameterApplyStatus,

@@ -320,3 +320,15 @@ test('a failback warns of what a replica at home lacks', () => {
     'The parameters of shop-use1 are not in effect: reboot it first.',
   ]);
 });
+
+test('a promote does not advise waiting for a copy whose source is lost', () => {
+  const copying = observed({ ...REPLICA, DBInstanceStatus: 'creating' }, []);
+  expect(plan('lost', copying)).toMatchObject({
+    ok: false,
+    failure: {
+      sentence: expect.stringContaining('only a part of the data'),
+      next: expect.stringMatching(/^Delete no/),
+    },
+  });
+  expect(plan('healthy', copying)).toMatchObject({ failure: { next: expect.stringContaining('until it is avail') } });
+});

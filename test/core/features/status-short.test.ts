@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { buildStatusAnswer } from '../../../core/features/status/answers.ts';
 import type { ApplicationStatus, SelfTestStatus } from '../../../core/features/status/data.ts';
 import { formatRecheckedStatus, formatShortStatus } from '../../../core/features/status/status-short-message.ts';
-import { config, over, type Scene, topologyOf, underWay } from '../messages-world.ts';
+import { asked, config, over, type Scene, topologyOf, underWay } from '../messages-world.ts';
 import { type StatusScene, statusOf } from '../status-world.ts';
 
 const HEALTHY: Scene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
@@ -124,4 +125,31 @@ test.each<[string, () => ApplicationStatus, string]>([
 
 test('says how old a lag is that CloudWatch no longer measures', () => {
   expect(read({ scene: { lag: { lag_ms: 138, age_s: 1_560 } } })).toContain('replica 138 ms behind 26 min ago');
+});
+
+function reprotect(region: string): Operation {
+  const operation = asked().operation();
+  const database = { method: 'none', targetArn: 'new', writerArn: 'writer', rebuild: { stale: null } } as const;
+  return { ...operation, plan: { ...operation.plan, kind: 'reprotect', from: region, to: region, database } };
+}
+
+test('offers the promote if home is lost during a reprotect, and only then', () => {
+  const recent = [reprotect('us-west-2')];
+  const lost = statusOf({ recent }, config);
+  expect(said(lost)).toMatch(
+    /A reprotect is under way.* is ready to promote.* ends the reprotect\..*If you promote now/s,
+  );
+  expect(lost.says).toContain('ready to promote');
+  expect(answer(lost).buttons?.[0]?.text.text).toBe('Open promote ...');
+  const quiet = statusOf({ recent, scene: HEALTHY }, config);
+  expect(said(quiet)).not.toContain('promote');
+  expect(answer(quiet).buttons?.[0]?.text.text).toBe('Details');
+});
+
+test('an application is still away during a reprotect of its home', () => {
+  const scene = { ...HEALTHY, writer: 'standby', traffic: 'standby' } as const;
+  const status = statusOf({ scene, recent: [reprotect('us-east-1'), over().operation()] }, config);
+  expect(status.awaySince).toBe(away(HEALTHY).awaySince);
+  expect(said(status)).toContain('*Until the failback:*');
+  expect(said(status)).not.toContain('/dr failback');
 });

@@ -54,3 +54,8 @@ test('at home, nothing waits for a failback, and lost rows are the promote’s',
     later: expect.stringMatching(/the rows that the promote lost, from the snapshot `muster-rescue-1`/),
   });
 });
+
+test('a team that stays beside a stale home reads how to get a standby', () => {
+  const { later } = format([{ ...left, kind: 'standby', reprotectCommand: '/dr reprotect shop' }]);
+  expect(later).toBe('*When you have time:* to stay, get a standby in us-east-1: `/dr reprotect shop`.');
+});
