@@ -133,11 +133,14 @@ test.runIf(hasTools)(
 test.runIf(hasTools)(
   'force-home.sh promotes the replica that a reprotect has created at home, and tags the old writer',
   async () => {
-    const { world, run, state, play } = await openTerminal(WITH_REPLICA);
+    const { world, run, state, pass, play } = await openTerminal(WITH_REPLICA);
     const script = { pause: (low_s: number) => world.clock.sleep(low_s * 1000), commandGiven() {}, leave() {} };
     const stayAway = listReprotectScenarios(world.config, 'shop').find(({ name }) => name === 'stay-away');
     world.lose('us-east-1');
-    await play(Promise.resolve(stayAway?.people(world, script)));
+    const story = Promise.resolve(stayAway?.people(world, script));
+    // It takes longer than `play` waits.
+    await pass(3_000);
+    await play(story);
     expect(lastOf(world, 'reprotect')?.ended?.outcome).toBe('succeeded');
 
     world.lose('us-west-2');

@@ -19,10 +19,8 @@ const TITLE_BY_METHOD = {
   detach: 'Promote the replica by force',
 } as const;
 
-export const listHomeStaysWritableNotices = (region: string): readonly string[] => [
-  `${region} can still take writes, which would be lost.`,
-  'The way back deletes its database, and can take hours.',
-];
+export const formatHomeStaysWritableNotice = (region: string): string =>
+  `${region} can still take writes, which would be lost. The way back deletes its database, and can take hours.`;
 
 export const formatStopAction = ({ lacksServices }: { readonly lacksServices?: boolean }): string =>
   lacksServices ? 'asks you to stop all writes' : 'stops the tasks';
@@ -78,7 +76,7 @@ const buildFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
   method: 'detach',
   fallback: null,
   why: 'Muster cannot confirm that the replica has every write, so it is promoted by force.',
-  warnings: listHomeStaysWritableNotices(writerArn?.split(':')[3] ?? 'home'),
+  warnings: [formatHomeStaysWritableNotice(writerArn?.split(':')[3] ?? 'home')],
   formatQuestion: (cause) => `${cause}. The move is not planned any more: a promotion by force may lose data`,
 });
 

@@ -14,7 +14,7 @@ import {
   PROMOTION_STATUSES,
 } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
-import { formatStopAction, listHomeStaysWritableNotices } from './moves.ts';
+import { formatHomeStaysWritableNotice, formatStopAction } from './moves.ts';
 import { listReplaceStandbyCommands } from './replace-standby.ts';
 
 const STALE_STANDBY_DOC = 'docs/on-call/troubleshooting.md, section "A stale standby"';
@@ -80,11 +80,9 @@ export function planReplicaPromote(
     forced: !isPlanned,
     loss: isPlanned ? 'none' : 'lag',
     notices: [
-      ...(isPlanned
-        ? [
-            `The way home copies the whole database, which can take hours. Until then there is no standby: ${database.home} cannot follow again.`,
-          ]
-        : listHomeStaysWritableNotices(home)),
+      isPlanned
+        ? `The way home copies the whole database, which can take hours. Until then there is no standby: ${database.home} cannot follow again.`
+        : formatHomeStaysWritableNotice(home),
       ...(replicationStatus === 'replicating' ? [] : [`RDS reports the replication as "${replicationStatus}".`]),
       ...(status === 'available' ? [] : [`AWS refuses the promotion while the replica is ${status}. Muster retries.`]),
     ],
@@ -144,7 +142,7 @@ const toAdoptDecision = ({ database, home }: ReplicaApp, plan: DatabasePlan): Da
   why: `${database.standby} is promoted already: only what remains is done.`,
   forced: true,
   loss: { unknown: 'the replica was promoted before this operation: what home wrote since is not in it' },
-  notices: listHomeStaysWritableNotices(home),
+  notices: [formatHomeStaysWritableNotice(home)],
 });
 
 function refuseStaleStandby(
