@@ -97,6 +97,26 @@ describe('names that lead to other names', () => {
   });
 });
 
+describe('sets that send users to both regions', () => {
+  const latency = (region: string) => ({ set_identifier: region, latency_routing_policy: [{ region }] });
+  const standbyCheckId = '7c9e6679-7425-40de-944b-e07fc1f90ae7';
+
+  test.each([
+    ['latency', latency(HOME), latency(STANDBY)],
+    ['weighted', weighted(70), weighted(30)],
+  ])('%s sets give serves: both', async (routing, home, standby) => {
+    const standbySet = alias('app', host(STANDBY), { ...standby, health_check_id: standbyCheckId });
+    const { apps, open } = await draft(...DESK, alias('app', host(HOME), home), standbySet);
+    expect(open).toEqual([]);
+    expect(apps).toMatchObject([{ serves: 'both', traffic: { routing, standbyCheckId } }]);
+  });
+
+  test('a standby without a health check leaves that key open', async () => {
+    const { open } = await draft(...DESK, ...[HOME, STANDBY].map((one) => alias('app', host(one), latency(one))));
+    expect(open).toEqual(['applications.app.traffic.standbyCheckId']);
+  });
+});
+
 describe('API Gateway', () => {
   const target = (region: string) => `d-1.execute-api.${region}.amazonaws.com`;
   const records = [cname('api', target(HOME), weighted(100)), cname('api', target(STANDBY), weighted(0))];

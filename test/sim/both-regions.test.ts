@@ -3,8 +3,10 @@ import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import type { Routing } from '../../core/base/config/traffic.ts';
 import { HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
+import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withBothRegions } from '../../sandbox/rehearsal/scenarios/both-regions.ts';
+import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
 import { recordTraffic } from '../../sandbox/rehearsal/scenarios/routing.ts';
 import { getShopScenario } from './both-regions.ts';
 import { playScenario } from './runs.ts';
@@ -89,4 +91,19 @@ test.each<[Routing, Partial<ApplicationConfig>]>([
     outcome: 'succeeded',
     world: { userRegions: BOTH },
   });
+});
+
+test.each([
+  ['take-out shop', withBothRegions, `${STANDBY}.*${HOME}`],
+  ['take-out shop eu-west-1', withBothRegions, `does not run in.*${STANDBY}.*${HOME}`],
+  ['put-back shop', withBothRegions, 'nothing to put back'],
+  [`take-out shop ${STANDBY}`, (config: Config) => config, '/dr promote shop'],
+])('/dr %s is refused', async (typed, config, refusal) => {
+  const asked = { command: 'take-out', typed, application: 'shop', region: HOME, reason: 'a test' } as const;
+  const people: Scenario['people'] = async (world, script) => void (await teamOf(example).move(world, script, asked));
+  const { result } = await playScenario(
+    { ...getShopScenario(example, 'last-region'), config, disaster: () => undefined, people },
+    '1',
+  );
+  expect(result.refusal).toMatch(new RegExp(refusal, 's'));
 });
