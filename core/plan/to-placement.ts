@@ -47,6 +47,10 @@ export function toRoutingPlacement(
     : ({} as Partial<TrafficObserved>);
   const toUnknown = (why: string) => ({ ...unknown(why), at: traffic.at });
   const areOnlySomeUsersServed = isPartlyElsewhere && publicHealth.known && publicHealth.value.result === 'ok';
+  // Behind a switch driver, an outage takes the header with it. That rules no region out, and users fail all the same.
+  const doUsersFail = publicHealth.known && publicHealth.value.result !== 'ok';
+  if (!hasZone(app.traffic) && (isIncomplete || !traffic.known) && doUsersFail)
+    return { dns: { known: true, value: [], at: traffic.at }, users: publicHealth };
   return {
     ...(hasSilentResolver && { hasSilentResolver }),
     dns: isIncomplete

@@ -21,8 +21,10 @@ export const SWITCH_SETTINGS = {
   },
   switches: {
     values: [...repeatNone(30), 'name', 'function'],
-    fits: (value: unknown, { database, group }: Setup) =>
-      group === undefined && (value === 'function' || database !== 'none'),
+    // A known limit (docs/reference/limits.md): the simulated standby always writes through the name, so a planned move
+    // never sees a MySQL replica catch up, and breaks `no-worse-than-waiting`.
+    fits: (value: unknown, { database, group, replica }: Setup) =>
+      group === undefined && (value === 'function' || (database !== 'none' && replica !== 'mysql')),
     configure: (config: Config, value: unknown) => (value === 'name' ? withDatabaseName : withFunctionSwitch)(config),
   },
 };

@@ -1,9 +1,12 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
+import { parseConfig } from '../../../core/config/parse.ts';
 import { evaluateEndpointGroups } from '../../../core/drivers/accelerator.ts';
 import { evaluateNameRecord } from '../../../core/drivers/route53-name.ts';
 import { findSwitchFault } from '../../../core/drivers/switch-state.ts';
+import { toRoutingPlacement } from '../../../core/plan/to-placement.ts';
 import { combineWithSwitch } from '../../../core/traffic/driver-routing.ts';
 import { DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 
@@ -26,6 +29,20 @@ test.each<[TrafficObserved['answer'], string[] | undefined, object | undefined]>
     REGIONS,
   );
   expect(combined.known ? combined.value : undefined).toEqual(expected && { addresses: [], ...expected });
+});
+
+test.each([
+  ['failing', { known: true, value: [] }],
+  ['ok', { known: false }],
+] as const)('no header rules a region out, and the users’ check is %s', (result, dns) => {
+  const parsed = parseConfig(
+    readFileSync(new URL('../../../examples/configs/accelerator.yaml', import.meta.url), 'utf8'),
+  );
+  const [app] = parsed.ok ? Object.values(parsed.value.config.applications) : [];
+  if (app === undefined) throw new Error('the example does not load');
+  const at = '2026-11-20T03:00:00.000Z';
+  const traffic = combineWithSwitch(unknown('silent'), known({ leadsTo: [HOME] }), REGIONS);
+  expect(toRoutingPlacement({ ...traffic, at }, { ...known({ result, detail: '' }), at }, app).dns).toMatchObject(dns);
 });
 
 describe('endpoint groups', () => {
