@@ -1,11 +1,12 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { getEksVariables, listEksClusters } from '../../core/compute/eks/clusters.ts';
-import { DRIVER_VERBS, getEksFunctions } from '../../core/compute/eks/names.ts';
+import { DRIVER_VERBS, getEksFunctions, getEksRoleName } from '../../core/compute/eks/names.ts';
 import type { CountAnswer, CountEvent } from '../../core/drivers/protocol.ts';
 import { EKS_DRIVER_FUNCTION } from '../../core/operations/functions.ts';
 import { toJsonResponse } from '../../simulator/aws/services/eks/api-server.ts';
 import type { Workload } from '../../simulator/aws/services/eks/workload.ts';
 import type { Host } from '../../simulator/network/hosts.ts';
+import type { AssumedRole } from '../../simulator/wire.ts';
 import type { Account, Accounts } from './accounts.ts';
 import type { Artifacts } from './deployment.ts';
 import { toWorkloadKey } from './kinds/count-drivers.ts';
@@ -27,6 +28,13 @@ export function deployCountDrivers(config: Config, { bundles, constants = {} }: 
   for (const app of Object.values(config.applications))
     for (const region of [app.home, app.standby]) deployStandIns(app, accounts.of(app), region);
 }
+
+/** In an application's own account, only the EKS driver calls AWS. Returns its role, if this key is its own. */
+export const findEksDriverRole = ({ others }: Accounts, accessKeyId: string): AssumedRole | undefined =>
+  others.flatMap(({ id: accountId, lambda }) => {
+    const found = lambda.functionOf(accessKeyId);
+    return found === undefined ? [] : [{ accountId, name: getEksRoleName(found.region), session: found.name }];
+  })[0];
 
 /** Gives the team's count drivers in a region a handler with this body. By default they obey. */
 export function deployStandIns(app: ApplicationConfig, { id, lambda }: Account, region: string, body?: string): void {

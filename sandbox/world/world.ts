@@ -29,7 +29,7 @@ import { createStepFunctions, type StepFunctions } from '../../simulator/stepfun
 import { firstServedWrite } from '../application/user.ts';
 import { type Accounts, createAccounts, seedRoles, servicesOf } from './accounts.ts';
 import { createApplications, hostAt, type RunningApplication, seedAlarms, seedPlans } from './applications.ts';
-import { deployCountDrivers, findCountDriverHost } from './count-drivers.ts';
+import { deployCountDrivers, findCountDriverHost, findEksDriverRole } from './count-drivers.ts';
 import { type Artifacts, type Deployment, deployMuster } from './deployment.ts';
 import { seedExperimentTemplates } from './experiments.ts';
 import { createFlagEndpoint, type FlagEndpoint } from './flag-endpoint.ts';
@@ -208,7 +208,11 @@ export function createWorld(options: WorldOptions): World {
   seedExperimentTemplates(applications);
   const slack = createSlack({ clock, random, spec: workspaceOf(config, changes.inOrganisation) });
   const rules: FaultOf[] = [lostRegions(environment)];
-  const known = { known: identities, isFunction: (key: string) => lambda.functionOf(key) !== undefined };
+  const known = {
+    known: identities,
+    isFunction: (key: string) => lambda.functionOf(key) !== undefined,
+    findFunctionRole: (key: string) => findEksDriverRole(accounts, key),
+  };
   const lambdaHost: Handler = {
     handle: (request, caller) =>
       lambda.serveUrl(request, () => iamIdentity({ identities: known, clock }, request, caller, accountId)) ?? never(),

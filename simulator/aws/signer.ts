@@ -1,5 +1,5 @@
 import type { Clock } from '../clock.ts';
-import type { Caller, WireRequest } from '../wire.ts';
+import type { AssumedRole, Caller, WireRequest } from '../wire.ts';
 import type { Identities } from './identities.ts';
 import { scopeOf } from './wire/address.ts';
 import { isSignedWith } from './wire/signature.ts';
@@ -8,6 +8,8 @@ export interface KnownIdentities {
   readonly known: Identities;
   /** Temporary keys that do not come from AssumeRole: a function's own. */
   readonly isFunction: (accessKeyId: string) => boolean;
+  /** Returns the role of a function that is deployed in another account than the first. */
+  readonly findFunctionRole?: (accessKeyId: string) => AssumedRole | undefined;
 }
 
 interface World {
@@ -44,6 +46,8 @@ export function identify(
   if (user !== undefined) return { caller: { ...from, name: `person:${user.name}` } };
   if (identities === undefined || !TEMPORARY.test(key) || identities.isFunction(key)) return { caller: from };
   const session = identities.known.session(key);
+  const functionRole = session === undefined ? identities.findFunctionRole?.(key) : undefined;
+  if (functionRole !== undefined) return { caller: { ...from, role: functionRole } };
   if (session === undefined || session.sessionToken !== sessionToken) return { caller: from, stale: 'unknown' };
   // A person's session, unlike a function's, is theirs wherever the request with it comes from.
   const name = session.secretAccessKey === undefined ? from.name : `person:${session.role.session}`;

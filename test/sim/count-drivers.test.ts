@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
 import { HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
-import { COUNT_DRIVER_SCENARIOS } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
+import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
+import { COUNT_DRIVER_SCENARIOS, withDrivers } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
 import { deployStandIns } from '../../sandbox/world/count-drivers.ts';
 import { parseInvocation } from '../../sandbox/world/kinds/count-drivers.ts';
 import type { World } from '../../sandbox/world/world.ts';
@@ -102,4 +103,15 @@ test('the driver of EKS refuses an event that names another Deployment than its 
     JSON.stringify(await wait(world.lambda.invoke(STANDBY, 'muster-eks-observe-main', { ...event, deployment })));
   expect(await ask('shop/web')).toContain('present');
   expect(await ask('shop/web-2')).toContain('knows web as shop/web, and the stack muster as shop/web-2');
+});
+
+test('the driver in another account sees the cluster of that account', async () => {
+  const {
+    world,
+    app,
+    play: wait,
+  } = await createUnwatchedWorld({ config: (config) => inAnotherAccount(withDrivers('eks')(config)) });
+  const event = { version: 1, do: 'observe', application: 'shop', name: 'web', region: HOME };
+  const { payload } = await wait(world.accounts.of(app).lambda.invoke(HOME, 'muster-eks-observe-main', event));
+  expect([app.account?.id, JSON.parse(payload)]).toMatchObject([expect.any(String), { desired: 6, ready: 6 }]);
 });
