@@ -1,4 +1,3 @@
-import { servesBoth } from '../../../core/base/config/serves.ts';
 import { getSide } from '../../../core/base/side.ts';
 import type { MessageClaims } from '../../../core/engine/claims.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -83,8 +82,6 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
         for (const { at_ms, isNew, operation, hasEnded, claims } of posts) {
           const { users } = claims;
           if (users === undefined || stage.wasHindered('reaching-home', users.at_s * 1000, users.at_s * 1000)) continue;
-          // One resolver shows the users of only one of two serving regions.
-          if (users.canWrite === 'some' && servesBoth(app.config) && app.config.verify.resolvers.length === 1) continue;
           // What has ended, is edited later, or was held up by Slack speaks of the time of its observation.
           const isLate = stage.wasHindered('slack', at_ms - 5 * MINUTE_MS, at_ms);
           const speaksOfNow = !hasEnded && !isLate && (isNew || operation !== undefined);
