@@ -6,6 +6,7 @@ import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { listSteps } from '../../operations/registry.ts';
+import { isWorkerService } from '../../plan/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { formatRotationCommand } from '../../traffic/rotation.ts';
 import {
@@ -62,14 +63,18 @@ function renderRotationSections(appName: string, app: ApplicationConfig): readon
   const checkId = getStandbyCheckId(app);
   if (checkId === undefined) return [];
   const scaleCommands = services.flatMap((service) =>
-    getComputeRules(service).listScaleCommands('home', home, service.active),
+    isWorkerService(service) ? [] : getComputeRules(service).listScaleCommands('home', home, service.active),
   );
   return [
     `## Take ${standby} out`,
     `Does Muster answer? Then use \`/dr take-out ${appName} ${standby}\`. The database stays as it is, and no data is lost.`,
+    `Go on only if the application works in ${home}, and ${appName} was not promoted to ${standby}.`,
     ...(scaleCommands.length === 0
       ? [`Give ${home} the capacity for all users.`]
-      : [`Give ${home} the capacity for all users, and wait until it runs:`, formatShellBlock(scaleCommands)]),
+      : [
+          `Give ${home} the capacity for all users, and wait until it runs. Skip a service that already runs more: these commands would lower it.`,
+          formatShellBlock(scaleCommands),
+        ]),
     `Send all users to ${home}, and keep them there. This call needs Route 53's API in us-east-1:`,
     formatShellBlock([formatRotationCommand(checkId, true)]),
     `When ${standby} is healthy and its database follows, run \`/dr put-back ${appName}\`, or:`,

@@ -25,6 +25,17 @@ test.each([
   expect(listCountChanges(withWorkers(workers), mode)).toEqual(changes);
 });
 
+test('a take-out by hand scales home out before it pins, and leaves the workers alone', () => {
+  const app = withWorkers(['orders']);
+  const traffic = { ...app.traffic, standbyCheckId: 'check-1' };
+  const sections = renderRunbookPage('shop', { ...app, serves: 'both', traffic }).split(/^## /m);
+  const section = sections.find((text) => text.startsWith(`Take ${app.standby} out`));
+  expect(section).toMatch(
+    /Go on only if.*already runs more.*update-service --region us-east-1 .*web.*check-1 --disabled --inverted.*check-1 --no-disabled/s,
+  );
+  expect(section).not.toContain('orders');
+});
+
 test('a planned move of workers alone has no empty scale-out', () => {
   const page = renderRunbookPage('shop', withWorkers(['web', 'orders']));
   expect(page.slice(page.indexOf('## By hand, planned'))).not.toContain('Scale out');
