@@ -5,13 +5,14 @@ import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import { listActiveLocks } from '../../engine/person-locks.ts';
 import { isPlacementCurrent, type RecordedPlacement } from '../../engine/placement-history.ts';
 import { type FollowUp, listFollowUps } from '../../operations/follow-ups.ts';
-import { hasRegionAnswered, isRegionLost } from '../../plan/placement.ts';
+import { canWriteIfRoutedTo, hasRegionAnswered, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { isMove } from '../../plan/plan.ts';
 import { summarizeUsers, type UsersObserved } from '../../plan/users.ts';
 import { diagnoseLatestUsers, diagnoseUsers } from '../../steps/diagnosis/doubts.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import type { DrillsStatus, ReadinessStatus } from '../status/data.ts';
 import { buildDrillsStatus, buildReadinessStatus, type StatusLedgerRecords } from '../status/ledger-records.ts';
+import { findFailingRegion } from '../watch/both-regions.ts';
 
 /** The ledger's newest records of one application. */
 export interface OverviewRecords {
@@ -32,6 +33,8 @@ export interface ApplicationOverview {
   readonly users: UsersObserved | undefined;
   readonly outageSince: string | null;
   readonly home: 'answers' | 'lost' | 'unknown';
+  /** Undefined unless one of two serving regions fails, or the standby is out. `out-and-well`: it could have users again. */
+  readonly rotation: 'home-fails' | 'standby-fails' | 'out' | 'out-and-well' | undefined;
   /** Null unless a move has left it in the standby. */
   readonly awaySince: string | null;
   readonly runningOperation: Operation | undefined;
@@ -64,6 +67,7 @@ export function buildOverview(
     users: findNewestUsers(current, operations),
     outageSince: current?.outage?.since ?? null,
     home: getHomeState(current, app.home),
+    rotation: current && findRotationState(current.placement, app),
     awaySince: isAway ? getAwayFromHomeSince(holder) : null,
     runningOperation: operations[0]?.ended === undefined ? operations[0] : undefined,
     messageUrl,
@@ -82,6 +86,16 @@ function findNewestUsers(
   const watched = current && diagnoseUsers(summarizeUsers(current.placement), move);
   const ofMove = move !== undefined && move.ended === undefined ? diagnoseLatestUsers(move) : undefined;
   return (ofMove?.at ?? '') > (watched?.at ?? '') ? ofMove : watched;
+}
+
+function findRotationState(placement: Placement, app: ApplicationConfig): ApplicationOverview['rotation'] {
+  if (placement.isStandbyOut) {
+    const canWrite = canWriteIfRoutedTo(placement, app.standby);
+    return canWrite.known && canWrite.value ? 'out-and-well' : 'out';
+  }
+  const failing = findFailingRegion(placement, app);
+  if (failing === undefined || failing.isServing) return undefined;
+  return failing.region === app.home ? 'home-fails' : 'standby-fails';
 }
 
 function getHomeState(current: RecordedPlacement | undefined, home: string): ApplicationOverview['home'] {

@@ -6,9 +6,11 @@ import { capitalize, getOperationKindTitle, quoteFirstSentence } from '../../eng
 import { isOutage } from '../../plan/users.ts';
 import { formatLeftToDo, sortFollowUps } from '../../slack/messages/left-to-do.ts';
 import { formatPersonName, getPhase } from '../../slack/messages/state.ts';
+import { formatStandbyOut } from '../../traffic/rotation.ts';
 import { isDrillDue, type OpenableKind, renderDetailsButton, renderOpenButton } from '../status/buttons.ts';
 import { formatPastTime, formatUsersLine } from '../status/headline.ts';
 import { formatPhase, isAwaitingDecision } from '../status/operation.ts';
+import { formatTakeOutCommand, renderTakeOutButton } from '../watch/both-regions.ts';
 import type { ApplicationOverview, UnreadOverview } from './overview.ts';
 
 /** Why an application needs attention, the most urgent first. */
@@ -16,10 +18,12 @@ const URGENCIES = [
   'down',
   'waiting',
   'unread',
+  'region-fails',
   'home-lost',
   'moving',
   'not-ready',
   'away',
+  'standby-out',
   'unobserved',
   'drill-due',
   'quiet',
@@ -31,7 +35,7 @@ export interface HomeRow {
   readonly urgency: Urgency;
   readonly text: string;
   readonly button: Button;
-  readonly nextKind?: OpenableKind | undefined;
+  readonly nextKind?: OpenableKind | 'take-out' | undefined;
 }
 
 /** Returns a row for each application, those that need attention first. Pure. */
@@ -71,34 +75,45 @@ function toRow(overview: ApplicationOverview, config: Config, now: string): Home
     application,
     urgency,
     text: lines.filter((line) => line !== undefined && line !== '').join('\n'),
-    button: nextKind === undefined ? renderDetailsButton(application) : renderOpenButton(nextKind, application),
+    button: renderRowButton(overview, nextKind),
     nextKind,
   };
+}
+
+function renderRowButton({ application, app }: ApplicationOverview, kind: HomeRow['nextKind']): Button {
+  if (kind === undefined) return renderDetailsButton(application);
+  return kind === 'take-out' ? renderTakeOutButton(application, app.standby) : renderOpenButton(kind, application);
 }
 
 const isNotReady = ({ readiness }: ApplicationOverview): boolean =>
   !readiness.isOutdated && readiness.worst?.verdict === 'fail';
 
 function getUrgency(overview: ApplicationOverview, config: Config, now: string): Urgency {
-  const { app, awaySince, drills, home, runningOperation, users } = overview;
+  const { app, awaySince, drills, home, rotation, runningOperation, users } = overview;
   if (users !== undefined && isOutage(users)) return 'down';
   if (runningOperation !== undefined)
     return isAwaitingDecision(getPhase(runningOperation, config, now)) ? 'waiting' : 'moving';
   if (awaySince !== null) return 'away';
   if (home === 'lost') return 'home-lost';
+  if (rotation === 'home-fails' || rotation === 'standby-fails') return 'region-fails';
   if (isNotReady(overview)) return 'not-ready';
+  if (rotation !== undefined) return 'standby-out';
   if (app.watch && (users?.canWrite ?? 'unknown') === 'unknown') return 'unobserved';
   return isDrillDue(drills) ? 'drill-due' : 'quiet';
 }
 
 /** The dialog of a move checks both regions, and says if the move would not help. */
-function findNextKind(overview: ApplicationOverview, urgency: Urgency): OpenableKind | undefined {
-  const { awaySince, home, runningOperation } = overview;
+function findNextKind(overview: ApplicationOverview, urgency: Urgency): HomeRow['nextKind'] {
+  const { awaySince, followUps, home, rotation, runningOperation } = overview;
   if (runningOperation !== undefined) return undefined;
   if (awaySince !== null) return home === 'answers' ? 'failback' : undefined;
-  // Of two serving regions, the standby may be the one that fails. Details tells.
-  if (urgency === 'down' && servesBoth(overview.app) && home !== 'lost') return undefined;
-  if (urgency === 'down' || urgency === 'home-lost') return 'promote';
+  if (home === 'lost' || rotation === 'home-fails') return 'promote';
+  if (rotation === 'standby-fails') return 'take-out';
+  // Of two serving regions, both may fail. Details tells.
+  if (urgency === 'down') return servesBoth(overview.app) && rotation !== 'out-and-well' ? undefined : 'promote';
+  if (rotation !== undefined) return rotation === 'out-and-well' ? 'put-back' : undefined;
+  if (home === 'answers' && followUps.some((entry) => entry.kind === 'standby' && entry.isStandbyStale))
+    return 'reprotect';
   return urgency === 'drill-due' ? 'drill' : undefined;
 }
 
@@ -124,12 +139,20 @@ function formatMove(overview: ApplicationOverview, config: Config, now: string):
   return [
     ...(awaySince === null || isServedAway ? [] : [`It was moved to ${app.standby}, its standby.`]),
     ...(home === 'lost' ? [`${app.home} does not answer.`] : []),
+    ...listRotationSentences(overview),
     ...(awaySince !== null && home === 'answers' ? [`${app.home} answers, so you can plan the failback.`] : []),
     ...(awaySince === null ? [formatReadiness(overview, now), ...(app.armed ? ['It is armed.'] : [])] : []),
     ...(lock === undefined
       ? []
       : [`:lock: Locked by ${formatPersonName(config, lock.by)}: ${quoteText(lock.reason, 100).replace(/\.$/, '')}.`]),
   ].join(' ');
+}
+
+function listRotationSentences({ application, app, rotation }: ApplicationOverview): readonly string[] {
+  if (rotation === undefined) return [];
+  if (rotation === 'out' || rotation === 'out-and-well') return [`${formatStandbyOut(application, app.standby)}.`];
+  const region = rotation === 'home-fails' ? app.home : app.standby;
+  return [`${region} fails: \`${formatTakeOutCommand(application, { region })}\`.`];
 }
 
 function formatReadiness({ app, readiness }: ApplicationOverview, now: string): string {

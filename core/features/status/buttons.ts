@@ -8,7 +8,7 @@ export const STATUS_DETAILS_ACTION = 'modal:status-details';
 export const SHARE_STATUS_ACTION = 'run:share-status';
 
 /** The commands that a button can stand for. It opens the same dialog, and starts nothing by itself. */
-export const OPENABLE_KINDS = ['promote', 'failback', 'reprotect', 'drill'] as const;
+export const OPENABLE_KINDS = ['promote', 'failback', 'reprotect', 'put-back', 'drill'] as const;
 export type OpenableKind = (typeof OPENABLE_KINDS)[number];
 
 /** `application` may be a group. */

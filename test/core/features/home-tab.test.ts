@@ -9,14 +9,21 @@ import { listFailbackEntries } from '../../../core/features/groups/failback-list
 import { renderHomeView } from '../../../core/features/home-tab/home-view.ts';
 import { type ApplicationOverview, buildOverview } from '../../../core/features/home-tab/overview.ts';
 import { listHomeRows } from '../../../core/features/home-tab/rows.ts';
+import type { Placement } from '../../../core/plan/placement.ts';
 import { complaintsOfView } from '../../../simulator/slack/blocks.ts';
 import { later, shop } from '../fixture.ts';
 import { asked, config, over, underWay } from '../messages-world.ts';
-import { placementOf, type Scene, STANDBY } from '../placements.ts';
+import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
 
 const AWAY: Scene = { writer: STANDBY, dns: [STANDBY] };
 
-function overviewOf(name: string, scene: Scene, operations: readonly Operation[] = [], now = later(30)) {
+function overviewOf(
+  name: string,
+  scene: Scene,
+  operations: readonly Operation[] = [],
+  now = later(30),
+  bothRegions?: Partial<Placement>,
+) {
   const app = config.applications['shop'];
   if (app === undefined) throw new Error('no shop');
   const records = {
@@ -26,10 +33,10 @@ function overviewOf(name: string, scene: Scene, operations: readonly Operation[]
     readinessCheckedAt: undefined,
     lastAvailabilityChange: undefined,
   };
-  const placement = createNextPlacementRecord(undefined, placementOf(scene));
+  const placement = createNextPlacementRecord(undefined, { ...placementOf(scene), ...bothRegions });
   return buildOverview(
     name,
-    app,
+    bothRegions === undefined ? app : { ...app, serves: 'both' },
     config,
     { operations, messageUrl: undefined, lockEvents: [], placement, records },
     now,
@@ -59,6 +66,35 @@ test('rows that need attention come first, each with the one button that fits', 
     ['quiet', 'Open drill ...'],
   ]);
   expect(replaceSlackDatesWithUtc(rows[0]?.text ?? '')).toMatch(/lost does not serve users.*Recorded \d\d:\d\d UTC/);
+});
+
+const OUT = { isStandbyOut: true } as const;
+
+test.each<[string, Scene, Partial<Placement>, string]>([
+  ['Take us-west-2 out ...', { standby: 'failing' }, {}, `/dr take-out cart ${STANDBY}`],
+  ['Open promote ...', { home: 'failing' }, {}, `/dr take-out cart ${HOME}`],
+  ['Details', { home: 'failing', standby: 'failing' }, {}, 'does not serve users'],
+  ['Open put-back ...', { dns: [HOME] }, OUT, 'is OUT'],
+  ['Details', { dns: [HOME], standby: 'failing' }, OUT, 'is OUT'],
+  ['Open promote ...', { dns: [HOME], home: 'failing' }, OUT, 'is OUT'],
+])('two serving regions get the button %s: %j %j', (label, scene, pin, says) => {
+  const both = { dns: [HOME, STANDBY], takesRemoteWrites: true, ...scene };
+  const [row] = listRows(overviewOf('cart', both, [], later(30), { resolvedTo: [HOME], ...pin }));
+  expect(row?.button.text.text).toBe(label);
+  expect(row?.text).toContain(says);
+});
+
+test('a stale standby gets the button of the reprotect', () => {
+  const followUps = [
+    {
+      kind: 'standby',
+      operation: 'failback-shop',
+      region: STANDBY,
+      isStandbyStale: true,
+      reprotectCommand: '/dr reprotect shop',
+    },
+  ] as const;
+  expect(listRows({ ...overviewOf('shop', {}), followUps })[0]?.button.action_id).toBe('modal:open-reprotect');
 });
 
 test('a record that the watch should have replaced says nothing about users', () => {
