@@ -1,4 +1,5 @@
 import { formatRoleArn, listOtherAccounts } from '../core/base/access.ts';
+import { servesBoth } from '../core/base/config/serves.ts';
 import { hasZone } from '../core/base/config/traffic-zone.ts';
 import { SIDES } from '../core/base/side.ts';
 import { STREAM_KINDS, type StreamKind } from '../core/base/streams.ts';
@@ -93,6 +94,10 @@ const OPERATION_STREAMS: readonly StreamKind[] = ['op', 'vote', 'abort'];
 
 const listStreamsReadForArmedVote = ({ scopedConfig }: DeploymentTarget): readonly StreamKind[] =>
   hasArmedApplication(scopedConfig) ? ['lock', 'ready', 'placement'] : [];
+
+/** Only the watch's records show a standby that people have taken out by hand. */
+const listStreamsReadForPins = ({ scopedConfig }: DeploymentTarget): readonly StreamKind[] =>
+  Object.values(scopedConfig.applications).some(servesBoth) ? ['placement'] : [];
 
 /**
  * Every step reads its operation, appends to it, and takes its place before or after an abort; the rest are the rights
@@ -208,7 +213,12 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   ],
   reminders: (deployment, arns) => [
     ...allowReadSecrets(arns, 'botToken'),
-    ...allowLedger(deployment, arns, ['app', 'drill', 'lock', ...OPERATION_STREAMS], ['drill']),
+    ...allowLedger(
+      deployment,
+      arns,
+      ['app', 'drill', 'lock', ...listStreamsReadForPins(deployment), ...OPERATION_STREAMS],
+      ['drill'],
+    ),
   ],
   crashed: (deployment, arns) => allowLedger(deployment, arns, OPERATION_STREAMS, ['op']),
   undelivered: (_, arns) => allowReadSecrets(arns, 'signing', 'botToken'),

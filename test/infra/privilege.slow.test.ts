@@ -12,7 +12,7 @@ import { changed, faultsOf, type Held, mutationsOf } from './judge.ts';
 import { type Asked, type Decision, evaluate, list, type Statement, type Trust, trusts } from './policy-evaluator.ts';
 import { READINESS_OF_CONTROLS_SCENARIO, READINESS_SCENARIO } from './readiness-scenario.ts';
 import { type Needed, type Recording, recordedNeeds } from './recorded-calls.ts';
-import { REMINDERS_SCENARIO } from './reminders-scenario.ts';
+import { PIN_REMINDER_SCENARIO, REMINDERS_SCENARIO } from './reminders-scenario.ts';
 import { SELF_TEST_SCENARIO } from './self-test-scenario.ts';
 import { READINESS_OF_SWITCHES_SCENARIOS } from './switch-readiness-scenarios.ts';
 import { synthesize, type Template, type Templates } from './template.ts';
@@ -25,6 +25,7 @@ const SCENARIOS = [
   READINESS_OF_CONTROLS_SCENARIO,
   ...READINESS_OF_SWITCHES_SCENARIOS,
   REMINDERS_SCENARIO,
+  PIN_REMINDER_SCENARIO,
   ...DRILL_SCENARIOS,
   ...listIsolationScenarios('shop').filter(({ name }) => name === 'isolated-needs-home'),
   getShopScenario(example, 'standby-recovers'),

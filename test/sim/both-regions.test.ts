@@ -2,12 +2,13 @@ import { expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import type { Routing } from '../../core/base/config/traffic.ts';
-import { HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
+import { ANA, HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withBothRegions } from '../../sandbox/rehearsal/scenarios/both-regions.ts';
 import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
 import { recordTraffic } from '../../sandbox/rehearsal/scenarios/routing.ts';
+import { PIN_REMINDER_SCENARIO } from '../infra/reminders-scenario.ts';
 import { getShopScenario } from './both-regions.ts';
 import { playScenario } from './runs.ts';
 
@@ -35,6 +36,16 @@ test('a take-out scales home out before it pins, and changes no record or databa
     .map(({ action }) => action)
     .filter((action) => /^(Update[SH]|Change|Failover|Switchover)/.test(action));
   expect([...new Set(changes)]).toEqual(['UpdateService', 'UpdateHealthCheck']);
+});
+
+test('people are reminded of a pin by hand', async () => {
+  const { world } = await playScenario(PIN_REMINDER_SCENARIO, '1');
+  const reminder = world
+    .person(ANA)
+    .messages()
+    .map((one) => JSON.stringify(one))
+    .find((text) => text.includes('Pass to next'));
+  expect(reminder).toContain(`${STANDBY} is OUT: \`/dr put-back shop\``);
 });
 
 test('the last region that serves stays in', async () =>

@@ -100,6 +100,16 @@ export function findTakeOutIssue(recentOperations: readonly Operation[], timeZon
   return { id: `out:${takeOut.id}`, reminderDays: [addDays(toLocalDay(takeOut.ended.at, timeZone), 1)], text };
 }
 
+/** The ledger does not say since when, so the first reminder is due at once, and the next ones weekly. */
+const LONG_AGO: Day = '1970-01-01';
+
+/** Returns a reminder of a pin that the watch sees, and that no recent take-out explains. */
+export const toPinIssue = (application: string, standby: string): OpenIssue => ({
+  id: 'out:pin',
+  reminderDays: [LONG_AGO],
+  text: `${formatStandbyOut(application, standby)}.`,
+});
+
 /** Muster reminds people of a finding without an owner after so many days. */
 const UNOWNED_FINDING_GRACE_DAYS = 3;
 

@@ -1,5 +1,6 @@
 import type { Day } from '../../../core/base/calendar.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
+import { servesBoth } from '../../../core/base/config/serves.ts';
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
@@ -12,9 +13,11 @@ import {
   isPassedDrill,
   listFindingIssues,
   listLockIssues,
+  toPinIssue,
 } from '../../../core/features/reminders/open-issues.ts';
 import type { ApplicationReminders } from '../../../core/features/reminders/round.ts';
 import type { Ledger } from '../../engine/ledger.ts';
+import { readCurrentPlacement } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 
@@ -32,29 +35,35 @@ export async function loadRehearsalHistory(
 ): Promise<RehearsalHistory> {
   const { timeZone } = config.drills;
   const app = config.applications[application];
-  const [records, locks, { operations }, moveHistory] = await Promise.all([
+  const [records, locks, { operations }, moveHistory, watched] = await Promise.all([
     ledger.read(ledger.drill(application)),
     loadActiveLocks(ledger, application),
     loadOperationsBackTo(ledger, application, (operation) => isPassedDrill(operation, config), {
       isRelevant: () => true,
     }),
     loadOperationsBackTo(ledger, application, hasDecidedPlacement),
+    servesBoth(app) ? readCurrentPlacement(ledger, application) : undefined,
   ]);
   const events = toEvents(records);
   const lastMoveIssue =
     app === undefined ? undefined : findLastMoveIssue(application, app, moveHistory.operations, timeZone, today);
+  const isBusy = operations[0] !== undefined && operations[0].ended === undefined;
+  const outIssue =
+    findTakeOutIssue(moveHistory.operations, timeZone) ??
+    (app !== undefined && watched?.placement.isStandbyOut && !isBusy
+      ? toPinIssue(application, app.standby)
+      : undefined);
   return {
     application,
     lastPassedDrill: findLastPassedDrill(operations, config),
     reminders: foldReminders(events),
     openIssues: [
-      ...[lastMoveIssue, findTakeOutIssue(moveHistory.operations, timeZone)].filter((issue) => issue !== undefined),
+      ...[lastMoveIssue, outIssue].filter((issue) => issue !== undefined),
       ...listLockIssues(config, application, locks, timeZone),
       ...listFindingIssues(config, events, today),
     ],
     // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
-    isRehearsalOnHold:
-      lastMoveIssue !== undefined || (operations[0] !== undefined && operations[0].ended === undefined),
+    isRehearsalOnHold: lastMoveIssue !== undefined || isBusy,
     lastRecoveryText: formatLastRecovery(moveHistory.operations, app, timeZone, today),
     openFindingCount: filterOpenFindings(foldFindings(events)).length,
   };

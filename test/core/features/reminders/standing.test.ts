@@ -7,6 +7,7 @@ import {
   findLastPassedDrill,
   listFindingIssues,
   listLockIssues,
+  toPinIssue,
 } from '../../../../core/features/reminders/open-issues.ts';
 import type { OpenIssue } from '../../../../core/features/reminders/round.ts';
 import { chain, config, shop } from '../../fixture.ts';
@@ -35,6 +36,9 @@ const moved = (kind: string, to: string, at: string) =>
     plan: { kind, to, from: 'x', database: { method: 'none' } },
     ended: { outcome: 'succeeded', at },
   });
+
+test('people are reminded of a pin by hand at once, and then weekly', () =>
+  expect(heardOn(toPinIssue('shop', 'us-west-2')).slice(0, 3)).toEqual(['2026-12-18', '2026-12-25', '2027-01-01']));
 
 test('people are reminded of a lock after a day, three days, a week, and then weekly', () => {
   const [lock] = listLockIssues(
