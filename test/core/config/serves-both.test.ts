@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
+import { YAML } from '../fixture.ts';
 import { type Path, problemsOf } from './mistakes.ts';
 
 const EXAMPLE = readFileSync('examples/configs/both.yaml', 'utf8');
+const ELB = 'arn:aws:elasticloadbalancing:us-west-2:111122223333';
 
 /** Returns the keys that are refused after one change of the example. */
 function listRefusedKeys(path: Path, value: unknown): readonly string[] {
@@ -19,6 +21,11 @@ test.each<[string, Path, unknown]>([
   ['cart.serves', ['cart', 'serves'], 'standby'],
   ['cart.traffic.routing', ['cart', 'traffic', 'routing'], 'failover'],
   ['cart.armed', ['cart', 'armed'], {}],
+  [
+    'cart.listener',
+    ['cart', 'listener'],
+    { arn: `${ELB}:listener/app/cart/1/2`, activeTargetGroupArn: `${ELB}:targetgroup/cart/1` },
+  ],
   ['cart.database.kind', ['cart', 'database'], { kind: 'rds-replica', home: 'a', standby: 'b', maxLoss_s: 60 }],
   ['cart.data.0.writes', ['cart', 'data'], [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' }]],
   ['cart.services.0.idle.desired', ['cart', 'services', 0, 'idle'], { min: 0, desired: 0, max: 2 }],
@@ -28,3 +35,9 @@ test.each<[string, Path, unknown]>([
     parseDocument(EXAMPLE.replaceAll('cart', 'other')).toJS().applications.other,
   ],
 ])('%s is refused', (key, path, value) => expect(listRefusedKeys(path, value)).toContain(key));
+
+test('another strategy than record is refused', () => {
+  const document = parseDocument(YAML);
+  document.setIn(['applications', 'shop', 'serves'], 'both');
+  expect(problemsOf(String(document)).map(({ key }) => key)).toContain('applications.shop.traffic.strategy');
+});
