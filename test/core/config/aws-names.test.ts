@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { getValueAt } from '../../../core/base/config/key-paths.ts';
@@ -9,8 +10,10 @@ const ACCOUNT = '111122223333';
 const UUID = '0d2f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f';
 const HOME_CHECK = UUID.replace(/^./, 'e');
 
+type Named = readonly [path: string, name: string, arn: string];
+
 /** Every key of `shop` that takes a name of AWS: the name, and the ARN that people copy from the console. */
-const NAMED: readonly (readonly [path: string, name: string, arn: string])[] = [
+const NAMED: readonly Named[] = [
   ['database.globalCluster', 'shop', `arn:aws:rds::${ACCOUNT}:global-cluster:Shop`],
   ['database.home', 'shop-use1', `arn:aws:rds:${HOME}:${ACCOUNT}:cluster:shop-use1`],
   ['database.standby', 'shop-usw2', `arn:aws:rds:${STANDBY}:${ACCOUNT}:cluster:shop-usw2`],
@@ -52,6 +55,22 @@ const NAMED: readonly (readonly [path: string, name: string, arn: string])[] = [
   ['steps.ready.function', 'dns', `arn:aws:lambda:${HOME}:${ACCOUNT}:function:dns`],
   ['steps.served.function', 'status', `arn:aws:lambda:${STANDBY}:${ACCOUNT}:function:status`],
   ['infrastructureCode.plans.0.project', 'plan', `arn:aws:codebuild:${HOME}:${ACCOUNT}:project/plan`],
+  ['switches.0.hostedZoneId', 'Z0SHOPPRIVATE', 'arn:aws:route53:::hostedzone/Z0SHOPPRIVATE'],
+  ['switches.1.function.observe', 'routes-look', `arn:aws:lambda:${HOME}:${ACCOUNT}:function:routes-look`],
+  ['switches.1.function.set', 'routes-set', `arn:aws:lambda:${STANDBY}:${ACCOUNT}:function:routes-set`],
+];
+
+/** The keys of strategies that exclude `stop`: an example file, what changes in its `traffic`, and the keys. */
+const OTHER_STRATEGIES: readonly (readonly [file: string, traffic: object, rows: readonly Named[]])[] = [
+  ['both.yaml', {}, [['traffic.standbyCheckId', UUID, `arn:aws:route53:::healthcheck/${UUID}`]]],
+  [
+    'accelerator.yaml',
+    { strategy: 'function', endpointGroups: undefined, function: {} },
+    [
+      ['traffic.function.observe', 'cdn-look', `arn:aws:lambda:eu-central-1:${ACCOUNT}:function:cdn-look`],
+      ['traffic.function.set', 'cdn-set', `arn:aws:lambda:eu-central-1:${ACCOUNT}:function:cdn-set`],
+    ],
+  ],
 ];
 
 const both = (side: object) => ({ home: { ...side }, standby: { ...side } });
@@ -88,6 +107,10 @@ function written(form: 'name' | 'arn', change: (shop: ReturnType<typeof parse>) 
   shop.drill = { tables: [], smokeTests: [{ kind: 'lambda', name: 'smoke' }] };
   shop.steps = { capacity: { title: 'Pods' }, ready: { title: 'DNS' }, served: { title: 'Status' } };
   shop.infrastructureCode = { plans: [{ region: HOME }] };
+  shop.switches = [
+    { kind: 'route53-name', name: 'db', record: 'db.shop.internal', home: 'a.example.com', standby: 'b.example.com' },
+    { kind: 'function', name: 'uploads', function: {} },
+  ];
   for (const [path, name, arn] of NAMED) {
     put(shop, path, form === 'name' ? name : arn);
   }
@@ -129,10 +152,24 @@ describe('an ARN where a name belongs', () => {
     expect(asArns).toEqual(named);
   });
 
+  test.each(OTHER_STRATEGIES)('is the same in %s with %j', (file, traffic, rows) => {
+    const [asNames, asArns] = ([1, 2] as const).map((column) => {
+      const raw = parse(readFileSync(new URL(`../../../examples/configs/${file}`, import.meta.url), 'utf8'));
+      const [app = { traffic: {} }] = Object.values<{ traffic: object }>(raw.applications);
+      Object.assign(app.traffic, structuredClone(traffic));
+      for (const row of rows) put(app, row[0], row[column]);
+      return parseConfig(stringify(raw));
+    });
+    expect(asNames).toMatchObject({ ok: true });
+    expect(asArns).toEqual(asNames);
+  });
+
   test('is tried here for every key that takes a name of AWS', () => {
     const kinds = new Map(texts(ConfigSchema as unknown as Schema).map(([path, kind]) => [path, kind]));
     const ofAws = [...kinds].filter(([, kind]) => kind !== 'other' && kind !== 'region').map(([path]) => oneSide(path));
-    const tried = NAMED.map(([path]) => `.applications.*.${oneSide(path)}`);
+    const tried = [...NAMED, ...OTHER_STRATEGIES.flatMap(([, , rows]) => rows)].map(
+      ([path]) => `.applications.*.${oneSide(path)}`,
+    );
     expect(new Set([...tried, '.breakGlass.rolesWithNamedSessions[]', '.applications.*.drill.buckets[].home'])).toEqual(
       new Set(ofAws),
     );

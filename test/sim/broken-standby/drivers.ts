@@ -1,6 +1,15 @@
+import type { Side } from '../../../core/base/side.ts';
 import { withDriver } from '../../../sandbox/rehearsal/scenarios/count-drivers.ts';
+import {
+  byAccelerator,
+  byTrafficFunction,
+  DATABASE_NAME,
+  withDatabaseName,
+  withFunctionSwitch,
+} from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { deployStandIns } from '../../../sandbox/world/count-drivers.ts';
-import { STANDBY } from '../../sandbox/world/bare-world.ts';
+import { buildNameRecord } from '../../../sandbox/world/name-switches.ts';
+import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import { type Break, inShop, type Setup } from './account.ts';
 
 const config = inShop(({ services }) => ({ services: services.map((one) => withDriver('function', one)) }));
@@ -9,8 +18,43 @@ const answerWith = (body: string): Setup => ({
   plant: ({ world, shop }) => deployStandIns(shop.config, world.accounts.own, STANDBY, body),
 });
 
-/** The team's own driver. Those of EKS need the deployed code, and are in count-drivers.test.ts. */
+const turnDial = (side: Side, TrafficDialPercentage: number): Setup => ({
+  config: byAccelerator,
+  plant: ({ accelerator, shop: { config: app } }) =>
+    app.traffic.strategy === 'accelerator' &&
+    accelerator.changeGroup(app.traffic.endpointGroups[side], { TrafficDialPercentage }),
+});
+
+const pointName = (value: string): Setup => ({
+  config: withDatabaseName,
+  plant: ({ call }) =>
+    call(
+      'route-53',
+      'ChangeResourceRecordSets',
+      {
+        HostedZoneId: DATABASE_NAME.hostedZoneId,
+        ChangeBatch: { Changes: [{ Action: 'UPSERT', ResourceRecordSet: buildNameRecord(DATABASE_NAME, value) }] },
+      },
+      HOME,
+    ),
+});
+
+/** The switches, and the team's own count driver. Those of EKS need the deployed code, and are in count-drivers.test.ts. */
 export const BROKEN_DRIVERS: readonly Break[] = [
+  ['traffic-switch', 'warn: users belong in us-east-1 alone', turnDial('standby', 100)],
+  ['traffic-switch', 'fail: users belong in us-east-1 alone', turnDial('home', 0)],
+  [
+    'traffic-switch',
+    'fail: the function shop-traffic-set of traffic.function does not exist in us-west-2',
+    { config: byTrafficFunction, plant: ({ world }) => world.lambda.refuse(STANDBY, 'shop-traffic-set', 'missing') },
+  ],
+  ['switches', 'fail: the switch db leads to us-west-2', pointName(DATABASE_NAME.standby)],
+  ['switches', 'fail: restored.example.com, which muster.yaml does not name', pointName('restored.example.com')],
+  [
+    'switches',
+    'fail: shop-uploads-observe gave no valid answer',
+    { config: withFunctionSwitch, plant: ({ world }) => world.switchStandIns.answerWith('shop', 'uploads', 'yes') },
+  ],
   ['count-drivers', 'fail: shop-look gave no valid answer', answerWith('return { desired: 1 };')],
   ['count-drivers', 'fail: shop-look threw: no key', answerWith('throw new Error("no key");')],
   [

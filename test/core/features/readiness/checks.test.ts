@@ -20,6 +20,7 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
 }
 
 // The example has no Auto Scaling group (ec2.test.ts), no steps of its own (own-steps.test.ts), is not armed, and serves from home.
+// It has no driver (drivers.test.ts).
 describe.each(
   READINESS_CHECK_IDS.filter(
     (id) =>
@@ -28,7 +29,10 @@ describe.each(
       id !== 'read-replica' &&
       id !== 'isolation' &&
       id !== 'armed' &&
-      id !== 'both-regions',
+      id !== 'both-regions' &&
+      id !== 'traffic-switch' &&
+      id !== 'switches' &&
+      id !== 'count-drivers',
   ),
 )('%s', (id) => {
   const check = getReadinessCheck(id);

@@ -1,0 +1,84 @@
+import { describe, expect, test } from 'vitest';
+import type { ApplicationConfig, Config } from '../../../../core/base/config/schema.ts';
+import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
+import { ReadError } from '../../../../core/checks/check.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
+import { withDriver } from '../../../../sandbox/rehearsal/scenarios/count-drivers.ts';
+import {
+  byAccelerator,
+  byTrafficFunction,
+  DATABASE_NAME,
+  withFunctionSwitch,
+} from '../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
+import { buildNameRecord } from '../../../../sandbox/world/name-switches.ts';
+import { config, HOME, STANDBY, shop } from '../../fixture.ts';
+import { HEALTHY } from './healthy.ts';
+import { type Answers, judgedBy, verdicts } from './world.ts';
+
+const changeShop = (change: (config: Config) => Config): ApplicationConfig => shop(change(config()));
+
+const answerAsDriver = (answer: object): Answers => ({
+  'lambda:InvokeFunction': { Payload: new TextEncoder().encode(JSON.stringify(answer)) },
+  'lambda:GetFunctionConcurrency': {},
+});
+const DIALS: Answers = {
+  'globalaccelerator:DescribeEndpointGroup': ({ input }) => {
+    const isHome = String(input['EndpointGroupArn']).endsWith('0a1b2c3d4e5f');
+    return {
+      EndpointGroup: {
+        EndpointGroupRegion: isHome ? HOME : STANDBY,
+        TrafficDialPercentage: isHome ? 100 : 0,
+        EndpointDescriptions: [{ Weight: 128 }],
+      },
+    };
+  },
+};
+
+describe.each<[ReadinessCheckId, string, ApplicationConfig, Answers]>([
+  ['traffic-switch', 'an accelerator', changeShop(byAccelerator), DIALS],
+  ['traffic-switch', 'a function', changeShop(byTrafficFunction), answerAsDriver({ leadsTo: [HOME] })],
+  ['switches', 'a function', changeShop(withFunctionSwitch), answerAsDriver({ leadsTo: [HOME] })],
+  [
+    'switches',
+    'a name',
+    // In us-east-1 a name always has a warning.
+    { ...shop(), home: 'us-east-2', switches: [DATABASE_NAME] },
+    { 'route53:ListResourceRecordSets': { ResourceRecordSets: [buildNameRecord(DATABASE_NAME)], IsTruncated: false } },
+  ],
+  [
+    'count-drivers',
+    'a function',
+    { ...shop(), services: shop().services.map((service) => withDriver('function', service)) },
+    answerAsDriver({ desired: 2, ready: 2, present: 2 }),
+  ],
+])('%s with %s', (id, _, app, ownAnswers) => {
+  const check = getReadinessCheck(id);
+  const answers = { ...HEALTHY, ...ownAnswers };
+  const actions = Object.keys(ownAnswers);
+
+  test('passes where it works, and says what happens if it does not', async () => {
+    expect(new Set(await verdicts(check, answers, app))).toEqual(new Set(['pass']));
+    expect(check.title).toMatch(/^[A-Z].{5,}[^.]$/);
+    expect(check.why).toMatch(/^[A-Z].{20,}\.$/);
+  });
+
+  test.each(actions)('has no verdict when %s is refused or hangs', async (action) => {
+    for (const why of ['denied', 'silent'] as const) {
+      const refuse = (): never => {
+        throw new ReadError(why, action, why, 'wait');
+      };
+      const outcomes = await judgedBy(check, { ...answers, [action]: refuse }, app);
+      expect(outcomes.map(({ verdict }) => verdict)).toContain('unknown');
+    }
+  });
+
+  test('does not pass when the answer is nonsense', async () => {
+    // An empty answer of GetFunctionConcurrency means that nothing is reserved.
+    const [action = ''] = actions;
+    const nonsense = [{ [action]: {} }, ...(action.startsWith('lambda:') ? [answerAsDriver({})] : [])];
+    for (const wrongAnswers of nonsense)
+      expect(await verdicts(check, { ...answers, ...wrongAnswers }, app)).toContainEqual(
+        expect.stringMatching(/^(fail|unknown)/),
+      );
+  });
+});
