@@ -119,7 +119,10 @@ export const parseApplicationAndRegion: ArgumentParser<{
     applications.length === 1 &&
     matchTypedName(firstWord, applications) === undefined &&
     REGION_PATTERN.test(normalizeTypedName(firstWord));
-  const [application, region = '', ...reasonWords] = omitsApplication ? [...applications, ...words] : words;
+  const [application, ...otherWords] = omitsApplication ? [...applications, ...words] : words;
+  // Any other word begins the reason, which refuses a flag or a second application.
+  const hasRegion = REGION_PATTERN.test(normalizeTypedName(otherWords[0] ?? ''));
+  const [region = '', ...reasonWords] = hasRegion ? otherWords : ['', ...otherWords];
   const parsed = parseOneApplication({ ...input, words: application === undefined ? [] : [application] });
   return parsed.ok
     ? accept({ ...parsed.value, region: normalizeTypedName(region), reason: reasonWords.join(' ') })

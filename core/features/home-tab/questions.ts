@@ -2,11 +2,10 @@ import type { Config } from '../../base/config/schema.ts';
 import type { Identity } from '../../base/people.ts';
 import { formatCount } from '../../base/units.ts';
 import * as kit from '../../engine/format/block-kit.ts';
-import { capitalize, formatPlanTitle, formatSlackTime, prefixIfDrill } from '../../engine/format/text.ts';
+import { capitalize, formatPlanTitle, formatSlackTime } from '../../engine/format/text.ts';
 import { isGroupRound } from '../../engine/groups.ts';
-import type { Operation } from '../../engine/operation.ts';
 import { formatArmedMoveAnnouncement } from '../../slack/messages/armed.ts';
-import { renderPauseButtons } from '../../slack/messages/root-buttons.ts';
+import { renderPauseButtons, renderVoteButtons } from '../../slack/messages/root-buttons.ts';
 import { formatPersonName, getPhase, listPeopleToNotify } from '../../slack/messages/state.ts';
 import { formatPhase, isAwaitingDecision } from '../status/operation.ts';
 import type { ApplicationOverview } from './overview.ts';
@@ -36,7 +35,6 @@ export function listQuestions(
     }
     const { group, reason, requester } = operation.request;
     const askingGroup = isGroupRound(operation, phase.round) ? group : undefined;
-    const ids = askingGroup ? { operation: askingGroup.id } : { operation: operation.id, round: phase.round.round };
     const announcement = formatArmedMoveAnnouncement(operation);
     const lines = [
       announcement
@@ -44,20 +42,8 @@ export function listQuestions(
         : `*${askingGroup ? `REAL promote of the group ${askingGroup.name}` : title}* needs ${formatCount(phase.missingCount, 'approval')} by ${formatSlackTime(phase.round.deadline)}.`,
       `${formatPersonName(config, requester)}: ${kit.quoteText(reason ?? '', 120).replace(/\.$/, '') || 'no reason given'}.${askingGroup ? '' : link}`,
     ];
-    blocksById.set(ids.operation, [kit.section(lines.join('\n')), ...renderVoteButtons(operation, ids)]);
+    const buttons = kit.actions(renderVoteButtons(operation, askingGroup?.id));
+    blocksById.set(askingGroup?.id ?? operation.id, [kit.section(lines.join('\n')), ...buttons]);
   }
   return [...blocksById.values()];
-}
-
-function renderVoteButtons({ plan }: Operation, ids: object): readonly kit.Block[] {
-  const renderButton = (action_id: string, text: string): kit.Button => ({
-    type: 'button',
-    action_id,
-    text: kit.plainText(prefixIfDrill(plan, text), kit.SLACK_LIMITS.option),
-    value: JSON.stringify(ids),
-  });
-  return kit.actions([
-    { ...renderButton('approve', 'Approve ...'), style: 'primary' },
-    renderButton('modal:decline', 'Decline ...'),
-  ]);
 }

@@ -38,7 +38,7 @@ export function renderDecisionButtons(operation: Operation, phase: Phase): reado
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return [];
   const doesDeclineEnd = openApproval !== undefined && getDeclineEffect(operation) === 'ends';
   return actions([
-    ...(openApproval !== undefined ? [renderApproveButton(operation), renderDeclineButton(operation)] : []),
+    ...(openApproval !== undefined ? renderVoteButtons(operation) : []),
     ...(openApproval !== undefined &&
     countExtensions(openApproval.round) < MAX_EXTENSIONS &&
     !findOpenVetoWindow(operation)
@@ -48,13 +48,15 @@ export function renderDecisionButtons(operation: Operation, phase: Phase): reado
   ]);
 }
 
-/** The button counts nothing by itself. It opens the confirmation (confirm.ts). */
-const renderApproveButton = (operation: Operation): Button => ({
-  ...renderButton(operation, 'approve', 'Approve ...'),
-  style: 'primary',
-});
+/** They count nothing by themselves, and open the confirmation (confirm.ts). With `groupId` they speak for the whole group. */
+export function renderVoteButtons(operation: Operation, groupId?: string): readonly Button[] {
+  const ofGroup = groupId === undefined ? {} : { value: JSON.stringify({ operation: groupId }) };
+  return [
+    { ...renderButton(operation, 'approve', 'Approve ...'), style: 'primary', ...ofGroup },
+    { ...renderButton(operation, 'modal:decline', 'Decline ...'), ...ofGroup },
+  ];
+}
 
-const renderDeclineButton = (operation: Operation): Button => renderButton(operation, 'modal:decline', 'Decline ...');
 const renderAbortButton = (operation: Operation): Button => ({
   ...renderButton(operation, 'modal:abort', 'Abort ...'),
   style: 'danger',

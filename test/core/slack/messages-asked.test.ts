@@ -130,7 +130,7 @@ describe.each(STATES)('%s', (_, state) => {
   });
 });
 
-test('one place alone makes an Approve button, and it is on the root message', () => {
+test('one place alone makes an Approve button, for the root message and the Home tab', () => {
   const files = sources().filter(
     ({ path, text }) => path.startsWith('core/') && /[bB]utton\(\s*(operation, )?'approve'/.test(text),
   );

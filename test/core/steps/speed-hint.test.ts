@@ -5,7 +5,7 @@ import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-h
 const APP = {
   home: 'us-east-1',
   database: { kind: 'aurora-global', writesThrough: 'global' },
-  traffic: { strategy: 'stop', early: true },
+  traffic: { strategy: 'stop', hostedZoneId: 'Z0SHOPEXAMPLE', early: true },
 };
 
 function hint(app: object, { kind = 'promote', method = 'failover', waited_s = 70 } = {}) {

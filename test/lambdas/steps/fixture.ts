@@ -69,6 +69,7 @@ export function contextOf(
   return {
     config: config(),
     app: applyPlanToApp(operation.plan, app),
+    configuredApp: app,
     operation,
     state: operation.steps.get(step),
     now_ms: Date.parse(later(seconds)),
