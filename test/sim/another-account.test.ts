@@ -22,7 +22,7 @@ const OF_APPLICATIONS = [
 const byMuster = (world: World): readonly CallRecord[] =>
   world.calls.filter((call) => call.caller.name.startsWith('muster-'));
 const isOwn = ({ service, input }: CallRecord): boolean =>
-  OWN.includes(service) || input['Bucket'] === 'muster-archive';
+  OWN.includes(service) || input['Namespace'] === 'Muster' || input['Bucket'] === 'muster-archive';
 const roleOf = (name: string): string => `${name}-${STANDBY}`;
 
 /** The stack there was deployed with another external id than `muster.yaml` has; only these functions' roles. */

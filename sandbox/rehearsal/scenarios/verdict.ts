@@ -31,10 +31,12 @@ function silentOnce(world: World, for_ms: number): void {
   if (application === undefined) throw new Error('there is no application shop');
   const addresses = application.addressesOf(HOME);
   let ends_ms: number | undefined;
-  world.rules.unshift(({ region, service }) => {
+  world.rules.unshift(({ action, region, service }) => {
     // Route 53 is served from home's region too, and is not home's.
     if (region !== HOME || service === 'route-53') return undefined;
     if (ends_ms === undefined) {
+      // The reconciler's heartbeat comes every minute, and is no sign of the command.
+      if (action === 'PutMetricData') return undefined;
       ends_ms = world.clock.now_ms() + for_ms;
       for (const address of addresses) world.network.faults.setHost(address, 'hang');
       world.clock.after(for_ms, () => {
