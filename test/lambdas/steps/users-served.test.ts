@@ -24,6 +24,8 @@ test.each([
 
 test('a silent health page holds up the call for about a second', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  // The limit leaves out the function's own work, of which a busy machine has more.
+  vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue({ active: 0, idle: 0, utilization: 0 });
   net.ask = () => 'silence';
   const onAnswer = vi.fn();
   const check = checkUsersServed(context).then(onAnswer);
