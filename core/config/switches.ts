@@ -51,7 +51,7 @@ export function checkDriverTraffic({ armed, drill, home, traffic, verify }: Appl
     drill?.record !== undefined && {
       path: ['drill', 'record'],
       value: drill.record,
-      fix: `remove it: ${strategy} has no hosted zone for a test record, and a rehearsal needs none`,
+      fix: `remove it: ${strategy} has no hosted zone for a test record, and a drill needs none`,
     },
     getTrafficApiRegion(traffic) === home && {
       path: ['traffic', 'strategy'],

@@ -198,7 +198,7 @@ const OF_APPLICATION: readonly Cause[] = [
     checks.some(({ step, result }) => step === 'health-checks' && result !== 'pass')
       ? {
           key: 'drill.scaleOut_percent',
-          says: `add a share of the active capacity: no task of ${listBalancedServicesIdleAtZero(app).join(', ')} runs in the standby, so a rehearsal gets no answer.`,
+          says: `add a share of the active capacity: no task of ${listBalancedServicesIdleAtZero(app).join(', ')} runs in the standby, so a drill gets no answer.`,
         }
       : undefined,
   ({ app, checks }) =>
