@@ -66,4 +66,6 @@ export interface ReplicaObserved {
   readonly lagPoints: readonly MetricPoint[];
   /** The latest instant at which it had all writes of its source, in Unix milliseconds. 0 if nothing proves one. */
   readonly replicatedUntil_ms: number;
+  /** It has the writes until this instant, and may lack later ones. For a source that never falls idle. */
+  readonly appliedUntil_ms?: number;
 }

@@ -112,10 +112,11 @@ export interface MoveRules {
   readonly fallback: Planning.DatabaseFallback | null;
   /**
    * Returns what the call still waits for. `fencedAt` is undefined unless the old region was seen to stop. Null if AWS
-   * stops the old writer in a planned move. Otherwise Muster stops everything there first.
+   * stops the old writer in a planned move. Otherwise Muster stops everything there first. With `mayOthersWrite`, the old
+   * writer may never fall idle, so the call waits only for the writes until `fencedAt`.
    */
   readonly findCallObstacle:
-    | ((observed: DatabaseObserved, fencedAt: string | undefined) => CallObstacle | undefined)
+    | ((observed: DatabaseObserved, fencedAt: string | undefined, mayOthersWrite?: boolean) => CallObstacle | undefined)
     | null;
   /** Returns a call that a writer needs before it is adopted, or undefined. */
   readonly findAdoptionAct?: (observed: DatabaseObserved) => Act | undefined;

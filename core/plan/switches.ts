@@ -52,7 +52,7 @@ export function listSwitchWarnings(
     ...(findLossThroughSwitch(app, plan) === undefined
       ? []
       : [
-          `Writes that tasks in ${to} make through a switch may be lost. The switch leads to the old database until the writer has moved, and Muster stops only ${from}. If they keep writing, the replica may never catch up, and Muster asks to promote it by force.`,
+          `Writes that tasks in ${to} make through a switch may be lost. The switch leads to the old database until the writer has moved, and Muster stops only ${from}. It waits only for the writes until that stop.`,
         ]),
     ...(name !== undefined && from === ROUTE_53_REGION
       ? [`${formatLostApiWarning(name, from)}. One private zone for each region needs no switch.`]

@@ -21,11 +21,8 @@ export const SWITCH_SETTINGS = {
   },
   switches: {
     values: [...repeatNone(30), 'name', 'function'],
-    // A known limit (docs/guides/drivers.md): the simulated standby always writes through the name, so a planned move
-    // never sees a MySQL or MariaDB replica catch up, and breaks `no-worse-than-waiting`.
-    fits: (value: unknown, { database, group, replica }: Setup) =>
-      group === undefined &&
-      (value === 'function' || (database !== 'none' && replica !== 'mysql' && replica !== 'mariadb')),
+    fits: (value: unknown, { database, group }: Setup) =>
+      group === undefined && (value === 'function' || database !== 'none'),
     configure: (config: Config, value: unknown) => (value === 'name' ? withDatabaseName : withFunctionSwitch)(config),
   },
 };

@@ -43,6 +43,12 @@ export function findReplicatedUntil_ms(
   return Math.max(0, now_ms - Math.min(...ages_s) * 1000);
 }
 
+/** Returns `ReplicaObserved.appliedUntil_ms`. A lag above 0 is the age of the write that the replica is applying. */
+export function findAppliedUntil_ms(lagPoints: readonly MetricPoint[], now_ms: number): number {
+  const ages_s = lagPoints.flatMap(({ value, age_s }) => (value >= 0 ? [age_s + value] : []));
+  return Math.max(0, now_ms - Math.min(...ages_s) * 1000);
+}
+
 /** Returns why an instance does not follow within `acceptedLag_s`, or undefined. The text of a cause stays the same. */
 export function findReplicationProblem(
   instance: RdsInstance,

@@ -43,8 +43,8 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   maySnapshotLostWrites: false,
   standbyCommands: plan.standbyCommands ?? [],
   fallback: plan.fallback && buildFallback(plan),
-  findCallObstacle: (observed, fencedAt) =>
-    plan.method === 'switchover' ? findPromotionObstacle(plan, observed, fencedAt) : undefined,
+  findCallObstacle: (observed, fencedAt, mayOthersWrite = false) =>
+    plan.method === 'switchover' ? findPromotionObstacle(plan, observed, fencedAt, mayOthersWrite) : undefined,
   // A failback tags the standby before it promotes home's replica. If home is lost meanwhile, the standby is still the writer.
   findAdoptionAct: ({ replica }) =>
     plan.method === 'adopt' && replica?.instance.TagList?.some(({ Key }) => Key === SUCCESSOR_TAG)
@@ -84,6 +84,7 @@ function findPromotionObstacle(
   { isStopByPeople }: DatabasePlan,
   { replica, status: instanceStatus }: DatabaseObserved,
   fencedAt: string | undefined,
+  mayOthersWrite: boolean,
 ): CallObstacle | undefined {
   if (fencedAt === undefined)
     return {
@@ -101,7 +102,8 @@ function findPromotionObstacle(
   // AWS refuses to promote it then.
   if (instanceStatus === 'backing-up')
     return { why: 'RDS is backing up the replica', isPermanent: false, isKnownBeforeStop: true };
-  return replica.replicatedUntil_ms > Date.parse(fencedAt)
+  const { replicatedUntil_ms, appliedUntil_ms = 0 } = replica;
+  return Math.max(replicatedUntil_ms, mayOthersWrite ? appliedUntil_ms : 0) > Date.parse(fencedAt)
     ? undefined
     : { why: 'CloudWatch does not show yet that the replica has the last writes', isPermanent: false };
 }

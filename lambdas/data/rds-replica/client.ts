@@ -14,6 +14,7 @@ import {
   toMembership,
 } from '../../../core/data/rds-replica/instance.ts';
 import {
+  findAppliedUntil_ms,
   findReplicatedUntil_ms,
   findReplicationProblem,
   toLossBoundingLag,
@@ -104,6 +105,7 @@ async function observeReplica(
     slotLags?.ok ? slotLags.value : [],
     now_ms ?? 0,
   );
+  const appliedUntil_ms = findAppliedUntil_ms(lagPoints, now_ms ?? 0);
   const isFollowedByHome = members.some(({ isWriter, region }) => !isWriter && region === app.home);
   const homeLags =
     isFollowedByHome && homeInstance !== undefined && home !== undefined && now_ms !== undefined
@@ -118,7 +120,7 @@ async function observeReplica(
     ),
     failover: mayBePromoting ? { status } : undefined,
     standbyCluster: known(toClusterObserved(app, instance)),
-    replica: { instance, homeInstance, lagPoints, replicatedUntil_ms },
+    replica: { instance, homeInstance, lagPoints, replicatedUntil_ms, appliedUntil_ms },
   });
 }
 

@@ -7,6 +7,7 @@ import { findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
+import { findLossThroughSwitch, findSwitchoverLossDoubt } from '../../../core/plan/switches.ts';
 import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { observeFence } from '../fence/fence-home.ts';
@@ -48,6 +49,10 @@ export function listFenceBrokenEvents(
   return [{ type: 'step-noted', by: 'step:promote-database', data }];
 }
 
+/** A switch keeps the old writer busy. The call may leave those writes behind only if the approved plan says so. */
+const isLossThroughSwitchApproved = ({ app, operation }: Context): boolean =>
+  findLossThroughSwitch(app, operation.plan) !== undefined && findSwitchoverLossDoubt(operation) !== undefined;
+
 /** Waits or asks people if the kind of database holds up the call. Returns undefined if the call can go out. */
 export function decideIfCallObstructed(
   observation: DatabaseObserved,
@@ -64,7 +69,7 @@ export function decideIfCallObstructed(
     isPermanent: false,
   };
   const obstacle =
-    getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ??
+    getMoveRules(plan).findCallObstacle?.(observation, fencedAt, isLossThroughSwitchApproved(context)) ??
     (oldRegionTasks === 'unseen' ? tasksObstacle : undefined);
   if (obstacle === undefined)
     return call?.refusedAt ? escalateIfOutageTooLong(context, 'AWS refuses the call') : undefined;

@@ -10,6 +10,7 @@ import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { planReplicaFailback } from '../../../core/data/rds-replica/failback.ts';
 import { SUCCESSOR_TAG, toClusterObserved, toMembership } from '../../../core/data/rds-replica/instance.ts';
 import {
+  findAppliedUntil_ms,
   findReplicatedUntil_ms,
   findReplicationProblem,
   toLossBoundingLag,
@@ -95,6 +96,11 @@ describe('a planned move', () => {
     ['PostgreSQL shows -1', POSTGRES, points(-1), false],
   ])('calls only with a proof: %s', (_, instance, lags, isDue) => {
     expect(findObstacle(observed(instance, lags), later(-150)) === undefined).toBe(isDue);
+  });
+
+  test('counts a lag above 0 as the age of the last write that is applied', () => {
+    const lags = [points(20), points(-1, 5), points(280, 1), points(-1), []];
+    expect(lags.map((lag) => findAppliedUntil_ms(lag, 1_000_000))).toEqual([920_000, 875_000, 879_000, 0, 0]);
   });
 
   test('takes an empty replication slot as the proof for PostgreSQL alone', () => {

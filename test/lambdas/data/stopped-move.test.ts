@@ -7,7 +7,9 @@ import { ended } from '../steps/fixture.ts';
 import { at, before, healthy } from '../steps/promotion.ts';
 
 /** The rules of a kind that cannot fence its old writer: home stops, and the call waits until its writes are copied. */
-const findCallObstacle = vi.hoisted(() => vi.fn<(seen: unknown, fencedAt?: string) => CallObstacle | undefined>());
+const findCallObstacle = vi.hoisted(() =>
+  vi.fn<(seen: unknown, fencedAt?: string, mayOthersWrite?: boolean) => CallObstacle | undefined>(),
+);
 vi.mock(import('../../../core/data/kinds.ts'), async (load) => {
   const kinds = await load();
   return {
@@ -34,13 +36,13 @@ test('the call waits for the kind, which knows since when home is stopped', () =
     why: 'still copying',
     every_s: 3,
   });
-  expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), later(110));
+  expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), later(110), false);
   expect(decide('fenced').do).toBe('change');
 });
 
 test('people are asked about a forced move if home was not seen to stop', () => {
   const decision = decide('unknown', { why: 'home may still write', isPermanent: true });
-  expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), undefined);
+  expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), undefined, false);
   expect(decision).toMatchObject({ do: 'ask', plan: { forced: true, maxLoss_s: null } });
 });
 

@@ -7,6 +7,7 @@ import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { SUCCESSOR_TAG, toClusterObserved, toMembership } from '../../../core/data/rds-replica/instance.ts';
 import { type OldRegionTaskState, observeOldRegionTasks } from '../../../lambdas/steps/promote-database/last-writes.ts';
 import { promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
+import { DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
 import { database, HOME, later, planned, STANDBY, timed } from '../../core/fixture.ts';
 import { fakeAws, silence } from '../aws.ts';
@@ -39,7 +40,7 @@ const REPLICA: RdsInstance = {
   StatusInfos: [{ StatusType: 'read replication', Status: 'replicating' }],
 };
 /** The replica has every write until this second. */
-const copiedUntil = (seconds: number, instance = REPLICA) =>
+const copiedUntil = (seconds: number, instance = REPLICA, applied_s = seconds) =>
   known<DatabaseObserved>({
     ...database(),
     globalCluster: 'shop-usw2',
@@ -51,6 +52,7 @@ const copiedUntil = (seconds: number, instance = REPLICA) =>
       homeInstance: undefined,
       lagPoints: [{ value: 0, age_s: 10 }],
       replicatedUntil_ms: Date.parse(later(seconds)),
+      appliedUntil_ms: Date.parse(later(applied_s)),
     },
   });
 const PLANNED = planned('healthy', { app: APP, topology: { database: copiedUntil(-10) } });
@@ -116,6 +118,32 @@ describe('the old region’s tasks', () => {
   ])('are noted if they break the fence: %s', (_, moment, count) => {
     const notes = promoteDatabase.listEventsToRecord?.(...arrange(moment)).filter(({ type }) => type === 'step-noted');
     expect(notes).toMatchObject(Array(count).fill({ data: { note: { kind: 'fence-broken' } } }));
+  });
+});
+
+describe('a MySQL replica whose source stays busy after the stop', () => {
+  const app = { ...APP, switches: [DATABASE_NAME] };
+  const plannedWithSwitch = planned('healthy', { app, topology: { database: copiedUntil(-10) } });
+  test.each([
+    [
+      'is promoted behind a switch, once it has the writes until the stop',
+      plannedWithSwitch,
+      app,
+      111,
+      FENCED,
+      'change',
+    ],
+    ['is not promoted before it has them', plannedWithSwitch, app, 109, FENCED, 'wait'],
+    ['is not promoted if the fence was broken', plannedWithSwitch, app, 111, BROKEN, 'ask'],
+    ['is not promoted without a switch', PLANNED, APP, 111, FENCED, 'wait'],
+    ['is not promoted if people approved a move that loses nothing', PLANNED, app, 111, FENCED, 'wait'],
+  ])('%s', (_, approved, configured, applied_s, events, expected) => {
+    const observation = {
+      database: copiedUntil(-10, REPLICA, applied_s),
+      homeFence: undefined,
+      oldRegionTasks: 'stopped',
+    } as const;
+    expect(promoteDatabase.decide(observation, createContext(approved, events, 130, configured)).do).toBe(expected);
   });
 });
 
