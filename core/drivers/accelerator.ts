@@ -14,6 +14,9 @@ export interface EndpointGroup {
   readonly EndpointDescriptions?: readonly { readonly Weight?: number | undefined }[] | undefined;
 }
 
+export const formatDials = (regions: Readonly<Record<Side, string>>, getDial_percent: (side: Side) => number): string =>
+  SIDES.map((side) => `dial ${getDial_percent(side)} in ${regions[side]}`).join(', ');
+
 export function evaluateEndpointGroups(
   groups: Readonly<Record<Side, EndpointGroup>>,
   regions: Readonly<Record<Side, string>>,
@@ -28,7 +31,7 @@ export function evaluateEndpointGroups(
   const getDial_percent = (side: Side): number => groups[side].TrafficDialPercentage ?? OPEN_DIAL_PERCENT;
   return {
     leadsTo: SIDES.filter((side) => getDial_percent(side) > 0).map((side) => regions[side]),
-    setting: SIDES.map((side) => `dial ${getDial_percent(side)} in ${regions[side]}`).join(', '),
+    setting: formatDials(regions, getDial_percent),
     problems: SIDES.flatMap((side) =>
       groups[side].EndpointDescriptions?.some(({ Weight = DEFAULT_WEIGHT }) => Weight > 0)
         ? []

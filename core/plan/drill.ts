@@ -2,6 +2,7 @@ import { isLocationRouting, isRoutedByLocation } from '../aws/record-sets.ts';
 import { findWriter } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { servesBoth } from '../base/config/serves.ts';
+import { getRouterName } from '../base/config/traffic-zone.ts';
 import { known, unknown } from '../base/observed.ts';
 import { refuse } from '../base/refusals.ts';
 import { err, ok } from '../base/result.ts';
@@ -24,7 +25,7 @@ export function planDrill(
 ): PlanResult {
   const { home, standby } = app;
   const isStandbyShared = isSharedByLocation(app, topology);
-  const activity = findStandbyActivity(appName, standby, topology, isStandbyShared);
+  const activity = findStandbyActivity(appName, app, topology, isStandbyShared);
   if (activity !== undefined) {
     return err(refuse('no-standby-to-rehearse', activity));
   }
@@ -82,7 +83,7 @@ function isSharedByLocation(app: ApplicationConfig, topology: Topology): boolean
  */
 function findStandbyActivity(
   name: string,
-  standby: string,
+  { standby, traffic: trafficConfig }: ApplicationConfig,
   topology: Topology,
   isStandbyShared: boolean,
 ): { readonly why: string; readonly advice: string } | undefined {
@@ -97,7 +98,7 @@ function findStandbyActivity(
   if (!traffic.known || !isStandbyInDnsAnswer(topology) || isStandbyShared) return undefined;
   if (intendedRegion === standby) return buildFailbackAdvice('users are led there');
   return {
-    why: `DNS sends ${traffic.value.answer === 'mixed' ? 'some' : 'the'} users of ${name} to ${standby}`,
+    why: `${getRouterName(trafficConfig)} sends ${traffic.value.answer === 'mixed' ? 'some' : 'the'} users of ${name} to ${standby}`,
     advice: `\`/dr status ${name}\` shows whether home works. If it is down, type \`/dr promote ${name}\`.`,
   };
 }

@@ -127,6 +127,12 @@ function planTrafficHome({ traffic }: ApplicationConfig): Plan['traffic'] {
   };
 }
 
+function listFormerSettingWarnings(app: ApplicationConfig, { lastMove }: Topology): readonly string[] {
+  if (lastMove?.switchBefore === undefined || lastMove.to !== app.standby) return [];
+  const warning = getTrafficRules(app.traffic).failbackExtras.findSettingWarning?.(lastMove.switchBefore, app);
+  return warning === undefined ? [] : [warning];
+}
+
 function buildFailbackFacts(
   app: ApplicationConfig,
   topology: Topology,
@@ -143,6 +149,7 @@ function buildFailbackFacts(
     ...listWriteStopNotices(plan, app),
     ...listStopByPeopleWarnings(plan, app),
     ...listSwitchWarnings(app, plan),
+    ...listFormerSettingWarnings(app, topology),
     ...decision.warnings,
     ...loadNotices.warnings,
   ];

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { getRouterName } from '../base/config/traffic-zone.ts';
 import { known, unknown } from '../base/observed.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok } from '../base/result.ts';
@@ -42,7 +43,7 @@ export function planReprotect(
   if (unobservedService?.known === false) return err(refuseSilent(app[side], unobservedService.why));
   const writerSide = getOtherSide(side);
   if (!traffic.known || traffic.value.answer !== writerSide) {
-    const why = `Muster does not see that DNS sends all users to ${app[writerSide]}${traffic.known ? '' : ` (${traffic.why})`}`;
+    const why = `Muster does not see that ${getRouterName(app.traffic)} sends all users to ${app[writerSide]}${traffic.known ? '' : ` (${traffic.why})`}`;
     const next = `Type \`/dr status ${application}\`, and try again when users are there.`;
     return err(refuse('cannot-reprotect', { application, why, next }));
   }

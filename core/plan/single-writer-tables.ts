@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { hasZone } from '../base/config/traffic-zone.ts';
 import { listSingleWriterTables } from '../data/stores.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
@@ -31,7 +32,7 @@ export function listWriteStopNotices(
   if (forced || tables === '') return [];
   if (hasDnsFailover && app.listener === undefined && hasServicesOrWorkers(app)) {
     return [
-      `Without a listener the move will pause, because both regions would write to ${tables}. Route 53 fails over as soon as Muster stops the tasks in ${from}. Configure a listener in muster.yaml first, or accept that with Skip.`,
+      `Without a listener the move will pause, because both regions would write to ${tables}. ${hasZone(app.traffic) ? 'Route 53 fails' : 'The traffic switch may fail'} over as soon as Muster stops the tasks in ${from}. Configure a listener in muster.yaml first, or accept that with Skip.`,
     ];
   }
   return hasServicesOrWorkers(app)

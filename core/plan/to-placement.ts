@@ -7,7 +7,7 @@ import {
 } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { servesBoth } from '../base/config/serves.ts';
-import { hasZone } from '../base/config/traffic-zone.ts';
+import { getRouterName, hasZone } from '../base/config/traffic-zone.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import {
   findWriterRegion,
@@ -60,7 +60,9 @@ export function toRoutingPlacement(
             : 'the traffic switch or the application does not tell where users are',
         )
       : mapKnownValue(traffic, (observed) => toRoutedRegions(observed, app)),
-    users: areOnlySomeUsersServed ? toUnknown('DNS sends some users to neither region') : publicHealth,
+    users: areOnlySomeUsersServed
+      ? toUnknown(`${getRouterName(app.traffic)} sends some users to neither region`)
+      : publicHealth,
   };
 }
 

@@ -64,9 +64,12 @@ export interface Topology {
   readonly recordSets?: Observed<readonly RecordSetSummary[]>;
   /**
    * Where Muster's newest finished move holds users, from the ledger. `hasRecordsLeft`: the reconciler still moves
-   * record sets. Absent if there is no such move, or if the plan does not need it.
+   * record sets. `switchBefore`: how the move found the strategy's switch driver, if it set one. Absent if there is no
+   * such move, or if the plan does not need it.
    */
-  readonly lastMove?: { readonly to: string; readonly hasRecordsLeft: boolean } | undefined;
+  readonly lastMove?:
+    | { readonly to: string; readonly hasRecordsLeft: boolean; readonly switchBefore?: string }
+    | undefined;
   /** Whether `verify` has written since a detach, from the ledger. Absent if the plan does not need it. */
   readonly isEndpointVerified?: boolean;
   /** Where the intent in force has the users. Absent if there is none, or if the plan does not need it. */

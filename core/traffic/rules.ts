@@ -71,7 +71,15 @@ export interface TrafficRules {
   /** Its record sets may answer by a resolver's place. */
   readonly canRouteByLocation: boolean;
   /** What the plan of a failback stores and says beyond that of any strategy. */
-  readonly failbackExtras: { readonly planFields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
+  readonly failbackExtras: {
+    readonly planFields: Pick<TrafficPlan, 'flag'>;
+    readonly notices: readonly string[];
+    /** Returns a warning if the failback does not restore the switch as the promote found it. */
+    readonly findSettingWarning?: (
+      before: string,
+      regions: { readonly home: string; readonly standby: string },
+    ) => string | undefined;
+  };
   /** Returns whether the switch still leads home. Null if the record sets do not show that. */
   readonly isRoutedHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
   reverseSides(): TrafficConfig;

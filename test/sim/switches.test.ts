@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
 import { ANA, HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import {
   byAccelerator,
@@ -37,6 +38,9 @@ test('with both dials open, Muster opens the standby’s, closes home’s, and s
     })),
   );
   expect(run.result.calls.filter(({ action }) => /ResourceRecordSets$/.test(action))).toEqual([]);
+  // The failback names them.
+  const promote = run.world.operation(run.result.operation ?? '') ?? expect.unreachable();
+  expect(findLastMove([promote])?.switchBefore).toBe(`dial 100 in ${HOME}, dial 100 in ${STANDBY}`);
 });
 
 test('users whom the accelerator has moved by itself stay when home wakes', { tags: 'theme' }, async () => {

@@ -187,7 +187,7 @@ function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly 
   const labelByDestination: Readonly<Record<string, string>> = {
     [home.region]: 'home',
     [standby.region]: 'standby',
-    both: 'resolvers do not agree',
+    both: 'users are split between them',
   };
   const destinationLabel = routing.to === null ? undefined : labelByDestination[routing.to];
   const destinationText =

@@ -1,4 +1,6 @@
 import type { OwnStepPoint } from '../../base/config/own-steps.ts';
+import type { TrafficConfig } from '../../base/config/schema.ts';
+import { hasZone } from '../../base/config/traffic-zone.ts';
 import {
   describeReadOnlyStep,
   describeReversibleStep,
@@ -14,13 +16,13 @@ export type OwnStepDefinition<Point extends OwnStepPoint = OwnStepPoint> = StepD
 };
 
 /** A health check acts by itself, so no step can hold its users back. */
-const USERS_WAIT_NOTE =
-  'users come after it, unless homeCheckId or a health check on the records lets Route 53 move them earlier';
+const formatUsersWaitNote = (traffic: TrafficConfig): string =>
+  `users come after it, unless ${hasZone(traffic) ? 'homeCheckId or a health check on the records lets Route 53 move them earlier' : 'the traffic switch fails over by itself'}`;
 
 const defineOwnStep = <Point extends OwnStepPoint>(
   ownStepPoint: Point,
   comment: string,
-  effectNote?: string,
+  formatEffectNote?: (traffic: TrafficConfig) => string,
 ): OwnStepDefinition<Point> => ({
   ...STEP_DEFAULTS,
   ...STEP_RULES[`own-${ownStepPoint}`],
@@ -34,7 +36,7 @@ const defineOwnStep = <Point extends OwnStepPoint>(
   describe: (plan, app) => {
     const step = findOwnStep(ownStepPoint, app, plan);
     if (step === undefined) return describeUnneededStep(`muster.yaml has no steps.${ownStepPoint} for a ${plan.kind}`);
-    const noteSuffix = `${step.undo ? '; undone if nothing moves' : ''}${effectNote === undefined ? '' : `; ${effectNote}`}`;
+    const noteSuffix = `${step.undo ? '; undone if nothing moves' : ''}${formatEffectNote === undefined ? '' : `; ${formatEffectNote(app.traffic)}`}`;
     return step.function === undefined
       ? describeReadOnlyStep(plan.to, `asks people "${step.ask}"${noteSuffix}`)
       : describeReversibleStep(
@@ -46,5 +48,5 @@ const defineOwnStep = <Point extends OwnStepPoint>(
 });
 
 export const ownCapacity = defineOwnStep('capacity', 'Runs the team’s own step beside the scale-out.');
-export const ownReady = defineOwnStep('ready', 'Runs the team’s own step before users come.', USERS_WAIT_NOTE);
+export const ownReady = defineOwnStep('ready', 'Runs the team’s own step before users come.', formatUsersWaitNote);
 export const ownServed = defineOwnStep('served', 'Runs the team’s own step after the verification.');

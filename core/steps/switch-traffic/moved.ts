@@ -36,7 +36,13 @@ export function findLastMove(newestFirst: readonly Operation[]): Topology['lastM
   // The reconciler saw users at home again, so another tool has moved them back.
   if (lastMove?.ended?.outcome !== 'succeeded' || lastMove.home.fenceLifted?.cause === 'users-led-back')
     return undefined;
-  return { to: lastMove.plan.to, hasRecordsLeft: hasRecordSetsLeadingHome(lastMove) };
+  const before = lastMove.steps.get('switch-traffic')?.acts.find(({ change }) => change?.resource.kind === 'switch')
+    ?.change?.before;
+  return {
+    to: lastMove.plan.to,
+    hasRecordsLeft: hasRecordSetsLeadingHome(lastMove),
+    ...(typeof before === 'string' && { switchBefore: before }),
+  };
 }
 
 /** The reconciler has seen the pin hold. */

@@ -1,6 +1,6 @@
 import type { KeyProblem } from '../../base/config/schema.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
-import { ACCELERATOR_API_REGION } from '../../drivers/accelerator.ts';
+import { ACCELERATOR_API_REGION, formatDials, OPEN_DIAL_PERCENT } from '../../drivers/accelerator.ts';
 import { createDriverRules } from '../driver-rules.ts';
 import { NO_NOTICES, type TrafficKind, type TrafficOf } from '../rules.ts';
 
@@ -31,6 +31,10 @@ export const ACCELERATOR_STRATEGY: TrafficKind<AcceleratorTraffic> = {
     failbackExtras: {
       planFields: {},
       notices: ['The traffic dials end at 100 at home and 0 in the standby.', OPEN_CONNECTIONS_NOTICE],
+      findSettingWarning: (before, regions) =>
+        before === formatDials(regions, (side) => (side === 'home' ? OPEN_DIAL_PERCENT : 0))
+          ? undefined
+          : `The promote found other traffic dials: ${before}. Muster does not restore them. If you want them back, set them after the failback.`,
     },
     reverseSides: () => ({ ...swapSides(traffic), endpointGroups: swapSides(traffic.endpointGroups) }),
     // Developer Guide, "How failover works for unhealthy endpoints".

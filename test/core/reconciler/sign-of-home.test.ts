@@ -16,7 +16,7 @@ test.each<[Where, string | null | undefined]>([
   [{ ...AWAY, writer: 'unknown' }, undefined],
   [{ ...AWAY, home: 'apis-silent' }, undefined],
   [{ writer: 'none', users: [STANDBY] }, null],
-  [{ writer: 'none', users: [HOME] }, `DNS sends users to ${HOME}`],
+  [{ writer: 'none', users: [HOME] }, `users are led to ${HOME}`],
   [{ writer: 'none', users: [HOME, STANDBY] }, undefined],
   [{ writer: 'none', users: 'unknown' }, undefined],
 ])('after users were moved, %j shows: %s', (where, sign) => {
