@@ -60,6 +60,14 @@ export const ENV_CMDS_FULL_URI = 'AWS_CONTAINER_CREDENTIALS_FULL_URI';
 export const ENV_CMDS_RELATIVE_URI = 'AWS_CONTAINER_CREDENTIALS_RELATIVE_URI';
 `;
 
+/** The SDK compresses only `PutMetricData`, and only above 10 kB. Muster's one such call is the heartbeat, with one value. */
+const absentCompression = `
+export const resolveCompressionConfig = (config) => config;
+export const getCompressionPlugin = () => ({ applyToStack() {} });
+export const NODE_DISABLE_REQUEST_COMPRESSION_CONFIG_OPTIONS = { default: true };
+export const NODE_REQUEST_MIN_COMPRESSION_SIZE_BYTES_CONFIG_OPTIONS = { default: 0 };
+`;
+
 /** Each client of the SDK imports its whole `package.json`, and reads only the version, for its user agent. */
 const SDK_MANIFEST = /[\\/]@aws-sdk[\\/][\w-]+[\\/]package\.json$/;
 
@@ -85,6 +93,14 @@ export const absentModules: Plugin = {
     );
     build.onLoad({ filter: /.*/, namespace: 'absent-credentials' }, () => ({
       contents: absentCredentials,
+      loader: 'js',
+    }));
+    build.onResolve({ filter: /^@smithy\/middleware-compression$/ }, ({ path }) => ({
+      path,
+      namespace: 'absent-compression',
+    }));
+    build.onLoad({ filter: /.*/, namespace: 'absent-compression' }, () => ({
+      contents: absentCompression,
       loader: 'js',
     }));
     build.onLoad({ filter: SDK_MANIFEST }, async ({ path }) => {

@@ -95,7 +95,7 @@ function bundlesOf(metafile: Metafile, outdir: string, names: readonly string[])
   return names.map((bundle) => {
     const output = Object.values(metafile.outputs).find((each) => each.entryPoint === formatEntryPoint(bundle));
     if (output === undefined) throw new Error(`esbuild wrote nothing for lambdas/functions/${bundle}.ts`);
-    const inputs = Object.keys(output.inputs).filter((path) => !/^(entry|absent(-client|-credentials)?):/.test(path));
+    const inputs = Object.keys(output.inputs).filter((path) => !/^(entry|absent(-\w+)?):/.test(path));
     return { bundle, file: join(outdir, `${bundle}.cjs`), bytes: output.bytes, inputs, packages: packagesOf(output) };
   });
 }

@@ -12,6 +12,7 @@ const CALLS: readonly Call[] = [
   ['rds', 'RDSClient', 'DescribeDBClustersCommand', '{}'],
   ['ecs', 'ECSClient', 'DescribeServicesCommand', "{ services: ['a'] }"],
   ['cloudwatch', 'CloudWatchClient', 'DescribeAlarmsCommand', '{}'],
+  ['cloudwatch', 'CloudWatchClient', 'PutMetricDataCommand', "{ Namespace: 'a', MetricData: [] }"],
   [
     'kms',
     'KMSClient',
