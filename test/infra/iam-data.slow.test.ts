@@ -32,6 +32,8 @@ const WIDER = [
   'cloudwatch:DescribeAlarms',
   // Its one resource type is a data set of OpenTelemetry's; metrics have none.
   'cloudwatch:GetMetricData',
+  // The same. A condition names the namespace.
+  'cloudwatch:PutMetricData',
   // Its one resource type is a container instance, which a service's tasks need not have. A condition names the clusters.
   'ecs:ListTasks',
 ];

@@ -74,7 +74,7 @@ test('with reserveConcurrency: false no function reserves any, and those that ru
   const leased = functions.filter((one) => one.Environment?.Variables.MUSTER_LEASE_TABLE === 'muster-leases');
   const names = leased.map((one) => one.FunctionName);
   expect(names).toEqual(['reconciler', 'notify', 'watch', 'readiness'].map((name) => `muster-${name}`));
-  const roles = JSON.stringify(resources.filter(({ Type }) => Type === 'AWS::IAM::Role'));
-  for (const name of names) expect(roles).toContain(`"dynamodb:LeadingKeys":["${name}"]`);
+  const rights = JSON.stringify(resources.filter(({ Type }) => /^AWS::IAM::(Role|ManagedPolicy)$/.test(Type)));
+  for (const name of names) expect(rights).toContain(`"dynamodb:LeadingKeys":["${name}"]`);
   expect(resources.map(({ Properties }) => Properties?.TableName)).toContain('muster-leases');
 });

@@ -36,9 +36,10 @@ export async function openTerminal(variant: ShopVariant) {
     AWS_MAX_ATTEMPTS: '1',
   };
   const curl = `curl() { command curl -f --proto =http "\${@/#https:\\/\\/${app.traffic.record}/http://127.0.0.1:${standby.port}}"; }`;
-  /** Rejects as soon as one command fails. */
+  /** Rejects as soon as one command fails. Node gives a child a socket, which /dev/stdout cannot open: so there is a pipe. */
   const type = async (block: string): Promise<string> =>
-    (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', `${curl}\n${block}`], { cwd, env })).stdout;
+    (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', `${curl}\n{\n${block}\n} | cat`], { cwd, env }))
+      .stdout;
   const read = (file: string) => JSON.parse(readFileSync(join(cwd, file), 'utf8'));
   return { ...stage, type, read, page: renderRunbookPage('shop', app) };
 }

@@ -18,8 +18,8 @@ export interface Snapshot {
   readonly mutations: readonly string[];
 }
 
-/** Reading, signing (GenerateMac) and handing on (Invoke) change nothing by themselves. */
-const HARMLESS = /^(Describe|Get|BatchGet|List|Head|Query$|GenerateMac$|VerifyMac$|Invoke$)/;
+/** Reading, signing (GenerateMac), handing on (Invoke) and the heartbeat (PutMetricData) change nothing by themselves. */
+const HARMLESS = /^(Describe|Get|BatchGet|List|Head|Query$|GenerateMac$|VerifyMac$|Invoke$|PutMetricData$)/;
 
 export async function snapshot(world: World): Promise<Snapshot> {
   const { config: app, name } = appOf(world);

@@ -98,7 +98,7 @@ test('standby-short-of-capacity: people are asked and paged with the reason, and
   );
   const [root] = run.world.slack.workspace.messages.in(run.world.config.slack.channel);
   const namesOpenTask = root?.revisions.map(({ blocks }) =>
-    JSON.stringify(blocks).includes('Not yet at the approved capacity'),
+    /keeps trying to [^.]*bring web[^.]* to full capacity/.test(JSON.stringify(blocks)),
   );
   expect([run.result.outcome, namesOpenTask?.includes(true), namesOpenTask?.at(-1)]).toEqual([
     'succeeded',

@@ -107,7 +107,11 @@ export const failedAfterNoReturnIsFenced: Scenario = {
   name: 'failed-after-no-return-is-fenced',
   says: 'the operation fails after its point of no return; home wakes up later and is fenced all the same',
   application: 'shop',
-  disaster: (world) => world.lose(HOME),
+  disaster: (world) => {
+    world.lose(HOME);
+    // Users are still led home. Muster opens it for them once Aurora has given up the old volume.
+    world.environment.fix('rds.rescue-snapshot-late', 3_600_000);
+  },
   people: async (world, script) => {
     await promoteByTwo(world, script, REASON);
     await until(world, () => requested(world)?.noReturn !== undefined, 1_800, 'the database is on its way');
