@@ -56,7 +56,7 @@ test('the command line and people who are not listed get no list', async () => {
   const stranger = stage.world.person('U0BEN');
   await stage.play(async () => {
     await stranger.type('/dr promote');
-    await stranger.waitForMessage(({ text }) => text.includes('needs the name'), { timeout_s: 30 });
+    await stranger.waitForMessage(({ text }) => text.includes('does not list you'), { timeout_s: 30 });
   });
 });
 

@@ -74,12 +74,12 @@ const isGapInOutage = (before: RecordedPlacement, after: RecordedPlacement): boo
   Date.parse(after.placement.at) - Date.parse(before.placement.at) > OBSERVATION_GAP_MS &&
   !Object.keys(before.lostSince).some((region) => region in after.lostSince);
 
-/** Muster asks the health page just before its first call that stops users. */
+/** Muster asks the health page just before its first call that stops users. One answer does not speak for two regions. */
 function listCheckReadings(move: Operation): readonly Reading[] {
   const { at = '', wereUsersServed } = findFirstUserStoppingAct(move) ?? {};
-  return wereUsersServed === undefined
-    ? []
-    : [{ at_ms: Date.parse(at), access: wereUsersServed ? 'served' : 'unknown' }];
+  if (wereUsersServed === undefined) return [];
+  const { routedTo = [] } = listUserObservations(move).findLast((users) => users.at <= at) ?? {};
+  return [{ at_ms: Date.parse(at), access: wereUsersServed && routedTo.length < 2 ? 'served' : 'unknown' }];
 }
 
 /** Users who fail, and whom DNS still leads to the old region, go on failing until the writer and DNS have moved. */

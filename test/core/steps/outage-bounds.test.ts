@@ -40,6 +40,12 @@ describe('an upper bound', () => {
     });
   });
 
+  test('begins at the last observation if users are in both regions, because the check reaches only one', () => {
+    const scene = { dns: ['us-east-1', 'us-west-2'], takesRemoteWrites: true };
+    const streams = observe(approvePlannedMove().pass(100), scene).pass(40);
+    expect(measure(callWriter(streams, { wereUsersServed: true }).pass(90)).most_s).toBe(40 + 90);
+  });
+
   test('includes a failure just before the call also after an earlier outage', () => {
     const getBound_s = (wereUsersServed: boolean): number => {
       const streams = observe(approvePlannedMove().pass(100), { home: 'lost' }).pass(240);
