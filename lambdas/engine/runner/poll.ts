@@ -1,3 +1,4 @@
+import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getLedgerCacheTtl_s, getMinPollInterval_s, getThrottleBackoff_s } from '../../../core/engine/pace.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
@@ -34,7 +35,7 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     responseCache: new ResponseCache(baseDeps.getNow_ms),
     observeUntil_ms: invokedAt_ms + OBSERVE_DEADLINE_MS,
   };
-  const isOutOfTime = (): boolean => deps.getNow_ms() - invokedAt_ms >= MAX_POLLING_MS;
+  const isOutOfTime = (ahead_s = 0): boolean => deps.getNow_ms() + 1000 * ahead_s - invokedAt_ms >= MAX_POLLING_MS;
   let ledgerReadAt_ms = 0;
   let cachedOperation: Operation | undefined;
   let lastFullObservation: PreviousObservation | undefined;
@@ -71,8 +72,9 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     const backoff_s =
       throttleCount === 0 ? 0 : getThrottleBackoff_s(throttleCount, deps.getRandom(), step.pollInterval_s === 1);
     const sleep_s = Math.max(defaultInterval_s, minInterval_s, backoff_s);
-    // A slow check leaves no time for the pause.
-    if (isOutOfTime()) return reinvokeIn(Math.ceil(sleep_s));
+    // A slow check leaves no time for the pause. Users whom Muster has stopped wait for no second one between two invocations.
+    const areUsersStopped = step.pollInterval_s === 1 && needsWritesStopped(operation.plan);
+    if (isOutOfTime(areUsersStopped ? sleep_s : 0)) return reinvokeIn(Math.ceil(sleep_s));
     await sleepUntilLedgerChanges(sleep_s, operation, deps);
     if (isOutOfTime()) return reinvokeIn(1);
   }
