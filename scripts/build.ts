@@ -84,7 +84,9 @@ export async function buildConfigured(config: Config, outdir: string): Promise<r
       const text = embedConfigInBundle(await readFile(each.file, 'utf8'), config);
       const file = join(outdir, `${each.bundle}.cjs`);
       await writeWhole(file, text);
-      return { ...each, file, bytes: Buffer.byteLength(text) };
+      const bytes = Buffer.byteLength(text);
+      const packages = bytes === each.bytes ? each.packages : { ...each.packages, 'muster.yaml': bytes - each.bytes };
+      return { ...each, file, bytes, packages };
     }),
   );
 }
