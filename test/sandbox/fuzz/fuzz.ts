@@ -58,7 +58,9 @@ export async function fuzz(seed: string, worlds: number): Promise<Fuzzed> {
         const { service, model, operation } = target;
         const input = inputs.draw(model, operation);
         const region = regionFor(target, random);
-        const way = random.next() < 0.5 ? direct : overTheWire;
+        // EKS has a model of our own, and no SDK that could make the request.
+        const hasSdk = `${operation.name}Command` in model.schemas;
+        const way = random.next() < 0.5 || !hasSdk ? direct : overTheWire;
         const report = (what: string): void => {
           const given = JSON.stringify(input).slice(0, 400);
           defects.push(`${service.id}:${operation.name} in ${region} ${way.name} with ${given}: ${what}`);
@@ -188,10 +190,11 @@ async function overTheWire(
     sent = request;
     return Promise.reject(new NetworkFailure('ECONNREFUSED', 'only the request is wanted'));
   };
+  const [client, command] = [new Client({ ...clientOptions(keep, region), logger: SILENT }), new Command(input)];
   // A client reads files before its first request, and the world's time must not go on meanwhile.
   const release = clock.hold();
   // The SDK refuses some inputs, which then never reach the sandbox.
-  await new Client({ ...clientOptions(keep, region), logger: SILENT }).send(new Command(input)).catch(() => undefined);
+  await client.send(command).catch(() => undefined);
   release();
   if (sent === undefined) return undefined;
   const request = random.next() < 0.3 ? broken(sent, random) : sent;
