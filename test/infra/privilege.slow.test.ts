@@ -213,6 +213,7 @@ describe('no unneeded right is granted', () => {
   const TWICE = [
     ...['command SeeGlobal', 'command SeeClusters', 'step-stop-writes SeeMetrics', 'step-stop-writes SeeStoreLags'],
     ...['step-close SeeServices', 'step-close SetScalingNeeds', 'step-clean-up SetScalingNeeds'],
+    'step-preflight SeeStandbyChecks',
   ].map((statement) => `${statement} is removed`);
   /** The stream's key is the table's. */
   const SAME_KEY = TABLE_STREAM_READERS.map((name) => `${name} LedgerKey loses kms:Decrypt`);
@@ -357,6 +358,8 @@ const WITHOUT_RESOURCES = [
   // CloudWatch shows composite alarms only to a caller that may read all alarms.
   'cloudwatch:DescribeAlarms',
   'cloudwatch:GetMetricData',
+  // A condition names the heartbeat's namespace.
+  'cloudwatch:PutMetricData',
   'cloudtrail:DescribeTrails',
   'dynamodb:ListStreams',
   'ec2:DescribeFlowLogs',
