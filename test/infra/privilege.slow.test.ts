@@ -6,7 +6,6 @@ import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolat
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import { getShopScenario } from '../sim/both-regions.ts';
-import type { Known } from './asked.ts';
 import { filledIn, STAND_INS } from './call-rights.ts';
 import { changed, faultsOf, type Held, mutationsOf } from './judge.ts';
 import { type Asked, type Decision, evaluate, list, type Statement, type Trust, trusts } from './policy-evaluator.ts';
@@ -15,7 +14,7 @@ import { type Needed, type Recording, recordedNeeds } from './recorded-calls.ts'
 import { PIN_REMINDER_SCENARIO, REMINDERS_SCENARIO } from './reminders-scenario.ts';
 import { SELF_TEST_SCENARIO } from './self-test-scenario.ts';
 import { READINESS_OF_SWITCHES_SCENARIOS } from './switch-readiness-scenarios.ts';
-import { synthesize, type Template, type Templates } from './template.ts';
+import { knownOf, synthesize, type Templates } from './template.ts';
 
 const example = await loadConfigOrExample();
 const SCENARIOS = [
@@ -59,15 +58,6 @@ const templatesOf = ({ config }: Recording): Templates => {
   if (found === undefined) throw new Error('a configuration was not synthesized');
   return found;
 };
-
-const knownOf = (template: Template): Known => ({
-  macKeyArn: template.arn('AWS::KMS::Key', 'LedgerMacKey'),
-  dataKeyArn: template.arn('AWS::KMS::Key', 'LedgerDataKey'),
-  signingArn: template.arn('AWS::SecretsManager::Secret', 'Secretsigning'),
-  botTokenArn: template.arn('AWS::SecretsManager::Secret', 'SecretbotToken'),
-  selfTestArn: template.arn('AWS::SecretsManager::Secret', 'SecretselfTest'),
-  archiveArn: template.arn('AWS::S3::Bucket', 'LedgerArchive'),
-});
 
 /** The scenarios' clusters have the same name in both regions. */
 const isEksDriver = (name: string): boolean => name.startsWith('eks-');

@@ -5,9 +5,10 @@ import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { listScenariosByKind } from '../../sandbox/rehearsal/scenarios/by-kind.ts';
 import { withReplica } from '../../sandbox/world/databases.ts';
+import { filledIn } from './call-rights.ts';
 import { type Asked, evaluate } from './policy-evaluator.ts';
 import { type Recording, recordedNeeds } from './recorded-calls.ts';
-import { synthesize, type Template } from './template.ts';
+import { knownOf, synthesize, type Template } from './template.ts';
 
 const STANDBY_ARN = 'arn:aws:rds:us-west-2:111122223333:db:shop-usw2';
 const TAGGED = { [`aws:ResourceTag/${SUCCESSOR_TAG}`]: 'arn:aws:rds:us-east-1:111122223333:db:shop-use1' };
@@ -29,11 +30,9 @@ const listAllowed = (template: Template, action: string, context: Asked['context
     (name) => evaluate(template.grantsOf(`muster-${name}`), { action, resource: STANDBY_ARN, context }).allowed,
   );
 
-test('the roles allow every call to RDS and CloudWatch of a reprotect of the standby', () => {
-  const needed = recording.needed.filter(
-    ({ action, resource }) =>
-      /^(rds|cloudwatch):/.test(action) || (action.startsWith('kms:') && /:key\//.test(resource)),
-  );
+test('the roles allow every call of a reprotect of the standby', () => {
+  const known = knownOf(withKey);
+  const needed = recording.needed.map((asked) => ({ ...asked, resource: filledIn(asked.resource, known) }));
   expect(needed).toContainEqual(expect.objectContaining({ action: 'rds:DeleteDBInstance', resource: STANDBY_ARN }));
   const denied = needed.filter((asked) => {
     const context = { ...asked.context, ...(asked.by === 'step-delete-stale' && TAGGED) };

@@ -6,6 +6,7 @@ import type { Stack } from 'aws-cdk-lib';
 import type { Config } from '../../core/base/config/schema.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import { ROOT } from '../contract/sources.ts';
+import type { Known } from './asked.ts';
 import type { Statement, Trust } from './policy-evaluator.ts';
 
 export interface Resource {
@@ -257,3 +258,13 @@ function resolve(value: unknown, around: Around): unknown {
   }
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, resolve(one, around)]));
 }
+
+/** Returns the ARNs for which recorded calls have stand-ins. */
+export const knownOf = (template: Template): Known => ({
+  macKeyArn: template.arn('AWS::KMS::Key', 'LedgerMacKey'),
+  dataKeyArn: template.arn('AWS::KMS::Key', 'LedgerDataKey'),
+  signingArn: template.arn('AWS::SecretsManager::Secret', 'Secretsigning'),
+  botTokenArn: template.arn('AWS::SecretsManager::Secret', 'SecretbotToken'),
+  selfTestArn: template.arn('AWS::SecretsManager::Secret', 'SecretselfTest'),
+  archiveArn: template.arn('AWS::S3::Bucket', 'LedgerArchive'),
+});
