@@ -31,7 +31,10 @@ function silentOnce(world: World, for_ms: number): void {
   if (application === undefined) throw new Error('there is no application shop');
   const addresses = application.addressesOf(HOME);
   let ends_ms: number | undefined;
-  world.rules.unshift(({ action, region, service }) => {
+  world.rules.unshift(({ action, caller, region, service }) => {
+    // The request for the health page may be on its way before the first call arrives at home.
+    if (ends_ms === undefined && caller.name.endsWith('-command'))
+      for (const address of addresses) world.network.faults.setHost(address, 'hang');
     // Route 53 is served from home's region too, and is not home's.
     if (region !== HOME || service === 'route-53') return undefined;
     if (ends_ms === undefined) {
