@@ -188,16 +188,19 @@ export function promoteReplica(state: RdsState, input: PromoteReadReplicaMessage
   plain.promotedAt_ms = state.clock.now_ms();
   setStatus(state, cluster, 'modifying');
   const took_ms = state.duration('promote-replica', 90, 300);
+  const due_ms = state.clock.now_ms() + took_ms;
   state.work.after([cluster.region], took_ms / 2, () => setStatus(state, cluster, 'rebooting'));
   state.work.after([cluster.region], took_ms, () => {
-    // RDS knows no writer of two separate databases. It is the source, if its clients have come back meanwhile.
-    const isGivenUp = isComplete && (source.connections.at(-1)?.count ?? 0) > 0;
+    // RDS knows no writer of two separate databases. It is the source if a lost region has held up the promotion, and the
+    // source's clients have come back meanwhile. Otherwise such clients write to a database that was left behind.
+    const hasClients = (source.connections.at(-1)?.count ?? 0) > 0;
+    const isGivenUp = isComplete && hasClients && state.clock.now_ms() > due_ms + 1;
     const [writer, other] = isGivenUp ? [source, cluster] : [cluster, source];
     pair.members = [{ clusterArn: writer.arn, isWriter: true, sync: 'connected', shownSync: undefined }];
     other.globalClusterId = undefined;
     if (isGivenUp) cluster.takesWrites = true;
     setStatus(state, cluster, 'available');
-    if (!isGivenUp) changeWriter(state, pair, isComplete ? 'switchover' : 'detach', source, cluster);
+    if (!isGivenUp) changeWriter(state, pair, isComplete && !hasClients ? 'switchover' : 'detach', source, cluster);
   });
   return cluster;
 }
