@@ -8,7 +8,7 @@ export type NameSwitch = SwitchOf<'route53-name'>;
 
 const MAX_TTL_S = 60;
 /** "Changes generally propagate to all Route 53 name servers within 60 seconds" (API reference, ChangeResourceRecordSets). */
-export const NAME_PROPAGATION_S = 60;
+const NAME_PROPAGATION_S = 60;
 
 /** Returns where a name leads. `sets` are its A, AAAA and CNAME record sets. It leads nowhere unless it is one simple CNAME. */
 export function evaluateNameRecord(
