@@ -50,7 +50,7 @@ const HOLDS = {
       return { do: 'wait', says: `${standstillText}, and checks where ${application} is` };
     if (backHomeEvidence === undefined && secondsSince(endedAt, now_ms) < MAX_RECONCILER_WAIT_S) return { do: 'wait' };
     const observationText = backHomeEvidence ?? `cannot see where ${application} is`;
-    const advice = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
+    const advice = noReturn === undefined || !isMove(plan) ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
     const why = `${standstillText}, and ${observationText}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${advice}. If no one has, Retry continues the move to ${plan.to}`;
     return { do: 'pause', why, flags: { isAfterInterruption: true } };
   },

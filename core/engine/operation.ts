@@ -1,5 +1,5 @@
 import type { WriterMovement } from '../data/database-state.ts';
-import type { Plan, PlanFacts } from '../plan/plan.ts';
+import type { MovePlan, Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import { type AcceptedAbort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, withFenceRenewed } from './folds/home.ts';
@@ -188,3 +188,5 @@ export const findApprovedRound = (operation: Operation): ApprovalRound | undefin
 
 /** The round that people are asked in now, or were asked in last. */
 export const getCurrentRound = (operation: Operation): ApprovalRound | undefined => operation.rounds.at(-1);
+
+export type MoveOperation = Operation & { readonly plan: MovePlan };

@@ -1,3 +1,4 @@
+import { isMove } from '../plan/plan.ts';
 import { formatReverseCommand } from '../plan/requests.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
@@ -32,8 +33,9 @@ export function hasBegunUserMove({ plan, steps, users }: Pick<Operation, 'plan' 
 
 export function formatWriterBackPauseReason(operation: Pick<Operation, 'plan' | 'steps' | 'users'>): string {
   const { plan } = operation;
-  const abortAdvice = hasBegunUserMove(operation)
-    ? `Abort, then run ${formatReverseCommand(plan)} to send users there`
-    : 'Press Abort to stay there';
+  const abortAdvice =
+    isMove(plan) && hasBegunUserMove(operation)
+      ? `Abort, then run ${formatReverseCommand(plan)} to send users there`
+      : 'Press Abort to stay there';
   return `the writer is in ${plan.from} again. ${abortAdvice}. Or move the writer to ${plan.to} again, and press Retry`;
 }

@@ -1,14 +1,12 @@
 import { type DrillStepCheck, formatDrillStepChecks } from '../base/check-results.ts';
-import { KIND_TRAITS } from '../base/kinds.ts';
 import { findVerdict } from '../base/verdicts.ts';
 import type { StepState } from '../engine/folds/steps.ts';
-import { formatAct } from '../engine/format/acts.ts';
-import { formatFailedAdjustment } from '../engine/format/resources.ts';
 import type { Operation } from '../engine/operation.ts';
 import { getStepData } from '../engine/step-data.ts';
 import type { StepId } from '../engine/steps.ts';
 import { joinVerdict, type Verdict } from '../engine/verdict/reasons.ts';
 import { listVisibleSteps } from './describe.ts';
+import { listDrillLeftovers } from './drill-leftovers.ts';
 
 export type DrillCheck = DrillStepCheck & { readonly step: StepId };
 
@@ -82,15 +80,6 @@ export const listAllDrillLeftovers = (recentOperations: readonly Operation[]): r
   recentOperations.flatMap((operation) =>
     listDrillLeftovers(operation).map((leftover) => `${leftover} (left by ${operation.id})`),
   );
-
-/** Returns what a rehearsal changed and Muster has not seen restored. Empty while the rehearsal runs. */
-export function listDrillLeftovers({ plan, ended, steps, rollback }: Operation): readonly string[] {
-  if (KIND_TRAITS[plan.kind].changeOutcome !== 'rolled-back' || ended === undefined) return [];
-  const actTexts = [...steps.values()].flatMap(({ acts }) =>
-    acts.flatMap(({ act }) => (act.kind === 'repeat-bounds' ? [] : formatAct(act))),
-  );
-  return rollback?.left.map(formatFailedAdjustment) ?? actTexts.map((actText) => `not taken back yet: ${actText}`);
-}
 
 const VERDICT_TEXTS = {
   passed: 'PASSED',

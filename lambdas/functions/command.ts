@@ -6,7 +6,7 @@ import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
 import { checkCanStop } from '../../core/engine/approvals.ts';
 import { escapeEntities, type ModalView } from '../../core/engine/format/block-kit.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { MoveOperation, Operation } from '../../core/engine/operation.ts';
 import type { ArmedDecision } from '../../core/features/armed/decide.ts';
 import { renderGroupStopModal } from '../../core/features/groups/group-modals.ts';
 import { REFRESH_HOME_ACTION } from '../../core/features/home-tab/home-view.ts';
@@ -14,6 +14,7 @@ import { readMessage } from '../../core/features/mentions/read-message.ts';
 import { OPENABLE_KINDS, SHARE_STATUS_ACTION, STATUS_DETAILS_ACTION } from '../../core/features/status/buttons.ts';
 import { OPEN_TAKE_OUT_ACTION } from '../../core/features/watch/both-regions.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
+import { hasMovePlan } from '../../core/plan/plan.ts';
 import { formatRepeatCommand, formatRequestCommand, formatReverseCommand } from '../../core/plan/requests.ts';
 import { type CommandSpec, findCommandByModal, parseCommand } from '../../core/slack/commands.ts';
 import {
@@ -180,7 +181,7 @@ const getViewId = (inbound: InboundRequest): string | undefined =>
   inbound.kind === 'submission' ? undefined : inbound.viewId;
 
 /** A live drill's second half is the same command once more. */
-const formatMoveBackCommand = ({ ended, plan }: Operation): string =>
+const formatMoveBackCommand = ({ ended, plan }: MoveOperation): string =>
   ended?.outcome === 'succeeded' && getRunMode(plan) === 'live drill'
     ? formatRepeatCommand(plan)
     : formatReverseCommand(plan);
@@ -212,7 +213,7 @@ async function handleMoveBack(
   await runAsCommand(
     context,
     payload,
-    operation === undefined ? '/dr help' : formatMoveBackCommand(operation),
+    operation === undefined || !hasMovePlan(operation) ? '/dr help' : formatMoveBackCommand(operation),
     inbound,
   );
 }

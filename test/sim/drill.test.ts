@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { parseOperationKind } from '../../core/base/kinds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { findFindingsMessage, foldFindings } from '../../core/features/findings/fold.ts';
-import { listDrillChecks, listDrillLeftovers } from '../../core/operations/drill-checks.ts';
+import { listDrillChecks } from '../../core/operations/drill-checks.ts';
+import { listDrillLeftovers } from '../../core/operations/drill-leftovers.ts';
 import { offers } from '../../sandbox/rehearsal/seen.ts';
 import { calls, capacity, play, type Run } from './runs.ts';
 

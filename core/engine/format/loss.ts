@@ -1,7 +1,7 @@
 import { known } from '../../base/observed.ts';
 import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
 import { getLargestLoss_s, NO_STORE_REASON } from '../../data/stores.ts';
-import type { Plan, PlanFacts } from '../../plan/plan.ts';
+import type { MovePlan, Plan, PlanFacts } from '../../plan/plan.ts';
 import { quoteForReport } from './block-kit.ts';
 import { formatLateDeliveryNotice, formatStoreLosses } from './stores.ts';
 import { formatDuration, formatSlackDateTime } from './text.ts';
@@ -10,7 +10,7 @@ import { formatDuration, formatSlackDateTime } from './text.ts';
  * Returns what may be lost, in words. An unknown loss is never shown as zero. `plannedAt` is when the facts were
  * observed.
  */
-export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string): string {
+export function formatLoss(plan: MovePlan, facts: PlanFacts, plannedAt: string): string {
   const storesText = formatStoreLosses(facts.data, true);
   const deliveryNote =
     plan.forced && storesText !== '' ? `. ${formatLateDeliveryNotice(plan.from, facts.data)}`.replace(/\.$/, '') : '';

@@ -1,7 +1,7 @@
 import type { Refusal } from '../../base/refusals.ts';
 import { getLargestLoss_s } from '../../data/stores.ts';
 import { formatMethodTitle } from '../../engine/format/text.ts';
-import type { Plan, PlanFacts } from '../../plan/plan.ts';
+import { isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import type { MoveEstimate, RefusalData } from './data.ts';
 
 export const toMoveEstimate = (plan: Plan, facts: PlanFacts): MoveEstimate => {
@@ -10,7 +10,7 @@ export const toMoveEstimate = (plan: Plan, facts: PlanFacts): MoveEstimate => {
   const { objections = [] } = facts.assessment ?? {};
   return {
     method: plan.database.method,
-    methodTitle: formatMethodTitle(plan),
+    methodTitle: isMove(plan) ? formatMethodTitle(plan) : 'No writer is moved',
     methodWhy: why,
     stay: whyNotToMove,
     ...(objections.length > 0 && { objections }),

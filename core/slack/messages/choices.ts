@@ -3,7 +3,7 @@ import { findNoSkipReason, type StepState } from '../../engine/folds/steps.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { isMoveFromHome } from '../../plan/plan.ts';
+import { isMove, isMoveFromHome } from '../../plan/plan.ts';
 import { formatRequestCommand, formatReverseCommand } from '../../plan/requests.ts';
 import { findWayBack } from '../../steps/diagnosis/way-back.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
@@ -62,7 +62,7 @@ export function formatSkipEffect({ step, pause }: Pick<StepState, 'step' | 'paus
 export function formatWayBackLines(operation: Operation): readonly string[] {
   const { plan } = operation;
   const wayBack = findWayBack(operation);
-  if (wayBack === undefined) return [];
+  if (wayBack === undefined || !isMove(plan)) return [];
   const command = `\`${formatReverseCommand(plan)}\``;
   if (wayBack === 'opposite-move') return [`• *Move back* to ${plan.from} needs approvals: ${command}.`];
   const rebuilder = isMoveFromHome(plan)

@@ -14,7 +14,7 @@ import type { ApprovalRound } from '../../engine/folds/rounds.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
-import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { getCurrentRound, type MoveOperation, type Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
 import { getSoloApprovalAllowedAt } from '../../engine/solo-approval.ts';
 import { getStepRules } from '../../engine/steps.ts';
@@ -159,7 +159,7 @@ export function formatApproveAloneHint(operation: Operation, round: ApprovalRoun
 export const getPlannedAt = ({ facts, request: { draftedAt } }: Operation): string => facts.observedAt || draftedAt;
 
 /** Returns where the writer and the users were last observed: by the reconciler, or by a step since then. */
-export function formatLocations(operation: Operation): { readonly writer: string; readonly traffic: string } {
+export function formatLocations(operation: MoveOperation): { readonly writer: string; readonly traffic: string } {
   const { database, steps } = operation;
   const { at = '', writer = null, routedTo = [] } = getCurrentUserObservation(operation) ?? {};
   const isObservedAfter = (stepAt = ''): boolean => at > stepAt && (steps.get('verify')?.endedAt ?? '') < at;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Adjustment, FailedAdjustment } from '../../../core/aws/changes.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { MoveOperation, Operation } from '../../../core/engine/operation.ts';
 import { formatLocations } from '../../../core/slack/messages/state.ts';
 import { findUnmetEarlyTrafficCondition, hasAwsCancelledMove } from '../../../core/steps/early-traffic/early.ts';
 import { acted } from '../../lambdas/steps/fixture.ts';
@@ -138,7 +138,7 @@ describe('the location of users who were moved early', () => {
   const back = { resource: change.resource, region: STANDBY, value: 'absent' };
   test('is the standby until the flag was removed', () => {
     const where = (...events: Parameters<typeof approvedOperation>[0] & object) =>
-      formatLocations(approvedOperation([scaled, ...events], lost)).traffic;
+      formatLocations(approvedOperation([scaled, ...events], lost) as MoveOperation).traffic;
     expect(where()).toMatch(/^us-east-1/);
     expect(where(led)).toMatch(/^us-west-2/);
     expect(where(led, undone([], [{ ...back, why: { code: 'silent', says: 'no answer' } }]))).toMatch(/^us-west-2/);

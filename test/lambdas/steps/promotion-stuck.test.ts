@@ -3,7 +3,7 @@ import { isSameAct } from '../../../core/aws/acts.ts';
 import { DETACH_REFUSAL_NOTICE, ENDPOINT_CHANGE_NOTICE } from '../../../core/data/aurora-global/moves.ts';
 import type { WriterMovement } from '../../../core/data/database-state.ts';
 import { formatLoss } from '../../../core/engine/format/loss.ts';
-import type { PlanFacts } from '../../../core/plan/plan.ts';
+import type { MovePlan, PlanFacts } from '../../../core/plan/plan.ts';
 import { escalateIfStuck, proposeFallback } from '../../../lambdas/steps/promote-database/stuck.ts';
 import { FAILOVER, move } from '../../core/acts.ts';
 import { HOME, later, planned, timed } from '../../core/fixture.ts';
@@ -80,7 +80,7 @@ describe('the loss in the question about a fallback', () => {
     const { plan, facts } = ask(700, [silent]);
     expect(getLoss_s(1_500, [silent])).toBe(facts.lossIfStillDown_s);
     expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 1_597 + 30 * 60 });
-    expect(formatLoss(plan, facts, later(0))).toContain('if us-east-1 stays down');
+    expect(formatLoss(plan as MovePlan, facts, later(0))).toContain('if us-east-1 stays down');
   });
   test('stays unknown if the plan could not bound it, whatever the lag was', () => {
     const { operation, ...context } = contextOf(STEP, 700, { events: [silent] });

@@ -3,6 +3,7 @@ import type { StoreObserved } from '../../../core/aws/stores.ts';
 import { known } from '../../../core/base/observed.ts';
 import { formatLoss } from '../../../core/engine/format/loss.ts';
 import { correctFactsForSkippedSync } from '../../../core/engine/skipped-sync.ts';
+import type { MovePlan } from '../../../core/plan/plan.ts';
 import { planAgain } from '../../../lambdas/steps/plan-again.ts';
 import { findSecondApprovalReason } from '../../../lambdas/steps/preflight/step.ts';
 import { computeLargestLoss } from '../../../lambdas/steps/report/loss.ts';
@@ -45,7 +46,7 @@ test('without a database, the whole loss is unknown after the skip', () => {
   const plan = { ...first.plan, database: { method: 'none' } } as typeof first.plan;
   const facts = correctFactsForSkippedSync(failback(['await-sync', 90, 'skipped']), plan, first.facts);
   expect(facts.expectedLoss_s.known).toBe(false);
-  expect(formatLoss(plan, facts, facts.observedAt)).toContain('not measured');
+  expect(formatLoss(plan as MovePlan, facts, facts.observedAt)).toContain('not measured');
 });
 
 test('a measured table does not stand for the total after the skip', () => {
