@@ -42,6 +42,12 @@ export const isVoteModal = (callbackId: string): boolean => callbackId === CONFI
 export const PICKER_MODAL = 'picker';
 
 /**
+ * Answers a submission that lost the race for the lock, before the winner's confirmation exists. Slack would not wait for
+ * that, so the receiver passes the submission on again, as a command that fills this dialog.
+ */
+export const JOINING_MODAL = 'joining';
+
+/**
  * The requests that the receiver passes on. Muster trusts only the ids in them, and renders everything else from the
  * ledger.
  */

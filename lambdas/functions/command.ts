@@ -11,7 +11,12 @@ import type { ArmedDecision } from '../../core/features/armed/decide.ts';
 import { renderGroupStopModal } from '../../core/features/groups/group-modals.ts';
 import { REFRESH_HOME_ACTION } from '../../core/features/home-tab/home-view.ts';
 import { readMessage } from '../../core/features/mentions/read-message.ts';
-import { OPENABLE_KINDS, SHARE_STATUS_ACTION, STATUS_DETAILS_ACTION } from '../../core/features/status/buttons.ts';
+import {
+  OPEN_REQUEST_ACTION,
+  OPENABLE_KINDS,
+  SHARE_STATUS_ACTION,
+  STATUS_DETAILS_ACTION,
+} from '../../core/features/status/buttons.ts';
 import { OPEN_TAKE_OUT_ACTION } from '../../core/features/watch/both-regions.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
 import { hasMovePlan } from '../../core/plan/plan.ts';
@@ -33,12 +38,15 @@ import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { createAllowListSource } from '../engine/placement-history.ts';
 import { requestArmedPromote } from '../features/armed/request.ts';
 import { vetoIfArmed } from '../features/armed/veto.ts';
+import { loadGroupVoteModal } from '../features/groups/vote.ts';
 import { publishHomeTab } from '../features/home-tab/publish.ts';
 import { answerOnce, withReplyTo } from '../features/mentions/reply.ts';
 import { awaitPickedCommand, tryShowApplicationPicker } from '../features/picker/picker.ts';
 import { startSelfTest } from '../features/self-test/start.ts';
 import { shareStatus } from '../features/status/share.ts';
+import { findLockHolder } from '../operations/operation-lock.ts';
 import { setAllowListSource } from '../plan/allow-list.ts';
+import { awaitJoinView } from '../slack/approve/join.ts';
 import type { CommandRequest } from '../slack/commands/handler.ts';
 import { toFieldError } from '../slack/commands/modals.ts';
 import { showRefusal } from '../slack/commands/respond.ts';
@@ -49,6 +57,7 @@ import { recordCommandArrival } from '../slack/last-command.ts';
 import type { ActionPayload, CommandPayload, SubmissionPayload } from '../slack/slack-payloads.ts';
 import { type VerifiedEvent, verifyEvent } from '../slack/verify-event.ts';
 import { runCommandHandler } from './handlers.ts';
+import { fillJoiningModal } from './join.ts';
 import { findFeatureModal } from './modals.ts';
 
 setAllowListSource(createAllowListSource(config));
@@ -99,6 +108,10 @@ async function dispatch(
         await runAsCommand(context, origin, await awaitPickedCommand(payload), inbound);
         return null;
       }
+      if (inbound.kind === 'command' && context.terminal === undefined) {
+        await fillJoiningModal(context, payload);
+        return null;
+      }
       const response = await handleSubmission(context, payload, inbound, now_ms);
       // In Slack the dialog closes, and the message in the channel says the rest.
       if (response === null) await context.terminal?.respond('', formatRequestReceipt(payload.ids?.operation ?? ''));
@@ -123,7 +136,13 @@ const formatRequestReceipt = (operationId: string): string =>
   `\`${operationId}\` is requested. Approvers answer in Slack, or with \`/dr approve ${operationId}\`.`;
 
 async function handleCommand(context: RequestContext, payload: CommandPayload, inbound: InboundRequest): Promise<void> {
-  const request: CommandRequest = { payload, inbound, viewId: getViewId(inbound), person: undefined };
+  const request: CommandRequest = {
+    payload,
+    inbound,
+    viewId: getViewId(inbound),
+    person: undefined,
+    loadGroupConfirmation: loadGroupVoteModal,
+  };
   const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
   // Guests can type commands and mention Muster. The help's examples and most refusals name applications.
   const isUnlisted = context.terminal === undefined && findIdentity(context.config, payload.user) === undefined;
@@ -174,7 +193,7 @@ function handleSubmission(
   const spec = findCommandByModal(payload.callbackId);
   return spec === undefined
     ? invokeApprove(context.environment, inbound, 'RequestResponse')
-    : submitPlan(context, spec, payload, now_ms);
+    : submitPlan(context, spec, payload, now_ms, loadGroupVoteModal);
 }
 
 const getViewId = (inbound: InboundRequest): string | undefined =>
@@ -218,6 +237,21 @@ async function handleMoveBack(
   );
 }
 
+/** Shows an application's open request. The status answers if there is none, and refuses a person who is not listed. */
+async function handleOpenRequest(
+  context: RequestContext,
+  payload: ActionPayload,
+  inbound: InboundRequest,
+): Promise<void> {
+  const { application = '', user } = payload;
+  const isKnown =
+    findIdentity(context.config, user) !== undefined && Object.hasOwn(context.config.applications, application);
+  const holder = isKnown ? await findLockHolder(context, application) : undefined;
+  if (holder === undefined) return runAsCommand(context, payload, `/dr status ${application}`, inbound);
+  const view = await awaitJoinView(context, { user, operations: [holder], loadGroupConfirmation: loadGroupVoteModal });
+  await showModal(context, payload, getViewId(inbound), view, refuse('confirmation-not-opened', { application }));
+}
+
 /** An old message may still show the button of an operation that is over. */
 function renderStopModal(kind: ReasonModalKind, operation: Operation, round: number): ModalView {
   const stopRefusal = checkCanStop(operation, kind);
@@ -234,6 +268,7 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   if (actionId === SHARE_STATUS_ACTION) return shareStatus(context, payload);
   if (actionId === STATUS_DETAILS_ACTION && payload.application !== undefined)
     return runAsCommand(context, payload, `/dr status ${payload.application} details`, inbound);
+  if (actionId === OPEN_REQUEST_ACTION) return handleOpenRequest(context, payload, inbound);
   const kind = OPENABLE_KINDS.find((candidate) => actionId === `modal:open-${candidate}`);
   if (kind !== undefined && payload.application !== undefined)
     return runAsCommand(context, payload, formatRequestCommand(kind, payload.application), inbound);

@@ -2,6 +2,7 @@ import { KIND_TRAITS, type OperationKind, parseOperationKind } from '../../core/
 import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { isOvertakenBy } from '../../core/engine/same-request.ts';
 import { getRunModeRules } from '../../core/plan/live-drill.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { startExecution } from '../aws/executions.ts';
@@ -55,12 +56,16 @@ async function endLockHolder(deps: Dependencies, holder: Operation, newOperation
   );
 }
 
-/** Takes the lock for `operationId`, or returns the operation that holds it. A repeated call has the same result. */
+/**
+ * Takes the lock for `operationId`, or returns the operation that holds it, or that has done the work of its `draft`
+ * meanwhile. A repeated call has the same result.
+ */
 export async function acquireLockOrFindHolder(
   deps: Dependencies,
   application: string,
   operationId: string,
   by: string,
+  draft?: Operation,
 ): Promise<Operation | undefined> {
   let holder: Operation | undefined;
   await deps.ledger.append(
@@ -71,6 +76,10 @@ export async function acquireLockOrFindHolder(
       if (lastStart?.type === 'operation-started') {
         if (lastStart.data.operation === operationId) return undefined;
         const lastOperation = await loadOperation(deps.ledger, lastStart.data.operation);
+        if (lastOperation?.ended !== undefined && draft !== undefined && isOvertakenBy(draft, lastOperation)) {
+          holder = lastOperation;
+          return undefined;
+        }
         if (lastOperation !== undefined && lastOperation.ended === undefined) {
           if (!shouldYieldLock(lastOperation, parseOperationKind(operationId))) {
             holder = lastOperation;
@@ -101,3 +110,6 @@ export const refuseAlreadyRunning = (deps: Pick<Dependencies, 'config'>, holder:
     who: formatNamesById(deps.config, [holder.request.requester]),
     since: `${holder.request.draftedAt.slice(11, 16)} UTC`,
   });
+
+export const isBusyRefusal = ({ code }: { readonly code: string }): boolean =>
+  code === 'already-running' || code === 'drill-running';

@@ -93,7 +93,8 @@ export async function requestOperation(
       : await passPersonLocks(ledger, operation, by, input.override);
   if (lockPass?.kind === 'unread') return lockPass;
   if (lockPass?.kind === 'no-reason') return toRefusedRequest(refuse('reason-missing'), 'override');
-  const holder = await acquireLockOrFindHolder(deps, application, id, by);
+  const holder = await acquireLockOrFindHolder(deps, application, id, by, operation);
+  if (holder?.ended !== undefined) return refuseStaleDraft(operation, `${holder.id} has done the same meanwhile`);
   if (holder !== undefined) return { ...toRefusedRequest(refuseAlreadyRunning(deps, holder)), lockHolderId: holder.id };
   const data = {
     ...checkedInput.value,

@@ -14,6 +14,7 @@ import type { RunningApplication } from '../world/applications.ts';
 import { onCall, UNLISTED_ON_CALL } from '../world/people.ts';
 import { typeCopyCommands } from '../world/typed-aws.ts';
 import type { World } from '../world/world.ts';
+import { askForSame } from './joining.ts';
 import { chooseAtStall, chooseMethod, reconsiderSkip } from './objections.ts';
 import { type Act, PLAIN_ACT } from './run.ts';
 import type { Setup } from './settings.ts';
@@ -214,12 +215,29 @@ export class People {
     const hasPlan = (one: View): boolean => hasField('reason')(one) && !isChecking(one);
     const view = await person.waitForModal((one) => hasPlan(one) || isRefusal(one), { timeout_s: 60 });
     if (isRefusal(view)) throw new Error(person.read(view));
+    const rival = this.#setup['joins'] === true ? this.#seatRival(requester, app) : undefined;
+    await rival?.type(`/dr ${line}`);
     await this.#pause(10, 30);
     const chosen = people === 'insist' || name !== app.name ? method : chooseMethod(this.#stage, app, method);
     // The dialog offers only the methods that are possible.
     if (hasMethods(view)) await person.fill('Method', chosen).catch(() => undefined);
     await this.#submit(person, view);
+    const rivalView = rival && this.#stage.world.slack.workspace.views.top(rival.user);
+    const isRequested = this.#stage.world.slack.workspace.views.top(account) === undefined;
+    if (rival && rivalView && hasPlan(rivalView) && isRequested) {
+      this.#stage.note(`${rival.user} submits a dialog from before the request`);
+      await this.#submit(rival, rivalView).catch((error: Error) =>
+        this.#stage.note(`not joined: ${error.message.slice(0, 100)}`),
+      );
+    }
     await this.#pause(5, 5);
+  }
+
+  /** Returns another approver, who opens the same dialog as the requester and is a moment slower. */
+  #seatRival(requester: Member, app: RunningApplication): Person | undefined {
+    const rival = this.#members.find((one) => one !== requester && this.#mayApprove(one, app.name));
+    const account = rival && this.#findAccount(rival);
+    return account === undefined ? undefined : this.#sitDown(account);
   }
 
   async #submit(person: Person, view: View): Promise<void> {
@@ -313,6 +331,12 @@ export class People {
         answers: answersFor(findKeptDatabase(plan) ?? plan.to),
       });
       return;
+    }
+    if (button === 'approve' && this.#setup['joins'] === true) {
+      const joiner = this.#sitDown(account);
+      const confirmation = await askForSame(joiner, operation);
+      this.#stage.note(`${member.id} asks for ${id} too, and gets ${confirmation ? 'its' : 'no'} confirmation`);
+      if (confirmation !== undefined) return this.#submit(joiner, confirmation);
     }
     const person = this.#sitDown(account);
     const isOfOperation = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes(id);

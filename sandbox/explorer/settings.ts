@@ -217,6 +217,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   }),
   /** People leave out the application's name, and pick it from the list. */
   picker: define({ values: oneIn(2), fits: (_, { neighbour, group }) => (neighbour ?? group) !== undefined }),
+  joins: define({ values: oneIn(6) }), // Approvers ask for the operation themselves (joining.ts).
   /** A member of the group whom `people` does not list presses Approve before each approver. */
   onCall: define({ values: oneIn(8), configure: withOnCallGroup }),
   /** The shop has its own approvers. Bo is not one of them, and tries to approve first. */

@@ -138,7 +138,7 @@ export async function approveIfCounted(script: Script, person: Person): Promise<
   if (seen === undefined || seen.kind === 'errors' || seen.kind === 'modal') await person.dismiss();
 }
 
-async function fillApproval(script: Script, person: Person, view: View): ReturnType<Person['submit']> {
+export async function fillApproval(script: Script, person: Person, view: View): ReturnType<Person['submit']> {
   await script.pause(3, 10);
   const field = ['region', 'cluster'].find((id) => hasField(id)(view));
   // The person must type the last word of the field's label.

@@ -80,3 +80,6 @@ export const refuses =
   (code: RefusalCode) =>
   (view: View): boolean =>
     refusalIn(view) === code;
+
+/** What a person gets who asks for what is requested already: its confirmation, or how far it is. */
+export const showsOpenRequest = (view: View): boolean => confirms('approve')(view) || refuses('already-running')(view);

@@ -148,9 +148,7 @@ describe('input that starts exactly one operation', () => {
     await stage.pass(20);
     const texts = answers.map((answer) => new TextDecoder().decode(answer.body));
     expect(texts.filter((text) => text === '')).toHaveLength(1);
-    expect(texts.find((text) => text !== '')).toMatch(
-      refusalOf('already-running', { application: 'shop', who: 'Ana Souza' }),
-    );
+    expect(texts.find((text) => text !== '')).toMatch(/You have (just )?requested/);
     expect(stage.world.stepFunctions.executions(STANDBY)).toHaveLength(1);
     expect(eventsOf(stage.world, stage.world.streams.app('shop'))).toHaveLength(1);
   });

@@ -55,7 +55,7 @@ describe('after it', () => {
     await typed(stage, BO, '/dr failback shop');
     const answers = await stage.play(() => Promise.all([ANA, BO].map((user) => send(user))));
     expect(answers.filter((text) => text === '')).toHaveLength(1);
-    expect(answers.join('')).toMatch(refusalOf('already-running', { application: 'shop' }));
+    expect(answers.join('')).toMatch(/has (just )?requested this/);
     await stage.pass(20);
     expect(executions()).toHaveLength(before + 1);
     expect((await typed(stage, ANA, '/dr promote shop')).all).toMatch(

@@ -144,7 +144,10 @@ test('a lock needs its reason, a wrong region starts nothing, and a second perso
       expect((await ana.submit()).kind).toBe('errors');
       expect(listRequested(world)).toHaveLength(1);
       await ana.fill('region', STANDBY);
-      expect((await ana.submit()).kind).toBe('closed');
+      await script.pause(10, 10);
+      await ana.submit();
+      expect(ana.read(await ana.waitForModal(confirms('approve')))).toMatch(/Move identity.*Chen Wei has requested/s);
+      await ana.dismiss();
       await bo.waitForMessage(/group all/);
       await approve(script, bo);
       await script.pause(60, 90);

@@ -1,6 +1,13 @@
 import type { Config } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
-import { context, type ModalView, packSections, quoteText, section } from '../../engine/format/block-kit.ts';
+import {
+  context,
+  type ModalView,
+  packSections,
+  quoteText,
+  section,
+  sectionWithButton,
+} from '../../engine/format/block-kit.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -14,6 +21,7 @@ import { formatLock } from '../../slack/messages/locks.ts';
 import { formatApprovalNote, REQUEST_LABEL, type ReasonModalKind } from '../../slack/messages/modals.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
+import { renderOpenRequestButton } from '../status/buttons.ts';
 import type { GroupView } from './group-message.ts';
 import { formatGroupSummary, formatMemberLines, toMemberPlan } from './lines.ts';
 import { findNearestToApproval, formatNeededApprovers, hasOwnApprovers } from './teams.ts';
@@ -23,6 +31,8 @@ export const OVERRIDE_FIELD = 'override';
 const PLAN_HINT = '`/dr plan` with the name of an application shows its steps.';
 /** More than the lines of a full deployment need. */
 const MAX_SECTIONS = 20;
+/** The dialog's fields must stay in sight. The list of applications names the rest. */
+const MAX_SEPARATE_REQUESTS = 3;
 
 /** The plans of a group before its request. `locksByMember` are those of each member. */
 export interface GroupDraft {
@@ -52,7 +62,13 @@ export function renderGroupCheckingModal(
   return renderModalView(GROUP_MODAL, { operation: groupId, isChecking: true }, 'Promote', blocks, REQUEST_LABEL);
 }
 
-export function renderGroupModal(draft: GroupDraft, config: Config, reason: string): ModalView {
+/** `separateRequests` are requests for applications of the group that wait for the reader's approval. */
+export function renderGroupModal(
+  draft: GroupDraft,
+  config: Config,
+  reason: string,
+  separateRequests: readonly Operation[] = [],
+): ModalView {
   const { group, members, locksByMember, fingerprint } = draft;
   const plans = members.map((member) => toMemberPlan(member, config));
   const lockLines = members.flatMap(({ application }, index) =>
@@ -65,6 +81,14 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
     ...formatGroupSummary(group, plans),
   ];
   const blocks = [
+    ...separateRequests
+      .slice(0, MAX_SEPARATE_REQUESTS)
+      .map(({ application, request }) =>
+        sectionWithButton(
+          `*${formatPersonName(config, request.requester)} has requested the move of ${application}.* It has an approval of its own. This dialog requests the others.`,
+          { ...renderOpenRequestButton(application, 'Approve ...'), style: 'primary' },
+        ),
+      ),
     section(summaryLines.join('\n')),
     ...members.slice(0, 1).map(({ plan }) => renderConfirmationInput(buildTargetRegionConfirmation(plan))),
     renderReasonInput(reason),
@@ -83,6 +107,7 @@ export function renderGroupConfirmation(
   choice: ChoiceNeedingConfirmation,
   { hash, ...voteBinding }: { readonly hash: string; readonly nonce: string; readonly rounds: readonly number[] },
   membersOfOtherTeams: readonly Operation[] = [],
+  formatNote = formatQuorumNote,
 ): ModalView {
   const privateMetadata = { operation: group.id, kind: choice, ...voteBinding };
   const [firstMember] = members;
@@ -102,9 +127,7 @@ export function renderGroupConfirmation(
   const isSoloApproval = choice === 'approve-alone';
   const nearestMember = findNearestToApproval(members, config, now);
   const note =
-    isSoloApproval || nearestMember === undefined
-      ? APPROVE_ALONE_WARNING
-      : formatQuorumNote(nearestMember, config, now);
+    isSoloApproval || nearestMember === undefined ? APPROVE_ALONE_WARNING : formatNote(nearestMember, config, now);
   const otherTeamsText = formatNeededApprovers(membersOfOtherTeams, config, now);
   const confirmations = plans.flatMap(({ plan }) => getRequiredConfirmation(choice, plan) ?? []);
   const requestText = `${formatPersonName(config, firstMember?.request.requester ?? '')}: ${quoteText(firstMember?.request.reason ?? '', 200)}`;

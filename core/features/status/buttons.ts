@@ -5,6 +5,7 @@ import type { ApplicationStatus, DrillsStatus } from './data.ts';
 import { isAwayFromHome, isPromoteDueDuringOperation } from './sentence.ts';
 
 export const STATUS_DETAILS_ACTION = 'modal:status-details';
+export const OPEN_REQUEST_ACTION = 'modal:open-request';
 export const SHARE_STATUS_ACTION = 'run:share-status';
 
 /** The commands that a button can stand for. It opens the same dialog, and starts nothing by itself. */
@@ -24,6 +25,10 @@ export const renderOpenButton = (kind: OpenableKind, application: string): Butto
   ...(kind === 'promote' && { style: 'primary' }),
 });
 
+/** Opens the confirmation of the application's open request, or else says how far its operation is. */
+export const renderOpenRequestButton = (application: string, text = 'Open the request ...'): Button =>
+  renderApplicationButton(OPEN_REQUEST_ACTION, text, application);
+
 export const renderDetailsButton = (application: string): Button =>
   renderApplicationButton(STATUS_DETAILS_ACTION, 'Details', application);
 
@@ -39,7 +44,8 @@ export function renderNextButtons(status: ApplicationStatus): readonly Button[] 
   if (status.standby.rotation === 'failing' && status.operation === null)
     return [renderTakeOutButton(status.application, status.standby.region)];
   const kind = findNextKind(status);
-  return kind === undefined ? [] : [renderOpenButton(kind, status.application)];
+  if (kind !== undefined) return [renderOpenButton(kind, status.application)];
+  return status.operation?.needsPeople ? [renderOpenRequestButton(status.application)] : [];
 }
 
 function findNextKind(status: ApplicationStatus): OpenableKind | undefined {

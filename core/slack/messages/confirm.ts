@@ -33,6 +33,7 @@ export function renderApprovalModal(
   config: Config,
   now: string,
   isApprovingAlone = false,
+  formatNote = formatQuorumNote,
 ): ModalView {
   const pending = withPendingPlan(operation);
   const { plan } = pending;
@@ -45,7 +46,7 @@ export function renderApprovalModal(
   );
   const topLines = [
     `*${formatPlanQuestion(plan)}*`,
-    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pending, config, now),
+    isApprovingAlone ? APPROVE_ALONE_WARNING : formatNote(pending, config, now),
   ];
   const blocks: readonly Block[] = [
     section(topLines.join('\n')),
@@ -107,8 +108,8 @@ export function renderPauseDecisionModal(
   return renderModalView(CONFIRM_MODAL, metadata, prefixIfDrill(plan, title), blocks, title);
 }
 
-/** Returns whether this approval is the last one, in words. */
-export function formatQuorumNote(operation: Operation, config: Config, now: string): string {
+/** Returns whether this approval is the last one, in words. `startText` words the approval that starts the operation. */
+export function formatQuorumNote(operation: Operation, config: Config, now: string, startText?: string): string {
   const round = getCurrentRound(operation);
   if (round === undefined) return '';
   const quorum = evaluateQuorum(createVotingContext(config, operation), round, now);
@@ -120,6 +121,7 @@ export function formatQuorumNote(operation: Operation, config: Config, now: stri
   const aloneWarning = isSingleApproverRule(operation) ? ':warning: *YOU DECIDE ALONE.*' : undefined;
   if (getApprovalStage(operation)?.isLast === false)
     return `${aloneWarning ?? 'Yours completes this approval.'} Muster asks again before it moves users.`;
+  if (startText !== undefined && aloneWarning === undefined && round.round === 1) return startText;
   const lastApprovalText = aloneWarning ?? 'Yours is the last approval.';
   return `${lastApprovalText} Muster ${isPreflightDone ? 'continues' : 'starts'} when you press Approve.`;
 }

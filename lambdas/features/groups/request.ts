@@ -3,8 +3,10 @@ import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import type { GroupRequest, LeftOutMember } from '../../../core/engine/group-request.ts';
+import { needsGroupApproval } from '../../../core/engine/groups.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { isAboutToAsk, isOvertakenBy } from '../../../core/engine/same-request.ts';
 import {
   GROUP_MODAL,
   type GroupDraft,
@@ -14,17 +16,23 @@ import {
 } from '../../../core/features/groups/group-modals.ts';
 import { findLeftOutReason } from '../../../core/features/groups/lines.ts';
 import { OPEN_GROUP_ACTION } from '../../../core/features/watch/watch-message.ts';
+import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
+import { isAwaitingApprovalOf } from '../../../core/slack/messages/join.ts';
 import { hashText } from '../../base/digest.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import { createOperationId } from '../../engine/operation-id.ts';
 import { planOperation, recordDraft } from '../../operations/draft.ts';
+import { ensureLockHolderExecution, isBusyRefusal } from '../../operations/operation-lock.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import { checkRequest, requestOperation } from '../../operations/request.ts';
+import { loadJoinView, showJoin } from '../../slack/approve/join.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
 import { type FeatureModal, type FindFeatureModal, toFieldError } from '../../slack/commands/modals.ts';
 import { showRefusal } from '../../slack/commands/respond.ts';
 import { checkApproverGroup, identifyPerson, type RequestContext } from '../../slack/context.ts';
 import { observeStaggered, runAllToEnd } from './concurrency.ts';
+import { claimGroupOrFindRival, loadOtherPromotes } from './other-requests.ts';
+import { loadGroupVoteModal } from './vote.ts';
 
 /** `/dr promote GROUP`: drafts an ordinary operation for each application, and shows all in one dialog. */
 export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
@@ -39,6 +47,21 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   const entries = listGroupMembers(config, id);
   // A second delivery of the command.
   if ((await ledger.read(ledger.op(entries[0]?.operation ?? id))).length > 0) return;
+  const loadOpenPromotes = async (): Promise<readonly Operation[]> =>
+    (await loadOtherPromotes(context, id)).filter(({ ended }) => ended === undefined);
+  const isAwaitingRequester = (one: Operation): boolean =>
+    isAwaitingApprovalOf(one, requester, config, new Date().toISOString());
+  const findRequestToJoin = (promotes: readonly Operation[]): readonly Operation[] | undefined => {
+    const members = promotes.filter((one) => one.request.group?.name === groupName);
+    if (members.some((one) => isAboutToAsk(one) || (needsGroupApproval(one) && isAwaitingRequester(one))))
+      return members;
+    return promotes.length === entries.length ? promotes : undefined;
+  };
+  const earlierRequest = findRequestToJoin(await loadOpenPromotes());
+  if (earlierRequest !== undefined) {
+    await runAllToEnd(earlierRequest.filter(isAboutToAsk), (one) => ensureLockHolderExecution(context, one));
+    return showJoin(context, request, earlierRequest);
+  }
   const dialogRefusal = refuse('dialog-not-opened', { command: 'promote', application: groupName });
   const standby = Object.values(config.applications)[0]?.standby ?? '';
   if (
@@ -58,9 +81,11 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
     });
     await planResult.value.recheck(() => Promise.resolve());
   });
-  const draft = await loadGroupDraft(context, id, groupName);
-  if (!draft.ok) return showRefusal(context, request, draft.failure);
-  const updateResult = await slack.updateView(viewId, renderGroupModal(draft.value, config, reason));
+  const [draft, promotes] = await Promise.all([loadGroupDraft(context, id, groupName), loadOpenPromotes()]);
+  if (!draft.ok)
+    return promotes.length > 0 ? showJoin(context, request, promotes) : showRefusal(context, request, draft.failure);
+  const separateRequests = promotes.filter((one) => one.request.group?.name !== groupName && isAwaitingRequester(one));
+  const updateResult = await slack.updateView(viewId, renderGroupModal(draft.value, config, reason, separateRequests));
   if (!updateResult.ok) await showRefusal(context, request, dialogRefusal);
 };
 
@@ -79,7 +104,7 @@ async function loadGroupDraft(
       const [firstEvent] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
       const refusal = firstEvent?.type === 'operation-refused' ? firstEvent.data : undefined;
       const why = draft ? findLeftOutReason(draft) : (refusal?.why ?? 'Muster could not plan it in time.');
-      const isAwaited = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
+      const isAwaited = refusal !== undefined && isBusyRefusal(refusal);
       if (why !== undefined && refusal?.code === 'already-promoted')
         return { application, wave, why, isInStandby: true };
       return why === undefined ? undefined : { application, wave, why, ...(isAwaited && { isAwaited }) };
@@ -122,13 +147,25 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   if (!roleCheck.ok) return toError(roleCheck.failure);
   if (ids === undefined || groupName === undefined) return toError(refuse('button-unknown'));
   if (ids.isChecking) return toError(refuse('seen-once'));
-  const [draft, person, approverRefusal] = await Promise.all([
+  const [draft, person, approverRefusal, otherPromotes] = await Promise.all([
     loadGroupDraft(context, ids.operation, groupName),
     identifyPerson(context, user, 'listed'),
     checkApproverGroup(context, user),
+    loadOtherPromotes(context, ids.operation),
   ]);
   if (!person.ok) return toError(person.failure);
   if (!draft.ok) return toError(draft.failure);
+  const join = async (operations: readonly Operation[]): Promise<SubmissionResponse> => ({
+    response_action: 'update',
+    view: await loadJoinView(context, { user, operations, loadGroupConfirmation: loadGroupVoteModal }),
+  });
+  const { members } = draft.value;
+  // A repeated submission finishes its own request.
+  const isBegun = members.some(({ request }) => request.requestedAt !== undefined);
+  const rivals = isBegun ? [] : otherPromotes.filter((other) => members.some((member) => isOvertakenBy(member, other)));
+  const groupRivals = rivals.filter(({ request }) => request.group?.name === groupName);
+  if (groupRivals.length > 0) return join(groupRivals);
+  if (rivals.length === members.length) return join(rivals);
   if (draft.value.fingerprint !== ids.nonce)
     return { response_action: 'update', view: renderGroupModal(draft.value, config, reason) };
   const sharedInput = {
@@ -154,6 +191,11 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   if (problem !== undefined) return toError(problem.refusal, problem.field === 'reason' ? 'reason' : 'region');
   if (draft.value.locksByMember.flat().length > 0 && overrideReason.trim() === '')
     return toError(refuse('reason-missing'), OVERRIDE_FIELD);
+  const freeMembers = members.filter(
+    (member) => !member.ended && !rivals.some((rival) => rival.request.requestedAt && isOvertakenBy(member, rival)),
+  );
+  const fasterMember = isBegun ? undefined : await claimGroupOrFindRival(context, draft.value, freeMembers);
+  if (fasterMember !== undefined) return join([fasterMember]);
   const refusals = await runAllToEnd(requests, async ({ member, input }) => {
     const result = await requestOperation(context, member, input, now_ms);
     if (result.kind === 'started') return undefined;
@@ -163,7 +205,13 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     await recordNotStarted(context, member, refusal);
     return refusal;
   });
-  return refusals.includes(undefined) ? null : toError(refusals[0] ?? draftGoneRefusal);
+  if (!refusals.includes(undefined)) return toError(refusals[0] ?? draftGoneRefusal);
+  // The person wants the whole group moved, and that takes their approval of what others have requested.
+  const now = new Date(now_ms).toISOString();
+  const separateRequests = otherPromotes.filter(
+    (one) => one.request.group === undefined && isAwaitingApprovalOf(one, person.value.id, config, now),
+  );
+  return separateRequests.length === 0 || context.terminal !== undefined ? null : join(separateRequests);
 };
 
 /** Another person was faster with this application. The group's message says so, and the others go on. */

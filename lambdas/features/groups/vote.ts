@@ -4,7 +4,7 @@ import { err, ok, type Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { createVotingContext, evaluateVote, type VoteEvaluation } from '../../../core/engine/approvals.ts';
-import { formatList, type ModalView } from '../../../core/engine/format/block-kit.ts';
+import { formatList } from '../../../core/engine/format/block-kit.ts';
 import { isGroupRound, needsGroupApproval } from '../../../core/engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
@@ -15,7 +15,7 @@ import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { formatVoteReceipt, VOTE_LABELS } from '../../../core/slack/messages/vote-receipt.ts';
 import { hashText } from '../../base/digest.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
-import type { ButtonPress } from '../../slack/approve/confirmation.ts';
+import type { LoadConfirmation } from '../../slack/approve/confirmation.ts';
 import type { IncomingVote } from '../../slack/approve/incoming.ts';
 import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../slack/approve/vote.ts';
 import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '../../slack/context.ts';
@@ -50,7 +50,7 @@ function computeVoteBinding(members: readonly Operation[], roundNumbers: readonl
 const getVotedStep = (choice: string) => (isStepChoice(choice) ? ('preflight' as const) : undefined);
 
 /** Returns the confirmation of Approve, Retry or Skip for all members on which this person's vote would count. */
-export async function loadGroupVoteModal(context: RequestContext, press: ButtonPress): Promise<ModalView> {
+export const loadGroupVoteModal: LoadConfirmation = async (context, press, formatNote) => {
   const choice = press.actionId;
   if (!needsConfirmationModal(choice)) return renderRefusalModal(refuse('button-unknown'));
   const groupNameOrId = press.ids?.operation ?? '';
@@ -83,8 +83,8 @@ export async function loadGroupVoteModal(context: RequestContext, press: ButtonP
   const { hash, nonce } = computeVoteBinding(members, roundNumbers, choice);
   const membersOfOtherTeams = verdicts.filter(isOfOtherTeam).map(({ member }) => member);
   const binding = { hash, nonce, rounds: roundNumbers };
-  return renderGroupConfirmation({ ...view, members: shownMembers }, choice, binding, membersOfOtherTeams);
-}
+  return renderGroupConfirmation({ ...view, members: shownMembers }, choice, binding, membersOfOtherTeams, formatNote);
+};
 
 const isOfOtherTeam = (verdict: VoteEvaluation): boolean => !verdict.accepted && verdict.refusal.code === 'other-team';
 

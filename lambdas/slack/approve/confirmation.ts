@@ -5,7 +5,11 @@ import { isApproval } from '../../../core/engine/folds/rounds.ts';
 import { escapeEntities, type ModalView } from '../../../core/engine/format/block-kit.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import { needsConfirmationModal } from '../../../core/slack/inbound.ts';
-import { renderApprovalModal, renderPauseDecisionModal } from '../../../core/slack/messages/confirm.ts';
+import {
+  type formatQuorumNote,
+  renderApprovalModal,
+  renderPauseDecisionModal,
+} from '../../../core/slack/messages/confirm.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '../context.ts';
@@ -35,9 +39,10 @@ export async function showConfirmation(
   if (respondResult?.ok !== true) await context.slack.postEphemeral(press.channel, press.user, text);
 }
 
-async function loadConfirmationModal(
+export async function loadConfirmationModal(
   context: RequestContext,
-  { actionId, ids, user }: ButtonPress,
+  { actionId, ids, user }: Pick<ButtonPress, 'actionId' | 'ids' | 'user'>,
+  formatNote?: typeof formatQuorumNote,
 ): Promise<ModalView> {
   const { config, ledger } = context;
   if (ids === undefined || !needsConfirmationModal(actionId)) return renderRefusalModal(refuse('button-unknown'));
@@ -61,6 +66,8 @@ async function loadConfirmationModal(
   if (identityRefusal !== undefined) return renderRefusalModal(identityRefusal);
   const isApprovingAlone = actionId === 'approve-alone';
   return actionId === 'approve' || isApprovingAlone || stepState === undefined
-    ? renderApprovalModal(operation, config, now, isApprovingAlone)
+    ? renderApprovalModal(operation, config, now, isApprovingAlone, formatNote)
     : renderPauseDecisionModal(operation, stepState, actionId, now);
 }
+
+export type LoadConfirmation = typeof loadConfirmationModal;

@@ -1,6 +1,7 @@
 import type { Identity } from '../../../core/base/people.ts';
 import type { CommandName, CommandOf } from '../../../core/slack/commands.ts';
 import type { InboundRequest } from '../../../core/slack/inbound.ts';
+import type { LoadConfirmation } from '../approve/confirmation.ts';
 import type { RequestContext } from '../context.ts';
 import type { CommandPayload } from '../slack-payloads.ts';
 
@@ -13,6 +14,8 @@ export interface CommandRequest {
   readonly viewId: string | undefined;
   /** Undefined if the command's role is `anyone`, or if it is a vote, which `approve` judges. */
   readonly person: Identity | undefined;
+  /** For a command about an application whose group is requested. */
+  readonly loadGroupConfirmation: LoadConfirmation;
 }
 
 /** Returns the person who asked, for a command with a role. ../command.ts has identified them. */

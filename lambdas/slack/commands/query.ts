@@ -3,6 +3,7 @@ import { renderModalView } from '../../../core/slack/messages/view.ts';
 import { type QueryResult, renderAnswerBlocks } from '../../../core/slack/query-result.ts';
 import type { RequestContext } from '../context.ts';
 import type { CommandHandler, CommandRequest } from './handler.ts';
+import { respondPrivately } from './respond.ts';
 
 /** Contains no Slack client, because queries are also used where Slack may be down. */
 export type QueryContext = Pick<RequestContext, 'config' | 'environment' | 'ledger'>;
@@ -27,20 +28,22 @@ export const createQueryHandler =
 
 /** A button has opened a dialog, where each result replaces the last. Otherwise each result with news is a message. */
 async function showResult(
-  { slack }: RequestContext,
-  { payload, viewId }: CommandRequest,
+  context: RequestContext,
+  request: CommandRequest,
   { buttons = [], text, slackText = text, updateText = slackText }: QueryResult,
 ): Promise<void> {
+  const { viewId } = request;
   if (viewId !== undefined) {
     const view = renderModalView('answer', {}, 'Muster', renderAnswerBlocks(slackText, buttons));
-    const updateResult = await slack.updateView(viewId, view);
+    const updateResult = await context.slack.updateView(viewId, view);
     // Slack no longer finds a dialog that the person has closed.
     if (updateResult.ok || (updateResult.failure.kind === 'rejected' && updateResult.failure.code === 'not_found'))
       return;
   }
   if (updateText === '') return;
-  await slack.respond(
-    payload.responseUrl,
+  await respondPrivately(
+    context,
+    request,
     updateText,
     buttons.length === 0 ? [] : renderAnswerBlocks(updateText, buttons),
   );

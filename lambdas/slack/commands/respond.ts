@@ -1,13 +1,26 @@
+import { findIdentity } from '../../../core/base/people.ts';
 import { formatRefusal, type Refusal } from '../../../core/base/refusals.ts';
-import { escapeProse, type Message } from '../../../core/engine/format/block-kit.ts';
+import { type Block, escapeProse, type Message } from '../../../core/engine/format/block-kit.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import type { QueryResult } from '../../../core/slack/query-result.ts';
+import { logError } from '../../base/log.ts';
 import type { RequestContext } from '../context.ts';
 import type { CommandRequest } from './handler.ts';
 
 /** Answers only the person who asked. `text` is mrkdwn, so typed words must be escaped in it. */
-export async function respondPrivately(context: RequestContext, request: CommandRequest, text: string): Promise<void> {
-  await context.slack.respond(request.payload.responseUrl, text);
+export async function respondPrivately(
+  context: RequestContext,
+  request: CommandRequest,
+  text: string,
+  blocks: readonly Block[] = [],
+): Promise<void> {
+  const { config, slack } = context;
+  const { channel, responseUrl, user } = request.payload;
+  // Unlisted people cost no call of Slack's Web API, because the others need its rate limits.
+  if ((await slack.respond(responseUrl, text, blocks)).ok || findIdentity(config, user) === undefined) return;
+  // Slack may have rejected the blocks, so this has only the text. A button of the Home tab has no channel.
+  const result = await slack.postEphemeral(channel || config.slack.channel, user, text);
+  if (!result.ok) logError(`Slack took no answer for ${user}: ${JSON.stringify(result.failure)}`);
 }
 
 /** Answers like `respondPrivately`. The command line also gets the data, for `--json`. */

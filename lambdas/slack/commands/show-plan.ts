@@ -2,19 +2,23 @@ import type { OperationKind } from '../../../core/base/kinds.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerRecord } from '../../../core/engine/ledger.ts';
+import { isSameRequest } from '../../../core/engine/same-request.ts';
 import type { CommandName, CommandOf } from '../../../core/slack/commands.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { createOperationId } from '../../engine/operation-id.ts';
 import { planOperation, recordDraft } from '../../operations/draft.ts';
+import { findLockHolder, isBusyRefusal } from '../../operations/operation-lock.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
+import { showJoin } from '../approve/join.ts';
 import type { RequestContext } from '../context.ts';
 import { type CommandRequest, requirePerson } from './handler.ts';
 import { respondPrivately, showRefusal } from './respond.ts';
 
 /**
  * Handles a command that shows a plan in its dialog, and checks home again while people read. It starts nothing.
- * Submitting the dialog does (submit-plan.ts). A live drill names the kind of its move.
+ * Submitting the dialog does (submit-plan.ts). A live drill names the kind of its move. If the same is requested already,
+ * it shows that request.
  */
 export async function showPlan(
   context: RequestContext,
@@ -40,7 +44,12 @@ export async function showPlan(
     reason,
     isLiveDrill: kind !== name,
   });
-  if (!planResult.ok) return refuseCommand(planResult.failure);
+  if (!planResult.ok) {
+    const holder = isBusyRefusal(planResult.failure) ? await findLockHolder(context, application) : undefined;
+    return holder !== undefined && isSameRequest(holder, kind, kind !== name)
+      ? showJoin(context, request, [holder])
+      : refuseCommand(planResult.failure);
+  }
   const notOpenedRefusal = refuse('dialog-not-opened', { command: kind, application });
   if (viewId === undefined) return refuseCommand(notOpenedRefusal);
   await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });

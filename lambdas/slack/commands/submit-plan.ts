@@ -1,12 +1,20 @@
 import { checkRole, findIdentity } from '../../../core/base/people.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { STAY_CHOICE } from '../../../core/engine/drafts.ts';
+import { formatMethodClause } from '../../../core/engine/format/text.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { withPendingPlan } from '../../../core/engine/rounds.ts';
+import { isOvertakenBy } from '../../../core/engine/same-request.ts';
 import type { CommandSpec } from '../../../core/slack/commands.ts';
 import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
 import { parseLockOverride } from '../../../core/slack/messages/locks.ts';
 import { getMethodBlockId } from '../../../core/slack/messages/modals.ts';
+import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { requestOperation } from '../../operations/request.ts';
+import type { LoadConfirmation } from '../approve/confirmation.ts';
+import { type Join, loadJoinView } from '../approve/join.ts';
 import { checkApproverGroup, identifyPerson, type RequestContext } from '../context.ts';
 import type { SubmissionPayload } from '../slack-payloads.ts';
 import { toFieldError } from './modals.ts';
@@ -17,6 +25,7 @@ export async function submitPlan(
   spec: CommandSpec,
   { user, ids, values }: SubmissionPayload,
   now_ms: number,
+  loadGroupConfirmation: LoadConfirmation,
 ): Promise<SubmissionResponse> {
   // A rehearsal asks for no region.
   const reject = (refusal: Refusal, blockId = 'region' in values ? 'region' : 'reason') =>
@@ -53,6 +62,9 @@ export async function submitPlan(
     now_ms,
   );
   if (result.kind === 'started') return null;
+  // If another request was faster, it no longer matters what is wrong with this one.
+  const join = await findJoin(context, [operation], { user, values }, loadGroupConfirmation);
+  if (join !== undefined) return { response_action: 'update', view: await loadJoinView(context, join) };
   if (result.kind === 'refused') {
     const blockIdByField = {
       region: 'region',
@@ -65,4 +77,28 @@ export async function submitPlan(
   const [now, isTerminal] = [new Date(now_ms).toISOString(), context.terminal !== undefined];
   const view = renderDraftModal(operation, context.config, now, reason, result.locks, isTerminal);
   return { response_action: 'update', view };
+}
+
+/** Returns the requests that have overtaken the drafts of a submitted dialog, or undefined if there are none. */
+export async function findJoin(
+  { ledger }: RequestContext,
+  drafts: readonly Operation[],
+  { user, values }: Pick<SubmissionPayload, 'user' | 'values'>,
+  loadGroupConfirmation: LoadConfirmation,
+): Promise<Join | undefined> {
+  const newest = await loadNewestOperations(
+    ledger,
+    drafts.map(({ application }) => application),
+  );
+  const operations = newest.filter((other) => drafts.some((draft) => isOvertakenBy(draft, other)));
+  const findOtherMethod = (requested: Operation): string | undefined => {
+    const { choices = [], revision = 0 } =
+      drafts.find((draft) => draft.application === requested.application)?.request ?? {};
+    const choiceId = values[getMethodBlockId(revision)];
+    if (choiceId === STAY_CHOICE) return 'Do not move';
+    const chosen = choices.find(({ choice }) => choice === choiceId) ?? choices[0];
+    const title = chosen && formatMethodClause(chosen.plan, '');
+    return title === formatMethodClause(withPendingPlan(requested).plan, '') ? undefined : title || undefined;
+  };
+  return operations.length === 0 ? undefined : { user, operations, loadGroupConfirmation, findOtherMethod };
 }

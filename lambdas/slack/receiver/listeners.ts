@@ -11,6 +11,7 @@ import { parseSlackEvent } from '../../../core/slack/events.ts';
 import {
   isCommandAction,
   isVoteModal,
+  JOINING_MODAL,
   needsConfirmationModal,
   opensInputModal,
   PICKER_MODAL,
@@ -109,6 +110,9 @@ function listenToModals(app: App, env: ReceiverEnvironment): void {
       callbackId === PICKER_MODAL
         ? await forwardSubmissionAsCommand(env, getRequest(context), viewId)
         : await forwardSubmission(env, isVoteModal(callbackId) ? 'approve' : 'command', getRequest(context));
+    // If this call fails, the dialog still says where the request is.
+    if (result.ok && result.value?.response_action === 'update' && result.value.view.callback_id === JOINING_MODAL)
+      await forwardRequest(env, 'command', 'command', getRequest(context), viewId);
     if (result.ok) return result.value === null ? await ack() : await ack(toBoltResponse(result.value));
     const blockId = findFirstInputBlockId(body.view);
     // Without a field to write at, leaving it unacknowledged makes Slack say that it did not work.

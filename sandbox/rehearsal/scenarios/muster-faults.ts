@@ -12,9 +12,8 @@ import {
   STANDBY,
   watchFor,
 } from '../actions.ts';
-import { refusalOf } from '../refused.ts';
 import type { Scenario } from '../scenario.ts';
-import { hasField, offers } from '../seen.ts';
+import { hasField, offers, showsOpenRequest } from '../seen.ts';
 
 export const slackDownMidRun: Scenario = {
   name: 'slack-down-mid-run',
@@ -68,10 +67,8 @@ export const twoEngineersAtOnce: Scenario = {
       await script.pause(60, 90);
       await chen.fill('region', STANDBY);
       await chen.fill('reason', 'us-east-1 is gone');
-      const seen = await chen.submit();
-      if (seen.kind !== 'errors' || !refusalOf('already-running').test(seen.text)) {
-        throw new Error(`the second request was not refused: ${JSON.stringify(seen)}`);
-      }
+      await chen.submit();
+      await chen.waitForModal(showsOpenRequest, { timeout_s: 60 });
       await chen.dismiss();
     };
     const first = async (): Promise<void> => {

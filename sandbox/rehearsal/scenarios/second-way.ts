@@ -1,9 +1,10 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { failCalls } from '../../world/api-faults.ts';
 import type { World } from '../../world/world.ts';
-import { ANA, approve, askForPromote, HOME, runningOperation, STANDBY, watchFor } from '../actions.ts';
+import { ANA, askForPromote, fillApproval, HOME, runningOperation, STANDBY, watchFor } from '../actions.ts';
 import { refusalOf } from '../refused.ts';
 import type { Scenario } from '../scenario.ts';
+import { confirms } from '../seen.ts';
 import { answersFor, atTerminal, decideByTwo, done } from './without-slack.ts';
 
 const REASON = 'us-east-1 does not answer';
@@ -90,20 +91,16 @@ export const twoWaysAtOnce: Scenario = {
   disaster: (world) => world.lose(HOME),
   people: async (world, script) => {
     await script.pause(60, 150);
-    const [bySlack, { status, err }] = await Promise.all([
-      askForPromote(script, world.person(ANA), { reason: REASON }).then(
-        () => 'asked',
-        (error: unknown) => String(error),
-      ),
+    const ana = world.person(ANA);
+    const [, { status, err }] = await Promise.all([
+      askForPromote(script, ana, { reason: REASON }),
       atTerminal(world, 'bo').type('promote shop', { answers }),
     ]);
-    const refused = bySlack === 'asked' ? err : bySlack;
-    if ((bySlack === 'asked') === (status === 0) || !refusalOf('already-running').test(refused)) {
-      throw new Error(`one of two was to be refused: ${bySlack}; ${status} ${err}`);
+    if (status !== 0) {
+      if (!err.includes('muster approve')) throw new Error(`the terminal did not name the approval: ${err}`);
+      return approveAtTerminal(world);
     }
-    if (bySlack === 'asked') return approveAtTerminal(world);
-    await world.person(ANA).dismiss();
-    await approve(script, world.person(ANA));
+    await fillApproval(script, ana, await ana.waitForModal(confirms('approve'), { timeout_s: 60 }));
   },
 };
 

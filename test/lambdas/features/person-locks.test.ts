@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { EventData, NewEvent } from '../../../core/engine/ledger.ts';
 import { COMMANDS } from '../../../core/slack/commands.ts';
+import { loadGroupVoteModal } from '../../../lambdas/features/groups/vote.ts';
 import { handleLock } from '../../../lambdas/features/locks/lock.ts';
 import { handleUnlock } from '../../../lambdas/features/locks/unlock.ts';
 import { submitPlan } from '../../../lambdas/slack/commands/submit-plan.ts';
@@ -69,7 +70,7 @@ async function submits(values: object = {}) {
     ids: { operation: ID, shown: 0 },
     values: { region: 'us-west-2', reason: 'home is gone', ...values },
   } as unknown as SubmissionPayload;
-  const answer = await submitPlan(context(), spec as never, payload, Date.parse(later(now_s)));
+  const answer = await submitPlan(context(), spec as never, payload, Date.parse(later(now_s)), loadGroupVoteModal);
   return { answer, started: inputsOf(calls, 'StartExecution').length };
 }
 const eventsOf = (stream: Parameters<MemoryLedger['read']>[0]) =>

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { SlackAccount } from '../../../core/base/slack-account.ts';
 import { COMMANDS } from '../../../core/slack/commands.ts';
+import { loadGroupVoteModal } from '../../../lambdas/features/groups/vote.ts';
 import { submitPlan } from '../../../lambdas/slack/commands/submit-plan.ts';
 import { handleUnfence } from '../../../lambdas/slack/commands/unfence.ts';
 import type { RequestContext } from '../../../lambdas/slack/context.ts';
@@ -84,7 +85,7 @@ async function submit(
     values: { ...TYPED, ...change.values },
   } as unknown as SubmissionPayload;
   const calls = fakeAws({ StartExecution: {} });
-  const answer = await submitPlan(context, spec, payload, Date.parse(later(seconds)));
+  const answer = await submitPlan(context, spec, payload, Date.parse(later(seconds)), loadGroupVoteModal);
   const written = (ledger.streams.get(ledger.op(ID)) ?? []).slice(1 + events.length).map(({ event }) => event);
   return { answer, written, started: inputsOf(calls, 'StartExecution').length };
 }
@@ -129,7 +130,7 @@ describe('the dialog’s submission', () => {
     const other = 'promote-shop-20261120-2313-0000';
     const { answer, written, started } = await submit({ holder: other, isHeld: true });
     expect([written, started]).toEqual([[], 0]);
-    expect(errorsOf(answer)).toContain(other);
+    expect(errorsOf(answer)).toContain('You have requested the REAL promote of shop');
     // A lock of an operation that the ledger does not know blocks no move.
     expect(await submit({ holder: other })).toMatchObject({ answer: null, started: 1 });
   });

@@ -1,0 +1,111 @@
+import type { Config } from '../../base/config/schema.ts';
+import { formatPeopleNames } from '../../base/people.ts';
+import { assertNever } from '../../base/refusals.ts';
+import { formatCount } from '../../base/units.ts';
+import { findOpenVetoWindow } from '../../engine/armed.ts';
+import { context, type ModalView, quoteText, section } from '../../engine/format/block-kit.ts';
+import { formatMethodClause, formatUtcTime, prefixIfDrill } from '../../engine/format/text.ts';
+import { needsGroupApproval } from '../../engine/groups.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { withPendingPlan } from '../../engine/rounds.ts';
+import { isAboutToAsk } from '../../engine/same-request.ts';
+import { isMove } from '../../plan/plan.ts';
+import { JOINING_MODAL } from '../inbound.ts';
+import { formatQuorumNote } from './confirm.ts';
+import { formatShortTitle, formatStateLabel } from './root-headline.ts';
+import { findOpenApproval, formatPersonName, getPhase, listPendingApprovers, type Phase } from './state.ts';
+import { REFUSAL_MODAL, renderModalView } from './view.ts';
+
+/** Returns whether the operation's open question still lacks this person's approval. */
+export function isAwaitingApprovalOf(operation: Operation, personId: string, config: Config, now: string): boolean {
+  const round = findOpenApproval(getPhase(operation, config, now))?.round;
+  return round !== undefined && listPendingApprovers(operation, config, round).some(({ id }) => id === personId);
+}
+
+/** Returns the id that an approval names: that of the group, if one confirmation answers for all its members. */
+export const getApprovalTarget = (operation: Operation): string =>
+  (needsGroupApproval(operation) ? operation.request.group?.id : undefined) ?? operation.id;
+
+const formatRequester = ({ request }: Operation, personId: string, config: Config): string =>
+  request.requester === personId ? 'You have' : `${formatPersonName(config, request.requester)} has`;
+
+/** A person who asks for what is requested already. */
+export interface Joiner {
+  readonly personId: string;
+  /** The title of the method that they chose in their own dialog, if the request has another one. */
+  readonly chosenMethod?: string | undefined;
+}
+
+/** Returns the line of a confirmation that tells a person why they see it, and what their approval does. */
+export function formatJoinNote(
+  { personId, chosenMethod }: Joiner,
+  operation: Operation,
+  config: Config,
+  now: string,
+): string {
+  const { plan } = withPendingPlan(operation);
+  const effect = formatQuorumNote(operation, config, now, 'Your approval starts it.');
+  const note = `${formatRequester(operation, personId, config)} requested this ${isMove(plan) ? 'move' : plan.kind}. ${effect}`;
+  if (chosenMethod === undefined) return note;
+  const method = needsGroupApproval(operation) ? '' : formatMethodClause(plan, ' This one is "', '".');
+  return `${note}\n:warning: *Another method:* your dialog had "${chosenMethod}".${method}`;
+}
+
+/** Returns who has requested the operation, how far it is, and what this person can do. */
+export function formatRequestState(operation: Operation, personId: string, config: Config, now: string): string {
+  const { group } = operation.request;
+  const title = `${formatShortTitle(withPendingPlan(operation).plan)}${group ? `, with the group ${group.name}` : ''}`;
+  const phase = getPhase(operation, config, now);
+  return `*${formatRequester(operation, personId, config)} requested the ${title}.*\n${formatProgress(operation, phase, personId, config)}`;
+}
+
+function formatProgress(operation: Operation, phase: Phase, personId: string, config: Config): string {
+  const approveCommand = `\`/dr approve ${getApprovalTarget(operation)}\``;
+  switch (phase.phase) {
+    case 'starting':
+      return isAboutToAsk(operation) ? `Muster asks for approval next. Then: ${approveCommand}.` : 'It is starting.';
+    case 'asking': {
+      const approvers = listPendingApprovers(operation, config, phase.round);
+      const vetoEndsAt = findOpenVetoWindow(operation)?.endsAt;
+      const state =
+        vetoEndsAt === undefined
+          ? `It waits for ${formatCount(phase.missingCount, 'approval')}.`
+          : `Muster moves it by itself at ${formatUtcTime(vetoEndsAt)}, unless an approver declines.`;
+      if (approvers.some(({ id }) => id === personId))
+        return `${state} You have not approved it yet. To read its plan and approve: ${approveCommand}.`;
+      const standing = phase.voterIds.includes(personId)
+        ? 'Yours is counted.'
+        : operation.request.requester === personId
+          ? 'Your request does not count as one.'
+          : 'You are not one of its approvers.';
+      return `${state} ${standing} Who can approve: ${quoteText(formatPeopleNames(approvers), 400)}, with ${approveCommand}.`;
+    }
+    case 'decided':
+      return phase.outcome === 'expired' ? 'The time to approve it has passed.' : `It is ${phase.outcome}.`;
+    case 'running':
+      return 'It is under way, and needs no approval now.';
+    case 'paused':
+      return 'It is paused, and an approver must decide how it goes on.';
+    case 'aborting':
+      return 'It is being aborted. You can ask again when it has ended.';
+    case 'ended':
+      return `It has ended: ${formatStateLabel(operation, phase)}. You have started nothing new.`;
+    default:
+      return assertNever(phase);
+  }
+}
+
+/** For programs it is a refusal, because the command has started nothing. */
+export const renderRequestStateModal = ({ plan }: Operation, text: string): ModalView =>
+  renderModalView(REFUSAL_MODAL, { code: 'already-running' }, prefixIfDrill(plan, 'Already requested'), [
+    section(text),
+  ]);
+
+/** Stands in for a confirmation that does not exist yet. It has no button that could become Approve under a finger. */
+export const renderJoiningModal = (operation: Operation, personId: string, config: Config): ModalView =>
+  renderModalView(JOINING_MODAL, {}, prefixIfDrill(operation.plan, 'Already requested'), [
+    section(
+      `⏳ *${formatRequester(operation, personId, config)} just requested this.* That request appears here in a few seconds.`,
+    ),
+    context(`If it does not, you find it in <#${config.slack.channel}>.`),
+  ]);

@@ -1,0 +1,118 @@
+import { findIdentity } from '../../../core/base/people.ts';
+import type { ModalView } from '../../../core/engine/format/block-kit.ts';
+import { formatMessageUrl } from '../../../core/engine/format/link.ts';
+import { toEvents } from '../../../core/engine/ledger.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { isAboutToAsk } from '../../../core/engine/same-request.ts';
+import {
+  formatJoinNote,
+  formatRequestState,
+  getApprovalTarget,
+  isAwaitingApprovalOf,
+  renderJoiningModal,
+  renderRequestStateModal,
+} from '../../../core/slack/messages/join.ts';
+import { formatChannelUrl } from '../../../core/slack/messages/page.ts';
+import { getPhase } from '../../../core/slack/messages/state.ts';
+import { sleep } from '../../base/wait-budget.ts';
+import { loadGroupOperations } from '../../engine/groups.ts';
+import { loadOperations } from '../../engine/ledger.ts';
+import type { CommandRequest } from '../commands/handler.ts';
+import { respondPrivately } from '../commands/respond.ts';
+import type { RequestContext } from '../context.ts';
+import { type LoadConfirmation, loadConfirmationModal } from './confirmation.ts';
+
+const POLL_INTERVAL_MS = 1_000;
+/** Enough for the cold start of the step that asks. */
+const MAX_POLLS = 12;
+
+/** A person has asked for what is requested already. Joining it writes nothing: only its confirmation can become a vote. */
+export interface Join {
+  readonly user: string;
+  /** At least one. A group has one for each application that is requested. */
+  readonly operations: readonly Operation[];
+  readonly loadGroupConfirmation: LoadConfirmation;
+  /** Returns the method that the person chose, if the operation has another one. */
+  readonly findOtherMethod?: (operation: Operation) => string | undefined;
+}
+
+/** Shows the open request in a command's dialog. Without a dialog, the person reads its state and the command that approves. */
+export async function showJoin(
+  context: RequestContext,
+  request: CommandRequest,
+  operations: readonly Operation[],
+): Promise<void> {
+  const { payload, viewId, loadGroupConfirmation } = request;
+  const join = await awaitQuestion(context, { user: payload.user, operations, loadGroupConfirmation });
+  if (viewId !== undefined && (await context.slack.updateView(viewId, await loadView(context, join))).ok) return;
+  await respondPrivately(context, request, await loadStateText(context, join));
+}
+
+/** Returns what replaces a submitted dialog. It waits only in a terminal, because Slack allows 3 s. */
+export async function loadJoinView(context: RequestContext, join: Join): Promise<ModalView> {
+  if (context.terminal !== undefined) return awaitJoinView(context, join);
+  if (!(await isQuestionMissing(context, join))) return loadView(context, join);
+  const { operation, personId } = chooseOperation(context, join);
+  return renderJoiningModal(operation, personId, context.config);
+}
+
+export const awaitJoinView = async (context: RequestContext, join: Join): Promise<ModalView> =>
+  loadView(context, await awaitQuestion(context, join));
+
+async function awaitQuestion(context: RequestContext, initialJoin: Join): Promise<Join> {
+  let join = initialJoin;
+  for (let poll = 0; poll < MAX_POLLS && (await isQuestionMissing(context, join)); poll++) {
+    await sleep(POLL_INTERVAL_MS);
+    const operations = await loadOperations(
+      context.ledger,
+      join.operations.map(({ id }) => id),
+    );
+    join = { ...join, operations: operations.filter((operation) => operation !== undefined) };
+  }
+  return join;
+}
+
+/** A group's confirmation covers only the members that have asked, so it needs them all. */
+async function isQuestionMissing(context: RequestContext, join: Join): Promise<boolean> {
+  if (join.operations.some(isAboutToAsk)) return true;
+  const { group } = chooseOperation(context, join).operation.request;
+  return group !== undefined && (await loadGroupOperations(context.ledger, group)).some(isAboutToAsk);
+}
+
+/** Prefers the operation that waits for this person, and then one that waits for others. */
+function chooseOperation({ config }: RequestContext, { operations, user }: Join) {
+  const [personId, now] = [findIdentity(config, user)?.id ?? '', new Date().toISOString()];
+  const approvable = operations.find((one) => isAwaitingApprovalOf(one, personId, config, now));
+  const waiting = operations.find((one) => ['asking', 'paused'].includes(getPhase(one, config, now).phase));
+  const operation = approvable ?? waiting ?? operations.find(({ ended }) => ended === undefined) ?? operations[0];
+  if (operation === undefined) throw new Error('there is no request to join');
+  return { operation, personId, now, canApprove: approvable !== undefined };
+}
+
+async function loadView(context: RequestContext, join: Join): Promise<ModalView> {
+  const { operation, personId, canApprove } = chooseOperation(context, join);
+  // A script's answers were written for its own request, and must not approve another person's plan.
+  if (!canApprove || context.terminal !== undefined)
+    return renderRequestStateModal(operation, await loadStateText(context, join));
+  const ids = { operation: getApprovalTarget(operation), round: operation.rounds.length };
+  const load = ids.operation === operation.id ? loadConfirmationModal : join.loadGroupConfirmation;
+  const joiner = { personId, chosenMethod: join.findOtherMethod?.(operation) };
+  return load(context, { actionId: 'approve', ids, user: join.user }, (shown, config, now) =>
+    formatJoinNote(joiner, shown, config, now),
+  );
+}
+
+async function loadStateText(context: RequestContext, join: Join): Promise<string> {
+  const { config, ledger, terminal } = context;
+  const { operation, personId, now } = chooseOperation(context, join);
+  const state = formatRequestState(operation, personId, config, now);
+  if (terminal !== undefined)
+    return `${state}\nTo follow it: \`/dr watch ${operation.request.group?.id ?? operation.id}\`.`;
+  const post = toEvents(await ledger.read(ledger.view(operation.id))).findLast(
+    (event) => event.type === 'message-posted',
+  );
+  const link = post
+    ? `<${formatMessageUrl(post.data)}|Open its message>`
+    : `<${formatChannelUrl(config)}|Follow it in the channel>`;
+  return `${state}\n${link}.`;
+}
