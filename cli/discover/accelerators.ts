@@ -14,7 +14,7 @@ export const listAcceleratorApps = (inventory: Inventory): readonly DiscoveredAp
   (inventory.edges ?? []).flatMap((edge) => createAcceleratorApp(edge, inventory) ?? []);
 
 function createAcceleratorApp(
-  { host, endpointGroups = [] }: EdgeService,
+  { host, aliases, title, endpointGroups = [] }: EdgeService,
   inventory: Inventory,
 ): DiscoveredApp | undefined {
   const [groups, ...otherListeners] = endpointGroups.flatMap((home) => {
@@ -30,13 +30,13 @@ function createAcceleratorApp(
     const balancer = findBalancer(side);
     return toDnsTargetResult(balancer === undefined ? suggestAllBalancers(inventory[side]) : toKnownResult(balancer));
   };
-  const names = listNamesLeadingTo(inventory, host);
+  const names = [...new Set([host, ...aliases].flatMap((name) => listNamesLeadingTo(inventory, name)))];
   const [record = host] = names.filter((name) => !isWildcardName(name)).toSorted((a, b) => a.length - b.length);
   const balancer = findBalancer('home');
   return {
     title:
       record === host
-        ? toNameStem(balancer?.name ?? 'app', [inventory.home.region]) || 'app'
+        ? toNameStem(title ?? balancer?.name ?? 'app', [inventory.home.region]) || 'app'
         : (record.split('.')[0] ?? record),
     loadBalancerArn: balancer?.arn,
     targetGroupArns: balancer === undefined ? [] : listTargetGroupArnsBehind(balancer.arn, inventory.home),

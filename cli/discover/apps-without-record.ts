@@ -8,15 +8,16 @@ import {
   suggestAllBalancers,
 } from './balancers.ts';
 import { findRecordSetsByExactName, findSingleRegionChainEnd, parseApiGatewayRegion } from './chains.ts';
+import { listUsableDatabases } from './database.ts';
 import { type DiscoveredApp, type TrafficDraft, toDnsTargetResult } from './discovered-app.ts';
-import { listEdgeNames } from './edges.ts';
+import { isBehindEdge, listEdgeNames } from './edges.ts';
 import type { Inventory, LoadBalancer, Zone } from './inventory.ts';
 import { indexBy, memoize } from './lookup.ts';
 import { listWordRuns, toNameStem } from './names.ts';
 import { type Listing, type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';
 import { findServicesByCluster } from './services.ts';
 
-/** Services that run together in home: an ECS cluster, or the Auto Scaling groups behind a load balancer. */
+/** Services that run together in home: an ECS cluster, or whatever is behind a load balancer. */
 interface Workload {
   readonly title: string;
   readonly ecsClusterNames: readonly string[];
@@ -25,7 +26,7 @@ interface Workload {
 
 /**
  * Applications without a record that was seen. Beside others that have one, only those with a load balancer in both regions
- * count: the rest may be anything.
+ * or behind CloudFront or an accelerator count: the rest may be anything.
  */
 export function findAppsWithoutRecord(
   inventory: Inventory,
@@ -34,17 +35,34 @@ export function findAppsWithoutRecord(
   const claimedBalancers = new Set(appsWithRecord.flatMap((app) => app.loadBalancerArn ?? []));
   const apps = listWorkloads(inventory)
     .filter(({ balancers }) => !balancers.some((balancer) => claimedBalancers.has(balancer.arn)))
-    .map((workload) => createAppFromWorkload(workload, inventory));
-  if (appsWithRecord.length > 0) {
-    const twoRegionApps = apps.filter(
-      ({ traffic: { home, standby } }) => home.kind === 'known' && standby.kind === 'known',
-    );
-    return unsetSharedRecordNames(twoRegionApps, appsWithRecord);
-  }
-  if (apps.length > 0) return unsetSharedRecordNames(apps, []);
-  const title = inventory.globalClusters.items[0]?.id ?? 'app';
-  return [createAppFromWorkload({ title, ecsClusterNames: [], balancers: [] }, inventory)];
+    .flatMap((workload) => {
+      const app = createAppFromWorkload(workload, inventory);
+      const isInBothRegions = app.traffic.home.kind === 'known' && app.traffic.standby.kind === 'known';
+      const hasUsers = workload.balancers.some((balancer) => isBehindEdge(inventory, balancer));
+      return isInBothRegions || hasUsers || (appsWithRecord.length === 0 && mayHaveUsers(workload, inventory))
+        ? [app]
+        : [];
+    });
+  if (apps.length + appsWithRecord.length > 0) return unsetSharedRecordNames(apps, appsWithRecord);
+  // A state may hold only the database of an application.
+  const [database] = inventory.home.loadBalancers.isComplete ? [] : listUsableDatabases(inventory);
+  return database === undefined ? [] : [createBlankApp(database.globalCluster, inventory)];
 }
+
+/** Returns an application of which only the title is known. */
+export const createBlankApp = (title: string, inventory: Inventory): DiscoveredApp =>
+  createAppFromWorkload({ title, ecsClusterNames: [], balancers: [] }, inventory);
+
+/** A cluster that surely has no target group and no namesake in the standby only runs jobs. */
+const mayHaveUsers = ({ title, balancers, ecsClusterNames }: Workload, { home, standby }: Inventory): boolean =>
+  balancers.length > 0 ||
+  !home.services.isComplete ||
+  findServicesByCluster(home.services.items, ecsClusterNames).some(
+    ({ targetGroupArns }) => targetGroupArns.length > 0,
+  ) ||
+  standby.services.items.some(
+    ({ cluster }) => (toNameStem(cluster, [home.region, standby.region]) || cluster) === title,
+  );
 
 /**
  * Gives each API whose integrations were not seen the services behind an internal load balancer: those that its domain
@@ -82,7 +100,8 @@ export function attachGatewayWorkloads(apps: readonly DiscoveredApp[], inventory
   });
 }
 
-const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[] => {
+const listWorkloads = memoize((inventory: Inventory): readonly Workload[] => {
+  const { home, standby } = inventory;
   const toTitle = (name: string): string => toNameStem(name, [home.region, standby.region]) || name;
   const ecsWorkloads = [...new Set(home.services.items.map((service) => service.cluster))].map((cluster): Workload => {
     const clusterServices = findServicesByCluster(home.services.items, cluster);
@@ -105,7 +124,19 @@ const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[
       continue;
     ec2WorkloadsByBalancer.set(firstBalancer.arn, { title: toTitle(group.name), ecsClusterNames: [], balancers });
   }
-  return [...ecsWorkloads, ...ec2WorkloadsByBalancer.values()];
+  const workloads = [...ecsWorkloads, ...ec2WorkloadsByBalancer.values()];
+  const knownBalancers = new Set(workloads.flatMap(({ balancers }) => balancers));
+  const otherWorkloads = home.loadBalancers.items
+    .filter((balancer) => !knownBalancers.has(balancer))
+    .filter(
+      (balancer) => (balancer.kubernetes !== undefined && !balancer.isInternal) || isBehindEdge(inventory, balancer),
+    )
+    .map((balancer) => ({
+      title: toTitle(balancer.kubernetes?.stack ?? balancer.name),
+      ecsClusterNames: [],
+      balancers: [balancer],
+    }));
+  return [...workloads, ...otherWorkloads];
 });
 
 function createAppFromWorkload({ title, ecsClusterNames, balancers }: Workload, inventory: Inventory): DiscoveredApp {

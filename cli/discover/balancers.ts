@@ -1,6 +1,7 @@
 import type { EcsService, LoadBalancer, RegionInventory, ScalingGroup, TargetGroup } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { findCounterpart, searchCounterpart } from './names.ts';
+import { pairBySuffix } from './pair-by-suffix.ts';
 import { type SearchResult, toKnownResult, toSearchResult } from './search-result.ts';
 
 export const findTargetGroupsByArn = createLookup<TargetGroup>((group) => group.arn);
@@ -8,6 +9,7 @@ export const findServicesBehind = createLookup<EcsService>((service) => service.
 export const findScalingGroupsBehind = createLookup<ScalingGroup>((group) => group.targetGroupArns);
 const findGroupsByBalancer = createLookup<TargetGroup>((group) => group.loadBalancerArns);
 const findBalancersByArn = createLookup<LoadBalancer>((balancer) => balancer.arn);
+const findBalancersByStack = createLookup<LoadBalancer>((balancer) => balancer.kubernetes?.stack ?? []);
 const lookUpBalancersByHost = createLookup<LoadBalancer>((balancer) => balancer.host);
 
 export const getName = ({ name }: { readonly name: string }): string => name;
@@ -74,11 +76,14 @@ export function findCounterpartBalancer(
     ),
   );
   if (counterpartBalancer !== undefined) return toKnownResult(counterpartBalancer);
-  return searchCounterpart(balancer, sourceInventory.loadBalancers.items, otherInventory.loadBalancers, {
-    getName,
-    formatCandidate: (balancer) => balancer.host,
-    regions,
-  });
+  const listings = [sourceInventory.loadBalancers, otherInventory.loadBalancers] as const;
+  const [ownStack, otherStack] = listings.map(({ items }) =>
+    findBalancersByStack(items, balancer.kubernetes?.stack ?? []),
+  );
+  if (ownStack?.length === 1 && otherStack?.length === 1 && otherStack[0]) return toKnownResult(otherStack[0]);
+  const formatCandidate = ({ host }: LoadBalancer): string => host;
+  const byName = searchCounterpart(balancer, listings[0].items, listings[1], { getName, formatCandidate, regions });
+  return pairBySuffix(balancer, byName, listings, formatCandidate);
 }
 
 /** Returns all load balancers as candidates, if nothing shows which one it is. */

@@ -1,5 +1,4 @@
 import { ACMClient, DescribeCertificateCommand } from '@aws-sdk/client-acm';
-import { createCliClientConfig } from '../aws-account.ts';
 import { findBalancersForGroups } from './balancers.ts';
 import type { AliasOrCname, LoadBalancer, RegionInventory } from './inventory.ts';
 import { readListeners } from './listeners.ts';
@@ -36,7 +35,7 @@ async function readCertificateNames(
   region: string,
   reader: AccountReader,
 ): Promise<readonly string[]> {
-  const acm = new ACMClient(createCliClientConfig(region));
+  const acm = reader.getClient(ACMClient, region);
   const listeners = await readListeners(balancerArn, region, reader);
   const arns = listeners
     .flatMap((listener) => listener.Certificates ?? [])

@@ -124,3 +124,15 @@ export function findEndOfRegionalTarget(inventory: Inventory, { target }: AliasO
   const isRegionalTarget = findSide(inventory, target) !== undefined || listRegionalNames(inventory).has(target);
   return isRegionalTarget ? findSingleRegionChainEnd(inventory, target) : undefined;
 }
+
+/** Returns whether a host leads to a load balancer in home that the account surely does not list. */
+export function isUnlistedBalancer(inventory: Inventory, host: string): boolean {
+  const end = findSingleRegionChainEnd(inventory, host);
+  const { home } = inventory;
+  return (
+    end?.side === 'home' &&
+    home.loadBalancers.isComplete &&
+    parseApiGatewayRegion(end.host) === undefined &&
+    findBalancersByHost(home, end.host).length === 0
+  );
+}

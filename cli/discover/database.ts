@@ -25,16 +25,20 @@ export interface DatabaseDraft {
 interface DatabaseHints {
   /** The words in the names of the application and its ECS clusters. */
   readonly nameStems: readonly string[];
+  /** For `shop`, this is true of `shop-admin-db` if there is an application `shop-admin`. */
+  readonly isNamedAfterOther: (id: string) => boolean;
   /** There is no other application that the database could belong to. */
   readonly isOnlyApplication: boolean;
 }
 
 export function findDatabase(
   inventory: Inventory,
-  { nameStems, isOnlyApplication }: DatabaseHints,
+  { nameStems, isNamedAfterOther, isOnlyApplication }: DatabaseHints,
 ): SearchResult<DatabaseDraft> {
   const databases = listUsableDatabases(inventory);
-  const nameMatches = findDatabasesNamedAfter(nameStems, inventory);
+  const nameMatches = findDatabasesNamedAfter(nameStems, inventory).filter(
+    ({ globalCluster }) => !isNamedAfterOther(globalCluster),
+  );
   const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? databases : nameMatches;
   if (draft !== undefined && others.length === 0) {
     const homeCluster = findCluster(draft.home, inventory.home);

@@ -10,8 +10,9 @@ import {
   listRegionalNames,
   parseApiGatewayRegion,
 } from './chains.ts';
+import { findDatabasesNamedAfter } from './database.ts';
 import type { DiscoveredApp } from './discovered-app.ts';
-import { listCloudFrontSiteNames } from './edges.ts';
+import { listCloudFrontSites } from './edges.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { Inventory, Zone } from './inventory.ts';
 import { createLookup } from './lookup.ts';
@@ -95,9 +96,11 @@ function createAppFromNames(
     dependentNames.length > 0 && (shortestName.length <= record.length || dependentNames.length === 1)
       ? shortestName
       : record;
-  const [siteHost = userFacingHost] = [mainName, ...movedNames]
-    .flatMap((name) => listCloudFrontSiteNames(inventory, name.record))
-    .toSorted(compareHostNames);
+  const [site] = (isApplicationName(userFacingHost, mainName.homeHost, inventory) ? [] : [mainName, ...movedNames])
+    .flatMap((name) => listCloudFrontSites(inventory, name.record))
+    .toSorted((a, b) => compareHostNames(a.host, b.host));
+  const siteHost = site?.host ?? userFacingHost;
+  const healthHost = site?.isDefaultOrigin && !isWildcardName(siteHost) ? siteHost : userFacingHost;
   const zoneName = findZonesById(inventory.zones.items, mainName.zoneId)[0]?.name;
   const titleHost = (siteHost === `www.${zoneName}` ? siteHost.slice(4) : siteHost).replace(/^\*\./, '');
   return {
@@ -111,7 +114,7 @@ function createAppFromNames(
       isRecordFromCertificate: false,
       additionalNames: movedNames.map((name) => name.record),
       dependentNames,
-      healthHost: isWildcardName(record) ? findHostUnderWildcard(record, inventory) : userFacingHost,
+      healthHost: isWildcardName(record) ? findHostUnderWildcard(record, inventory) : healthHost,
       zoneId:
         otherZoneCopies.length === 0
           ? toKnownResult(mainName.zoneId)
@@ -133,6 +136,13 @@ function createAppFromNames(
       ),
     ],
   };
+}
+
+/** A host that is called as its load balancer or a database is the users', even if a distribution fetches files from it. */
+function isApplicationName(host: string, balancerHost: string, inventory: Inventory): boolean {
+  const [label = ''] = host.split('.');
+  if (label.includes('origin')) return false;
+  return balancerHost.startsWith(`${label}-`) || findDatabasesNamedAfter([label], inventory).length > 0;
 }
 
 /** Returns a host that the wildcard answers for, because it has no record of its own. */

@@ -2,7 +2,7 @@ import type { Routing } from '../../core/base/config/traffic.ts';
 import type { LoadBalancer } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { listWordRuns, toNameStem } from './names.ts';
-import { type SearchResult, toKnownResult } from './search-result.ts';
+import type { SearchResult } from './search-result.ts';
 import type { StrategyDraft } from './strategy.ts';
 
 /** How users come to an application. */
@@ -51,7 +51,7 @@ export interface DiscoveredApp {
 
 const toDnsTarget = ({ host, zoneId }: LoadBalancer): DnsTarget => ({ target: host, zoneId });
 export const toDnsTargetResult = (result: SearchResult<LoadBalancer>): SearchResult<DnsTarget> =>
-  result.kind === 'known' ? toKnownResult(toDnsTarget(result.value)) : result;
+  result.kind === 'known' ? { ...result, value: toDnsTarget(result.value) } : result;
 
 const findAppsByTitleStem = createLookup<DiscoveredApp>((app) => toNameStem(app.title, []));
 

@@ -5,12 +5,14 @@ import { groupBy } from '../../core/base/group-by.ts';
 import type { NameSwitch } from '../../core/drivers/route53-name.ts';
 import { findTargetGroupsByArn, sortTargetGroupsPublicFirst } from './balancers.ts';
 import { findBalancerBehind } from './chains.ts';
+import { findCompute } from './compute.ts';
 import { type DatabaseDraft, findDatabase, listDatabaseNotes } from './database.ts';
 import { discoverApps } from './discover-apps.ts';
 import { type DiscoveredApp, findAppsNamedIn, type TrafficDraft } from './discovered-app.ts';
+import type { EksDraft } from './eks.ts';
 import type { Inventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
-import { claimUniqueName, listWordPrefixes, toConfigKey, toNameStem } from './names.ts';
+import { claimUniqueName, listWordPrefixes, listWordRuns, toConfigKey, toNameStem } from './names.ts';
 import { type Listing, type SearchResult, toSearchResult } from './search-result.ts';
 import { claimServices, draftServices, type ServiceDraft } from './services.ts';
 import { draftSwitches } from './switches.ts';
@@ -22,6 +24,10 @@ export interface ApplicationDraft {
   readonly database: SearchResult<DatabaseDraft>;
   readonly switches: readonly NameSwitch[];
   readonly services: Listing<ServiceDraft>;
+  /** No target group ties `services` to it. */
+  readonly areServicesGuessed?: boolean | undefined;
+  /** Set if it runs on EKS, or seems to. `services` is then not complete. */
+  readonly eks?: EksDraft | undefined;
   readonly unclaimedServices: readonly string[];
   readonly workers: readonly WorkerDraft[];
   /** What it stores beside its database. */
@@ -54,8 +60,10 @@ interface DraftContext {
   readonly isOnlyApplication: boolean;
 }
 
-export function draftApplications(inventory: Inventory): readonly ApplicationDraft[] {
-  const apps = discoverApps(inventory);
+export function draftApplications(
+  inventory: Inventory,
+  apps: readonly DiscoveredApp[] = discoverApps(inventory),
+): readonly ApplicationDraft[] {
   const regions = [inventory.home.region, inventory.standby.region];
   const findOwner = (name: string): DiscoveredApp | undefined =>
     (apps.length === 1 ? apps : findAppsNamedIn(apps, name))[0];
@@ -84,12 +92,23 @@ function draftApplication(
   context: DraftContext,
 ): Omit<ApplicationDraft, 'unclaimedServices'> {
   const ecsServices = claimServices(app, inventory.home, context);
-  const { services, notes } = draftServices(app, ecsServices, inventory);
+  const compute = findCompute(app, ecsServices, inventory, context);
+  const { services, notes } = draftServices(app, compute, inventory);
   const name = claimUniqueName(toConfigKey(app.title), context.takenAppNames);
   const nameStems = [name, ...ecsServices.map((service) => toNameStem(service.cluster, context.regions))];
-  const database = findDatabase(inventory, { nameStems, isOnlyApplication: context.isOnlyApplication });
+  const isNamedAfterOther = (id: string): boolean =>
+    findAppsNamedIn(context.apps, id).some(
+      ({ title }) => listWordRuns(title).includes(name) && !nameStems.includes(toConfigKey(title)),
+    );
+  const database = findDatabase(inventory, {
+    nameStems,
+    isNamedAfterOther,
+    isOnlyApplication: context.isOnlyApplication,
+  });
   const { targetGroups } = inventory.home;
-  const targetGroupArns = services.items.flatMap((service) => service.resources.home.targetGroupArns);
+  const targetGroupArns = compute.eks
+    ? app.targetGroupArns
+    : services.items.flatMap((service) => service.resources.home.targetGroupArns);
   const [frontGroupArn = []] = sortTargetGroupsPublicFirst(targetGroupArns, inventory.home, app.targetGroupArns);
   const healthPath = findTargetGroupsByArn(targetGroups.items, frontGroupArn)[0]?.healthPath;
   return {
@@ -97,6 +116,8 @@ function draftApplication(
     database,
     switches: draftSwitches(database, inventory),
     services,
+    areServicesGuessed: compute.isGuessed,
+    eks: compute.eks,
     workers: draftWorkers(nameStems, inventory, context),
     stores: context.storesByApp.get(app) ?? [],
     caches: context.cachesByApp.get(app) ?? [],

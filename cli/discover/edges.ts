@@ -1,13 +1,13 @@
 import { dedupeNonEmpty } from './attributes.ts';
 import { findAnsweringRecordSets, listNamesLeadingTo, listPublicRecords } from './chains.ts';
-import type { EdgeService, Inventory } from './inventory.ts';
+import type { EdgeService, Inventory, LoadBalancer } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { formatNameList } from './yaml.ts';
 
 /** Returns the distributions and accelerators that were read, and those that only a record shows. */
 const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
   const listedEdges = inventory.edges ?? [];
-  const hosts = new Set(listedEdges.map((edge) => edge.host));
+  const hosts = new Set(listedEdges.flatMap((edge) => [edge.host, ...edge.aliases]));
   const inferredEdges = dedupeNonEmpty(listPublicRecords(inventory).map((record) => record.target)).flatMap(
     (host): EdgeService[] => {
       const isAccelerator = host.endsWith('.awsglobalaccelerator.com');
@@ -21,7 +21,7 @@ const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
 });
 
 const listNamesOfEdge = (inventory: Inventory, { host, aliases }: EdgeService): readonly string[] =>
-  dedupeNonEmpty([...listNamesLeadingTo(inventory, host), ...aliases]);
+  dedupeNonEmpty([...[host, ...aliases].flatMap((name) => listNamesLeadingTo(inventory, name)), ...aliases]);
 
 /** The names that lead to CloudFront or Global Accelerator. A move of one would take it away from there. */
 export const listEdgeNames = memoize(
@@ -29,11 +29,26 @@ export const listEdgeNames = memoize(
     new Set(listEdges(inventory).flatMap((edge) => listNamesOfEdge(inventory, edge))),
 );
 
-const findEdgesByOrigin = createLookup<EdgeService>((edge) => edge.origins);
+const findEdgesByTarget = createLookup<EdgeService>(({ origins, endpointGroups = [] }) => [
+  ...origins,
+  ...endpointGroups.flatMap(({ endpointIds }) => endpointIds),
+]);
 
-export const listCloudFrontSiteNames = (inventory: Inventory, record: string): readonly string[] =>
-  findEdgesByOrigin(listEdges(inventory), [record, ...listNamesLeadingTo(inventory, record)]).flatMap((edge) =>
-    listNamesOfEdge(inventory, edge),
+export const isBehindEdge = (inventory: Inventory, { host, arn }: LoadBalancer): boolean =>
+  findEdgesByTarget(listEdges(inventory), [host, arn]).length > 0;
+
+const findEdgesByMainOrigin = createLookup<EdgeService>((edge) => edge.defaultOrigin ?? edge.origins);
+
+interface CloudFrontSite {
+  readonly host: string;
+  /** The record was seen to be the distribution's default origin. */
+  readonly isDefaultOrigin: boolean;
+}
+
+/** Returns the names at which CloudFront serves a record. An origin for some paths only is not that site's application. */
+export const listCloudFrontSites = (inventory: Inventory, record: string): readonly CloudFrontSite[] =>
+  findEdgesByMainOrigin(listEdges(inventory), [record, ...listNamesLeadingTo(inventory, record)]).flatMap((edge) =>
+    listNamesOfEdge(inventory, edge).map((host) => ({ host, isDefaultOrigin: edge.defaultOrigin !== undefined })),
   );
 
 /** Returns a note for each distribution and accelerator. `movedNames` has the drafted names, those that follow them, and drafted accelerators. */
@@ -48,12 +63,15 @@ export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<stri
           ? `${service} ${edge.host} receives users`
           : `${formatNameList(names)} ${names.length === 1 ? 'leads' : 'lead'} to ${service} (${edge.host})`;
       if (edge.kind === 'accelerator')
-        return `${subject}, and no listener of it was seen with an endpoint group in both regions. Only Terraform state shows those. Write traffic.strategy: accelerator (docs/start/traffic.md#the-traffic-strategy-accelerator). With another strategy, a promote would replace the accelerator's alias by a load balancer`;
+        return `${subject}, and ${edge.endpointGroups === undefined ? 'its endpoint groups were not read' : 'no listener of it was seen with an endpoint group in both regions'}. With a group in each, write traffic.strategy: accelerator (docs/start/traffic.md#the-traffic-strategy-accelerator). With another strategy, a promote would replace the accelerator's alias by a load balancer`;
       return `${subject}${formatOriginAdvice(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;
     });
 }
 
-function formatOriginAdvice({ origins, hasOriginGroup }: EdgeService, isMoved: (host: string) => boolean): string {
+function formatOriginAdvice(
+  { origins, hasOriginGroup, sendsHeaders }: EdgeService,
+  isMoved: (host: string) => boolean,
+): string {
   const advice =
     'give the application one origin whose name is a Route 53 record, such as origin.example.com, and write that name in traffic.record';
   if (origins.length === 0)
@@ -66,6 +84,9 @@ function formatOriginAdvice({ origins, hasOriginGroup }: EdgeService, isMoved: (
     unmovedOrigins.length === 0
       ? ''
       : `. No record that Muster moves decides its origins ${formatNameList(unmovedOrigins)}: a promote does NOT move these users`,
+    sendsHeaders && movedOrigins.length > 0
+      ? '. It adds headers to its requests: if the load balancers demand them, set verify.headers (docs/guides/cloudfront.md)'
+      : '',
     hasOriginGroup ? '. Its origin group fails over by itself, and only for GET, HEAD and OPTIONS' : '',
     movedOrigins.length === 0 ? `. To move them, ${advice}` : '',
   ].join('');

@@ -1,5 +1,55 @@
+import { SIDES, type Side } from '../../core/base/side.ts';
+import type { RegionPair } from '../usage.ts';
+import { findBalancerBehind } from './chains.ts';
+import type { DiscoveredApp } from './discovered-app.ts';
 import type { Inventory, RegionInventory } from './inventory.ts';
-import { toYamlScalar } from './yaml.ts';
+import { formatCandidates, renderFillIn, renderValueOrFillIn, toYamlScalar } from './yaml.ts';
+
+/** The clusters in which an application may run, on each side. */
+export interface EksDraft extends Readonly<Record<Side, readonly string[]>> {
+  readonly namespaces: Readonly<Record<Side, string | undefined>>;
+  /** The tags of home's load balancer name the cluster. */
+  readonly isTagged: boolean;
+}
+
+export function draftEks({ traffic }: DiscoveredApp, inventory: Inventory): EksDraft {
+  const findOwner = (side: Side) => findBalancerBehind(inventory, side, traffic[side])?.kubernetes;
+  const listCandidates = (side: Side): readonly string[] => {
+    const owner = findOwner(side);
+    return owner === undefined ? listClusters(inventory[side]) : [owner.cluster];
+  };
+  const findNamespace = (side: Side): string | undefined => /^(.+)\//.exec(findOwner(side)?.stack ?? '')?.[1];
+  return {
+    home: listCandidates('home'),
+    standby: listCandidates('standby'),
+    namespaces: { home: findNamespace('home'), standby: findNamespace('standby') },
+    isTagged: findOwner('home') !== undefined,
+  };
+}
+
+/** Returns an entry of `services`. Only Kubernetes knows the Deployments and their sizes. */
+export function renderEksService(eks: EksDraft, pair: RegionPair): string[] {
+  const evidence = eks.isTagged
+    ? 'the cluster has made the load balancer'
+    : `CHECK: no ECS service or Auto Scaling group is behind the load balancer, and ${pair.home} has EKS`;
+  return [
+    `      - kind: eks # ${evidence}`,
+    '        name: pods # one entry for each Deployment; a private cluster also needs vpc: docs/guides/eks.md',
+    ...SIDES.flatMap((side) => [
+      `        ${side}:`,
+      renderValueOrFillIn(
+        'cluster',
+        eks[side].length === 1 ? eks[side][0] : undefined,
+        `its EKS cluster in ${pair[side]}${formatCandidates(eks[side])}`,
+        10,
+      ),
+      renderValueOrFillIn('namespace', eks.namespaces[side], "the Deployment's namespace", 10),
+      renderFillIn('deployment', 'its name, from `kubectl get deployments -A`', 10),
+    ]),
+    renderFillIn('active', '{ min: ..., desired: ..., max: ... }, its pods in the region that serves', 8),
+    renderFillIn('idle', '{ min: ..., desired: ..., max: ... }, its pods in the other region', 8),
+  ];
+}
 
 const listClusters = ({ unmovedResources }: RegionInventory): readonly string[] =>
   unmovedResources.items.filter(({ kind }) => kind === 'aws_eks_cluster').map(({ name }) => name);

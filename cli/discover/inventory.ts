@@ -21,9 +21,9 @@ export interface Inventory {
   readonly stores: Listing<StoreConfig>;
   /** ElastiCache Global Datastores with a member in both regions. */
   readonly caches: Listing<CacheConfig>;
-  /** Only Terraform state has them. Without it they are known by the records that lead to them. */
+  /** Those that were not read are known by the records that lead to them. */
   readonly edges?: readonly EdgeService[];
-  /** The host names of databases and proxies in any region. Only Terraform state gives them. */
+  /** The host names of databases and proxies in any region. */
   readonly databaseHosts?: readonly string[];
   /** What Muster cannot move, and is global or in no known region. */
   readonly unmovedResources?: readonly UnmovedResource[];
@@ -38,6 +38,8 @@ export interface RegionInventory {
   readonly scalingTargets: Listing<ScalingTarget>;
   readonly scheduledActions: Listing<ScheduledScaling>;
   readonly scalingGroups: Listing<ScalingGroup>;
+  /** Missing if the account was not asked. */
+  readonly eksClusters?: Listing<string> | undefined;
   readonly targetGroups: Listing<TargetGroup>;
   readonly loadBalancers: Listing<LoadBalancer>;
   readonly schedules: Listing<Schedule>;
@@ -60,6 +62,7 @@ export interface DatabaseCluster {
   readonly arn: string;
   readonly engine: string;
   readonly version: string;
+  readonly hosts?: readonly string[];
   /** The global cluster that it says it is a member of. */
   readonly globalCluster: string | undefined;
   /** Missing if discover could not read them. */
@@ -103,6 +106,7 @@ export interface ScalingGroup {
 export interface TargetGroup {
   readonly arn: string;
   readonly name: string;
+  readonly isLambda?: boolean;
   readonly healthPath: string | undefined;
   readonly loadBalancerArns: readonly string[];
   /** The host names that listener rules lead to it, such as `*.example.com`. Missing if discover did not read the rules. */
@@ -116,6 +120,8 @@ export interface LoadBalancer {
   readonly host: string;
   readonly zoneId: string;
   readonly isInternal: boolean;
+  /** The cluster whose controller has made it. `stack` is `<namespace>/<name>`, or the name of a group of Ingresses. */
+  readonly kubernetes?: { readonly cluster: string; readonly stack: string | undefined } | undefined;
   /** The port that users reach, if all its listeners were seen to speak plain HTTP. */
   readonly httpOnlyPort?: number | undefined;
   /** The certificates on its listeners, or undefined if discover could not read them. */
@@ -156,6 +162,12 @@ export interface EdgeService {
   readonly aliases: readonly string[];
   /** Host names. */
   readonly origins: readonly string[];
+  /** The origin for paths without a behaviour of their own, if that was read. */
+  readonly defaultOrigin?: string | undefined;
+  /** It adds headers to its requests to an origin. */
+  readonly sendsHeaders?: boolean;
+  /** What people have called an accelerator. */
+  readonly title?: string | undefined;
   readonly hasOriginGroup: boolean;
   /** Of a standard accelerator whose groups were read. Those of a listener on port 443 come first. */
   readonly endpointGroups?: readonly EndpointGroup[];
@@ -175,6 +187,7 @@ export interface UnmovedResource {
   /** Of a DB instance: the instance that it follows, and its engine. Empty if it has none, or the source does not say. */
   readonly replicationSource?: string;
   readonly engine?: string;
+  readonly hosts?: readonly string[];
 }
 export interface Zone {
   readonly id: string;
@@ -290,17 +303,25 @@ export function mergeInventories(fromAws: Inventory, fromState: Inventory): Inve
     buckets: merge(fromAws.buckets, fromState.buckets, (bucket) => bucket.name),
     stores: merge(fromAws.stores, fromState.stores, (each) => `${each.kind} ${getStoreName(each)}`),
     caches: merge(fromAws.caches, fromState.caches, (each) => each.globalDatastore),
-    edges: fromState.edges ?? [],
-    databaseHosts: fromState.databaseHosts ?? [],
+    edges: mergeEdges(fromAws.edges ?? [], fromState.edges ?? []),
+    databaseHosts: [...(fromAws.databaseHosts ?? []), ...(fromState.databaseHosts ?? [])],
     unmovedResources: fromState.unmovedResources ?? [],
     notes: [...fromAws.notes, ...fromState.notes, ...(isOtherAccount ? [otherAccountNote] : [])],
   };
+}
+
+/** The state fills in what the account did not show, such as the groups of an accelerator. */
+function mergeEdges(fromAws: readonly EdgeService[], fromState: readonly EdgeService[]): readonly EdgeService[] {
+  const byHost = new Map(fromState.map((edge) => [edge.host, edge]));
+  for (const edge of fromAws) byHost.set(edge.host, { ...byHost.get(edge.host), ...edge });
+  return [...byHost.values()];
 }
 
 function mergeRegions(account: RegionInventory, terraform: RegionInventory, merge: MergeListings): RegionInventory {
   const identity = (name: string): string => name;
   return {
     region: account.region,
+    eksClusters: account.eksClusters,
     databaseClusters: merge(account.databaseClusters, terraform.databaseClusters, (cluster) => cluster.id),
     services: merge(account.services, terraform.services, (service) => `${service.cluster}/${service.name}`),
     scalingTargets: merge(
@@ -323,7 +344,7 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
     gatewayDomains: merge(account.gatewayDomains, terraform.gatewayDomains, (gateway) => gateway.host),
     unmovedResources: {
       ...merge(account.unmovedResources, terraform.unmovedResources, (each) => `${each.kind} ${each.name}`),
-      // The account lists only database instances here, so a queue that only the state has is no gap in that list.
+      // This says whether all database instances were listed, so a queue that only the state has is no gap.
       isComplete: account.unmovedResources.isComplete,
     },
     tableNames: merge(account.tableNames, terraform.tableNames, identity),

@@ -5,7 +5,6 @@ import {
   paginateDescribeRules,
   type Rule,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import { createCliClientConfig } from '../aws-account.ts';
 import { findBalancersForGroups, findHttpOnlyPort } from './balancers.ts';
 import type { AliasOrCname, LoadBalancer, RegionInventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
@@ -16,7 +15,7 @@ export async function readListeners(
   region: string,
   reader: AccountReader,
 ): Promise<readonly Listener[]> {
-  const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(region));
+  const elb = reader.getClient(ElasticLoadBalancingV2Client, region);
   const { items } = await reader.list(region, 'elasticloadbalancing:DescribeListeners', () =>
     readAllPages(
       paginateDescribeListeners({ client: elb }, { LoadBalancerArn: balancerArn }),
@@ -64,16 +63,18 @@ export async function addListenerHostsAndPorts(
   return { ...inventory, targetGroups: { ...inventory.targetGroups, items } };
 }
 
-/** Returns the region with the ports of its load balancers without TLS. It reads only those that a record leads to. */
+/** Returns the region with the ports of its load balancers without TLS. It reads only those whose host name or ARN is in `targets`. */
 export async function addHttpOnlyPorts(
   inventory: RegionInventory,
-  records: readonly AliasOrCname[],
+  targets: ReadonlySet<string>,
   reader: AccountReader,
 ): Promise<RegionInventory> {
-  const targets = new Set(records.map(({ target }) => target));
   const items: LoadBalancer[] = [];
   for (const balancer of inventory.loadBalancers.items) {
-    const listeners = targets.has(balancer.host) ? await readListeners(balancer.arn, inventory.region, reader) : [];
+    const listeners =
+      targets.has(balancer.host) || targets.has(balancer.arn)
+        ? await readListeners(balancer.arn, inventory.region, reader)
+        : [];
     const httpOnlyPort = findHttpOnlyPort(
       listeners.map(({ Protocol = '', Port = 0 }) => ({ protocol: Protocol, port: Port })),
     );
@@ -83,7 +84,7 @@ export async function addHttpOnlyPorts(
 }
 
 async function readRules(ListenerArn: string, region: string, reader: AccountReader): Promise<readonly Rule[]> {
-  const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(region));
+  const elb = reader.getClient(ElasticLoadBalancingV2Client, region);
   const { items } = await reader.list(region, 'elasticloadbalancing:DescribeRules', () =>
     readAllPages(paginateDescribeRules({ client: elb }, { ListenerArn }), (page) => page.Rules),
   );

@@ -1,8 +1,6 @@
 import type { Side } from '../../core/base/side.ts';
 import type { SearchResult } from './search-result.ts';
 
-export type Counterpart<T> = SearchResult<T> & { readonly isPairedByBalancer?: true };
-
 interface PairingOptions<T> {
   readonly getName: (resource: T) => string;
   /** Returns the resources of this kind behind the application's load balancer. */
@@ -17,7 +15,7 @@ export function pairByBalancer<T>(
   resource: T,
   byName: SearchResult<T>,
   { getName, listBehind }: PairingOptions<T>,
-): Counterpart<T> {
+): SearchResult<T> {
   if (byName.kind !== 'not seen') return byName;
   const findOnly = (side: Side): T | undefined => {
     const [first, ...others] = new Set(listBehind(side));
@@ -25,5 +23,5 @@ export function pairByBalancer<T>(
   };
   const value = findOnly('standby');
   const isPair = value !== undefined && findOnly('home') === resource && byName.candidates.includes(getName(value));
-  return isPair ? { kind: 'known', value, isPairedByBalancer: true } : byName;
+  return isPair ? { kind: 'known', value, guess: "the only one behind the standby's load balancer" } : byName;
 }

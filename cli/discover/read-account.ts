@@ -26,14 +26,15 @@ import {
   type Zone,
 } from './inventory.ts';
 import { addHttpOnlyPorts, addListenerHostsAndPorts } from './listeners.ts';
+import { readEdges } from './read-edges.ts';
 import { readRegion } from './read-region.ts';
 import { readStores } from './read-stores.ts';
-import { type AccountReader, readAllPages } from './reader.ts';
+import { type AccountReader, paginate, readAllPages, requireMember } from './reader.ts';
 import { addPairedScheduleRoles } from './schedules.ts';
 import { toCompleteListing, toPartialListing } from './search-result.ts';
 
 const NOT_SEARCHED_NOTE =
-  'the account was not searched for what CloudFront, Global Accelerator and API Gateway lead to, for rules of custom event buses, or for other stores and services, such as EFS, OpenSearch, MSK, SQS and EKS: only Terraform state (--tfstate) shows them';
+  'the account was not searched for what API Gateway leads to, for rules of custom event buses, or for other stores and services, such as EFS, OpenSearch, MSK and SQS: only Terraform state (--tfstate) shows them';
 
 /** Reads both regions and what is global. Never fails: what could not be read is in `reader.failedReads`. */
 export async function readAccount(
@@ -42,17 +43,19 @@ export async function readAccount(
   reader: AccountReader,
 ): Promise<Inventory> {
   const route53 = new Route53Client(createCliClientConfig(standby));
-  const [homeInventory, standbyInventory, globalClusters, zones, healthChecks, buckets, caches] = await Promise.all([
-    readRegion(home, reader),
-    readRegion(standby, reader),
-    reader.list(standby, 'rds:DescribeGlobalClusters', () =>
-      readGlobalClusters(new RDSClient(createCliClientConfig(standby)), [home, standby]),
-    ),
-    reader.list('global', 'route53:ListHostedZones', () => readHostedZones(route53)),
-    reader.list('global', 'route53:ListHealthChecks', () => readHealthChecks(route53)),
-    reader.list('global', 's3:ListAllMyBuckets', () => readBuckets(new S3Client(createCliClientConfig(standby)))),
-    readGlobalDatastores({ home, standby }, reader),
-  ]);
+  const [homeInventory, standbyInventory, globalClusters, zones, healthChecks, buckets, caches, edges] =
+    await Promise.all([
+      readRegion(home, reader),
+      readRegion(standby, reader),
+      reader.list(standby, 'rds:DescribeGlobalClusters', () =>
+        readGlobalClusters(new RDSClient(createCliClientConfig(standby)), [home, standby]),
+      ),
+      reader.list('global', 'route53:ListHostedZones', () => readHostedZones(route53)),
+      reader.list('global', 'route53:ListHealthChecks', () => readHealthChecks(route53)),
+      reader.list('global', 's3:ListAllMyBuckets', () => readBuckets(new S3Client(createCliClientConfig(standby)))),
+      readGlobalDatastores({ home, standby }, reader),
+      readEdges(reader),
+    ]);
   const [homeWithRoles, standbyWithRoles] = await addPairedScheduleRoles(homeInventory, standbyInventory, reader);
   const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
   const records: AliasOrCname[] = [];
@@ -72,10 +75,14 @@ export async function readAccount(
   }
   const privateZoneIds = new Set(zones.items.filter(({ isPrivate }) => isPrivate).map(({ id }) => id));
   const publicRecords = records.filter(({ zoneId }) => !privateZoneIds.has(zoneId));
+  const usersTargets = new Set([
+    ...publicRecords.map(({ target }) => target),
+    ...edges.flatMap(({ endpointGroups = [] }) => endpointGroups.flatMap(({ endpointIds }) => endpointIds)),
+  ]);
   return {
     account,
     home: await addListenerHostsAndPorts(
-      await addCertificateNames(await addHttpOnlyPorts(homeWithRoles, publicRecords, reader), publicRecords, reader),
+      await addCertificateNames(await addHttpOnlyPorts(homeWithRoles, usersTargets, reader), publicRecords, reader),
       publicRecords,
       reader,
     ),
@@ -89,15 +96,18 @@ export async function readAccount(
     buckets,
     stores,
     caches,
+    edges,
+    databaseHosts: [homeInventory, standbyInventory].flatMap(({ databaseClusters, unmovedResources }) =>
+      [...databaseClusters.items, ...unmovedResources.items].flatMap(({ hosts = [] }) => hosts),
+    ),
     notes: [NOT_SEARCHED_NOTE],
   };
 }
 
 /** Those with a member in one of the regions: every region answers for all of the account (RDS API reference). */
 async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): Promise<readonly GlobalCluster[]> {
-  const globalClusters = await readAllPages(
-    paginateDescribeGlobalClusters({ client: rds }, {}),
-    (page) => page.GlobalClusters,
+  const globalClusters = await readAllPages(paginateDescribeGlobalClusters({ client: rds }, {}), (page) =>
+    requireMember(page.GlobalClusters),
   );
   const isInRegionPair = (arn: string | undefined): boolean => regions.includes(arn?.split(':')[3] ?? '');
   const clustersInPair = globalClusters.filter(({ GlobalClusterMembers = [] }) =>
@@ -113,7 +123,9 @@ async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): P
 }
 
 async function readHostedZones(route53: Route53Client): Promise<readonly Zone[]> {
-  const zones = await readAllPages(paginateListHostedZones({ client: route53 }, {}), (page) => page.HostedZones);
+  const zones = await readAllPages(paginateListHostedZones({ client: route53 }, {}), (page) =>
+    requireMember(page.HostedZones),
+  );
   return zones.map((zone) => ({
     id: (zone.Id ?? '').replace('/hostedzone/', ''),
     name: normalizeHostName(zone.Name ?? ''),
@@ -121,25 +133,21 @@ async function readHostedZones(route53: Route53Client): Promise<readonly Zone[]>
   }));
 }
 
-async function readRecordSets(route53: Route53Client, zone: Zone): Promise<readonly ResourceRecordSet[]> {
-  const recordSets: ResourceRecordSet[] = [];
-  let pageStart: Partial<ListResourceRecordSetsCommandInput> | undefined = {};
-  while (pageStart !== undefined) {
-    const page: ListResourceRecordSetsCommandOutput = await route53.send(
-      new ListResourceRecordSetsCommand({ HostedZoneId: zone.id, ...pageStart }),
-    );
-    recordSets.push(...(page.ResourceRecordSets ?? []));
-    const { NextRecordName, NextRecordType, NextRecordIdentifier } = page;
-    pageStart =
-      page.IsTruncated !== true || NextRecordName === undefined
-        ? undefined
-        : {
-            StartRecordName: NextRecordName,
-            ...(NextRecordType === undefined ? {} : { StartRecordType: NextRecordType }),
-            ...(NextRecordIdentifier === undefined ? {} : { StartRecordIdentifier: NextRecordIdentifier }),
-          };
-  }
-  return recordSets;
+function readRecordSets(route53: Route53Client, zone: Zone): Promise<readonly ResourceRecordSet[]> {
+  const pages = paginate<ListResourceRecordSetsCommandOutput, Partial<ListResourceRecordSetsCommandInput>>(
+    (start) => route53.send(new ListResourceRecordSetsCommand({ HostedZoneId: zone.id, ...start })),
+    (page) =>
+      page.IsTruncated && page.NextRecordName
+        ? {
+            StartRecordName: page.NextRecordName,
+            StartRecordType: page.NextRecordType,
+            StartRecordIdentifier: page.NextRecordIdentifier,
+          }
+        : undefined,
+  );
+  return readAllPages(pages, (page) =>
+    requireMember(page.ResourceRecordSets).map((set) => ({ ...set, Name: requireMember(set.Name) })),
+  );
 }
 
 function toAliasesAndCnames(recordSets: readonly ResourceRecordSet[], zone: Zone): readonly AliasOrCname[] {
@@ -162,9 +170,8 @@ function toAliasesAndCnames(recordSets: readonly ResourceRecordSet[], zone: Zone
 }
 
 async function readHealthChecks(route53: Route53Client): Promise<readonly HealthCheck[]> {
-  const healthChecks = await readAllPages(
-    paginateListHealthChecks({ client: route53 }, {}),
-    (page) => page.HealthChecks,
+  const healthChecks = await readAllPages(paginateListHealthChecks({ client: route53 }, {}), (page) =>
+    requireMember(page.HealthChecks),
   );
   return healthChecks.map(({ Id = '', HealthCheckConfig: config }) => ({
     id: Id,

@@ -26,7 +26,7 @@ import { SchedulerClient } from '@aws-sdk/client-scheduler';
 import { paginateListSecrets, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { listServiceTargetGroups } from '../../core/aws/target-groups.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { getLastArnSegment } from './attributes.ts';
+import { dedupeNonEmpty, getLastArnSegment } from './attributes.ts';
 import {
   type DatabaseCluster,
   type EcsService,
@@ -40,8 +40,9 @@ import {
   type TargetGroup,
   type UnmovedResource,
 } from './inventory.ts';
+import { addKubernetesOwners, readEksClusters } from './read-eks.ts';
 import { readTriggers } from './read-triggers.ts';
-import { type AccountReader, readAllPages } from './reader.ts';
+import { type AccountReader, readAllPages, requireMember, splitIntoBatches } from './reader.ts';
 import { readSchedules } from './schedules.ts';
 import { type Listing, toPartialListing } from './search-result.ts';
 
@@ -54,6 +55,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   const standaloneInstances = readListing('rds:DescribeDBInstances', () =>
     readStandaloneDbInstances(new RDSClient(config)),
   );
+  const pendingEksClusters = readEksClusters(region, reader);
   const scheduledActions = readScheduledScaling(region, reader);
   const [clusters, services, scalingTargets, scalingGroups, targetGroups, loadBalancers, tables, secrets] =
     await Promise.all([
@@ -72,6 +74,8 @@ export async function readRegion(region: string, reader: AccountReader): Promise
       readListing('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(config))),
       readListing('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(config))),
     ]);
+  const [instances, eksClusters] = await Promise.all([standaloneInstances, pendingEksClusters]);
+  const mayHaveEks = eksClusters.items.length > 0 || !eksClusters.isComplete;
   const listings = {
     region,
     databaseClusters: clusters,
@@ -79,7 +83,8 @@ export async function readRegion(region: string, reader: AccountReader): Promise
     scalingTargets,
     scalingGroups,
     targetGroups,
-    loadBalancers,
+    loadBalancers: mayHaveEks ? await addKubernetesOwners(loadBalancers, region, reader) : loadBalancers,
+    eksClusters,
     tableNames: tables,
     secretNames: secrets,
   };
@@ -88,32 +93,44 @@ export async function readRegion(region: string, reader: AccountReader): Promise
     scheduledActions: await scheduledActions,
     schedules: await schedules,
     triggers: await triggers,
-    unmovedResources: await standaloneInstances,
+    unmovedResources: {
+      ...instances,
+      items: [...instances.items, ...eksClusters.items.map((name) => ({ kind: 'aws_eks_cluster' as const, name }))],
+    },
     gatewayDomains: toPartialListing([]),
   };
 }
 
+const toHostNames = (hosts: readonly (string | undefined)[]): readonly string[] =>
+  dedupeNonEmpty(hosts.map((host) => normalizeHostName(host ?? '')));
+
 /** Returns the database instances that are in no cluster, such as read replicas. */
 async function readStandaloneDbInstances(rds: RDSClient): Promise<readonly UnmovedResource[]> {
-  const instances = await readAllPages(paginateDescribeDBInstances({ client: rds }, {}), (page) => page.DBInstances);
+  const instances = await readAllPages(paginateDescribeDBInstances({ client: rds }, {}), (page) =>
+    requireMember(page.DBInstances),
+  );
   return instances
     .filter((each) => each.DBClusterIdentifier === undefined)
     .map((each) => ({
       kind: 'aws_db_instance',
       name: each.DBInstanceIdentifier ?? '',
+      hosts: toHostNames([each.Endpoint?.Address]),
       replicationSource: each.ReadReplicaSourceDBInstanceIdentifier ?? '',
       engine: each.Engine ?? '',
     }));
 }
 
 async function readDatabaseClusters(rds: RDSClient): Promise<readonly DatabaseCluster[]> {
-  const clusters = await readAllPages(paginateDescribeDBClusters({ client: rds }, {}), (page) => page.DBClusters);
+  const clusters = await readAllPages(paginateDescribeDBClusters({ client: rds }, {}), (page) =>
+    requireMember(page.DBClusters),
+  );
   return clusters.map((each) => ({
     id: normalizeRdsId(each.DBClusterIdentifier),
     arn: each.DBClusterArn ?? '',
     engine: each.Engine ?? '',
     version: each.EngineVersion ?? '',
     globalCluster: normalizeRdsId(each.GlobalClusterIdentifier) || undefined,
+    hosts: toHostNames([each.Endpoint, each.ReaderEndpoint]),
     instanceIds: (each.DBClusterMembers ?? []).flatMap(({ DBInstanceIdentifier: id }) => id ?? []),
   }));
 }
@@ -123,34 +140,40 @@ const MAX_SERVICES_PER_CALL = 10;
 
 async function readEcsServices(ecs: ECSClient, region: string, reader: AccountReader): Promise<Listing<EcsService>> {
   const clusters = await reader.list(region, 'ecs:ListClusters', () =>
-    readAllPages(paginateListClusters({ client: ecs }, {}), (page) => page.clusterArns),
+    readAllPages(paginateListClusters({ client: ecs }, {}), (page) => requireMember(page.clusterArns)),
   );
   const ecsServices: EcsService[] = [];
   let isComplete = clusters.isComplete;
   for (const cluster of clusters.items) {
     const arns = await reader.list(region, 'ecs:ListServices', () =>
-      readAllPages(paginateListServices({ client: ecs }, { cluster }), (page) => page.serviceArns),
+      readAllPages(paginateListServices({ client: ecs }, { cluster, maxResults: 100 }), (page) =>
+        requireMember(page.serviceArns),
+      ),
     );
     isComplete &&= arns.isComplete;
-    for (let start = 0; start < arns.items.length; start += MAX_SERVICES_PER_CALL) {
-      const batch = arns.items.slice(start, start + MAX_SERVICES_PER_CALL);
-      const describedServices = await reader.list(region, 'ecs:DescribeServices', async () => {
-        const { services: list = [] } = await ecs.send(new DescribeServicesCommand({ cluster, services: batch }));
-        return list.filter((service) => service.status === 'ACTIVE');
-      });
-      isComplete &&= describedServices.isComplete;
-      ecsServices.push(
-        ...describedServices.items.map((item) => ({
-          cluster: getLastArnSegment(item.clusterArn ?? cluster),
-          name: item.serviceName ?? '',
-          desired: item.desiredCount ?? 0,
-          isDaemon: item.schedulingStrategy === 'DAEMON',
-          ...getTargetGroupFields(item),
-        })),
-      );
+    for (const batch of splitIntoBatches(arns.items, MAX_SERVICES_PER_CALL)) {
+      const described = await reader.list(region, 'ecs:DescribeServices', () => describeServices(ecs, cluster, batch));
+      isComplete &&= described.isComplete;
+      ecsServices.push(...described.items);
     }
   }
   return { items: ecsServices, isComplete };
+}
+
+async function describeServices(ecs: ECSClient, cluster: string, arns: string[]): Promise<readonly EcsService[]> {
+  const { services = [], failures = [] } = await ecs.send(new DescribeServicesCommand({ cluster, services: arns }));
+  const deletedCount = failures.filter(({ reason }) => reason === 'MISSING').length;
+  if (services.length + deletedCount < arns.length)
+    throw new Error(`the answer has ${services.length} of ${arns.length} services`);
+  return services
+    .filter(({ status }) => requireMember(status) === 'ACTIVE')
+    .map((service) => ({
+      cluster: getLastArnSegment(service.clusterArn ?? cluster),
+      name: service.serviceName ?? '',
+      desired: service.desiredCount ?? 0,
+      isDaemon: service.schedulingStrategy === 'DAEMON',
+      ...getTargetGroupFields(service),
+    }));
 }
 
 function getTargetGroupFields(service: Service) {
@@ -164,7 +187,7 @@ function getTargetGroupFields(service: Service) {
 async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promise<readonly ScalingTarget[]> {
   const scalableTargets = await readAllPages(
     paginateDescribeScalableTargets({ client: scaling }, { ServiceNamespace: 'ecs' }),
-    (page) => page.ScalableTargets,
+    (page) => requireMember(page.ScalableTargets),
   );
   return scalableTargets
     .filter((target) => target.ScalableDimension === 'ecs:service:DesiredCount')
@@ -189,35 +212,29 @@ async function readScheduledScaling(region: string, reader: AccountReader): Prom
   const autoScaling = new AutoScalingClient(createCliClientConfig(region));
   const [serviceActions, groupActions] = await Promise.all([
     reader.list(region, 'application-autoscaling:DescribeScheduledActions', () =>
-      readAllPages(
-        paginateDescribeScheduledActions({ client: appAutoScaling }, { ServiceNamespace: 'ecs' }),
-        (page) => page.ScheduledActions,
+      readAllPages(paginateDescribeScheduledActions({ client: appAutoScaling }, { ServiceNamespace: 'ecs' }), (page) =>
+        page.ScheduledActions?.map((item) => ({
+          name: item.ScheduledActionName ?? '',
+          targetName: (item.ResourceId ?? '').replace(/^service\//, ''),
+        })),
       ),
     ),
     reader.list(region, 'autoscaling:DescribeScheduledActions', () =>
-      readAllPages(
-        paginateDescribeGroupActions({ client: autoScaling }, {}),
-        (page) => page.ScheduledUpdateGroupActions,
+      readAllPages(paginateDescribeGroupActions({ client: autoScaling }, {}), (page) =>
+        page.ScheduledUpdateGroupActions?.map((item) => ({
+          name: item.ScheduledActionName ?? '',
+          targetName: item.AutoScalingGroupName ?? '',
+        })),
       ),
     ),
   ]);
-  const items = [
-    ...serviceActions.items.map((item) => ({
-      name: item.ScheduledActionName ?? '',
-      targetName: (item.ResourceId ?? '').replace(/^service\//, ''),
-    })),
-    ...groupActions.items.map((item) => ({
-      name: item.ScheduledActionName ?? '',
-      targetName: item.AutoScalingGroupName ?? '',
-    })),
-  ];
+  const items = [...serviceActions.items, ...groupActions.items];
   return { items, isComplete: serviceActions.isComplete && groupActions.isComplete };
 }
 
 async function readScalingGroups(autoScaling: AutoScalingClient): Promise<readonly ScalingGroup[]> {
-  const scalingGroups = await readAllPages(
-    paginateDescribeAutoScalingGroups({ client: autoScaling }, {}),
-    (page) => page.AutoScalingGroups,
+  const scalingGroups = await readAllPages(paginateDescribeAutoScalingGroups({ client: autoScaling }, {}), (page) =>
+    requireMember(page.AutoScalingGroups),
   );
   return scalingGroups.map((group) => ({
     name: group.AutoScalingGroupName ?? '',
@@ -230,22 +247,21 @@ async function readScalingGroups(autoScaling: AutoScalingClient): Promise<readon
 }
 
 async function readTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<readonly TargetGroup[]> {
-  const targetGroups = await readAllPages(
-    paginateDescribeTargetGroups({ client: elb }, {}),
-    (page) => page.TargetGroups,
+  const targetGroups = await readAllPages(paginateDescribeTargetGroups({ client: elb }, {}), (page) =>
+    requireMember(page.TargetGroups),
   );
   return targetGroups.map((group) => ({
     arn: group.TargetGroupArn ?? '',
     name: group.TargetGroupName ?? '',
+    isLambda: group.TargetType === 'lambda',
     healthPath: group.HealthCheckPath,
     loadBalancerArns: group.LoadBalancerArns ?? [],
   }));
 }
 
 async function readLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<readonly LoadBalancer[]> {
-  const balancers = await readAllPages(
-    paginateDescribeLoadBalancers({ client: elb }, {}),
-    (page) => page.LoadBalancers,
+  const balancers = await readAllPages(paginateDescribeLoadBalancers({ client: elb }, {}), (page) =>
+    requireMember(page.LoadBalancers),
   );
   return balancers.map((balancer) => ({
     arn: balancer.LoadBalancerArn ?? '',

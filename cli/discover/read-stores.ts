@@ -2,9 +2,8 @@ import { DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { GetBucketReplicationCommand, S3Client } from '@aws-sdk/client-s3';
 import type { StoreConfig } from '../../core/base/config/data.ts';
 import { toCallFailure } from '../../lambdas/base/errors.ts';
-import { createCliClientConfig } from '../aws-account.ts';
 import type { Inventory } from './inventory.ts';
-import type { AccountReader } from './reader.ts';
+import { type AccountReader, splitIntoBatches } from './reader.ts';
 import type { Listing } from './search-result.ts';
 import { pairBuckets } from './terraform-stores.ts';
 
@@ -16,21 +15,24 @@ export async function readStores(
   { home, standby, buckets }: Pick<Inventory, 'home' | 'standby' | 'buckets'>,
   reader: AccountReader,
 ): Promise<Listing<StoreConfig>> {
-  const dynamodb = new DynamoDBClient(createCliClientConfig(home.region));
+  const dynamodb = reader.getClient(DynamoDBClient, home.region);
+  const listings: Listing<unknown>[] = [home.tableNames, standby.tableNames, buckets];
   const commonTables = home.tableNames.items.filter((name) => standby.tableNames.items.includes(name));
   const globalTables = await flatMapInBatches(commonTables, async (name) => {
-    const { items } = await reader.list(home.region, 'dynamodb:DescribeTable', async () => {
+    const replicas = await reader.list(home.region, 'dynamodb:DescribeTable', async () => {
       const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName: name }));
       return (Table?.Replicas ?? []).flatMap((replica) => replica.RegionName ?? []);
     });
-    return items.includes(standby.region) ? [{ kind: 'dynamodb-table' as const, name }] : [];
+    listings.push(replicas);
+    return replicas.items.includes(standby.region) ? [{ kind: 'dynamodb-table' as const, name }] : [];
   });
   const regionByBucket = new Map(buckets.items.map((item) => [item.name, item.region]));
   const regionBuckets = buckets.items.filter(({ region }) => region === home.region || region === standby.region);
   const replications = await flatMapInBatches(regionBuckets, async ({ name: from, region: sourceRegion = '' }) => {
     const destinations = await reader.list(sourceRegion, 's3:GetReplicationConfiguration', () =>
-      readReplicationDestinations(from, sourceRegion),
+      readReplicationDestinations(from, reader.getClient(S3Client, sourceRegion)),
     );
+    listings.push(destinations);
     return destinations.items.map((to) => ({ from, sourceRegion, to }));
   });
   const bucketPairs = pairBuckets(replications, (bucket) => regionByBucket.get(bucket), {
@@ -39,13 +41,12 @@ export async function readStores(
   });
   return {
     items: [...globalTables, ...bucketPairs],
-    isComplete: home.tableNames.isComplete && standby.tableNames.isComplete && buckets.isComplete,
+    isComplete: listings.every(({ isComplete }) => isComplete),
   };
 }
 
-async function readReplicationDestinations(Bucket: string, region: string): Promise<readonly string[]> {
+async function readReplicationDestinations(Bucket: string, s3: S3Client): Promise<readonly string[]> {
   try {
-    const s3 = new S3Client(createCliClientConfig(region));
     const { ReplicationConfiguration } = await s3.send(new GetBucketReplicationCommand({ Bucket }));
     const rules = (ReplicationConfiguration?.Rules ?? []).filter((rule) => rule.Status === 'Enabled');
     return rules.flatMap((rule) => rule.Destination?.Bucket?.replace(/^arn:.*:::/, '') ?? []);
@@ -61,7 +62,7 @@ async function flatMapInBatches<T, Output>(
   read: (item: T) => Promise<readonly Output[]>,
 ): Promise<Output[]> {
   const results: Output[] = [];
-  for (let start = 0; start < items.length; start += MAX_PARALLEL_READS)
-    results.push(...(await Promise.all(items.slice(start, start + MAX_PARALLEL_READS).map(read))).flat());
+  for (const batch of splitIntoBatches(items, MAX_PARALLEL_READS))
+    results.push(...(await Promise.all(batch.map(read))).flat());
   return results;
 }

@@ -17,29 +17,27 @@ export async function readTriggers(region: string, reader: AccountReader): Promi
           (NextToken) => events.send(new ListRulesCommand({ NextToken })),
           (page) => page.NextToken,
         ),
-        (page) => page.Rules,
+        (page) =>
+          page.Rules?.filter((item) => item.ManagedBy === undefined).map((item) => ({
+            kind: 'eventbridge-rule' as const,
+            name: item.Name ?? '',
+            bus: 'default',
+            isEnabled: item.State !== 'DISABLED',
+          })),
       ),
     ),
     reader.list(region, 'lambda:ListEventSourceMappings', () =>
-      readAllPages(paginateListEventSourceMappings({ client: lambda }, {}), (page) => page.EventSourceMappings),
+      readAllPages(paginateListEventSourceMappings({ client: lambda }, {}), (page) =>
+        page.EventSourceMappings?.map((item) => ({
+          kind: 'event-source-mapping' as const,
+          name: getFunctionName(item.FunctionArn ?? ''),
+          source: getEventSourceName(item.EventSourceArn ?? ''),
+          uuid: item.UUID ?? '',
+          isEnabled: !item.State?.startsWith('Disabl'),
+        })),
+      ),
     ),
   ]);
-  const items: readonly Trigger[] = [
-    ...rules.items
-      .filter((item) => item.ManagedBy === undefined)
-      .map((item) => ({
-        kind: 'eventbridge-rule' as const,
-        name: item.Name ?? '',
-        bus: 'default',
-        isEnabled: item.State !== 'DISABLED',
-      })),
-    ...mappings.items.map((item) => ({
-      kind: 'event-source-mapping' as const,
-      name: getFunctionName(item.FunctionArn ?? ''),
-      source: getEventSourceName(item.EventSourceArn ?? ''),
-      uuid: item.UUID ?? '',
-      isEnabled: !item.State?.startsWith('Disabl'),
-    })),
-  ];
+  const items: readonly Trigger[] = [...rules.items, ...mappings.items];
   return { items, isComplete: rules.isComplete && mappings.isComplete };
 }

@@ -1,4 +1,6 @@
-import { describeAwsError } from '../aws-account.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { toCallFailure } from '../../lambdas/base/errors.ts';
+import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { type Listing, toCompleteListing, toPartialListing } from './search-result.ts';
 
 export interface FailedRead {
@@ -9,46 +11,117 @@ export interface FailedRead {
   readonly errorText: string;
 }
 
+/** Below AWS's rates, which the account's other tools share. */
+const LISTINGS_PER_S: Readonly<Record<string, number>> = {
+  route53: 4,
+  elasticloadbalancing: 8,
+  acm: 8,
+  globalaccelerator: 8,
+};
+const DEFAULT_LISTINGS_PER_S = 16;
+/** The listings of this time may begin at once. */
+const BURST_MS = 2_000;
+/** A silent API costs half a minute a call, and a large account needs hundreds of calls. */
+const MAX_FAILURES_IN_A_ROW = 5;
+
 /** Reads what can be read, and remembers what could not: a missing permission must not hide the rest. */
 export class AccountReader {
   readonly failedReads: FailedRead[] = [];
+  readonly #nextTurns_ms = new Map<string, number>();
+  readonly #failuresInARow = new Map<string, number>();
+  readonly #clients = new Map<unknown, Map<string, unknown>>();
 
-  /** Returns the whole list. If `read` fails, it returns an empty, partial one, and adds to `failedReads`. */
+  /** Returns the one client of a service and region, so that calls share their connections. */
+  getClient<Client>(Class: new (config: ReturnType<typeof createCliClientConfig>) => Client, region: string): Client {
+    const byRegion = this.#clients.get(Class) ?? new Map<string, unknown>();
+    this.#clients.set(Class, byRegion);
+    if (!byRegion.has(region)) byRegion.set(region, new Class(createCliClientConfig(region)));
+    return byRegion.get(region) as Client;
+  }
+
+  /** Returns the whole list. If `read` fails or returns a nameless item, it returns a partial one, and adds to `failedReads`. */
   async list<T>(region: string, action: string, read: () => Promise<readonly T[]>): Promise<Listing<T>> {
+    const key = `${action} ${region}`;
+    const countFailures = (): number => this.#failuresInARow.get(key) ?? 0;
+    if (countFailures() >= MAX_FAILURES_IN_A_ROW) return toPartialListing([]);
+    await this.#awaitTurn(action.split(':')[0] ?? action, region);
     try {
-      return toCompleteListing(await read());
+      const items = await read();
+      this.#failuresInARow.delete(key);
+      if (items.every(isIdentified)) return toCompleteListing(items);
+      this.failedReads.push({ action, region, isDenied: false, errorText: 'the answer has an entry without a name' });
+      return toPartialListing(items.filter(isIdentified));
     } catch (error) {
       const { isDenied, text } = describeAwsError(error);
-      this.failedReads.push({ action, region, isDenied, errorText: text });
+      // A refusal is quick, and may concern one resource only.
+      if (toCallFailure(error).kind !== 'refused') this.#failuresInARow.set(key, countFailures() + 1);
+      const isMalformed = error instanceof TypeError || error instanceof SyntaxError;
+      this.failedReads.push({ action, region, isDenied, errorText: isMalformed ? MALFORMED_ANSWER : text });
       return toPartialListing([]);
     }
   }
+
+  async #awaitTurn(service: string, region: string): Promise<void> {
+    const key = `${service} ${region}`;
+    const now_ms = Date.now();
+    const turn_ms = Math.max(this.#nextTurns_ms.get(key) ?? 0, now_ms - BURST_MS);
+    this.#nextTurns_ms.set(key, turn_ms + 1000 / (LISTINGS_PER_S[service] ?? DEFAULT_LISTINGS_PER_S));
+    if (turn_ms > now_ms) await sleep(turn_ms - now_ms);
+  }
 }
+
+const MALFORMED_ANSWER = 'the answer does not have the form that AWS documents';
+const IDENTIFYING_KEYS = ['id', 'arn', 'name', 'host'];
+const isName = (value: unknown): boolean => typeof value === 'string' && value !== '';
+
+const isIdentified = (item: unknown): boolean =>
+  typeof item === 'object' && item !== null
+    ? Object.entries(item).every(([key, value]) => !IDENTIFYING_KEYS.includes(key) || isName(value))
+    : isName(item);
+
+/** Returns a member that AWS sends even if it is empty. Throws if it is missing: that does not show that there is nothing. */
+export function requireMember<T>(member: T | undefined): T {
+  if (member === undefined || member === null) throw new Error(MALFORMED_ANSWER);
+  return member;
+}
+
+export const splitIntoBatches = <T>(items: readonly T[], size: number): T[][] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, index) => items.slice(index * size, (index + 1) * size));
 
 /** A list longer than this is a defect of the service: no account has that many. */
 const MAX_PAGES = 200;
 
-/** Returns the items of all pages. */
-export async function readAllPages<Page, Item>(
+/** The names that AWS's APIs have for a place in a list. */
+const TOKEN_KEY = /^(next|marker$|lastEvaluated|continuationToken$)/i;
+
+/** Returns the items of all pages. Throws if the pages do not end, or end too soon. */
+export async function readAllPages<Page extends object, Item>(
   pages: AsyncIterable<Page>,
   getItems: (page: Page) => readonly Item[] | undefined,
 ): Promise<readonly Item[]> {
-  const items: Item[] = [];
-  let pageCount = 0;
+  const lists: (readonly Item[])[] = [];
+  const tokens = new Set<string>();
+  let isTruncated = false;
   for await (const page of pages) {
-    pageCount += 1;
-    if (pageCount > MAX_PAGES) throw new Error(`more than ${MAX_PAGES} pages`);
-    items.push(...(getItems(page) ?? []));
+    if (lists.length === MAX_PAGES) throw new Error(`more than ${MAX_PAGES} pages`);
+    const token = JSON.stringify(Object.entries(page).filter(([key]) => TOKEN_KEY.test(key)));
+    if (tokens.has(token)) throw new Error('its pages repeat without end');
+    tokens.add(token);
+    const items = getItems(page) ?? [];
+    if (!Array.isArray(items)) throw new Error(MALFORMED_ANSWER);
+    lists.push(items);
+    isTruncated = 'IsTruncated' in page && page.IsTruncated === true;
   }
-  return items;
+  if (isTruncated) throw new Error('the answer is cut off, and names no next page');
+  return lists.flat();
 }
 
 /** Yields the pages of an API that has no paginator in the SDK. */
-export async function* paginate<Page>(
-  readPage: (marker: string | undefined) => Promise<Page>,
-  getNextMarker: (page: Page) => string | undefined,
+export async function* paginate<Page, Marker = string>(
+  readPage: (marker: Marker | undefined) => Promise<Page>,
+  getNextMarker: (page: Page) => Marker | undefined,
 ): AsyncIterable<Page> {
-  let marker: string | undefined;
+  let marker: Marker | undefined;
   do {
     const page = await readPage(marker);
     yield page;

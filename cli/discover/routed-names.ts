@@ -7,6 +7,7 @@ import {
   findEndOfRegionalTarget,
   findRecordSetsByExactName,
   findSingleRegionChainEnd,
+  isUnlistedBalancer,
   listNamesLeadingTo,
   listRegionalNames,
   parseApiGatewayRegion,
@@ -54,11 +55,16 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
   const [standbySet] = listSetsLeadingTo('standby');
   const mainSet = homeSet ?? standbySet;
   if (mainSet === undefined || listRegionalNames(inventory).has(mainSet.name)) return undefined;
+  if (standbySet === undefined && isUnlistedBalancer(inventory, mainSet.target)) return undefined;
   const home =
     homeSet === undefined
       ? findCounterpartTarget(mainSet, 'home', inventory)
       : toKnownResult(resolveDnsTarget(homeSet, inventory));
-  if (home.kind !== 'known' || (homeSet === undefined && records.some((record) => record.setIdentifier !== undefined)))
+  if (
+    home.kind !== 'known' ||
+    home.guess !== undefined ||
+    (homeSet === undefined && records.some((record) => record.setIdentifier !== undefined))
+  )
     return undefined;
   const strategyDraft =
     homeSet === undefined
@@ -165,5 +171,5 @@ function findCounterpartTarget(
     .find((record) => set.ttl_s !== undefined || (record.zoneId === set.zoneId && record.ttl_s === undefined));
   return regionalRecord === undefined
     ? counterpart
-    : toKnownResult({ target: regionalRecord.name, zoneId: regionalRecord.zoneId });
+    : { ...counterpart, value: { target: regionalRecord.name, zoneId: regionalRecord.zoneId } };
 }

@@ -65,9 +65,9 @@ async function addScheduleRoles(
       if (!schedulesToRead.includes(item)) return item;
       const { items } = await reader.list(inventory.region, 'scheduler:GetSchedule', async () => {
         const command = new GetScheduleCommand({ Name: item.name, GroupName: item.group });
-        return [parseRoleName((await scheduler.send(command)).Target?.RoleArn)];
+        return [{ roleName: parseRoleName((await scheduler.send(command)).Target?.RoleArn) }];
       });
-      return { ...item, roleName: items[0] };
+      return { ...item, roleName: items[0]?.roleName };
     }),
   );
   return { ...inventory, schedules: { ...inventory.schedules, items: schedules } };

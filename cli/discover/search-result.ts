@@ -9,7 +9,8 @@ export interface Listing<T> {
  * `absent`, because it reads a complete list.
  */
 export type SearchResult<T> =
-  | { readonly kind: 'known'; readonly value: T }
+  /** `guess` says on what weak evidence the value rests. The draft marks it CHECK. */
+  | { readonly kind: 'known'; readonly value: T; readonly guess?: string }
   | { readonly kind: 'not seen'; readonly candidates: readonly string[] }
   | { readonly kind: 'absent' };
 

@@ -7,6 +7,7 @@ import {
   sortTargetGroupsPublicFirst,
 } from './balancers.ts';
 import { findBalancerBehind } from './chains.ts';
+import type { Compute } from './compute.ts';
 import { type DiscoveredApp, findAppsNamedIn } from './discovered-app.ts';
 import type {
   EcsService,
@@ -18,7 +19,8 @@ import type {
 } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { claimUniqueName, searchCounterpart, toConfigKey, toNameStem } from './names.ts';
-import { type Counterpart, pairByBalancer } from './pair-by-balancer.ts';
+import { pairByBalancer } from './pair-by-balancer.ts';
+import { pairBySuffix } from './pair-by-suffix.ts';
 import { type Listing, type SearchResult, toKnownResult, toNotSeenResult, toSearchResult } from './search-result.ts';
 
 export interface Capacity {
@@ -30,7 +32,7 @@ export interface Capacity {
 }
 interface ResourcePair<T> {
   readonly home: T;
-  readonly standby: Counterpart<T>;
+  readonly standby: SearchResult<T>;
 }
 /** Capacity is taken from where the service runs now, which need not be home. */
 interface Capacities {
@@ -53,7 +55,7 @@ export interface ServicesDraft {
 /** The application's ECS services and, behind its load balancer, EC2 groups, each with its counterpart in the standby. */
 export function draftServices(
   app: DiscoveredApp,
-  ecsServices: readonly EcsService[],
+  { ecsServices, scalingGroups, isComplete }: Compute,
   inventory: Inventory,
 ): ServicesDraft {
   const { home, standby } = inventory;
@@ -69,7 +71,7 @@ export function draftServices(
   const groupArns = { home: app.targetGroupArns, standby: standbyGroupArns };
   const toResourcePair = <T extends EcsService | ScalingGroup>(
     resource: T,
-    counterpart: Counterpart<T>,
+    counterpart: SearchResult<T>,
   ): ResourcePair<T> => ({
     home: withPublicTargetGroupFirst(resource, home, app.targetGroupArns),
     standby:
@@ -101,12 +103,13 @@ export function draftServices(
       },
     ];
   });
-  const groups = listAppScalingGroups(app, home).flatMap((group): ServiceDraft[] => {
+  const groups = scalingGroups.flatMap((group): ServiceDraft[] => {
     const byName = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
-    const counterpart = pairByBalancer(group, byName, {
+    const byBalancer = pairByBalancer(group, byName, {
       getName,
       listBehind: (side) => findScalingGroupsBehind(inventory[side].scalingGroups.items, groupArns[side]),
     });
+    const counterpart = pairBySuffix(group, byBalancer, [home.scalingGroups, standby.scalingGroups], getName);
     if (!keepOrNoteHomeOnly(`the Auto Scaling group ${group.name}`, counterpart)) return [];
     notes.push(...listScalingGroupNotes(group, home));
     if (counterpart.kind === 'known') notes.push(...listScalingGroupNotes(counterpart.value, standby));
@@ -119,10 +122,8 @@ export function draftServices(
       },
     ];
   });
-  // Target groups tie services to the application: without all of them some may be missing.
-  const listings = [home.services, home.scalingGroups, home.targetGroups, home.loadBalancers];
   return {
-    services: { items: [...services, ...groups], isComplete: listings.every((each) => each.isComplete) },
+    services: { items: [...services, ...groups], isComplete },
     notes,
   };
 }
@@ -272,7 +273,3 @@ export function claimServices(
 
 const isRunningInCluster = (cluster: string, app: DiscoveredApp, { services }: RegionInventory): boolean =>
   findServicesBehind(services.items, app.targetGroupArns).some((service) => service.cluster === cluster);
-
-/** EC2 groups are known by their target groups alone: nothing else ties them to an application. */
-const listAppScalingGroups = ({ targetGroupArns }: DiscoveredApp, home: RegionInventory): readonly ScalingGroup[] =>
-  findScalingGroupsBehind(home.scalingGroups.items, targetGroupArns);

@@ -2,6 +2,7 @@ import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../core
 import type { RegionPair } from '../usage.ts';
 import { REPLICA_NAME_SUFFIX } from './database.ts';
 import type { ApplicationDraft, WorkerDraft } from './draft.ts';
+import { renderEksService } from './eks.ts';
 import type { SearchResult } from './search-result.ts';
 import type { Capacity, ServiceDraft } from './services.ts';
 import { canServeBoth, renderSharedCapacities } from './write-both-regions.ts';
@@ -31,12 +32,14 @@ export function renderApplicationAccount({ services }: ApplicationDraft, musterA
 }
 
 export function renderServices(draft: ApplicationDraft, pair: RegionPair): string[] {
-  const { services, unclaimedServices } = draft;
-  if (services.items.length > 0) {
-    const partialNote = services.isComplete ? '' : ' # CHECK: those that were seen; there may be more';
+  const { services, unclaimedServices, eks } = draft;
+  if (services.items.length > 0 || eks !== undefined) {
+    const partialNote =
+      services.isComplete || eks !== undefined ? '' : ' # CHECK: those that were seen; there may be more';
     return [
-      `    services:${partialNote}`,
+      `    services:${draft.areServicesGuessed ? ' # CHECK: no target group leads to them, but no other application was found' : partialNote}`,
       ...services.items.flatMap((item) => renderService(item, pair, canServeBoth(draft))),
+      ...(eks === undefined ? [] : renderEksService(eks, pair)),
     ];
   }
   if (services.isComplete && unclaimedServices.length === 0)
@@ -66,9 +69,6 @@ function renderService(service: ServiceDraft, pair: RegionPair, servesBoth: bool
         : `group: ${toYamlScalar(location.name)}`;
     return `{ ${identifiers}${groupField} }${groupNote}`;
   };
-  const pairingNote = service.resources.standby.isPairedByBalancer
-    ? " # CHECK: the only one behind the standby's load balancer"
-    : '';
   const placeholder = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
   const standby: SearchResult<ServiceDraft['resources']['home']> = service.resources.standby;
   return [
@@ -78,7 +78,7 @@ function renderService(service: ServiceDraft, pair: RegionPair, servesBoth: bool
     renderSearchResult('standby', standby, {
       hint: `${placeholder}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
       indent: 8,
-      formatValue: (location) => `${formatLocation(location)}${pairingNote}`,
+      formatValue: formatLocation,
     }),
     ...((servesBoth ? renderSharedCapacities(service) : undefined) ?? renderCapacities(service, pair)),
   ];

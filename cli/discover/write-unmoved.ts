@@ -1,6 +1,6 @@
 import { getStoreName } from '../../core/base/config/data-rules.ts';
-import { findBalancersForGroups } from './balancers.ts';
-import { findSingleRegionChainEnd, listRegionalNames } from './chains.ts';
+import { findBalancersForGroups, getQualifiedServiceName } from './balancers.ts';
+import { findSingleRegionChainEnd, isUnlistedBalancer, listPublicRecords, listRegionalNames } from './chains.ts';
 import { listDataNameNotes } from './data-names.ts';
 import { formatDatabaseName, listUsableDatabases } from './database.ts';
 import type { ApplicationDraft } from './draft.ts';
@@ -27,7 +27,17 @@ export function listUnmovedAndUnclaimedNotes(
       .map((result) => result.kind === 'known' && result.value.target),
   );
   const regionalNames = [...listRegionalNames(inventory)].filter((name) => !targets.has(name));
+  const strayNames = listPublicRecords(inventory)
+    .filter(
+      ({ name, target }) => isUnlistedBalancer(inventory, target) && !movedNames.includes(name) && !targets.has(name),
+    )
+    .map(({ name }) => name);
   return [
+    ...(strayNames.length === 0
+      ? []
+      : [
+          `no application is drafted for ${formatNameList([...new Set(strayNames)])}: the load balancer is deleted, a Classic one, or in another account. For another account, add its Terraform state with --tfstate`,
+        ]),
     ...(regionalNames.length === 0
       ? []
       : [`a region's own name is not moved, and these count as such: ${formatNameList(regionalNames)}`]),
@@ -110,7 +120,7 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
     .map((item) => item.name);
   const standbyTableNames = new Set(standby.tableNames.items);
   const unreplicatedTables = home.tableNames.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
-  const unclaimedServices = drafts[0]?.unclaimedServices ?? [];
+  const unclaimedServices = drafts[0]?.unclaimedServices ?? home.services.items.map(getQualifiedServiceName);
   const databaseNames = listUnclaimedDatabaseNames(drafts, inventory);
   const lines = [
     ...(databaseNames.length === 0
@@ -139,11 +149,11 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
     ...(unreplicatedTables.length === 0
       ? []
       : [
-          `#   DynamoDB tables that have the same name in both regions, and no replica: ${formatNameList(unreplicatedTables)}`,
+          `#   DynamoDB tables that have the same name in both regions, and no replica${home.tableNames.isComplete && !inventory.stores.isComplete ? ' that was seen' : ''}: ${formatNameList(unreplicatedTables)}`,
         ]),
     ...(bucketNames.length === 0 ? [] : [`#   buckets in ${home.region}: ${formatNameList(bucketNames)}`]),
   ];
-  const eksComment = renderEksServiceComment(inventory);
+  const eksComment = drafts.some(({ eks }) => eks !== undefined) ? [] : renderEksServiceComment(inventory);
   return lines.length === 0
     ? eksComment
     : [

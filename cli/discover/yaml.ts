@@ -5,9 +5,11 @@ import type { SearchResult } from './search-result.ts';
 const MAX_LISTED_NAMES = 20;
 
 export const formatNameList = (names: readonly string[]): string =>
-  names.length <= MAX_LISTED_NAMES
-    ? names.join(', ')
-    : `${names.slice(0, MAX_LISTED_NAMES).join(', ')} and ${names.length - MAX_LISTED_NAMES} more`;
+  collapseWhitespace(
+    names.length <= MAX_LISTED_NAMES
+      ? names.join(', ')
+      : `${names.slice(0, MAX_LISTED_NAMES).join(', ')} and ${names.length - MAX_LISTED_NAMES} more`,
+  );
 export const formatCandidates = (names: readonly string[]): string =>
   names.length === 0 ? '' : `; there are: ${formatNameList(names)}`;
 export const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
@@ -23,7 +25,8 @@ export function renderSearchResult<T>(
   result: SearchResult<T>,
   { hint, indent, formatValue }: { hint: string; indent: number; formatValue: (value: T) => string },
 ): string {
-  if (result.kind === 'known') return `${' '.repeat(indent)}${key}: ${formatValue(result.value)}`;
+  if (result.kind === 'known')
+    return `${' '.repeat(indent)}${key}: ${formatValue(result.value)}${result.guess === undefined ? '' : ` # CHECK: ${result.guess}`}`;
   return renderFillIn(
     key,
     result.kind === 'absent' ? `${hint}; there is none yet` : `${hint}${formatCandidates(result.candidates)}`,
@@ -33,6 +36,7 @@ export function renderSearchResult<T>(
 
 /** A scalar as YAML needs it in a flow mapping, quoted only where it must be. */
 export const toYamlScalar = (text: string): string => {
+  if (/[\r\n]/.test(text)) return JSON.stringify(text);
   const yamlText = stringify(text, { lineWidth: 0 }).trim();
   return /[{}[\],]/.test(text) && !/^["']/.test(yamlText) ? JSON.stringify(text) : yamlText;
 };

@@ -2,6 +2,7 @@ import type { Identities } from '../../simulator/aws/identities.ts';
 import { createAcm } from '../../simulator/aws/services/acm.ts';
 import { createApplicationAutoScaling } from '../../simulator/aws/services/application-auto-scaling/application-auto-scaling.ts';
 import { createAutoScaling } from '../../simulator/aws/services/auto-scaling/auto-scaling.ts';
+import { createCloudFront } from '../../simulator/aws/services/cloudfront.ts';
 import { createCloudTrail } from '../../simulator/aws/services/cloudtrail.ts';
 import { createCloudWatch } from '../../simulator/aws/services/cloudwatch/cloudwatch.ts';
 import { createCloudWatchLogs } from '../../simulator/aws/services/cloudwatch-logs.ts';
@@ -82,6 +83,7 @@ export function createRegionalServices(
     eventbridge: createEventBridge({ ...base, deliver }),
     scheduler: createScheduler({ ...base, deliver }),
     accelerator: createGlobalAccelerator(),
+    cloudfront: createCloudFront(),
     acm: createAcm(),
     waf: createWaf(),
     cloudtrail: createCloudTrail(),

@@ -186,14 +186,9 @@ test('two regions where nothing runs give a file that names what is missing, and
     '-',
   ]);
   expect(status).toBe(1);
-  expect(problemsOf(out)).toEqual(
-    expect.arrayContaining([
-      'applications.app.traffic.record',
-      'applications.app.traffic.home',
-      'applications.app.verify.healthUrl',
-    ]),
-  );
-  expect(out).toContain('database: { kind: none }');
+  expect(problemsOf(filled(out))).toEqual(['applications']);
+  expect(out).toContain('applications: # FILL IN: no application was seen in eu-west-1');
+  expect(out).toMatch(/^# +record: # FILL IN/m);
 });
 
 describe('parts without a right to read them', () => {
@@ -212,16 +207,6 @@ describe('parts without a right to read them', () => {
     expect(out).not.toMatch(/^ +database: \{ kind: none \}/m);
     expect(out).toMatch(/active: # FILL IN: .*its scaling target was not seen/);
   });
-
-  test.each(['DescribeDBInstances', 'DescribeDBClusters'])(
-    'without %s, the database is to be filled in',
-    async (denied) => {
-      cli.deny = ({ action }) => action === denied;
-      const { out } = await cli.muster(['discover', '--home', 'eu-west-1', '--standby', 'eu-central-1', '--out', '-']);
-      expect(problemsOf(out)).toContain('applications.app.database.globalCluster');
-      expect(out).not.toMatch(/^ +database: \{ kind: none \}/m);
-    },
-  );
 
   test('services that could not be read are to be filled in, not left out', async () => {
     cli.deny = ({ service }) => service === 'ecs';

@@ -391,3 +391,10 @@ test('a region that this version does not know is admitted by the file that name
   expect(written('eu-north-7')).toMatch(/^newRegions: \[eu-north-7\]/m);
   expect(written('eu-north-1')).not.toContain('newRegions');
 });
+
+test('a cluster of jobs in home and a global cluster are no application', () => {
+  const home = region('us-east-1', [], { services: toCompleteListing([service('batch', 'import')]) });
+  expect(draftApplications(inventory([], { home, globalClusters: toCompleteListing([global('reports')]) }))).toEqual(
+    [],
+  );
+});

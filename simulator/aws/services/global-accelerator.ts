@@ -1,9 +1,12 @@
 import * as schemas from '@aws-sdk/client-global-accelerator';
 import { AwsError, type Call, type Service } from '../service.ts';
+import { page } from './regional/input.ts';
 
 /** The endpoint groups of standard accelerators. Where their users go is up to the world. */
 export interface GlobalAccelerator {
   readonly service: Service;
+  /** Its listeners are those in the ARNs of its groups. */
+  seedAccelerator(accelerator: schemas.Accelerator): void;
   seedGroup(group: {
     readonly arn: string;
     readonly region: string;
@@ -21,10 +24,15 @@ export interface GlobalAccelerator {
 /** "You must specify the US West (Oregon) Region" (API reference, "Welcome"). No other region has such a host. */
 const API_REGION = 'us-west-2';
 
+function requireApiRegion(region: string): void {
+  if (region !== API_REGION) throw new AwsError('InvalidArgumentException', `Only ${API_REGION} serves this API.`);
+}
+
 export function createGlobalAccelerator(): GlobalAccelerator {
+  const accelerators = new Map<string | undefined, schemas.Accelerator>();
   const groups = new Map<string, schemas.EndpointGroup>();
   const requireGroup = (arn = '', { region }: Pick<Call, 'region'>): schemas.EndpointGroup => {
-    if (region !== API_REGION) throw new AwsError('InvalidArgumentException', `Only ${API_REGION} serves this API.`);
+    requireApiRegion(region);
     const group = groups.get(arn);
     if (group === undefined) throw new AwsError('EndpointGroupNotFoundException', `Endpoint group not found: ${arn}`);
     return group;
@@ -38,6 +46,21 @@ export function createGlobalAccelerator(): GlobalAccelerator {
     return { ...group, EndpointDescriptions: group.EndpointDescriptions?.map((one) => ({ HealthState, ...one })) };
   };
   const operations = {
+    ListAccelerators: ({ NextToken, MaxResults = 10 }: schemas.ListAcceleratorsRequest, call: Call) => {
+      requireApiRegion(call.region);
+      const { items, next } = page([...accelerators.values()], NextToken, MaxResults, 'InvalidNextTokenException');
+      return { Accelerators: items, NextToken: next };
+    },
+    ListListeners: ({ AcceleratorArn }: schemas.ListListenersRequest, call: Call) => {
+      requireApiRegion(call.region);
+      if (!accelerators.has(AcceleratorArn))
+        throw new AwsError('AcceleratorNotFoundException', `Accelerator not found: ${AcceleratorArn}`);
+      const arns = [...groups.keys()]
+        .filter((arn) => arn.startsWith(`${AcceleratorArn}/`))
+        .map((arn) => arn.split('/endpoint-group/')[0]);
+      const PortRanges = [80, 443].map((port) => ({ FromPort: port, ToPort: port }));
+      return { Listeners: [...new Set(arns)].map((ListenerArn) => ({ ListenerArn, Protocol: 'TCP', PortRanges })) };
+    },
     DescribeEndpointGroup: ({ EndpointGroupArn }: schemas.DescribeEndpointGroupRequest, call: Call) => ({
       EndpointGroup: showGroup(EndpointGroupArn, call),
     }),
@@ -57,6 +80,8 @@ export function createGlobalAccelerator(): GlobalAccelerator {
   };
   return {
     service: { id: 'global-accelerator', schemas, operations },
+    seedAccelerator: (accelerator) =>
+      void accelerators.set(accelerator.AcceleratorArn, { Enabled: true, Status: 'DEPLOYED', ...accelerator }),
     seedGroup: ({ arn, region, endpointId, dial_percent, isHealthy }) => {
       healthByArn.set(arn, isHealthy);
       groups.set(arn, {

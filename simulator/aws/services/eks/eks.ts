@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
+import * as schemas from '@aws-sdk/client-eks';
 import type { WireRequest, WireResponse } from '../../../wire.ts';
 import { AwsError, type Service } from '../../service.ts';
+import { page } from '../regional/input.ts';
 import { RegionalWork } from '../regional/work.ts';
 import { type Cluster, serveKubernetes } from './api-server.ts';
-import { EKS_SCHEMAS } from './model.ts';
 import { Workload, type WorkloadOptions, type WorkloadSeed } from './workload.ts';
 
 interface DeploymentName {
@@ -41,8 +42,13 @@ export function createEks(base: Omit<WorkloadOptions, 'work'>): Eks {
   return {
     service: {
       id: 'eks',
-      schemas: EKS_SCHEMAS,
+      schemas,
       operations: {
+        ListClusters: ({ nextToken, maxResults = 100 }: schemas.ListClustersRequest, { region }) => {
+          const names = [...clusters].filter(([key]) => key.startsWith(`${region}/`)).map(([, { name }]) => name);
+          const { items, next } = page(names, nextToken, maxResults, 'InvalidParameterException');
+          return { clusters: items, nextToken: next };
+        },
         DescribeCluster: ({ name }: { readonly name: string }, { region, accountId }) => {
           const found = findCluster(region, name);
           if (found === undefined)

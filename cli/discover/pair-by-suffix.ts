@@ -1,0 +1,27 @@
+import { createLookup } from './lookup.ts';
+import type { Listing, SearchResult } from './search-result.ts';
+
+interface Named {
+  readonly name: string;
+}
+
+/** `web-a` and `web-7f3a9c` -> `web`. A number of one or two digits stays: it counts things that differ. */
+const removeSuffix = ({ name }: Named): string => name.replace(/-([a-z]|(?=[a-z]*\d)[a-z\d]{3,})$/i, '');
+const findByBaseName = createLookup<Named>(removeSuffix);
+
+/** Pairs names that differ only in a last letter or a generated id, if each region surely has just one such name. */
+export function pairBySuffix<T extends Named>(
+  resource: T,
+  byName: SearchResult<T>,
+  listings: readonly [own: Listing<T>, other: Listing<T>],
+  formatCandidate: (each: T) => string,
+): SearchResult<T> {
+  if (byName.kind !== 'not seen') return byName;
+  const [own, other] = listings.map(({ items, isComplete }) => {
+    const matches = findByBaseName(items, removeSuffix(resource));
+    return isComplete && matches.length === 1 ? (matches[0] as T) : undefined;
+  });
+  return own !== undefined && other !== undefined && byName.candidates.includes(formatCandidate(other))
+    ? { kind: 'known', value: other, guess: "its name differs from home's only in the last part" }
+    : byName;
+}
