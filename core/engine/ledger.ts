@@ -301,8 +301,8 @@ export interface EventData {
     readonly channel: string;
     readonly ts: string;
     readonly round: number;
-    /** `at` is when the pause began, and `text` what the reply asked. Left out for an approval. */
-    readonly pause?: { readonly step: StepId; readonly at: string; readonly text: string };
+    /** `at` is when the pause began. Left out for an approval. */
+    readonly pause?: { readonly step: StepId; readonly at: string };
   };
   'question-closed': { readonly ts: string };
   /** view#: the channel was not reached, so the approvers got direct messages. Empty once these are closed. */

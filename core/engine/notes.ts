@@ -60,6 +60,8 @@ export type Note =
   | { readonly kind: 'scaling-bounds-answered'; readonly service: string; readonly says?: string }
   /** The workers that the step could not start. */
   | { readonly kind: 'workers-started' }
+  /** The reconciler saw a worker disabled that a planned move had left enabled in the old region. */
+  | { readonly kind: 'old-worker-disabled'; readonly worker: string }
   /** Those of them that were seen switched on while others were not, by their names in muster.yaml. */
   | { readonly kind: 'some-workers-started'; readonly workers: readonly string[]; readonly services: readonly string[] }
   /** The minimum of each service is the approved one again. */

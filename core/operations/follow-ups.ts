@@ -1,5 +1,6 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
+import { formatList } from '../engine/format/block-kit.ts';
 import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
@@ -12,6 +13,7 @@ import {
   findUnreadServices,
   isStopLeftToPeople,
   lacksConfirmedFence,
+  listDoubledWorkers,
 } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
@@ -36,6 +38,8 @@ export type FollowUp =
       readonly stoppedAt?: string;
       /** With `fence`: the region answers, but not for these services. */
       readonly unread?: string;
+      /** With `fence`: sentences about what only people can stop there. */
+      readonly manualStops?: readonly string[];
       /** With `fence`: muster.yaml names no service that Muster could stop. */
       readonly isLeftToPeople?: boolean;
       /** With `standby`: the database in the region is still a writer of its own. */
@@ -75,6 +79,7 @@ export function listFollowUps(
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
   const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
   const unread = fenceHolder && findUnreadServices(fenceHolder);
+  const manualStops = fenceHolder === undefined ? [] : listManualStops(fenceHolder);
   const says = (intentHolder && formatSkippedWork(intentHolder)) ?? '';
   const followUps: readonly FollowUp[] = [
     ...listFollowUpIfOpen('fence', fenceHolder, (move) => lacksConfirmedFence(move) || isStopLeftToPeople(move)).map(
@@ -82,6 +87,7 @@ export function listFollowUps(
         ...entry,
         ...(stoppedAt !== undefined && { stoppedAt }),
         ...(unread !== undefined && { unread }),
+        ...(manualStops.length > 0 && { manualStops }),
         ...(fenceHolder && isStopLeftToPeople(fenceHolder) && { isLeftToPeople: true }),
         ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
       }),
@@ -109,6 +115,20 @@ export function listFollowUps(
   return followUps.filter(
     ({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation),
   );
+}
+
+function listManualStops(move: Operation): readonly string[] {
+  const { home, notes, plan } = move;
+  const workers = listDoubledWorkers(move);
+  const isRestarted = home.fence?.fence === 'draining' && notes.some(({ note }) => note.kind === 'set-back');
+  return [
+    ...(workers.length === 0
+      ? []
+      : [
+          `Stop ${formatList(workers, 4)} in ${plan.from}: ${workers.length === 1 ? 'this worker' : 'these workers'} may run in both regions.`,
+        ]),
+    ...(isRestarted ? [`Pause the tool that undoes the move: ${plan.from} is not stopped.`] : []),
+  ];
 }
 
 function describeStaleDatabase({ application, plan }: Operation) {

@@ -1,11 +1,12 @@
 import { getComputeRules } from '../compute/kinds.ts';
 import { escapeInline, formatList, quoteText } from '../engine/format/block-kit.ts';
-import { quoteStepTitle } from '../engine/format/text.ts';
+import { quoteStepTitle, withFullStop } from '../engine/format/text.ts';
 import { isBackHomeWithoutFailback } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { StepId } from '../engine/steps.ts';
 import { getApprovedApp } from '../engine/terms.ts';
-import { listSkippedServices } from '../steps/scale-out/skipped.ts';
+import { SHARED_CACHE_TEXT } from '../steps/promote-caches/definition.ts';
+import { hasCapacityNote, isLeftBehind, listSkippedServices } from '../steps/scale-out/skipped.ts';
 import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts';
 
 /** Muster does not return to these. Skipped traffic, copies and infrastructure code have entries of their own. */
@@ -28,6 +29,29 @@ export interface SkippedWork {
   readonly byHand?: string;
   /** Sentences about the services that the plan left out, because they did not exist. */
   readonly leftOut?: string;
+  /** An instruction for each result that the move could not confirm, and went on without. */
+  readonly unconfirmed?: readonly string[];
+}
+
+function listUnconfirmedWork(move: Operation): readonly string[] {
+  const { from, to } = move.plan;
+  const heldWorkers = listSkippedServices(move)
+    .filter((service) => isLeftBehind(service, move) && !hasCapacityNote(move, 'capacity-set', service.name))
+    .map(({ name }) => quoteText(name));
+  const stepChecks = STEPS_LEFT_TO_PEOPLE.flatMap((step) => {
+    const { outcome, detail = '' } = move.steps.get(step) ?? {};
+    // `findSkippedWork` has its own words for `set-switches`.
+    if (outcome !== 'unconfirmed' || step === 'set-switches' || detail.includes(SHARED_CACHE_TEXT)) return [];
+    return withFullStop(`Check the unconfirmed step "${quoteStepTitle(step, move)}": ${quoteText(detail, 160)}`);
+  });
+  return [
+    ...(heldWorkers.length === 0
+      ? []
+      : [
+          `Stop ${formatList(heldWorkers, 4)} in ${from}, and then start ${heldWorkers.length === 1 ? 'it' : 'them'} in ${to}. Muster has not seen the stop.`,
+        ]),
+    ...stepChecks,
+  ];
 }
 
 function formatLeftOutServices(move: Operation): string | undefined {
@@ -52,7 +76,9 @@ export function findSkippedWork(move: Operation): SkippedWork {
   if (move.steps.get('set-switches')?.outcome === 'unconfirmed')
     titles.unshift(`the restart of the tasks in ${move.plan.to}, which may write to the old database`);
   const leftOut = formatLeftOutServices(move);
+  const unconfirmed = listUnconfirmedWork(move);
   return {
+    ...(unconfirmed.length > 0 && { unconfirmed }),
     ...(leftOut && { leftOut }),
     ...(unstartedParts.length > 0 && { unstarted: formatList(unstartedParts, 4) }),
     ...(titles.length > 0 && { byHand: formatList(titles, 3) }),
@@ -61,12 +87,13 @@ export function findSkippedWork(move: Operation): SkippedWork {
 
 /** Returns the same in sentences. Undefined if nothing is open. */
 export function formatSkippedWork(move: Operation): string | undefined {
-  const { unstarted, byHand, leftOut } = findSkippedWork(move);
+  const { unstarted, byHand, leftOut, unconfirmed = [] } = findSkippedWork(move);
   const sentences = [
     leftOut,
     unstarted &&
       `*Not yet at the approved capacity in ${move.plan.to}:* ${unstarted}. Muster tries every minute, for a day after the move.`,
     byHand && `*Skipped, so finish by hand:* ${byHand}.`,
+    ...unconfirmed,
   ];
   return sentences.filter(Boolean).join(' ') || undefined;
 }

@@ -8,7 +8,7 @@ import { getTrafficMove } from '../traffic/kinds.ts';
 import { assessMove, type Evidence, listSwitchFailures } from './assess-move.ts';
 import type { Assessment } from './assessment.ts';
 import { hasResolverNearHome } from './both-regions.ts';
-import { doChecksPass, doHalfOfChecksPass, formatChecks } from './checks.ts';
+import { areChecksMixed, doChecksPass, doHalfOfChecksPass, formatChecks } from './checks.ts';
 import { formatClosedName, formatOnlyTargetHealth, isClosed, isTargetHealth } from './closed.ts';
 import { MAY_NEED_WRITER_CODE, NO_TASK_CODE } from './count-checks.ts';
 import { listNeeds } from './needs.ts';
@@ -92,11 +92,14 @@ function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, 
   const tradeOffs = shouldStay ? [] : listTradeOffs({ plan, facts }, assessment);
   const unchecked = topology.frontDoors && describeUncheckedTarget(plan.to, assessment, placement, shouldStay);
   const targetNotices = unchecked === undefined ? [] : [unchecked.text];
+  const homeAnswer = getApplicationAnswer(placement, plan.from);
+  const homeChecks = homeAnswer.known ? homeAnswer.value.checks : undefined;
   return {
     plan,
     facts: {
       ...facts,
       assessment,
+      ...(homeChecks && areChecksMixed(homeChecks) && { homeChecks }),
       earlier,
       ...(switchFailures.length > 0 && { isDowntimeOpen: true }),
       ...(shouldStay && { stay: objections.map(({ says }) => says).join('. ') }),

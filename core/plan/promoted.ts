@@ -11,17 +11,22 @@ import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 
 export function isPromoteComplete(app: ApplicationConfig, topology: Topology): boolean {
-  const placement = toPlacement(topology, app);
-  if (findOldWriterUse(placement, app) !== undefined || listStraySwitches(placement).length > 0) return false;
   const hasCapacity = app.services.every((service, index) => {
     const observed = topology.standbyServices[index];
     // A promote leaves out a service that does not exist, so a second one would add nothing.
     if (isNotFound(observed)) return topology.standbyServices.some((other) => other.known);
     return observed?.known === true && observed.value.running >= service.active.desired;
   });
+  return hasCapacity && isMovedToStandby(app, topology);
+}
+
+/** Returns whether the writer, the switches and the users are in the standby. A service may still lack capacity. */
+export function isMovedToStandby(app: ApplicationConfig, topology: Topology): boolean {
+  const placement = toPlacement(topology, app);
+  if (findOldWriterUse(placement, app) !== undefined || listStraySwitches(placement).length > 0) return false;
   const isRoutedToStandby =
     topology.traffic.known && topology.traffic.value.answer === 'standby' && !topology.traffic.value.isAgainstSwitch;
-  return hasCapacity && isRoutedToStandby && !mayUsersReturnHome(app, topology) && hasWriterMoved(topology);
+  return isRoutedToStandby && !mayUsersReturnHome(app, topology) && hasWriterMoved(topology);
 }
 
 /**

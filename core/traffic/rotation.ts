@@ -67,6 +67,8 @@ function listRoutedGroups({ traffic }: ApplicationConfig, sets: readonly RecordS
 export const formatRotationCommand = (healthCheckId: string, isOut: boolean): string =>
   `aws route53 update-health-check --health-check-id ${healthCheckId} ${isOut ? '--disabled --inverted' : '--no-disabled --no-inverted'}`;
 
-/** The sentence for status, reminders and dialogs while the standby is out. */
-export const formatStandbyOut = (application: string, standby: string): string =>
-  `${standby} is OUT: \`/dr put-back ${application}\``;
+/** The sentence for status, reminders and dialogs while the standby is out. After a promote (`isAway`), it serves all the same. */
+export const formatStandbyOut = (application: string, standby: string, isAway = false): string =>
+  isAway
+    ? `The take-out of ${standby} matters only after the failback`
+    : `${standby} is OUT: \`/dr put-back ${application}\``;

@@ -14,6 +14,7 @@ import {
   mayExternalMoveContinue,
 } from '../../core/reconciler/divergence.ts';
 import { checkGuardedChange, type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
+import { listStrandedWorkers } from '../../core/steps/switch-workers/to-dos.ts';
 import { loadOperation } from '../engine/ledger.ts';
 import { readCurrentPlacement } from '../engine/placement-history.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -22,6 +23,7 @@ import type { Guard } from '../steps/guard.ts';
 import { applySettings } from '../steps/rollback.ts';
 import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
 import { applyFenceChanges } from './enforce-fence.ts';
+import { recordNoteOnce } from './rollback-log.ts';
 import { describeUndoneFence, reportUndoneFence } from './undone-fence.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
@@ -73,6 +75,7 @@ export async function reconcileIntent(
       );
     }
   }
+  await recordDisabledWorkers(operationToNotify, (await guard.peekPlacement()) ?? lastPlacement, deps);
   // Only a duty that has just tried again knows that the guard still refuses.
   const findGuardRefusal = (candidate: Operation) =>
     describeGuardRefusal(candidate, toGuardFacts(lastPlacement), deps.now_ms);
@@ -82,6 +85,20 @@ export async function reconcileIntent(
   const data = reloaded && findGuardRefusal(reloaded);
   if (reloaded !== undefined && data !== undefined)
     await recordEvent(reloaded, { type: 'intent-blocked', by: ACTOR, data });
+}
+
+/** Ends the request to disable a worker that a planned move left enabled. After a forced move, the fence's verdict does. */
+async function recordDisabledWorkers(
+  move: Operation,
+  placement: Placement,
+  { ledger }: ReconcilerDependencies,
+): Promise<void> {
+  if (move.plan.forced || placement.at <= (move.steps.get('switch-workers')?.endedAt ?? '')) return;
+  for (const { worker } of listStrandedWorkers(move)) {
+    const observed = placement.regions[move.plan.from]?.workers[worker];
+    if (observed?.known === true && !observed.value.isEnabled)
+      await recordNoteOnce(ledger, move.id, 'switch-workers', { kind: 'old-worker-disabled', worker });
+  }
 }
 
 /** People who have asked for an operation read in its plan where the application is. */

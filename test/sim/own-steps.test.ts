@@ -11,7 +11,12 @@ function getStep({ result }: Run, id: string) {
   return { ...step, endedAt_s: step.endedAt_s ?? Number.POSITIVE_INFINITY };
 }
 const listCalls = ({ world }: Run): string[] => world.ownCalls.map((call) => `${call.do} ${call.point} ${call.answer}`);
-const readChannel = ({ result }: Run): string => result.channel.map(({ text }) => text).join('\n');
+/** Includes the texts before an edit, because a closed question loses its words. */
+const readChannel = ({ world }: Run): string =>
+  world.slack.workspace.messages
+    .in(world.config.slack.channel)
+    .flatMap(({ revisions }) => revisions.map(({ text }) => text))
+    .join('\n');
 const vary = (name: string, change: (scenario: Scenario) => Partial<Scenario>): Promise<Run> => {
   const scenario = OWN_STEP_SCENARIOS.find((one) => one.name === name) as Scenario;
   return playScenario({ ...scenario, ...change(scenario) }, '1');

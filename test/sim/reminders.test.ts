@@ -22,7 +22,8 @@ beforeEach(async () => {
 /** Undefined: it ended well. */
 const run = () => play(async () => (await world.lambda.invoke(STANDBY, 'muster-reminders', {})).functionError);
 const sent = (): readonly Message[] => world.slack.workspace.messages.in(config.slack.channel).filter(offers(SNOOZE));
-const about = (name: string): number => sent().filter(({ text }) => text.includes(`*${name}*`)).length;
+const about = (name: string): number =>
+  sent().filter(({ blocks }) => JSON.stringify(blocks).includes(`*${name}*`)).length;
 
 test('two runs at the same time send one message, and the next run sends none', { tags: 'theme' }, async () => {
   await play(() => Promise.all([1, 2].map(() => world.lambda.invoke(STANDBY, 'muster-reminders', {}))));

@@ -59,7 +59,7 @@ test.each(REPLICA_WAYS)('$scenario deletes only what a snapshot keeps, and says 
   for (const { region, t_s } of listCalls(run, 'DeleteDBInstance')) {
     expect([region, t_s > (snapshot?.t_s ?? Number.NaN)]).toEqual(['us-east-1', true]);
   }
-  expect(readChannel(run)).toMatch(/NO STANDBY.*\/dr reprotect shop/);
+  expect(readChannel(run)).toMatch(/the stale database.*\/dr reprotect shop.*there is no standby/);
 });
 
 test('the messages and the status of a move out and home use no word of Aurora', async () => {
@@ -91,7 +91,7 @@ test('the messages and the status of a move out and home use no word of Aurora',
     .person(CHEN)
     .messages()
     .findLast(({ text, thread_ts }) => !thread_ts && text.startsWith('DONE'));
-  expect(wholeEnd?.text).toMatch(/NO STANDBY.*\/dr reprotect shop/);
+  expect(wholeEnd?.text).toMatch(/the stale database.*\/dr reprotect shop.*there is no standby/);
   expect(wholeEnd?.text).not.toContain('delete-db-instance');
   expect(words).toMatch(/Next:.*create-db-snapshot.*delete-db-instance.*reboot-db-instance/);
   expect(words).not.toMatch(/To do:.*delete-db-instance/);

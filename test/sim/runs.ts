@@ -159,11 +159,13 @@ const HEADLINES = {
   failed: 'FAILED',
 };
 
-/** The message’s `text` alone says how it ended, and the next command. */
+/** The message’s `text` alone says how it ended, and what people do next. */
 function expectFinalMessage(row: ExpectedRun, { result }: Run): void {
   const root = result.channel.find(({ ts }) => ts === result.message);
   // What was refused has no operation, and no message but to the person who asked.
   if (row.outcome === 'refused') expect(root).toBeUndefined();
+  else if (row.outcome === 'succeeded')
+    expect(root?.text).toMatch(/^DONE: .*(Nothing else is needed now|Do this now|Next: )/);
   else expect(root?.text).toMatch(new RegExp(`^${HEADLINES[row.outcome]}: .*/dr [a-z]+ [a-z]+`, 's'));
 }
 

@@ -76,7 +76,7 @@ describe('requests, plans, reports and the history agree with what happens', () 
     expect(JSON.stringify(asked?.blocks)).toContain('<!date^');
     for (const person of [ana, bo]) await type(person, 'approve shop', 'us-east-1');
     await untilEnded();
-    expect(question()?.text).toMatch(/^APPROVED · .* was approved by Ana Souza and Bo Larsen\./);
+    expect(question()?.text).toMatch(/^APPROVED: .* was approved by Ana Souza and Bo Larsen\./);
     expect(channel().filter((one) => offers('approve')(one) || one.text.includes('APPROVAL NEEDED'))).toEqual([]);
   });
 

@@ -86,6 +86,8 @@ export function formatNote(note: Note): string {
         : `AWS did not take the scaling bounds of ${note.service} (${note.says})`;
     case 'scaling-bounds-refused':
       return `AWS refuses the scaling bounds of ${note.service} (${note.says}). Muster tries again every minute`;
+    case 'old-worker-disabled':
+      return `the worker ${note.worker} is disabled in the old region now`;
     case 'workers-started':
       return 'the remaining workers are switched on in the new region now';
     case 'some-workers-started':

@@ -11,6 +11,7 @@ import {
   quoteText,
   section,
 } from '../../engine/format/block-kit.ts';
+import { toMessage } from '../../engine/format/message.ts';
 import { formatSlackDateTime, prefixIfDrill } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { renderMultilineInput } from '../../slack/messages/inputs.ts';
@@ -61,16 +62,13 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
           ),
         ]
       : [];
-  return {
-    text,
-    blocks: [
-      section(`*${text}*`),
-      ...findingBlocks,
-      ...overflowBlocks,
-      ...(closedLines.length === 0 ? [] : [section(closedLines.slice(-15).join('\n'))]),
-      context('Muster reminds the owner of each finding until it is closed.'),
-    ],
-  };
+  return toMessage([
+    section(`*${text}*`),
+    ...findingBlocks,
+    ...overflowBlocks,
+    ...(closedLines.length === 0 ? [] : [section(closedLines.slice(-15).join('\n'))]),
+    context('Muster reminds the owner of each finding until it is closed.'),
+  ]);
 }
 
 /** For anything that should go better next time; below the end of an operation that has a report. */

@@ -3,8 +3,13 @@ import { formatList } from '../../engine/format/block-kit.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getTotalOutage_s } from '../../engine/report.ts';
-import { listLeftItems, NOTHING_NEEDED_TEXT } from '../../slack/messages/end-summary.ts';
-import { formatLeftToDo, type LeftItem } from '../../slack/messages/left-to-do.ts';
+import { listLeftItems } from '../../slack/messages/end-summary.ts';
+import {
+  formatDismissal,
+  formatLeftToDo,
+  type LeftItem,
+  NOTHING_NEEDED_TEXT,
+} from '../../slack/messages/left-to-do.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
 
 /** More would not fit a section. The thread has each application's whole list. */
@@ -31,7 +36,7 @@ export function formatGroupEndLines(
     avoid,
     later,
     hiddenCount > 0 ? `*${hiddenCount} more to do* in the thread.` : undefined,
-    [isComplete && doNow === undefined ? NOTHING_NEEDED_TEXT : undefined, goesOn].filter(Boolean).join(' '),
+    [formatDismissal(items, !isComplete), goesOn].filter(Boolean).join(' '),
   ].flatMap((line) => (line ? [line] : []));
 }
 

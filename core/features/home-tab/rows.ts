@@ -150,9 +150,10 @@ function formatMove(overview: ApplicationOverview, config: Config, now: string):
   ].join(' ');
 }
 
-function listRotationSentences({ application, app, rotation }: ApplicationOverview): readonly string[] {
+function listRotationSentences({ application, app, awaySince, rotation }: ApplicationOverview): readonly string[] {
   if (rotation === undefined) return [];
-  if (rotation === 'out' || rotation === 'out-and-well') return [`${formatStandbyOut(application, app.standby)}.`];
+  if (rotation === 'out' || rotation === 'out-and-well')
+    return [`${formatStandbyOut(application, app.standby, awaySince !== null)}.`];
   const region = rotation === 'home-fails' ? app.home : app.standby;
   return [`${region} fails: \`${formatTakeOutCommand(application, { region })}\`.`];
 }

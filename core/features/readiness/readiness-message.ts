@@ -4,6 +4,7 @@ import { formatCount } from '../../base/units.ts';
 import { isArmingFinding } from '../../checks/check.ts';
 import { formatCommonCause } from '../../checks/unanswered.ts';
 import { escapeInline, type Message, packSections, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
+import { toMessage } from '../../engine/format/message.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s, withFullStop } from '../../engine/format/text.ts';
 import {
   listStandbyFindings,
@@ -208,13 +209,7 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
   const overflowText =
     allLines.length <= MAX_CHANGE_LINES ? '' : `${allLines.length - MAX_CHANGE_LINES} more, and all details`;
   const footer = `${overflowText || 'Details'}: \`/dr readiness\`. To ignore a finding, add it to \`readiness.leaveOut\` in muster.yaml.`;
-  // A notification shows only this text.
-  const [worst] = addedFindings;
-  const worstText = worst === undefined ? '' : ` ${worst.name}: ${withFullStop(quoteText(worst.what, 200))}`;
-  return {
-    text: `${title}${worstText} See /dr readiness.`,
-    blocks: packSections(`*${title}*`, [...allLines.slice(0, MAX_CHANGE_LINES), footer], 10),
-  };
+  return toMessage(packSections(`*${title}*`, [...allLines.slice(0, MAX_CHANGE_LINES), footer], 10));
 }
 
 /** Each may take two lines on the screen. The worst come first. */

@@ -96,8 +96,8 @@ export function findLastMoveIssue(
 export function findTakeOutIssue(recentOperations: readonly Operation[], timeZone: string): OpenIssue | undefined {
   const takeOut = findStandingTakeOut(recentOperations);
   if (takeOut?.ended === undefined) return undefined;
-  // A promote opens the standby's dial, until the failback closes it again.
-  if (takeOut.plan.rotation?.dials !== undefined && areUsersPromoted(recentOperations)) return undefined;
+  // After a promote the standby serves all users, and the take-out matters only after the failback.
+  if (areUsersPromoted(recentOperations)) return undefined;
   const text = `${formatStandbyOut(takeOut.application, getSubjectRegion(takeOut.plan))}.`;
   return { id: `out:${takeOut.id}`, reminderDays: [addDays(toLocalDay(takeOut.ended.at, timeZone), 1)], text };
 }

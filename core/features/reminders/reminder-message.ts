@@ -9,10 +9,9 @@ import {
   type Message,
   plainText,
   quoteText,
-  SLACK_LIMITS,
   section,
-  truncateMrkdwn,
 } from '../../engine/format/block-kit.ts';
+import { toMessage } from '../../engine/format/message.ts';
 import type { ReminderIds } from '../../slack/inbound.ts';
 import { findScheduledRehearsal, formatDueIn, type PassedDrill } from './due.ts';
 import type { PassedOverPerson } from './events.ts';
@@ -39,26 +38,16 @@ export function renderReminderMessage(
   remainingCount: number,
   today: Day,
 ): Message {
-  const [firstEntry] = entries;
   const intro = entries.length === 1 ? '' : `${entries.length} applications need you.`;
   const overflowBlocks =
     remainingCount === 0
       ? []
       : [context(`${remainingCount} more ${remainingCount === 1 ? 'follows' : 'follow'} in an hour.`)];
-  const texts = entries.map((entry) =>
-    [formatHeadline(config, entry, today), ...entry.openIssues.map(({ text }) => text)].join(' '),
-  );
-  return {
-    text: truncateMrkdwn(
-      [firstEntry === undefined ? '' : intro, ...texts].filter(Boolean).join('\n'),
-      SLACK_LIMITS.text,
-    ),
-    blocks: [
-      ...(intro === '' ? [] : [section(`*${intro}*`)]),
-      ...entries.flatMap((entry) => renderEntry(config, entry, today)),
-      ...overflowBlocks,
-    ],
-  };
+  return toMessage([
+    ...(intro === '' ? [] : [section(`*${intro}*`)]),
+    ...entries.flatMap((entry) => renderEntry(config, entry, today)),
+    ...overflowBlocks,
+  ]);
 }
 
 function renderEntry(config: Config, entry: ReminderContent, today: Day): readonly Block[] {

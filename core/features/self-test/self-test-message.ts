@@ -1,5 +1,6 @@
 import { assertNever } from '../../base/refusals.ts';
 import { context, type Message, quoteText, section } from '../../engine/format/block-kit.ts';
+import { toMessage } from '../../engine/format/message.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { SelfTestStatus } from '../status/data.ts';
@@ -12,14 +13,10 @@ const SLASH_COMMAND_CAVEAT =
 
 /** Returns the only message of a self-test. A person who was just woken must not take it for an operation. */
 export function renderSelfTestMessage(operation: Operation, now: string): Message {
-  const text = `Self-test: ${formatResult(operation)}`;
-  return {
-    text,
-    blocks: [
-      section(`*Self-test:* ${formatResult(operation)}`),
-      context(`\`${operation.id}\` · drawn ${formatSlackDateTime(now)}${SLASH_COMMAND_CAVEAT}`),
-    ],
-  };
+  return toMessage([
+    section(`*Self-test:* ${formatResult(operation)}`),
+    context(`\`${operation.id}\` · drawn ${formatSlackDateTime(now)}${SLASH_COMMAND_CAVEAT}`),
+  ]);
 }
 
 function formatResult({ ended, request: { draftedAt } }: Operation): string {

@@ -22,6 +22,7 @@ import { areProbesOnlyDenied, toHomeFacts } from '../../plan/home.ts';
 import { describeTwoWriters } from '../../plan/old-writer.ts';
 import type { Placement } from '../../plan/placement.ts';
 import { isMove, type PlanResult } from '../../plan/plan.ts';
+import { isMovedToStandby } from '../../plan/promoted.ts';
 import { toPlacement } from '../../plan/to-placement.ts';
 import type { Topology } from '../../plan/topology.ts';
 import { isOutage, summarizeUsers } from '../../plan/users.ts';
@@ -59,7 +60,7 @@ import {
 import { toMoveEstimate, toRefusalData } from './move.ts';
 import { formatPhase, isAwaitingDecision } from './operation.ts';
 import { toRotationStatus } from './rotation.ts';
-import { formatStatusSentence } from './sentence.ts';
+import { formatStatusSentence, isPromoted } from './sentence.ts';
 import { toSwitchStatuses } from './switches-line.ts';
 
 /** The observation of one application, and its records in the ledger. */
@@ -123,6 +124,12 @@ export function buildApplicationStatus(
       : undefined;
   const followUps = input.followUps ?? listFollowUps(recentOperations);
   const promote = planPromote(topology.application, app, topology);
+  const isServedAfterPromote =
+    decidingOperation?.ended?.outcome === 'succeeded' &&
+    canWrite === 'all' &&
+    !twoWriters &&
+    topology.intendedRegion === app.standby;
+  const shortServices = promote.ok && isServedAfterPromote ? listShortServices(topology, app) : [];
   const { ledgerError, verdictRecords = records && known(records) } = input;
   const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
@@ -174,6 +181,7 @@ export function buildApplicationStatus(
     ...(placement.switches && { switches: toSwitchStatuses(placement.switches) }),
     fence: buildFenceStatus(findFenceHolder(recentOperations), followUps),
     awaySince: findAwaySince(topology, app, decidingOperation),
+    ...(shortServices.length > 0 && { shortServices }),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
     followUps: followUps
       .filter(({ kind }) => kind !== 'standby' || (isReplicating(topology, app) !== true && !isRebuilding))
@@ -197,6 +205,15 @@ export function buildApplicationStatus(
   };
 }
 
+function listShortServices(topology: Topology, app: ApplicationConfig): readonly string[] {
+  if (!isMovedToStandby(app, topology)) return [];
+  return app.services.flatMap(({ name, active }, index) => {
+    const observed = topology.standbyServices[index];
+    if (observed?.known !== true) return `Muster cannot see ${name}`;
+    return observed.value.running < active.desired ? `${name} runs ${observed.value.running} of ${active.desired}` : [];
+  });
+}
+
 /** Returns whether only this check, and not the watch, has found users without an answer. */
 const isUnconfirmedOutage = (topology: Topology): boolean =>
   topology.since?.outage === undefined && topology.home.samples.length === 1 && areUsersUnanswered(topology);
@@ -206,6 +223,7 @@ function getState({
   operation,
   home,
   promote,
+  shortServices,
   standby,
   twoWriters,
   users,
@@ -213,7 +231,7 @@ function getState({
 }: Omit<ApplicationStatus, 'says' | 'state'>): ApplicationState {
   if (twoWriters !== undefined || (fence !== null && !fence.isConfirmed && !fence.isOpenForUsers)) return 'unfenced';
   if (operation !== null) return operation.needsPeople ? 'waiting' : 'moving';
-  const isAway = !promote.ready && promote.code === 'already-promoted';
+  const isAway = isPromoted({ promote, ...(shortServices && { shortServices }) });
   if (isOutage(users) && (isAway || home.verdict === 'healthy' || home.lacksRights)) return 'down';
   if (isAway) return standby.follows === false ? 'no-standby' : 'away';
   if (home.verdict === 'lost') return 'home-lost';

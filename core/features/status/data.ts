@@ -70,6 +70,8 @@ export interface ApplicationStatus {
   };
   /** Since when it runs in the standby. Null if it does not, or if Muster did not move it there. */
   readonly awaySince: string | null;
+  /** The services below their active count, such as `jobs runs 0 of 2`. Left out unless a finished promote lacks only these. */
+  readonly shortServices?: readonly string[];
   readonly traffic: TrafficStatus;
   /** Left out unless only people can tell which database has the newest data. */
   readonly dispute?: { readonly why: string; readonly next: string };

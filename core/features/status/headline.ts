@@ -1,4 +1,4 @@
-import { escapeEntities, quoteText } from '../../engine/format/block-kit.ts';
+import { escapeEntities, formatList, quoteText } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, formatSlackTime, getElapsed_s } from '../../engine/format/text.ts';
 import { formatVerdict } from '../../engine/verdict/format.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
@@ -56,12 +56,13 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
   const isListed = (kind: string): boolean => isListFollowing && followUps.some((entry) => entry.kind === kind);
   const isUnfenced =
     operation === null && fence !== null && !fence.isConfirmed && !fence.isOpenForUsers && !isListed('fence');
-  const rotationAdvice = formatRotationAdvice(status);
+  const rotationAdvice = formatRotationAdvice(status, isAwayFromHome(status));
   return [
     rotationAdvice && `${rotationAdvice}.`,
     ledgerError === null
       ? undefined
       : `*Muster could not read its ledger* (${escapeEntities(ledgerError)}), so an operation may be under way.`,
+    formatShortServices(status),
     formatHomeState(status),
     formatMoveState(status),
     formatReadinessDuringOperation(status),
@@ -77,6 +78,19 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
     .join(' ');
 }
 
+/** The reconciler starts the services that a move went on without. Another promote raises any other. */
+function formatShortServices({
+  application,
+  followUps,
+  shortServices,
+  standby,
+}: ApplicationStatus): string | undefined {
+  if (shortServices === undefined) return undefined;
+  const isRetried = followUps.some((entry) => entry.kind === 'skipped' && entry.unstarted !== undefined);
+  const advice = isRetried ? '' : ` If it needs more capacity: \`/dr promote ${application}\`.`;
+  return `*In ${standby.region}, ${formatList(shortServices, 3)}.*${advice}`;
+}
+
 /** One time-out is enough for a home that the application has left, because no move depends on it. */
 export const isAwaitingVerdict = (status: ApplicationStatus): boolean =>
   status.users.isUnconfirmed === true || (status.home.isUnconfirmed === true && !isAwayFromHome(status));
@@ -84,7 +98,8 @@ export const isAwaitingVerdict = (status: ApplicationStatus): boolean =>
 function formatHomeState(status: ApplicationStatus): string | undefined {
   const { home, operation, users } = status;
   const isAway = isAwayFromHome(status);
-  if (home.isUnconfirmed) return isAway ? `${home.region} does not answer.` : `${formatNoAnswerYet(home.region)}.`;
+  if (home.isUnconfirmed && !isAway) return `${formatNoAnswerYet(home.region)}.`;
+  if (home.isUnconfirmed && home.verdict === 'impaired') return `Parts of ${home.region} do not answer.`;
   switch (home.verdict) {
     case 'lost':
       return `${home.region} does not answer.`;

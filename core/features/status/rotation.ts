@@ -17,12 +17,15 @@ export function toRotationStatus(
 }
 
 /** Returns the command that the standby of two serving regions needs, as a clause. Undefined if it needs none. */
-export function formatRotationAdvice({
-  application,
-  operation,
-  standby: { region, rotation },
-}: Pick<ApplicationStatus, 'application' | 'operation' | 'standby'>): string | undefined {
+export function formatRotationAdvice(
+  {
+    application,
+    operation,
+    standby: { region, rotation },
+  }: Pick<ApplicationStatus, 'application' | 'operation' | 'standby'>,
+  isAway: boolean,
+): string | undefined {
   if (operation !== null) return undefined;
-  if (rotation === 'out') return formatStandbyOut(application, region);
+  if (rotation === 'out') return formatStandbyOut(application, region, isAway);
   return rotation === 'failing' ? `${region} fails: \`${formatTakeOutCommand(application, { region })}\`` : undefined;
 }

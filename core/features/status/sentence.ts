@@ -32,6 +32,7 @@ export function formatStatusSentence(status: StatusFacts): string {
   const mainClause = operation === null ? formatReadyOrAway(status) : formatOperationClause(status, operation);
   const stayAdvice =
     promote.ready &&
+    !isPromoted(status) &&
     promote.objections?.some(({ code }) => code === 'users-served') &&
     operation === null &&
     status.users.writeDoubt === undefined &&
@@ -48,7 +49,7 @@ export function formatStatusSentence(status: StatusFacts): string {
     unfencedWarning,
     formatOutageClause(status),
     homeWarning,
-    formatRotationAdvice(status),
+    formatRotationAdvice(status, isAwayFromHome(status)),
     ledgerWarning,
     stayAdvice,
     mainClause,
@@ -71,8 +72,11 @@ function formatOutageClause(status: StatusFacts): string | undefined {
 }
 
 /** The application runs in the standby, and no operation moves it. */
-export const isAwayFromHome = (status: StatusFacts): boolean =>
-  isLockOpenToPromote(status) && !status.promote.ready && status.promote.code === 'already-promoted';
+export const isAwayFromHome = (status: StatusFacts): boolean => isLockOpenToPromote(status) && isPromoted(status);
+
+/** Returns whether another promote would move nothing. It may still add capacity. */
+export const isPromoted = ({ promote, shortServices }: Pick<StatusFacts, 'promote' | 'shortServices'>): boolean =>
+  promote.ready ? shortServices !== undefined : promote.code === 'already-promoted';
 
 const isLockOpenToPromote = ({ operation }: StatusFacts): boolean =>
   operation === null || KIND_TRAITS[operation.kind].yieldsLockTo === 'promote';
@@ -89,19 +93,11 @@ const formatOperationClause = (
   { kind, requester, requestedAt, now: phaseText }: NonNullable<StatusFacts['operation']>,
 ): string => `${kind} asked by ${requester} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${phaseText}`;
 
-function formatReadyOrAway({
-  awaySince,
-  dispute,
-  followUps,
-  home,
-  promote,
-  standby,
-  application,
-  verdict,
-}: StatusFacts): string {
-  const [reason] = promote.ready || promote.code !== 'already-promoted' ? verdict.reasons : [];
+function formatReadyOrAway(status: StatusFacts): string {
+  const { application, awaySince, dispute, followUps, home, promote, shortServices = [], standby, verdict } = status;
+  const [reason] = isPromoted(status) ? [] : verdict.reasons;
   if (reason !== undefined) return `${ANSWER_TEXTS[verdict.answer]}: ${reason.what}`;
-  if (promote.ready)
+  if (promote.ready && !isPromoted(status))
     return `ready to promote to ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMethodAndLoss(promote)})`}`;
   const formatSince = (at: string | null): string => (at === null ? '' : ` since ${formatUtc(at)}`);
   const [rebuildNote = ''] = followUps.flatMap((entry) =>
@@ -111,6 +107,7 @@ function formatReadyOrAway({
   );
   return [
     `runs in ${standby.region}, not home${formatSince(awaySince)}`,
+    ...shortServices,
     ...(standby.follows === false ? [`NO STANDBY${formatSince(standby.missingSince)}${rebuildNote}`] : []),
     dispute?.why.replace(/\.$/, '') ?? `next is \`/dr failback ${application}\` when home is healthy`,
   ].join('; ');

@@ -105,8 +105,9 @@ function formatPromoteLines({
   measured: measuredMoves,
   operation,
   promote,
+  shortServices,
 }: ApplicationStatus): readonly string[] {
-  if (operation !== null || !promote.ready || home.isUnconfirmed) return [];
+  if (operation !== null || !promote.ready || shortServices !== undefined || home.isUnconfirmed) return [];
   const { stay: whyNotToMove, methodWhy, downtime_s, notices } = promote;
   const [minDowntime_s, maxDowntime_s] = downtime_s;
   return [

@@ -59,9 +59,10 @@ function formatLocks(config: Config, locks: ApplicationStatus['locks']): string 
 function formatPromoteLines(status: ApplicationStatus): readonly string[] {
   const { home, operation, promote } = status;
   if (operation !== null && !isPromoteDueDuringOperation(status)) return [];
+  if (isAwayFromHome(status)) return [];
   // The method, and with it the cost, follows from the verdict.
   if (promote.ready && home.isUnconfirmed) return [];
-  if (!promote.ready) return promote.code === 'already-promoted' ? [] : [`*Next:* ${escapeEntities(promote.next)}`];
+  if (!promote.ready) return [`*Next:* ${escapeEntities(promote.next)}`];
   const { data: storeLosses, loss_s, lossWhy, downtime_s, stay: whyNotToMove } = promote;
   const unmeasuredStores = (storeLosses ?? []).filter(({ loss }) => loss === 'not-measured').map(formatStoreName);
   const unmeasuredNote = unmeasuredStores.length === 0 ? '' : ` (not measured: ${formatList(unmeasuredStores, 3)})`;
@@ -121,7 +122,9 @@ function listToDos(status: ApplicationStatus, selfTest: SelfTestStatus): readonl
   const isQuiet = operation === null && !isAway && home.verdict === 'healthy';
   return [
     ...(isAway && operation === null && home.verdict === 'healthy' && !status.dispute
-      ? [`move it home with \`/dr failback ${application}\``]
+      ? [
+          `move it home with \`/dr failback ${application}\`${status.users.canWrite === 'all' ? ' when it suits you. There is no hurry' : ''}`,
+        ]
       : []),
     ...(!isAway && operation === null && standby.follows === false && status.database?.writer !== standby.region
       ? [`the database in ${standby.region} does not follow. Run \`/dr readiness ${application}\``]

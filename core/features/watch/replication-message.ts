@@ -8,6 +8,7 @@ import {
   section,
   truncateMrkdwn,
 } from '../../engine/format/block-kit.ts';
+import { toMessage } from '../../engine/format/message.ts';
 import type { LaggingReplica } from './replication.ts';
 
 /** A message has room for so many. */
@@ -60,14 +61,11 @@ function renderLaggingReplicas(headline: string, replicas: readonly LaggingRepli
     );
   const overflowLines =
     replicas.length > MAX_LISTED_REPLICAS ? [`• and ${replicas.length - MAX_LISTED_REPLICAS} more`] : [];
-  return {
-    text: truncateMrkdwn(headline.replaceAll('*', ''), SLACK_LIMITS.text),
-    blocks: [
-      section(truncateMrkdwn([headline, ...lines, ...overflowLines].join('\n'), SLACK_LIMITS.section)),
-      ...replicas
-        .slice(0, MAX_LISTED_REPLICAS)
-        .flatMap(({ command }) => (command === undefined ? [] : [section(`\`\`\`${escapeEntities(command)}\`\`\``)])),
-      context(`Checked from ${standby} every 5 minutes`),
-    ],
-  };
+  return toMessage([
+    section(truncateMrkdwn([headline, ...lines, ...overflowLines].join('\n'), SLACK_LIMITS.section)),
+    ...replicas
+      .slice(0, MAX_LISTED_REPLICAS)
+      .flatMap(({ command }) => (command === undefined ? [] : [section(`\`\`\`${escapeEntities(command)}\`\`\``)])),
+    context(`Checked from ${standby} every 5 minutes`),
+  ]);
 }

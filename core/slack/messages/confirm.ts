@@ -20,6 +20,7 @@ import { listStepLinkTexts } from './console-links.ts';
 import { formatDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { formatPlanQuestion, renderFactsAndFields } from './modals.ts';
+import { listRollbackAdvice } from './partial-outage.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
 import { renderModalView } from './view.ts';
@@ -58,6 +59,7 @@ export function renderApprovalModal(
       [
         `Requested by ${formatPersonName(config, operation.request.requester)}: ${quoteText(operation.request.reason, 200) || 'no reason given'}.`,
         ...(formatHomeOutage(pending) === undefined ? [] : [formatHomeOutage(pending)]),
+        ...listRollbackAdvice(pending),
         'The checks, the steps and their AWS calls are in the thread.',
         `Your approval counts for this plan only: \`${pending.planHash.slice(0, 12)}\`, round ${metadata.round}${formatMethodClause(plan, ', ')}.`,
       ].join(' '),

@@ -3,8 +3,13 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 import { STOPS_NO_SERVICE_TEXT } from '../../plan/without-services.ts';
 
-/** Returns an entry as one or two sentences. `runbookUrl` is where the team reads docs/operate.md. */
+/** Returns an entry in sentences. `runbookUrl` is where the team reads docs/operate.md. */
 export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefined): string {
+  const manualStops = followUp.kind === 'fence' ? (followUp.manualStops ?? []) : [];
+  return [formatEntry(followUp, runbookUrl), ...manualStops].join(' ');
+}
+
+function formatEntry(followUp: FollowUp, runbookUrl: string | undefined): string {
   const { region } = followUp;
   switch (followUp.kind) {
     case 'fence':

@@ -34,6 +34,8 @@ export const createToDo = (text: string, shortText = text): ToDo => ({
   items: [{ sort: 'do', text: shortText.replace(BOLD_PATTERN, '$1') }],
 });
 
+const toInstruction = (text: string): LeftItem => ({ sort: 'do', text });
+
 /** Returns the entries of `listFollowUps`, sorted by who must act. Each entry yields at least one item. Pure. */
 export const sortFollowUps = (followUps: readonly FollowUp[]): readonly LeftItem[] =>
   followUps.flatMap((followUp) => sortFollowUp(followUp, followUps));
@@ -48,13 +50,16 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
           : 'Muster cannot stop it.';
         return [{ sort: 'do', text: `Stop whatever writes in ${region}. ${why}` }];
       }
+      const manualStops = (followUp.manualStops ?? []).map(toInstruction);
       if (followUp.isOpenForUsers)
         return [
+          ...manualStops,
           { sort: 'avoid', text: `stop ${region} while it has users` },
           { sort: 'goes-on', text: 'move its last users' },
         ];
       if (followUp.unread !== undefined)
         return [
+          ...manualStops,
           {
             sort: 'do',
             text: `Check that nothing runs in ${region}. Muster cannot see ${quoteText(followUp.unread, 100)}.`,
@@ -63,14 +68,12 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
         ];
       const task =
         followUp.stoppedAt === undefined ? `stop the tasks in ${region}` : `confirm that ${region} is stopped`;
-      return [
-        { sort: 'avoid', text: `use ${region}` },
-        { sort: 'goes-on', text: task },
-      ];
+      return [...manualStops, { sort: 'avoid', text: `use ${region}` }, { sort: 'goes-on', text: task }];
     }
     case 'skipped': {
-      const { byHand, leftOut, unstarted } = followUp;
+      const { byHand, leftOut, unconfirmed = [], unstarted } = followUp;
       return [
+        ...unconfirmed.map(toInstruction),
         ...(leftOut === undefined ? [] : [{ sort: 'do', text: leftOut } as const]),
         ...(byHand === undefined ? [] : [{ sort: 'do', text: `Finish by hand what was skipped: ${byHand}.` } as const]),
         ...(unstarted === undefined ? [] : [{ sort: 'goes-on', text: `bring ${unstarted} to full capacity` } as const]),
@@ -110,6 +113,12 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
       return assertNever(followUp);
   }
 }
+
+export const NOTHING_NEEDED_TEXT = 'Nothing else is needed now.';
+
+/** Returns the sentence that lets people go. Undefined if an item needs them now, or if a command must follow. */
+export const formatDismissal = (items: readonly LeftItem[], hasNextCommand: boolean): string | undefined =>
+  hasNextCommand || items.some(({ sort }) => sort === 'do') ? undefined : NOTHING_NEEDED_TEXT;
 
 /** Each part is mrkdwn, and undefined if it has no item. */
 interface LeftToDoLines {

@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { type Message, section } from '../../engine/format/block-kit.ts';
+import { toMessage } from '../../engine/format/message.ts';
 import { formatSlackTime, quoteStepTitle } from '../../engine/format/text.ts';
 import type { EventData } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -11,7 +12,7 @@ type AskedPause = NonNullable<EventData['question-posted']['pause']>;
 /** Returns what replaces the reply that asked about a pause. Undefined while people are still asked about it. */
 export function renderClosedPauseReply(
   operation: Operation,
-  { step, at, text }: AskedPause,
+  { step, at }: AskedPause,
   config: Config,
   now: string,
 ): Message | undefined {
@@ -26,8 +27,5 @@ export function renderClosedPauseReply(
       ? 'is closed'
       : `was answered: ${formatPersonName(config, vote.identity)} chose to ${vote.choice === 'skip' ? 'skip it' : 'go on'}`;
   const sentence = `The question of ${formatSlackTime(at)} about "${quoteStepTitle(step, operation)}" ${answer}.`;
-  return {
-    text: `${text} This question ${answer}.`,
-    blocks: [section(`*CLOSED · ${formatShortTitle(operation.plan)}*\n${sentence} No action is needed here.`)],
-  };
+  return toMessage([section(`*CLOSED · ${formatShortTitle(operation.plan)}*\n${sentence} No action is needed here.`)]);
 }

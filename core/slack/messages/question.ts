@@ -1,6 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { type Message, section } from '../../engine/format/block-kit.ts';
-import { formatSlackTime, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
+import { toMessage } from '../../engine/format/message.ts';
+import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { renderApprovalReply } from './root.ts';
 import { formatShortTitle } from './root-headline.ts';
@@ -25,7 +26,7 @@ export function renderRoundReply(
     decision === undefined || decision.by.length === 0 ? '' : ` by ${formatPersonNames(config, decision.by)}`;
   const title = `${headline} · ${formatShortTitle(round?.plan ?? operation.plan)}`;
   const text = `The request of ${formatSlackTime(round?.askedAt ?? now)} ${decidedByText === '' ? 'is closed' : `was ${decision?.outcome}${decidedByText}`}. No action is needed here.`;
-  const message = { text: replaceSlackDatesWithUtc(`${title}. ${text}`), blocks: [section(`*${title}*\n${text}`)] };
+  const message = toMessage([section(`*${title}*\n${text}`)]);
   // An extension can open a round again whose expiry is not recorded yet.
   return { message, isOpen: round?.decision === undefined && operation.ended === undefined };
 }

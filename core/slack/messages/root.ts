@@ -9,10 +9,10 @@ import {
   type Message,
   SLACK_LIMITS,
   section,
-  truncateMrkdwn,
   unescapeMrkdwn,
 } from '../../engine/format/block-kit.ts';
-import { quoteStepTitle, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
+import { toMessage, toPlainSentences } from '../../engine/format/message.ts';
+import { quoteStepTitle } from '../../engine/format/text.ts';
 import { hasReport } from '../../engine/has-report.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
@@ -36,9 +36,8 @@ import { getPhase, type Phase } from './state.ts';
 
 /**
  * Returns the message of an operation, from the request to its end. In at most twelve lines, it says what happened,
- * what it means for users, and what the reader must decide. The thread has everything else (thread.ts). At the end,
- * only `text` has the whole list of what is left: a terminal prints it. `renderEndBlocks` adds buttons to an end with a
- * report.
+ * what it means for users, and what the reader must decide. The thread has everything else (thread.ts).
+ * `renderEndBlocks` adds buttons to an end with a report.
  */
 export function renderRootMessage(
   storedOperation: Operation,
@@ -49,7 +48,7 @@ export function renderRootMessage(
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
   const mentions = formatRootMentionPrefix(operation, config, phase);
-  const title = `${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
+  const title = formatTitle(operation, phase);
   const end = phase.phase === 'ended' ? summarizeEnd(operation, phase.ended, config) : undefined;
   const topLines = prependMentions(mentions, end?.result ?? formatTopLines(operation, config, phase));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
@@ -71,11 +70,11 @@ export function renderRootMessage(
     ...renderStepOverview(operation, phase),
     context(footer),
   ];
-  return {
-    text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
-    blocks: blocks.slice(0, SLACK_LIMITS.messageBlocks),
-  };
+  return toMessage(blocks.slice(0, SLACK_LIMITS.messageBlocks), formatRequestSummary(operation, config, phase));
 }
+
+const formatTitle = (operation: Operation, phase: Phase): string =>
+  `${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
 
 const mergeButtonRows = (rows: readonly Block[]): readonly Block[] =>
   actions(rows.flatMap((row) => (row.type === 'actions' ? row.elements : [])));
@@ -112,10 +111,16 @@ const prependMentions = (mentions: string, [first = '', ...rest]: readonly strin
   ...rest,
 ];
 
-/** Returns the same in one line, for a terminal. */
+/** Returns the same in one line, for a terminal and a pager. They have no Details button, so an end has its whole list. */
 export function formatPlainSummary(storedOperation: Operation, config: Config, now: string): string {
   const operation = withPendingPlan(storedOperation);
-  return unescapeMrkdwn(formatNotificationText(operation, config, getPhase(operation, config, now)));
+  const phase = getPhase(operation, config, now);
+  const lines = [
+    formatTitle(operation, phase),
+    ...formatTopLines(operation, config, phase),
+    ...formatRequestSummary(operation, config, phase),
+  ];
+  return unescapeMrkdwn(toPlainSentences(lines));
 }
 
 /** Returns the reply that notifies people. One that asks has its buttons, and one that tells the end is short. */
@@ -125,14 +130,12 @@ export function renderNotificationReply(storedOperation: Operation, config: Conf
   if (phase.phase === 'asking') return renderApprovalReply(storedOperation, config, now);
   if (phase.phase === 'ended') return renderEndNotification(operation, phase.ended, config);
   const mentions = formatRootMentionPrefix(operation, config, phase);
-  return {
-    text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
-    blocks: phase.phase === 'paused' ? renderPauseBlocks(operation, config, phase, mentions) : [],
-  };
+  if (phase.phase === 'paused') return toMessage(renderPauseBlocks(operation, config, phase, mentions));
+  return { ...renderRootMessage(storedOperation, config, now), blocks: [] };
 }
 
 function renderPauseBlocks(operation: Operation, config: Config, phase: Phase, mentions: string): readonly Block[] {
-  const title = `${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan)}`;
+  const title = formatTitle(operation, phase);
   const topLines = formatTopLines(operation, config, phase);
   // In a thread, a command in code gets a hint. It must not push the buttons out of sight.
   const hasRoomForHint = createFirstScreenPredicate(operation, config, phase)(addChannelHint(topLines));
@@ -153,31 +156,16 @@ export function renderApprovalReply(storedOperation: Operation, config: Config, 
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
   const mentions = formatRootMentionPrefix(operation, config, phase);
-  const title = `*${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan)}*`;
+  const title = `*${formatTitle(operation, phase)}*`;
   const lines = [title, ...prependMentions(mentions, formatTopLines(operation, config, phase))];
   const buttons = renderDecisionButtons(operation, phase);
   const footer = formatFooter(operation, config, phase, now, true);
   const rowCountBelow = countButtonRows(buttons) + countScreenRows([footer], 'desktop');
   const hasRowsForFooter = fitsFirstScreen(title.slice(1, -1), lines.slice(1), rowCountBelow);
-  return {
-    text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
-    blocks: [section(lines.join('\n')), ...buttons, context(hasRowsForFooter ? footer : formatPlanIds(operation))],
-  };
-}
-
-/** Returns the same lines for a notification, which does not render markup. */
-function formatNotificationText(operation: Operation, config: Config, phase: Phase, mentions = ''): string {
-  const lines = prependMentions(mentions, formatTopLines(operation, config, phase)).map((line) =>
-    /[.:!?]\*?$/.test(line) ? line : `${line}.`,
+  return toMessage(
+    [section(lines.join('\n')), ...buttons, context(hasRowsForFooter ? footer : formatPlanIds(operation))],
+    formatRequestSummary(operation, config, phase),
   );
-  const parts = [
-    `${formatStateLabel(operation, phase)}: ${formatShortTitle(operation.plan, phase.phase === 'ended')}.`,
-    ...lines,
-    ...formatRequestSummary(operation, config, phase),
-  ];
-  return replaceSlackDatesWithUtc(parts.join(' '))
-    .replaceAll(/:[a-z_]+: /g, '')
-    .replaceAll(/[*`]/g, '');
 }
 
 /**
@@ -186,9 +174,10 @@ function formatNotificationText(operation: Operation, config: Config, phase: Pha
  */
 function renderStepOverview(operation: Operation, phase: Phase): readonly Block[] {
   if (phase.phase !== 'running') return [];
-  const stepLabels = listApplicableSteps(operation).map(
-    (id) => `${STEP_ICONS[getStepIndicator(operation, id)]} ${quoteStepTitle(id, operation)}`,
-  );
+  const stepLabels = listApplicableSteps(operation).map((id) => {
+    const indicator = getStepIndicator(operation, id);
+    return `${STEP_ICONS[indicator]} ${quoteStepTitle(id, operation)}${indicator === 'unconfirmed' ? ' (not confirmed)' : ''}`;
+  });
   return [context(`*Steps:* ${stepLabels.join(' · ')}`)];
 }
 

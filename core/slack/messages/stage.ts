@@ -5,6 +5,7 @@ import { capitalize, withFullStop } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
+import { canFailbackWait } from './postponed-failback.ts';
 
 /** Which of a failback's approvals is asked for. */
 export interface ApprovalStage {
@@ -41,8 +42,11 @@ export function getApprovalStage(operation: Operation): ApprovalStage | undefine
   const title = `*Stage ${approvalCount} of ${approvalCount}: moves users.*`;
   const stage = { isLast: true, isRepeated: earlierRounds.length > 0 };
   const doubts = listHomeReadinessDoubts(operation, getApprovedApp(operation));
-  if (doubts.length === 0)
-    return { ...stage, line: stage.isRepeated ? title : `${title} ${plan.to} is ready.`, shortLine: title };
+  if (doubts.length === 0) {
+    const waitNote = canFailbackWait(operation) ? ' To move later, decline.' : '';
+    const line = stage.isRepeated ? title : `${title} ${plan.to} is ready.${waitNote}`;
+    return { ...stage, line, shortLine: stage.isRepeated ? title : `${title}${waitNote}` };
+  }
   return {
     ...stage,
     line: `${title} :warning: ${withFullStop(quoteText(capitalize(doubts.join('; ')), 240))}`,

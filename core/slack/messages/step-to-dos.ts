@@ -5,11 +5,15 @@ import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import type { StepId } from '../../engine/steps.ts';
+import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { isMove } from '../../plan/plan.ts';
 import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapshot.ts';
 import { recreateHome } from '../../steps/recreate-home/definition.ts';
 import { areUsersLeftBehind } from '../../steps/report/users-left-behind.ts';
 import { rescueSnapshot } from '../../steps/rescue-snapshot/definition.ts';
 import { createToDo, type ToDo } from './left-to-do.ts';
+import { isPostponedFailback } from './postponed-failback.ts';
+import { describeUsers } from './users.ts';
 
 /** Returns the instruction, and why the step was paused when people skipped it. */
 function createSkippedStepToDo({ steps }: Operation, step: StepId, instruction: string): ToDo {
@@ -40,7 +44,7 @@ export function listSkippedSyncToDos(operation: Operation): readonly ToDo[] {
 }
 
 /** Returns what is left to do once the deletion of a stale database has begun. Empty if a report says that. */
-export function listDeletionToDos(operation: Operation): readonly string[] {
+export function listDeletionToDos(operation: Operation): readonly ToDo[] {
   const { ended, plan, steps } = operation;
   const deletion = steps.get('delete-stale');
   // Its result names the snapshot.
@@ -59,13 +63,16 @@ export function listDeletionToDos(operation: Operation): readonly string[] {
   const manualSettings = (recreation ?? staleSnapshot?.shape)?.left.map((setting) => quoteText(setting, 120)) ?? [];
   const settingsLabel =
     recreation === undefined ? 'When the new database exists, set up by hand' : 'Set up by hand for the new database';
+  const deletionSentence = `Muster ${deletion?.outcome === 'done' ? 'deleted' : 'began to delete'} the old database in ${plan.to}.`;
+  const deletionText = `*${deletionSentence}*${keepAdvice}`;
+  const keepItems = keepAdvice === '' ? [] : [{ sort: 'later', text: keepAdvice.trim() } as const];
+  // A postponed failback has replaced the deleted database.
+  const deletionToDo = isPostponedFailback(operation)
+    ? { text: deletionText, items: keepItems }
+    : { text: deletionText, items: [{ sort: 'risk', text: deletionSentence } as const, ...keepItems] };
   return [
-    ...(isRebuilt
-      ? []
-      : [
-          `*Muster ${deletion?.outcome === 'done' ? 'deleted' : 'began to delete'} the old database in ${plan.to}.*${keepAdvice}`,
-        ]),
-    ...(manualSettings.length === 0 ? [] : [`${settingsLabel}: ${formatList(manualSettings, 4)}.`]),
+    ...(isRebuilt ? [] : [deletionToDo]),
+    ...(manualSettings.length === 0 ? [] : [createToDo(`${settingsLabel}: ${formatList(manualSettings, 4)}.`)]),
   ];
 }
 
@@ -79,4 +86,17 @@ export function listScaleInToDos({ ended, facts }: Operation): readonly ToDo[] {
   };
   const text = formatText(scaleInCommands.slice(0, 2));
   return [{ text, items: [{ sort: 'later', text }], fullText: formatText(scaleInCommands.slice(0, 10)) }];
+}
+
+/** Returns a check for people if a move has succeeded, but Muster does not see it serve all users from the target. */
+export function listUserCheckToDos(operation: Operation): readonly ToDo[] {
+  const { application, ended, facts, home, plan } = operation;
+  if (ended?.outcome !== 'succeeded' || !isMove(plan)) return [];
+  const { canWrite, regions = [] } = describeUsers(operation)?.claims.users ?? {};
+  const command = `\`/dr status ${application}\``;
+  if (canWrite !== 'all') return [createToDo(`Check whether users are served: ${command}.`)];
+  const areUsersElsewhere = regions.length > 0 && !regions.includes(plan.to) && !facts.keepsUsersInStandby;
+  return areUsersElsewhere || isWriterBackInOldRegion(operation) || home.intentBlocked?.cause === 'moved'
+    ? [createToDo(`Check where ${application} runs: ${command}.`)]
+    : [];
 }

@@ -4,6 +4,7 @@ import { isFencing } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
+import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { lacksServices } from '../../plan/without-services.ts';
 import { switchWorkers } from '../switch-workers/definition.ts';
 import { fence } from './definition.ts';
@@ -66,6 +67,20 @@ export function findUnreadServices(operation: Operation): string | undefined {
   return homeVerdict === 'impaired' && findFencedTimeBeforeUnreachable(operation) === undefined
     ? 'its services (their API does not answer)'
     : undefined;
+}
+
+/** Returns the workers that may run in both regions, because the old one is alive and Muster has not seen them stop. */
+export function listDoubledWorkers(operation: Operation): readonly string[] {
+  const { atWork, fence: state, isFromReconciler } = getLatestFenceVerdict(operation) ?? {};
+  const isUnread = findUnreadServices(operation) !== undefined;
+  const homeVerdict = operation.home.lastObservation?.verdict ?? operation.facts.verdict;
+  if (!isUnread && (homeVerdict === 'lost' || state === 'unreachable')) return [];
+  const services = isUnread ? (getApprovedApp(operation)?.services ?? []) : [];
+  const stranded = getStepData(operation, switchWorkers)?.stranded ?? [];
+  return [
+    ...services.filter(isWorkerService).map(({ name }) => name),
+    ...stranded.map(({ worker }) => worker).filter((worker) => atWork?.includes(worker) ?? !isFromReconciler),
+  ];
 }
 
 /** Returns whether a worker at home was not seen disabled, or the step ended before it could check. */

@@ -32,3 +32,6 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
       : description;
   },
 };
+
+/** Part of the step's result if it leaves a cache to another application's move. People need not act on that. */
+export const SHARED_CACHE_TEXT = 'it moves with';

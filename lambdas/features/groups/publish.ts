@@ -104,7 +104,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
     const text = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]}${formatActionHint(status.lines)} <${formatMessageUrl(root)}|Open its message>.`;
     if (!isNewlyPostedInChannel && status.buttons.length > 0)
-      question = await askInThread(deps, root, { text, blocks: message.blocks }, `${dedupeKey}/0`);
+      question = await askInThread(deps, root, message.blocks, text, `${dedupeKey}/0`);
     if (!isNewlyPostedInChannel && question === undefined) await replyInThread([text], dedupeKey, true);
     if (root.channel === config.slack.channel || status.buttons.length === 0) return;
     const recipients = status.peopleToNotify.filter(

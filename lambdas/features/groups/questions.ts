@@ -1,4 +1,5 @@
 import type { Message } from '../../../core/engine/format/block-kit.ts';
+import { toMessage } from '../../../core/engine/format/message.ts';
 import type { EventData, LedgerEvent } from '../../../core/engine/ledger.ts';
 import { SlackCallError } from '../../slack/notify/call-errors.ts';
 import type { PublishDependencies } from '../../slack/notify/publish-context.ts';
@@ -7,16 +8,24 @@ import type { MessageRef } from '../../slack/slack.ts';
 
 export type GroupQuestion = NonNullable<EventData['group-notified']['question']>;
 
-/** Posts a question with its buttons, so that phones ring. Returns undefined if Slack refuses it for good. */
+/**
+ * Posts a question with its buttons, so that phones ring. `closedText` remains when it is closed.
+ * Returns undefined if Slack refuses it for good.
+ */
 export async function askInThread(
   { slack, sleep }: PublishDependencies,
   root: MessageRef,
-  message: Message,
+  blocks: Message['blocks'],
+  closedText: string,
   dedupeKey: string,
 ): Promise<GroupQuestion | undefined> {
   await sleep(POST_INTERVAL_MS);
-  const result = await slack.postMessage(root.channel, message, { threadTs: root.ts, isBroadcast: true, dedupeKey });
-  if (result.ok) return { ...result.value, text: message.text };
+  const result = await slack.postMessage(root.channel, toMessage(blocks), {
+    threadTs: root.ts,
+    isBroadcast: true,
+    dedupeKey,
+  });
+  if (result.ok) return { ...result.value, text: closedText };
   if (result.failure.kind !== 'rejected') throw new SlackCallError('write in the thread', result.failure);
   return undefined;
 }
@@ -38,7 +47,7 @@ export async function updateGroupQuestions(
     const { text, ...messageRef } = data.question;
     const isOpen = data.keys.some((key) => openKeys.includes(key));
     const message = isOpen
-      ? newBlocks && { text, blocks: newBlocks }
+      ? newBlocks && toMessage(newBlocks)
       : { text: `*This question is closed.* ${text}`, blocks: [] };
     if (message === undefined) continue;
     const result = await slack.updateMessage(messageRef, message);

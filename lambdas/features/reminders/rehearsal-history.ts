@@ -3,6 +3,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
+import { areUsersPromoted } from '../../../core/engine/rotation.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import {
@@ -48,7 +49,7 @@ export async function loadRehearsalHistory(
   const isBusy = operations[0] !== undefined && operations[0].ended === undefined;
   const outIssue =
     findTakeOutIssue(moveHistory.operations, timeZone) ??
-    (app !== undefined && watched?.placement.isStandbyOut && !isBusy
+    (app !== undefined && watched?.placement.isStandbyOut && !isBusy && !areUsersPromoted(moveHistory.operations)
       ? toPinIssue(application, app.standby)
       : undefined);
   return {

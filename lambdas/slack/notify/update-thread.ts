@@ -101,7 +101,7 @@ export async function updateThread(
       });
     const [paused] = phase.phase === 'paused' ? phase.steps : [];
     if (reply !== undefined && paused?.pause !== undefined) {
-      const pause = { step: paused.step, at: paused.pause.at, text: notificationMessage.text };
+      const pause = { step: paused.step, at: paused.pause.at };
       await recordQuestion(deps, operation.id, { ...reply, round: operation.rounds.length, pause });
     }
     saveProgress({ notificationSeq: seq });

@@ -31,8 +31,11 @@ import { measureOutage, type WatchRecords } from '../../../core/steps/report/out
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { areUsersLeftBehind, formatUsersLeftBehind } from '../../../core/steps/report/users-left-behind.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
-import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
-import { wasLateWorkerStarted, wereLateWorkersStarted } from '../../../core/steps/switch-workers/started-later.ts';
+import {
+  formatStrandedWorkers,
+  listWorkerStartToDos,
+  listWorkerStopToDos,
+} from '../../../core/steps/switch-workers/to-dos.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
 import { isStandbyDetachedBy } from '../../../core/steps/verify/detached-database.ts';
 import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
@@ -207,8 +210,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...listVerifyFollowUps(operation),
     ...listWorkerStartToDos(operation),
     ...instanceToDos,
-    // After a forced move, the reconciler disables them as soon as it can.
-    ...(forced ? [] : listUnstoppedOldWorkers(operation).map((item) => `disable ${item}`)),
+    ...listWorkerStopToDos(operation),
     ...(changesEndpoint && isStandbyDetachedBy(operation)
       ? [
           `give the application its new database address ${promotionData?.endpoint ?? '(the standby cluster’s own endpoint)'}; the global writer endpoint still leads to ${from}`,
@@ -239,7 +241,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     notes: [
       ...operation.notes.map(({ note }) => formatNote(note)),
       ...toDo,
-      ...(forced ? listUnstoppedOldWorkers(operation).map((item) => `may still work: ${item}`) : []),
+      ...(forced ? formatStrandedWorkers(operation).map((item) => `may still work: ${item}`) : []),
       ...(forced && formatStoreLosses(loss.data) !== '' ? [formatLateDeliveryNotice(from, loss.data)] : []),
       ...(forced ? [`${from} may wake up with its tasks and its old writer: check it before anyone uses it`] : []),
     ],
@@ -303,19 +305,3 @@ function listVerifyFollowUps(operation: Operation): string[] {
     ),
   ];
 }
-
-function listWorkerStartToDos(operation: Operation): string[] {
-  if (wereLateWorkersStarted(operation)) return [];
-  const step = operation.steps.get('switch-workers');
-  if (step?.outcome === 'unconfirmed' && step.data === undefined)
-    return [`check that the workers run in ${operation.plan.to}. Muster could not confirm it (${step.detail})`];
-  const { idle: idleWorkers = [] } = getStepData(operation, switchWorkers) ?? {};
-  return idleWorkers
-    .filter(({ worker }) => !wasLateWorkerStarted(operation, 'workers', worker))
-    .map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
-}
-
-const listUnstoppedOldWorkers = (operation: Operation): readonly string[] =>
-  (getStepData(operation, switchWorkers)?.stranded ?? []).map(
-    ({ worker, why }) => `the worker ${worker} in ${operation.plan.from} (${why})`,
-  );

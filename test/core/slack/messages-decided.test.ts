@@ -4,7 +4,7 @@ import type { StoreLoss } from '../../../core/data/store.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { formatRetryEffect } from '../../../core/slack/messages/choices.ts';
 import { formatDecisionLines, REQUEST_CUTS, type RequestCut } from '../../../core/slack/messages/decision.ts';
-import { renderRootMessage } from '../../../core/slack/messages/root.ts';
+import { formatPlainSummary, renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { setCapacity } from '../acts.ts';
 import { readable } from '../messages-text.ts';
 import { asked, config, over, type Scene, Streams, underWay } from '../messages-world.ts';
@@ -109,7 +109,7 @@ test('the end of a promote says that there is no standby until home follows agai
   expect(root(moved)).toContain('*Until the failback:* there is no standby.');
   moved.op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false }, 'muster:reconciler');
   expect(root(moved)).not.toContain('no standby');
-  expect(renderRootMessage(moved.operation(), config, moved.now).text).toContain('run /dr failback shop');
+  expect(formatPlainSummary(moved.operation(), config, moved.now)).toContain('run /dr failback shop');
 });
 
 test('a failed move whose database came back says so, and that the stopped tasks start again', () => {

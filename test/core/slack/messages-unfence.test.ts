@@ -44,6 +44,6 @@ test('its message names the risk while people are asked, and no writer or recove
     90,
   );
   const message = renderRootMessage(asked('standby', [ended]), two, later(100));
-  expect(message.text).toContain('/dr status shop shows what runs in us-east-1');
+  expect(message.text).toMatch(/^DONE: .* Nothing else is needed now\.$/);
   expect(JSON.stringify(message)).not.toMatch(/RTO|Writer:|Standby:/);
 });

@@ -33,7 +33,7 @@ function sender(postMessage: Slack['postMessage']) {
 
 test('a message that Slack refuses for one application reaches people for the others, and the run fails', async () => {
   const { of, typesOf } = sender(async (channel, { text }) =>
-    text.includes('*blog*')
+    text.includes('blog:')
       ? { ok: false, failure: { kind: 'rejected', code: 'invalid_blocks', why: 'invalid_blocks' } }
       : { ok: true, value: { channel, ts: '1.0' } },
   );

@@ -66,6 +66,24 @@ describe('a worker that runs twice', () => {
     expect(await minute(twice(where))).toEqual(region === undefined ? [] : [`${region} nightly`, `${region} orders`]);
     if (region !== undefined) expect(told()[0]).toMatchObject({ type: 'fence-acting', data: { runsTwice: true } });
   });
+  test('after the move has left it enabled is noted once, and only when it is seen disabled', async () => {
+    const data = { stranded: [{ worker: 'nightly', why: 'HTTP 503' }], idle: [] };
+    const stranded = timed(
+      {
+        type: 'step-done',
+        by: 'step:switch-workers',
+        data: { step: 'switch-workers', outcome: 'unconfirmed', detail: '', data },
+      },
+      200,
+    );
+    const { minute, told } = await stage(moved.toSpliced(-2, 0, stranded));
+    const listNotes = () => told().flatMap((event) => (event.type === 'step-noted' ? event.data.note : []));
+    await minute(twice(AWAY));
+    expect(listNotes()).toEqual([]);
+    await minute({ ...AWAY, standby: WORKING });
+    await minute({ ...AWAY, standby: WORKING });
+    expect(listNotes()).toEqual([{ kind: 'old-worker-disabled', worker: 'nightly' }]);
+  });
   test('is not one that is stopping, that runs once, or that only one observation showed', async () => {
     const { minute } = await stage();
     expect(await minute({ ...AWAY, standby: WORKING, home: { orders: [0, 3] } })).toEqual([]);

@@ -275,7 +275,11 @@ test('of two paused steps, each calls for people once, when its buttons are show
   const world = new NotifyWorld(underWay().start('scale-out'));
   const listCalls = async () => {
     await world.draw();
-    return world.replies().flatMap(({ text }) => /^DECISION NEEDED.*"(.*)" in \S+ is paused/.exec(text)?.[1] ?? []);
+    return world
+      .replies()
+      .flatMap(
+        ({ revisions }) => /^DECISION NEEDED.*"(.*)" in \S+ is paused/.exec(revisions[0]?.text ?? '')?.[1] ?? [],
+      );
   };
   const pause = (step: 'scale-out' | 'promote-database') =>
     world.streams.pass(60).op('step-paused', { step, why: 'no answer', deadline: '2027', nonce: step });

@@ -71,6 +71,7 @@ test('people are asked to check home if only its Kubernetes API is silent', asyn
     await story.run('promote shop', { method: 'failover' });
     await story.wait(1);
     expect(story.readSlack()).toContain('nothing runs in us-east-2. Muster cannot see its services');
+    expect(await story.look('status shop')).toMatch(/Parts of us-east-2 .*Stop jobs in us-east-2: this worker/s);
     expect(story.readSlack()).not.toContain('Nothing else is needed now');
   });
   expect(broken).toEqual([]);

@@ -63,11 +63,12 @@ describe('a reminder', () => {
       0,
       TODAY,
     );
-    expect(message.text).toBe('*shop*: a drill is due Thursday 24 December, in 6 days. <@U0ANA>, it is your turn.');
+    const headline = '*shop*: a drill is due Thursday 24 December, in 6 days. <@U0ANA>, it is your turn.';
+    expect(message.text).toMatch(/^shop: a drill is due .* it is your turn\. The last drill .* 2 findings are open\.$/);
     const [first, second] = message.blocks;
     expect(first).toMatchObject({
       text: {
-        text: `${message.text}\nThe last drill passed 84 days ago, on Friday 25 September. The last recovery took 5 min 12 s, on Friday 2 October. 2 findings are open.`,
+        text: `${headline}\nThe last drill passed 84 days ago, on Friday 25 September. The last recovery took 5 min 12 s, on Friday 2 October. 2 findings are open.`,
       },
     });
     expect(JSON.stringify(second)).toMatch(/Start drill.*Schedule.*Snooze.*Pass to next/);
