@@ -24,11 +24,11 @@ async function playIncident(page: Page): Promise<void> {
   await page.waitForTimeout(2_000);
   await takePicture('plan', dialog);
   await submit(page, 'us-west-2', 'us-east-1 does not answer');
-  await findButton('Approve ...').waitFor();
+  await findButton('Approve ...').last().waitFor();
   await page.getByRole('combobox', { name: 'You are' }).selectOption('Bo Larsen');
   await takePicture('approval', page);
   await takePicture('request', findMessage(/APPROVAL NEEDED/));
-  await findButton('Approve ...').click();
+  await findButton('Approve ...').last().click();
   await submit(page, 'us-west-2');
   await page.waitForTimeout(10_000);
   await takePicture('running', findMessage(/promote of shop to/));

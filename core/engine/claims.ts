@@ -6,6 +6,8 @@ import type { Outage } from './report.ts';
 export interface MessageClaims {
   /** `at_s`: when it was observed, in Unix seconds. */
   readonly users?: Pick<UsersObserved, 'canWrite' | 'regions'> & { readonly at_s: number };
+  /** In a list of applications: one of those that the block names. The claims hold for all of them. */
+  readonly rowOf?: string;
   /** The most that is, or would be, lost. Null if that is unknown. */
   readonly loss_s?: number | null;
   /** `expected` is the upper end of a request's estimate. */

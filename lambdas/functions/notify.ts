@@ -1,5 +1,6 @@
 import type { DynamoDBStreamEvent } from 'aws-lambda';
 import type { GroupRequest } from '../../core/engine/group-request.ts';
+import type { Operation } from '../../core/engine/operation.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
@@ -11,6 +12,7 @@ import type { StreamCache } from '../engine/stream-cache.ts';
 import { pageIfArmedPromoteWaits } from '../features/armed/page.ts';
 import { redrawFindings } from '../features/findings/publish.ts';
 import { publishGroup } from '../features/groups/publish.ts';
+import { followMoves } from '../features/watch/draw-alert.ts';
 import { isUpdatePublished, publishOperation } from '../slack/notify/publish.ts';
 import type { PublishedState } from '../slack/notify/publish-context.ts';
 import { listOperationUpdates, type RedrawRequest } from '../slack/notify/stream-updates.ts';
@@ -51,6 +53,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     publishedCache,
     featureHooks: FEATURE_MESSAGE_HOOKS,
     groupsToRedraw: new Map<string, GroupRequest>(),
+    operationsToFollow: new Map<string, Operation>(),
   };
   // The page does not wait for Slack.
   const pendingPage = pageIfArmedPromoteWaits(
@@ -73,6 +76,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
       }
     });
   }
+  await followMoves(deps, deps.operationsToFollow.values());
   await pendingPage;
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }

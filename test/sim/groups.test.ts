@@ -233,6 +233,10 @@ test('a lost region is one page, its alert opens the group’s promote, and the 
   expect(run.world.services.sns.published().map(({ subject }) => subject)).toEqual([
     expect.stringMatching(/^ALARM: Muster: users of \w+ are not served \(group all\)$/),
   ]);
+  expect(listRoots(run)).toHaveLength(2);
+  expect(run.result.alerts.join('\n')).toMatch(
+    /3 applications.*Ana Souza has requested the move.*Moving to us-west-2.*Moved to us-west-2/s,
+  );
   const notes = run.world.slack.workspace.messages
     .in(run.world.config.slack.channel)
     .filter(({ text }) => text.includes('was not counted'));

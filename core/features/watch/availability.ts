@@ -197,7 +197,7 @@ export function buildAvailabilityChange(
     ...(isPartial && { isPartial }),
     users,
     ...collectWatchEvidence(evidenceSample.placement, app, intendedRegion, evidenceSample.passedWhilePassive),
-    looked: `${changedSamples.length} of ${samples.length} checks in ${formatDuration(span_s)}`,
+    looked: `Seen ${changedSamples.length} of ${samples.length} times in ${formatDuration(span_s)}`,
   };
 }
 
@@ -239,7 +239,7 @@ export function collectWatchEvidence(
 export interface WatchEvidence {
   readonly fails: readonly string[];
   readonly works: readonly string[];
-  /** Such as `4 of 5 checks in 38 s`. */
+  /** Such as `Seen 4 of 5 times in 38 s`. */
   readonly looked: string;
   /** Muster has moved the application to the standby. */
   readonly isAway?: true;

@@ -4,20 +4,24 @@ import { type Availability, getSeverity, type WatchEvents } from './availability
 
 export type AvailabilityChange = WatchEvents['service-changed'];
 export type ReceivedAlert = WatchEvents['alert-heard'];
-type PostedMessage = WatchEvents['watch-told'];
+export type WatchUpdate = AvailabilityChange | ReceivedAlert;
+export type PostedMessage = WatchEvents['watch-told'];
 
 /** A change that comes so soon after another belongs to the same outage. */
-const SAME_OUTAGE_WINDOW_MS = 900_000;
+export const SAME_OUTAGE_WINDOW_MS = 900_000;
 /** The applications of a lost region fail within two runs of the watch. A later outage may be another one. */
 export const GROUP_PAGE_WINDOW_MS = 300_000;
 /** If Slack was down, the next runs retry the message for so long. That of an outage, as long as it lasts. */
 const POST_RETRY_WINDOW_MS = 600_000;
 /** An alarm that comes and goes, or a tool that repeats itself, is a message an hour at most. */
-const ALERT_COOLDOWN_MS = 3_600_000;
+export const ALERT_COOLDOWN_MS = 3_600_000;
 
 /** Users are not served, or not all of them. */
 export const areUsersAffected = ({ service, isPartial }: AvailabilityChange): boolean =>
   service === 'not-served' || isPartial === true;
+
+export const isOutageUpdate = (update: WatchUpdate): boolean => 'service' in update && areUsersAffected(update);
+export const isRecovery = (update: WatchUpdate): boolean => 'service' in update && update.service === 'served';
 
 /** Failures for some users rank between a failing part and an outage. */
 const rankChange = ({ service, isPartial }: AvailabilityChange): number =>

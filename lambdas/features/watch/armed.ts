@@ -1,8 +1,6 @@
 import { toCanonicalJson } from '../../../core/base/canonical.ts';
-import { formatArmedHold, isArmedRequest } from '../../../core/engine/armed.ts';
-import { quoteText } from '../../../core/engine/format/block-kit.ts';
+import { isArmedRequest } from '../../../core/engine/armed.ts';
 import { getElapsed_s } from '../../../core/engine/format/text.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
 import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
 import {
   type ArmedDecision,
@@ -11,18 +9,16 @@ import {
   isTransientHold,
   withLastingHoldText,
 } from '../../../core/features/armed/decide.ts';
+import { findMember } from '../../../core/features/watch/alert-members.ts';
 import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
-import { findWorstAvailabilityChange } from '../../../core/features/watch/notifications.ts';
-import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
-import { listAvailabilityChanges, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
+import { listAvailabilityChanges } from '../../../core/steps/report/detected-outage.ts';
 import { invokeMusterFunction } from '../../aws/functions.ts';
 import { tryCall } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
-import { readBotToken } from '../../base/secrets.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
 import { findLockHolder } from '../../operations/operation-lock.ts';
-import { createSlack } from '../../slack/slack.ts';
 import { readArmedFacts } from '../armed/facts.ts';
+import { formatArmedLine, readWatchHistory } from './draw-alert.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 /** The watch has a minute. A plan takes about 10 s, and `command` goes on if the watch stops waiting. */
@@ -80,8 +76,8 @@ async function resolveDecisionToShow(
 
 /** Adds a line to the open alert that says what Muster does, and records that. */
 export async function showArmedDecision(target: WatchTarget, proposedDecision: ArmedDecision): Promise<void> {
-  const { config, environment, ledger, name, app } = target;
-  const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT));
+  const { ledger, name, app, queueAlert } = target;
+  const history = await readWatchHistory(target);
   const lastChange = listAvailabilityChanges(history).at(-1);
   if (lastChange === undefined || lastChange.data.service === 'served') return;
   const stream = ledger.watch(`${name}/armed`);
@@ -101,22 +97,9 @@ export async function showArmedDecision(target: WatchTarget, proposedDecision: A
     lastDecisionRecord !== undefined &&
     toCanonicalJson(lastDecisionRecord.event.data) === toCanonicalJson({ decision, alertSeq });
   if (isDecisionRecorded(openAlert?.seq ?? null)) return;
-  const line =
-    decision.does === 'move'
-      ? 'Muster has requested the promote. The message of that request says what happens next.'
-      : `${formatArmedHold(quoteText(decision.says, 200))}.`;
-  const message = renderWatchMessage(
-    config,
-    name,
-    app,
-    lastChange.data,
-    findWorstAvailabilityChange(history),
-    line,
-    decision.does === 'move',
-  );
-  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
-  const alertSeq =
-    openAlert !== undefined && (await slack.updateMessage(openAlert.data, message)).ok ? openAlert.seq : null;
+  const member = openAlert && findMember({ name, app, history }, openAlert.data);
+  const news = member && { ...member, history, armedLine: formatArmedLine(decision) };
+  const alertSeq = openAlert && news && (await queueAlert(app.home, news)).includes(news) ? openAlert.seq : null;
   if (isDecisionRecorded(alertSeq)) return;
   const event = { type: 'armed-decided', by: 'muster', data: { decision, alertSeq } } as const;
   await ledger.append(stream, () => event, 'newest-only');

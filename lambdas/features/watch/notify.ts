@@ -1,80 +1,212 @@
 import { toCanonicalJson } from '../../../core/base/canonical.ts';
+import type { Config } from '../../../core/base/config/schema.ts';
+import { groupBy } from '../../../core/base/group-by.ts';
 import { listApprovers } from '../../../core/base/people.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
-  type AvailabilityChange,
+  type AlertRef,
+  findAlertToJoin,
+  findLastAlert,
+  findMember,
+  getPostedAt_ms,
+  getSharingKey,
+  isSameAlert,
+  type RecordedMember,
+  type WatchedApplication,
+} from '../../../core/features/watch/alert-members.ts';
+import {
   chooseWatchMessageDestination,
   findWorstAvailabilityChange,
   getReportedAvailability,
-  type ReceivedAlert,
+  isOutageUpdate,
+  isRecovery,
+  type WatchUpdate,
 } from '../../../core/features/watch/notifications.ts';
-import { renderReplacedAlert, renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
+import { formatListReply, hasNewApprovers } from '../../../core/features/watch/region-alert.ts';
+import {
+  formatAlertMentions,
+  formatHeadline,
+  renderReplacedAlert,
+} from '../../../core/features/watch/watch-message.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
+import type { Dependencies } from '../../engine/dependencies.ts';
 import { findChannelProblem } from '../../slack/channel-access.ts';
 import { withChannelWarning } from '../../slack/notify/direct.ts';
+import { sendWithSimplerFallback } from '../../slack/notify/send-simplified.ts';
 import { createSlack, type MessageRef, type Slack, type SlackResult } from '../../slack/slack.ts';
-import type { WatchTarget } from './watch-target.ts';
+import { type Batcher, createBatcher } from './batches.ts';
+import { type AlertDependencies, loadAlert, loadNeighbours, redrawAlert } from './draw-alert.ts';
+
+/** Slack accepts about one message a second in a channel. */
+const BATCH_GAP_MS = 1_200;
+/** The applications of a lost region fail within two runs. People may have left an older alert, so its news goes to the channel too. */
+const FRESH_ALERT_MS = 90_000;
+
+/** News for an application's alert. With `toldSeq`, people know the event, and the alert only needs an edit. */
+type News = RecordedMember & WatchedApplication;
+
+/** Sends the news of one run, by home region. A batch returns the news that Slack has accepted. */
+export type AlertQueue = Batcher<News, readonly News[]>;
+
+/** Until `patientUntil_ms`, calls wait for a slow Slack. */
+export async function connectToSlack(
+  { config, environment, ledger }: Dependencies,
+  patientUntil_ms = 0,
+): Promise<AlertDependencies> {
+  const token = await readBotToken(environment);
+  return { config, ledger, slack: createSlack(token, config.slack.command, { retries: 0, patientUntil_ms }) };
+}
+
+export const createAlertQueue = (deps: Dependencies, patientUntil_ms: number): AlertQueue =>
+  createBatcher(BATCH_GAP_MS, async (home, batch) =>
+    sendBatch(await connectToSlack(deps, patientUntil_ms), home, batch),
+  );
 
 /** Posts what the ledger already has. If Slack does not accept it, the next run posts it. */
 export async function postWatchMessage(
-  target: WatchTarget,
-  changeOrAlert: AvailabilityChange | ReceivedAlert,
+  { name, app, queueAlert }: Pick<News, 'name' | 'app'> & { readonly queueAlert: AlertQueue },
+  event: WatchUpdate,
   history: readonly LedgerEvent[],
+  recordedAt: string = new Date().toISOString(),
 ): Promise<void> {
-  const { config, environment, ledger, name, app, patientUntil_ms } = target;
-  const message = renderWatchMessage(config, name, app, changeOrAlert, findWorstAvailabilityChange(history));
-  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0, patientUntil_ms });
-  const lastAlertMessage = history.findLast((event) => event.type === 'watch-told')?.data;
-  const isEndedByMove = 'movedTo' in changeOrAlert;
-  const destination = isEndedByMove
-    ? lastAlertMessage
-    : chooseWatchMessageDestination(changeOrAlert, history, Date.now());
-  if (destination === undefined) return;
-  // A slow Slack may post what Muster has given up on, and the next run sends it again.
-  const dedupeKey = `watch/${name}/${toCanonicalJson(changeOrAlert)}`;
-  // The operation's own message has told of the move. People who read the alert later must not promote once more.
-  const postResult =
-    destination === 'channel'
-      ? await postToChannelOrApprovers(target, slack, message, dedupeKey)
-      : isEndedByMove
-        ? await slack.updateMessage(destination, message)
-        : await slack.postMessage(
-            destination.channel,
-            { text: message.text, blocks: [] },
-            { threadTs: destination.ts, dedupeKey },
-          );
-  if (!postResult.ok) {
-    logError('Slack did not take the watch’s message', { application: name, failure: postResult.failure });
-    return;
-  }
-  const { channel, ts } = destination === 'channel' ? postResult.value : destination;
-  // The alert of a long outage is far up in the channel, and still offers a promote.
-  const isRecovered = 'service' in changeOrAlert && changeOrAlert.service === 'served';
-  const messageToEdit = destination !== 'channel' ? destination : isRecovered ? lastAlertMessage : undefined;
-  if (messageToEdit !== undefined && !isEndedByMove) await slack.updateMessage(messageToEdit, message);
-  if ('isLasting' in changeOrAlert && lastAlertMessage !== undefined)
-    await slack.updateMessage(lastAlertMessage, renderReplacedAlert(name, changeOrAlert, { channel, ts }));
-  const data = {
-    channel,
-    ts,
-    service: 'service' in changeOrAlert ? changeOrAlert.service : getReportedAvailability(history),
+  if ('movedTo' in event && findLastAlert(history) === undefined) return;
+  const worstChange = findWorstAvailabilityChange(history);
+  await queueAlert(app.home, { name, app, history, event, recordedAt, worstChange });
+}
+
+/** The operation's own message has told of a move. People who read the alert later must not promote once more. */
+const isOnlyEdit = ({ event, toldSeq }: News): boolean => toldSeq !== undefined || 'movedTo' in event;
+
+const isForChannel = (news: News): boolean =>
+  !isOnlyEdit(news) && chooseWatchMessageDestination(news.event, news.history, Date.now()) === 'channel';
+
+const listMembers = (
+  applications: readonly WatchedApplication[],
+  alert: AlertRef | undefined,
+): readonly RecordedMember[] => applications.flatMap((application) => (alert && findMember(application, alert)) ?? []);
+
+/** A slow Slack may post what Muster has given up on, and the next run sends it again. */
+const getDedupeKey = (batch: readonly News[]): string =>
+  batch
+    .map(({ name, event }) => `watch/${name}/${toCanonicalJson(event)}`)
+    .toSorted()
+    .join();
+
+async function sendBatch(deps: AlertDependencies, home: string, batch: readonly News[]): Promise<readonly News[]> {
+  // A second alert is better than none.
+  const others = await loadNeighbours(deps, home, batch).catch(() => []);
+  const applications = [...others, ...batch];
+  const chooseAlert = (news: News): AlertRef | undefined => {
+    const lastAlert = findLastAlert(news.history);
+    if (!isForChannel(news) || (isRecovery(news.event) && listMembers(applications, lastAlert).length > 1))
+      return lastAlert;
+    return findAlertToJoin(
+      news,
+      [...others, ...batch.filter(({ toldSeq }) => toldSeq !== undefined)],
+      deps.config.slack.channel,
+      Date.now(),
+    );
   };
+  const routes = batch.map((news) => ({ news, alert: chooseAlert(news) }));
+  const accepted: News[] = [];
+  for (const sameRoutes of groupBy(routes, ({ news, alert }) => alert?.ts ?? getSharingKey(news)).values()) {
+    const [alert, part] = [sameRoutes[0]?.alert, sameRoutes.map(({ news }) => news)];
+    const update = alert && (await updateAlert(deps, home, alert, part, applications));
+    // People may have deleted the alert, or archived its channel.
+    const isRejected = update?.ok === false && update.failure.kind === 'rejected' && !part.every(isOnlyEdit);
+    const result = update === undefined || isRejected ? await postAlert(deps, part) : update;
+    if (!result.ok) {
+      logError('Slack did not take the watch’s message', { application: part[0]?.name, failure: result.failure });
+      continue;
+    }
+    await Promise.all(
+      part.filter(({ toldSeq }) => toldSeq === undefined).map((news) => recordPost(deps, news, result.value)),
+    );
+    accepted.push(...part);
+    const newcomers = part.filter(({ history }) => alert === undefined || !isSameAlert(alert, findLastAlert(history)));
+    await closeEarlierAlerts(deps, newcomers, result.value, applications);
+  }
+  return accepted;
+}
+
+async function recordPost(
+  { ledger }: AlertDependencies,
+  { name, event, history }: News,
+  { channel, ts }: AlertRef,
+): Promise<void> {
+  const data = { channel, ts, service: 'service' in event ? event.service : getReportedAvailability(history) };
   await ledger.append(ledger.watch(name), () => ({ type: 'watch-told', by: 'muster', data }));
 }
 
-/** Writes to each approver if the channel accepts nothing. */
+async function postAlert(deps: AlertDependencies, batch: readonly News[]): Promise<SlackResult<MessageRef>> {
+  const names = batch.map(({ name }) => name);
+  return sendWithSimplerFallback(await loadAlert(deps, batch), (message) =>
+    postToChannelOrApprovers({ config: deps.config, name: names }, deps.slack, message, getDedupeKey(batch)),
+  );
+}
+
+/** Edits the alert, and adds a reply unless the alert has just notified the same people. */
+async function updateAlert(
+  deps: AlertDependencies,
+  home: string,
+  alert: AlertRef,
+  batch: readonly News[],
+  applications: readonly WatchedApplication[],
+): Promise<SlackResult<MessageRef>> {
+  const { config, slack } = deps;
+  const edit = await redrawAlert(deps, home, alert, batch);
+  const news = batch.filter((member) => !isOnlyEdit(member));
+  const [first] = news;
+  if (!edit.ok || first === undefined) return edit;
+  const members = listMembers(applications, alert);
+  const isFresh = Date.now() - getPostedAt_ms(applications, alert) < FRESH_ALERT_MS;
+  if (isFresh && news.every(isForChannel) && !hasNewApprovers(config, news, members)) return edit;
+  const { name, app, event } = first;
+  const text =
+    [...members, ...news].every((member) => member.name === name) && 'service' in event
+      ? `${formatAlertMentions(config, isOutageUpdate(event) ? [name] : [])}${formatHeadline(name, app, event).replaceAll('*', '')}`
+      : formatListReply(config, news, alert);
+  const options = {
+    threadTs: alert.ts,
+    isBroadcast: !isFresh && news.some(isForChannel),
+    dedupeKey: getDedupeKey(news),
+  };
+  const reply = await slack.postMessage(alert.channel, { text, blocks: [] }, options);
+  return reply.ok ? edit : reply;
+}
+
+/** An earlier alert of the same outage is far up in the channel, and still offers a promote. */
+async function closeEarlierAlerts(
+  deps: AlertDependencies,
+  batch: readonly News[],
+  newerAlert: AlertRef,
+  applications: readonly WatchedApplication[],
+): Promise<void> {
+  const continued = batch.filter(({ history }) => getReportedAvailability(history) !== 'served');
+  for (const [news] of groupBy(continued, ({ history }) => findLastAlert(history)?.ts ?? '').values()) {
+    const alert = news && findLastAlert(news.history);
+    if (news === undefined || alert === undefined) continue;
+    const { name, app, event } = news;
+    if (listMembers(applications, alert).length > 1) await redrawAlert(deps, app.home, alert);
+    else if (isRecovery(event)) await deps.slack.updateMessage(alert, await loadAlert(deps, [news]));
+    else if ('isLasting' in event) await deps.slack.updateMessage(alert, renderReplacedAlert(name, event, newerAlert));
+  }
+}
+
+/** Writes to each approver of the named applications if the channel accepts nothing. */
 export async function postToChannelOrApprovers(
-  { config, name }: WatchTarget,
-  slack: Slack,
+  { config, name }: { readonly config: Config; readonly name: string | readonly string[] },
+  slack: Pick<Slack, 'postMessage'>,
   message: Message,
   dedupeKey: string,
 ): Promise<SlackResult<MessageRef>> {
   const postResult = await slack.postMessage(config.slack.channel, message, { dedupeKey });
   const channelProblem = postResult.ok ? undefined : findChannelProblem(postResult.failure);
   if (channelProblem === undefined) return postResult;
-  const slackIds = listApprovers(config, name).flatMap((person) => person.slack.slice(0, 1));
+  const approvers = [name].flat().flatMap((application) => listApprovers(config, application));
+  const slackIds = [...new Set(approvers.flatMap((person) => person.slack.slice(0, 1)))];
   const results = await Promise.all(
     slackIds.map((id) => slack.postMessage(id, withChannelWarning(message, config, channelProblem), { dedupeKey })),
   );

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { areUsersPromoted } from '../../../core/engine/rotation.ts';
 import { getWatchContext, type WatchContext } from '../../../core/features/watch/watch-context.ts';
 import { withUsersInBothRegions } from '../../../core/plan/both-regions.ts';
@@ -17,19 +18,27 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { addTestWriteEvenIfLost } from '../../engine/test-write.ts';
 import type { ObservationClients } from '../../plan/fleet.ts';
 import { observePlacement } from '../../plan/observe-placement.ts';
+import type { AlertQueue } from './notify.ts';
 
 /** One application in a run of the watch. */
 export interface WatchTarget extends Dependencies {
   readonly name: string;
   readonly app: ApplicationConfig;
-  /** Until then this run can wait for a slow Slack. An alert that comes later is posted early in the next run. */
-  readonly patientUntil_ms: number;
+  readonly queueAlert: AlertQueue;
+  /** By application with an open alert: its newest operation. */
+  readonly operationsToFollow: Map<string, Operation>;
   /** By group: the newest attempt of this run to page for it. */
   readonly lastPageAttemptByGroup: Map<string, Promise<void>>;
 }
 
-export const loadWatchContext = async ({ ledger, name, app }: WatchTarget): Promise<WatchContext> =>
-  getWatchContext((await loadOperationsBackTo(ledger, name)).operations, app);
+export async function loadWatchContext({
+  ledger,
+  name,
+  app,
+}: WatchTarget): Promise<WatchContext & { readonly newestOperation: Operation | undefined }> {
+  const { operations } = await loadOperationsBackTo(ledger, name);
+  return { ...getWatchContext(operations, app), newestOperation: operations[0] };
+}
 
 /** For so long after a failed check, the watch counts its checks. */
 const COUNTING_WINDOW_MS = 300_000;

@@ -1,4 +1,5 @@
 import { type LedgerEvent, toEvents } from '../../../core/engine/ledger.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
 import { type Alert, parseAlerts } from '../../../core/features/watch/alerts.ts';
 import {
@@ -33,8 +34,9 @@ import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
 import { createRoute53Pacer } from '../../plan/route-53-pacer.ts';
 import { showArmedDecision, watchArmedHome } from './armed.ts';
+import { followMoves, readWatchHistory } from './draw-alert.ts';
 import { recordFailedChecks } from './failed-checks.ts';
-import { postWatchMessage } from './notify.ts';
+import { connectToSlack, createAlertQueue, postWatchMessage } from './notify.ts';
 import { markForPaging, pageOutage } from './page.ts';
 import { observeDataAdvice, watchTwoWriters } from './watch-databases.ts';
 import { watchCopiesToHome, watchReplication } from './watch-replication.ts';
@@ -53,7 +55,8 @@ const SLACK_PATIENCE_MS = 48_000;
 export async function runWatch(deps: Dependencies, event?: unknown): Promise<void> {
   const runDeps = {
     ...deps,
-    patientUntil_ms: Date.now() + SLACK_PATIENCE_MS,
+    queueAlert: createAlertQueue(deps, Date.now() + SLACK_PATIENCE_MS),
+    operationsToFollow: new Map<string, Operation>(),
     lastPageAttemptByGroup: new Map<string, Promise<void>>(),
   };
   const targets = Object.entries(deps.config.applications).map(([name, app]) => ({ ...runDeps, name, app }));
@@ -70,12 +73,11 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
             .map((alert) => handleAlert(target, alert, clients)),
         ),
   );
+  if (runDeps.operationsToFollow.size > 0)
+    await followMoves(await connectToSlack(deps), runDeps.operationsToFollow.values());
   const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []));
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
-
-const readWatchHistory = async ({ ledger, name }: WatchTarget): Promise<readonly LedgerEvent[]> =>
-  toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT));
 
 /** Returns a check of this run by its place, and makes it once it is due. */
 type GetSample = (index: number) => Promise<RecordedPlacement>;
@@ -127,7 +129,9 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     evaluateAvailability(firstSample.placement, app, app.home) === 'served'
   )
     return;
-  const { intendedRegion, isMoveAffectingUsers, lastMove, endedMove } = await loadWatchContext(target);
+  const { intendedRegion, isMoveAffectingUsers, lastMove, endedMove, newestOperation } = await loadWatchContext(target);
+  if (newestOperation !== undefined && getReportedAvailability(history) !== 'served')
+    target.operationsToFollow.set(target.name, newestOperation);
   const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
   // No person may know of a request of Muster's own.
   if (isMoveAffectingUsers) return app.armed && availability === 'not-served' ? pageOutage(target, history) : undefined;
@@ -181,7 +185,9 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   const isUnchanged = (availability ?? believed) === believed || failedChecks?.isShare === true;
   await awaitAllNotifications([
     availability === 'served' && failedChecks === undefined ? undefined : pageOutage(target, history),
-    unpostedEvent && isUnchanged ? postWatchMessage(target, unpostedEvent, history.slice(0, -1)) : undefined,
+    unpostedEvent && isUnchanged
+      ? postWatchMessage(target, unpostedEvent, history.slice(0, -1), history.at(-1)?.at)
+      : undefined,
   ]);
 }
 
@@ -200,7 +206,7 @@ async function recordAndNotify(
   const { records } = await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data }));
   await awaitAllNotifications([
     pageOutage(target, toEvents(records.slice(-WATCH_HISTORY_EVENT_COUNT))),
-    postWatchMessage(target, data, history),
+    postWatchMessage(target, data, history, records.at(-1)?.event.at),
   ]);
 }
 

@@ -36,6 +36,8 @@ export interface PublishDependencies {
   readonly featureHooks: FeatureHooks;
   /** Collects the groups of the operations that have news, by id. The caller draws each of them once. */
   readonly groupsToRedraw?: Map<string, GroupRequest>;
+  /** Collects the operations that have news, by id. The caller updates their alerts. */
+  readonly operationsToFollow?: Map<string, Operation>;
 }
 
 /** An operation as the ledger has it, and what Slack shows of it. */

@@ -102,13 +102,14 @@ const getRetryAfter_s = (error: unknown): number | undefined =>
 
 /** Returns undefined if the channel should not see it: an operation that is not requested yet, one that its group shows, or an unknown id. */
 async function loadSnapshot(
-  { ledger, publishedCache, groupsToRedraw }: PublishDependencies,
+  { ledger, publishedCache, groupsToRedraw, operationsToFollow }: PublishDependencies,
   id: string,
 ): Promise<OperationSnapshot | undefined> {
   const streams = [ledger.op(id), ledger.vote(id), ledger.abort(id), ledger.view(id)];
   const [operationRecords = [], voteRecords = [], aborts = [], viewRecords = []] = await ledger.readAll(streams);
   const operation = foldOperation(id, toEvents(operationRecords), toEvents(voteRecords), toEvents(aborts));
   if (operation?.request.requestedAt === undefined) return undefined;
+  operationsToFollow?.set(id, operation);
   const { group } = operation.request;
   if (group !== undefined) groupsToRedraw?.set(group.id, group);
   if (group !== undefined && findRootMessage(viewRecords) === undefined && !needsOwnMessage(operation))

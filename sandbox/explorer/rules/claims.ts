@@ -1,4 +1,5 @@
 import { type MessageClaims, readMessageClaims } from '../../../core/engine/claims.ts';
+import { type Json, wordsOf } from '../../../simulator/slack/json.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { shownBy } from '../../rehearsal/seen.ts';
 import type { World } from '../../world/world.ts';
@@ -27,8 +28,19 @@ export function readPost(world: World, message: Message, application: string): P
     isInChannel: message.thread_ts === undefined || message.broadcast,
     operation: shown?.operation,
     hasEnded: shown?.phase === 'ended',
-    claims: findApplication(world, message) === application ? readMessageClaims(message.blocks) : {},
+    claims:
+      readRowClaims(message.blocks, application) ??
+      (findApplication(world, message) === application ? readMessageClaims(message.blocks) : {}),
   };
+}
+
+/** Returns the claims of the row that names the application, or undefined if the message is no list. */
+export function readRowClaims(blocks: readonly Json[], application: string): MessageClaims | undefined {
+  const rows = blocks.filter((block) => readMessageClaims([block]).rowOf !== undefined);
+  if (rows.length === 0) return undefined;
+  const listNames = (row: Json): readonly string[] =>
+    /^(?:\*.*?:\* )?([^:\n]*)/.exec(wordsOf(row['text']) ?? '')?.[1]?.split(', ') ?? [];
+  return readMessageClaims(rows.filter((row) => listNames(row).includes(application)));
 }
 
 /** A message that belongs to no operation is about the application that it names first. */

@@ -31,7 +31,7 @@ const partlyDown = toChange('not-served', { ...BOTH, home: 'lost', users: 'ok' }
 test('an alert about two regions says in which one each part is', () => {
   expect(listEvidenceLines(partlyDown)).toMatchInlineSnapshot(`
     [
-      "*Failed:* in us-east-1: application, ECS (web) (silent)",
+      "*Failed:* application, ECS (web) in us-east-1: silent",
       "*Works:* in us-west-2: application, ECS (web)",
     ]
   `);
@@ -41,7 +41,7 @@ test('so does the message that both are healthy again', () => {
   expect(listEvidenceLines(toChange('served', BOTH), partlyDown)).toMatchInlineSnapshot(`
     [
       "*Works:* users; in us-east-1: application, ECS (web); in us-west-2: application, ECS (web)",
-      "*Before:* shop was down from 23:14 UTC: in us-east-1: application, ECS (web) (silent).",
+      "*Before:* shop was down from 23:14 UTC. Failed: application, ECS (web) in us-east-1: silent.",
     ]
   `);
 });
@@ -50,7 +50,7 @@ test('a message about one region names it only in its headline', () => {
   expect(listEvidenceLines(toChange('served', {}), toChange('not-served', { home: 'lost' }))).toMatchInlineSnapshot(`
     [
       "*Works:* users, application, RDS, database shop-use1, ECS (web)",
-      "*Before:* shop was down from 23:14 UTC: users, application, RDS, ECS (web) (silent).",
+      "*Before:* shop was down from 23:14 UTC. Failed: users, application, RDS, ECS (web): silent.",
     ]
   `);
 });
@@ -127,25 +127,16 @@ test('a standby whose load balancer was not seen to answer is not said to work',
   expect(formatOutagePagerText('shop', change, shop())).toContain('/dr failback shop');
 });
 
-test('an alert asks for no second promote once Muster has requested one', () => {
-  const read = (hasRequested: boolean): string =>
-    readable(
-      renderWatchMessage(
-        config(),
-        'shop',
-        shop(),
-        toChange('not-served', { home: 'lost' }),
-        undefined,
-        'Armed.',
-        hasRequested,
-      ),
-    );
-  expect(read(false)).toMatch(/open the plan.*\[Open promote \.\.\.\]/s);
-  expect(read(true)).not.toMatch(/open the plan|\[Open promote \.\.\.\]/);
-});
-
 test('an alert about a failing share claims what its headline says, also if its last check has passed', () => {
   const change = { ...toChange('at-risk', {}), users: summarizeUsers(placementOf()), isPartial: true } as const;
   const { blocks } = renderWatchMessage(config(), 'shop', shop(), change);
   expect(readMessageClaims(blocks).users?.canWrite).toBe('some');
+});
+
+test('failed checks have one line for each result, whatever their time limits', () => {
+  const silent = ['RDS', 'ECS (web)', 'ECS (orders)'].map((part) => `${part} in ${HOME}: no answer in 3 s`);
+  const fails = ['users at shop.example.com: HTTP 503', 'application at a.example.com: no answer', ...silent];
+  expect(readable(renderWatchMessage(config(), 'shop', shop(), { ...partlyDown, fails, works: [] }))).toContain(
+    '*Failed:*\n• users: HTTP 503\n• application, RDS, ECS (web, orders): no answer\n',
+  );
 });

@@ -55,6 +55,7 @@ describe('applications of a group that fail together', () => {
   beforeEach(() => {
     useLedger(memoryLedger({ now: () => new Date().toISOString() }));
   });
+  const listPosts = () => slack.posted.map((body) => new URLSearchParams(body)).filter((call) => !call.has('ts'));
   const failTogether = (names: readonly string[], answers = {}) => {
     net.ask = () => ({ status: 503 });
     const applications = Object.fromEntries(
@@ -65,10 +66,37 @@ describe('applications of a group that fail together', () => {
 
   test('are one page, which names the largest group. One outside it has its own', async () => {
     const { run, pages } = await failTogether([...NAMES, 'admin']);
-    expect([run.failure, pages.length, slack.posted.length]).toEqual([undefined, 2, 4]);
+    expect([run.failure, pages.length]).toEqual([undefined, 2]);
     expect(JSON.stringify(pages)).toContain('ALARM: Muster: users of admin are not served"');
     expect(JSON.stringify(pages)).toMatch(/are not served \(group all\).*To move all: \/dr promote all/);
-    expect(slack.posted.filter((body) => body.includes('open-group'))).toHaveLength(3);
+    expect(listPosts()).toHaveLength(1);
+    expect(decodeURIComponent(slack.posted.at(-1) ?? '')).toMatch(
+      /admin, blog, shop, wiki.*group all.*group two.*promote of admin/s,
+    );
+  });
+
+  test.each([
+    [120, '1.2', 'true'],
+    [901, null, null],
+  ])(
+    'and one that is found %i s later is announced in the channel, from the thread %s',
+    async (after_s, thread, broadcast) => {
+      useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
+      await failTogether(['shop']);
+      await failTogether(['shop', 'wiki']);
+      expect(['thread_ts', 'reply_broadcast', 'text'].map((key) => listPosts()[1]?.get(key))).toEqual([
+        thread,
+        broadcast,
+        expect.stringMatching(/<@U0ANA>.*wiki/),
+      ]);
+    },
+  );
+
+  test('and one that cannot join a deleted alert gets a new one', async () => {
+    await failTogether(['shop']);
+    vi.mocked(fetch).mockResolvedValueOnce(Response.json({ ok: false, error: 'message_not_found' }));
+    await failTogether(['shop', 'wiki']);
+    expect(listPosts()[1]?.get('text')).toContain('wiki is down');
   });
 
   test.each([

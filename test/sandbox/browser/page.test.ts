@@ -22,7 +22,7 @@ describe.runIf(executable !== undefined)('in a browser (runs only where `chromiu
   };
   const log = (page: Page) => page.getByRole('log', { name: '#incident' });
   const headed = (page: Page, name: RegExp) => log(page).getByRole('heading', { name }).waitFor();
-  const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+  const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).last().click();
   /** Returns the findings of axe-core, in light and dark mode. */
   const violations = async (page: Page): Promise<unknown[]> => {
     await page.addScriptTag({ path: AXE });

@@ -134,6 +134,7 @@ test('nothing offers a rebuild or a promote while home is lost beside a stale st
     const status = await story.look('status shop');
     expect(status).toContain('Delete nothing');
     expect(status).not.toMatch(DELETION);
+    expect(story.readSlack()).toMatch(/There is NO STANDBY to move to[^\n]*Delete nothing/);
     expect(story.pages.at(-1)).toContain('NO STANDBY');
     expect(story.pages.at(-1)).not.toContain('/dr promote');
     expect(listTwoWriterPages(story)).toEqual([]);

@@ -1,0 +1,97 @@
+import type { Config } from '../../base/config/schema.ts';
+import { KIND_TRAITS, type OperationKind } from '../../base/kinds.ts';
+import { findOpenVetoWindow, isArmedRequest } from '../../engine/armed.ts';
+import { formatSlackTime } from '../../engine/format/text.ts';
+import { isAwaitingWave, isGroupRound } from '../../engine/groups.ts';
+import { findApprovedRound, getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { isMove } from '../../plan/plan.ts';
+import { formatPersonName, getPhase } from '../../slack/messages/state.ts';
+
+/** What an alert says of the operation that answers it. It changes only a few times, because each change is an edit. */
+export interface MoveProgress {
+  /** `dropped`: it has ended without success, so the watch's advice holds again. */
+  readonly stage: 'requested' | 'running' | 'waiting' | 'ended' | 'dropped';
+  /** It names no application, so the members of a group share it. */
+  readonly sentence: string;
+  readonly needsApproval?: boolean;
+  readonly kind: OperationKind;
+  readonly to: string;
+  /** The group whose request people answer. */
+  readonly group?: string | undefined;
+  /** Of the operation's message. */
+  readonly url?: string | undefined;
+}
+
+export const isUnderway = (progress: MoveProgress | undefined): boolean =>
+  progress !== undefined && progress.stage !== 'dropped';
+
+/** The watch reports nothing during a move, so its last words about users may be outdated. */
+export const hasMoveTakenOver = (progress: MoveProgress | undefined): boolean =>
+  isUnderway(progress) && progress?.stage !== 'requested';
+
+export const formatProgress = ({ sentence, url }: MoveProgress): string =>
+  url === undefined ? sentence : `${sentence} <${url}|Open its message>.`;
+
+/** Returns undefined if the operation moves no users, or has not asked people yet. Pure. */
+export function describeProgress(operation: Operation, config: Config, now: string): MoveProgress | undefined {
+  const { plan, request } = operation;
+  if (KIND_TRAITS[plan.kind].movesTo === null && plan.rotation === undefined) return undefined;
+  const state = describeState(operation, config, now);
+  const group = isGroupRound(operation, getCurrentRound(operation)) ? request.group?.name : undefined;
+  return state && { ...state, kind: plan.kind, to: plan.to, group };
+}
+
+const END_TEXTS = {
+  declined: 'was declined',
+  expired: 'was not approved in time',
+  refused: 'was refused',
+  aborted: 'was aborted',
+  failed: 'has failed',
+} as const;
+
+function describeState(
+  operation: Operation,
+  config: Config,
+  now: string,
+): Pick<MoveProgress, 'stage' | 'sentence' | 'needsApproval'> | undefined {
+  const { plan, request, noReturn } = operation;
+  const move = isMove(plan) ? `move to ${plan.to}` : `${plan.kind} of ${plan.rotation?.region}`;
+  const phase = getPhase(operation, config, now);
+  const waitingStage = findApprovedRound(operation) === undefined ? 'requested' : 'waiting';
+  switch (phase.phase) {
+    case 'starting':
+      return undefined;
+    case 'asking': {
+      const vetoWindow = findOpenVetoWindow(operation);
+      const requester = isArmedRequest(operation) ? 'Muster' : formatPersonName(config, request.requester);
+      const vetoText = vetoWindow
+        ? ` It starts at ${formatSlackTime(vetoWindow.endsAt)} unless a person declines.`
+        : '';
+      const sentence =
+        waitingStage === 'requested'
+          ? `*${requester} has requested the ${move}.*${vetoText}`
+          : `*The ${move} needs another approval.*`;
+      return { stage: waitingStage, sentence, needsApproval: true };
+    }
+    case 'paused':
+      return { stage: waitingStage, sentence: `*The ${move} is paused, and needs a decision.*` };
+    case 'aborting':
+      return { stage: waitingStage, sentence: `*Muster is aborting the ${move}.*` };
+    case 'ended': {
+      const { outcome } = phase.ended;
+      if (outcome !== 'succeeded')
+        return {
+          stage: 'dropped',
+          sentence: `*The ${move} ${END_TEXTS[outcome]}${noReturn ? ' after its point of no return' : ''}.*`,
+        };
+      const doubt =
+        operation.steps.get('verify')?.outcome === 'done' ? '' : ' Muster has NOT verified that users are served.';
+      return { stage: 'ended', sentence: isMove(plan) ? `*Moved to ${plan.to}.*${doubt}` : `*The ${move} is done.*` };
+    }
+    default:
+      if (phase.phase === 'decided' && phase.outcome !== 'approved')
+        return { stage: waitingStage, sentence: `*The ${move} ${END_TEXTS[phase.outcome]}.*` };
+      if (isAwaitingWave(operation)) return { stage: 'running', sentence: `*The ${move} waits for an earlier wave.*` };
+      return { stage: 'running', sentence: isMove(plan) ? `*Moving to ${plan.to}.*` : `*The ${move} is running.*` };
+  }
+}

@@ -1,0 +1,66 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { formatList, quoteText } from '../../engine/format/block-kit.ts';
+import type { WatchEvidence } from './availability.ts';
+
+const MAX_FAILURE_LINES = 5;
+
+/** Returns the region that the name of a check ends with. The users' own path has none. */
+export const findProbeRegion = (probeText: string): string | undefined =>
+  / in (\S+)$/.exec(probeText.replace(/: .*$/s, ''))?.[1];
+
+/** Returns whether a check is of another region than the one where the application should run. */
+export const hasProbeOfOtherRegion = (
+  { fails, works, isAway }: WatchEvidence,
+  { home, standby }: ApplicationConfig,
+): boolean => [...fails, ...works].some((probeText) => findProbeRegion(probeText) === (isAway ? home : standby));
+
+const groupByRegion = (probeTexts: readonly string[], shouldShowRegions: boolean) =>
+  [...groupBy(probeTexts, (probeText) => (shouldShowRegions && findProbeRegion(probeText)) || '')].toSorted(
+    ([a], [b]) => a.localeCompare(b),
+  );
+
+/** Returns checks as one list, or as one for each region: `users; in us-east-1: application, RDS`. */
+export const formatWorkingProbes = (probeTexts: readonly string[], shouldShowRegions: boolean): string =>
+  groupByRegion(probeTexts, shouldShowRegions)
+    .map(([region, probes]) => `${region === '' ? '' : `in ${region}: `}${formatProbeNames(probes)}`)
+    .join('; ');
+
+/** Returns each name once, and the services of one platform together: `RDS, ECS (web, orders)`. */
+function formatProbeNames(probeTexts: readonly string[]): string {
+  const namesByPlatform = groupBy([...new Set(probeTexts.map(formatProbeName))], (name) =>
+    name.replace(/ \(.+\)$/, ''),
+  );
+  const texts = [...namesByPlatform].map(([platform, names]) => {
+    const services = names.flatMap((name) => / \((.+)\)$/.exec(name)?.[1] ?? []);
+    return services.length === 0 ? platform : `${platform} (${formatList(services, 4)})`;
+  });
+  return formatList(texts, 8);
+}
+
+/** Returns the name of a check without its address and region. Its result follows the colon. */
+const formatProbeName = (probeText: string): string =>
+  quoteText(probeText.replace(/: .*$/s, '').replace(/( (at|in) \S+)+$/, ''), 100);
+
+/** Returns the result of a check without its time limit, which differs between checks. */
+const getProbeResult = (probeText: string): string =>
+  (/: (.*)$/s.exec(probeText)?.[1] ?? '').replace(/^no answer (with)?in [\d.]+ m?s$/, 'no answer');
+
+/** Returns one text for each result of the failed checks: `users, application, RDS: no answer`. */
+export function listFailures(probeTexts: readonly string[], shouldShowRegions: boolean): readonly string[] {
+  const texts = groupByRegion(probeTexts, shouldShowRegions).flatMap(([region, probes]) =>
+    [...groupBy(probes, getProbeResult)].map(
+      ([result, failures]) =>
+        `${formatProbeNames(failures)}${region && ` in ${region}`}${result && `: ${quoteText(result, 160)}`}`,
+    ),
+  );
+  const omittedCount = texts.length - MAX_FAILURE_LINES;
+  return [...texts.slice(0, MAX_FAILURE_LINES), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
+}
+
+export function formatFailedLines(probeTexts: readonly string[], shouldShowRegions: boolean): readonly string[] {
+  const failures = listFailures(probeTexts, shouldShowRegions);
+  return failures.length > 1
+    ? ['*Failed:*', ...failures.map((failure) => `• ${failure}`)]
+    : failures.map((failure) => `*Failed:* ${failure}`);
+}

@@ -1,0 +1,213 @@
+import type { Config } from '../../base/config/schema.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { listApprovers } from '../../base/people.ts';
+import { withClaims } from '../../engine/claims.ts';
+import {
+  actions,
+  type Block,
+  type Button,
+  context,
+  formatList,
+  type Message,
+  packLines,
+  SLACK_LIMITS,
+  truncateMrkdwn,
+  unfoldedSection,
+} from '../../engine/format/block-kit.ts';
+import { formatMessageUrl } from '../../engine/format/link.ts';
+import { toMessage } from '../../engine/format/message.ts';
+import { formatSlackTime } from '../../engine/format/text.ts';
+import { type AlertMember, type AlertRef, getFailingRegion } from './alert-members.ts';
+import { formatProgress, hasMoveTakenOver, isUnderway } from './move-progress.ts';
+import { isOutageUpdate, isRecovery } from './notifications.ts';
+import { formatFailedLines, hasProbeOfOtherRegion } from './probe-text.ts';
+import {
+  chooseHelpfulMove,
+  formatAlertMentions,
+  getAlertClaims,
+  isAboutRights,
+  listAdviceLines,
+  listAlertButtons,
+  OPEN_GROUP_ACTION,
+  renderGroupPromoteButton,
+  renderWatchMessage,
+} from './watch-message.ts';
+
+/** With the headline, the mentions and rows of two sections, these stay within Slack's 50 blocks. */
+const MAX_ROWS = 10;
+const MAX_BUTTONS = 25;
+/** More buttons of single applications would fill a phone's screen. */
+const MAX_APPLICATION_BUTTONS = 5;
+/** A longer list would push the buttons off a phone's first screen. */
+const MAX_NAMES_ABOVE_BUTTONS = 20;
+/** Stands for an application in the commands of a row with several. */
+const ANY_NAME = 'NAME';
+
+type Row = readonly AlertMember[];
+
+/** Returns the alert: the details of one application, or a list of several with a row for each state. Pure. */
+export function renderAlert(config: Config, unsortedMembers: readonly AlertMember[]): Message {
+  const members = unsortedMembers.toSorted((a, b) => a.name.localeCompare(b.name));
+  const [first] = members;
+  if (first === undefined) throw new Error('an alert has no application');
+  if (members.length === 1)
+    return renderWatchMessage(config, first.name, first.app, first.event, first.worstChange, first);
+  const failing = members.filter(isFailing);
+  const rows = [...groupBy(members, getRowKey).values()].toSorted(
+    (a, b) => Number(b.some(isFailing)) - Number(a.some(isFailing)) || b.length - a.length,
+  );
+  const otherNames = listNames(rows.slice(MAX_ROWS).flat());
+  const mentions = formatAlertMentions(config, listNames(failing.filter(({ event }) => isOutageUpdate(event))));
+  // Slack refuses two buttons with the same action in one block.
+  const buttons = listButtons(config, members).flatMap((button) => actions([button]));
+  const isLong = members.length > MAX_NAMES_ABOVE_BUTTONS;
+  return toMessage([
+    ...renderLongLines([formatHeadline(members, first), mentions.trim()]),
+    ...(isLong ? buttons : []),
+    ...rows.slice(0, MAX_ROWS).flatMap(renderRow),
+    ...renderLongLines(
+      otherNames.length === 0
+        ? []
+        : [`*In other states:* ${otherNames.join(', ')}. Read their status before you move them.`],
+    ),
+    ...(isLong ? [] : buttons),
+    context(
+      `For one application: \`/dr status ${ANY_NAME}\`${members.some(canPromote) ? ` or \`/dr promote ${ANY_NAME}\`` : ''}`,
+    ),
+  ]);
+}
+
+const listNames = (members: Row): readonly string[] => members.map(({ name }) => name);
+
+const isFailing = ({ event, newerAlert, progress }: AlertMember): boolean =>
+  newerAlert === undefined && !isRecovery(event) && !hasMoveTakenOver(progress);
+
+const canPromote = (member: AlertMember): boolean => {
+  const { move, to } = chooseHelpfulMove(member.event, member.app);
+  return (
+    isFailing(member) &&
+    !isUnderway(member.progress) &&
+    ['promote', 'take-out'].includes(move) &&
+    to === member.app.standby
+  );
+};
+
+/** Breaks a line at a space if it outgrows a section, so that no name or mention is cut off. */
+const renderLongLines = (lines: readonly string[]): readonly Block[] =>
+  packLines(
+    lines.flatMap((line) => line.match(/\S.{0,2800}(?=\s|$)/g) ?? []),
+    SLACK_LIMITS.section,
+  ).map(unfoldedSection);
+
+function formatHeadline(members: Row, first: AlertMember): string {
+  const failures = members.flatMap(({ event, worstChange }) => (isRecovery(event) ? worstChange : event) ?? []);
+  const [since] = failures.map((event) => ('since' in event ? event.since : event.sentAt)).toSorted();
+  const region = getFailingRegion({ ...first, event: failures[0] ?? first.event });
+  const subject = `${members.length} applications`;
+  const formatTime = (word: string): string => (since === undefined ? '' : ` ${word} ${formatSlackTime(since)}`);
+  if (failures.every(isAboutRights)) return `*Muster was denied checks of ${subject} in ${region}*${formatTime('at')}.`;
+  const isOutage = members.some(
+    ({ event, worstChange }) => isOutageUpdate(event) || (worstChange && isOutageUpdate(worstChange)),
+  );
+  if (members.every((member) => isFailing(member) && formatState(member) === 'Down'))
+    return `*${subject} are down in ${region}*${formatTime('since')}.`;
+  return `*${isOutage ? 'Outage' : 'Failed checks'} of ${subject} in ${region},* first seen${formatTime('at')}.`;
+}
+
+function formatState({ event }: AlertMember): string {
+  if (!('service' in event)) return 'Reported';
+  const { service, users, movedTo, isPartial, failingRegion } = event;
+  if (movedTo !== undefined) return `Moved to ${movedTo}`;
+  if (service === 'served') return users?.isNameClosed ? 'No more fault seen' : 'Healthy again';
+  if (isAboutRights(event)) return 'Muster lacks rights';
+  if (failingRegion !== undefined && !failingRegion.isServing) return `Failing in ${failingRegion.region}`;
+  if (isPartial) return 'Failing for some users';
+  if (service === 'not-served') return users?.isNameClosed ? 'Down, as far as AWS’s APIs tell' : 'Down';
+  return users?.isNameClosed || users?.writeDoubt !== undefined
+    ? 'Muster cannot tell whether users can write'
+    : 'Serving users, but a part fails';
+}
+
+/** Returns the lines of a row. `member` speaks for all of `row`, which is empty for a text that names no application. */
+function listRowLines(member: AlertMember, row: Row): readonly string[] {
+  const { event, newerAlert, progress } = member;
+  const names = listNames(row).join(', ');
+  if (newerAlert !== undefined) return [`*In <${formatMessageUrl(newerAlert)}|a newer alert>:* ${names}`];
+  if (progress !== undefined && hasMoveTakenOver(progress)) {
+    const hasOneMessage = row.length > 0 && row.every((other) => other.progress?.url === progress.url);
+    return [`${names}: ${hasOneMessage ? formatProgress(progress) : progress.sentence}`];
+  }
+  const hasOtherRegion = row.some((other) => hasProbeOfOtherRegion(other.event, other.app));
+  return [
+    `*${formatState(member)}:* ${names}`,
+    ...formatFailedLines(isRecovery(event) ? [] : row.flatMap((other) => other.event.fails), hasOtherRegion),
+    ...(progress === undefined ? [] : [formatProgress(progress)]),
+    ...(row.length === 1 ? listAdviceLines(member) : listAdviceLines({ ...member, name: ANY_NAME }, 'them')),
+  ];
+}
+
+function getRowKey(member: AlertMember): string {
+  const users = isFailing(member) ? getAlertClaims(member.event).users : undefined;
+  return JSON.stringify([listRowLines(member, []), users?.canWrite, users?.regions]);
+}
+
+function renderRow(row: Row): readonly Block[] {
+  const getObservedAt_s = ({ event }: AlertMember): number => getAlertClaims(event).users?.at_s ?? 0;
+  const newest = row.reduce((a, b) => (getObservedAt_s(b) > getObservedAt_s(a) ? b : a));
+  const userStates = new Set(row.map(({ event }) => getAlertClaims(event).users?.canWrite));
+  const holdsForAll = newest.newerAlert === undefined && userStates.size === 1;
+  const claims = { ...(holdsForAll && getAlertClaims(newest.event)), rowOf: newest.name };
+  return renderLongLines(listRowLines(newest, row)).map((block, index) =>
+    index === 0 ? withClaims(block, claims) : block,
+  );
+}
+
+/** Returns the approvals, then the groups, the largest first, and then single applications if they are few. */
+function listButtons({ groups = {} }: Config, members: Row): readonly Button[] {
+  const current = members.filter(({ newerAlert }) => newerAlert === undefined);
+  const toButtons = (some: Row): readonly Button[] => some.flatMap((member) => listAlertButtons(member, true));
+  const requested = current.filter(({ progress }) => isUnderway(progress));
+  const approvals = new Map(toButtons(requested).map((button) => [button.value, button]));
+  const promotable = listNames(current.filter((member) => canPromote(member) && isOutageUpdate(member.event)));
+  const offeredGroups = Object.entries(groups)
+    .map(([name, waves]) => ({ name, applications: waves.flat(), size: waves.flat().length }))
+    .filter(({ name }) => !requested.some(({ progress }) => progress?.group === name && progress.stage !== 'ended'))
+    .filter(({ applications }) => applications.some((name) => promotable.includes(name)))
+    .toSorted((a, b) => b.size - a.size);
+  const waiting = current.filter((member) => !isUnderway(member.progress) && listAlertButtons(member).length > 0);
+  const ungrouped = waiting.filter(
+    ({ name }) => !offeredGroups.some(({ applications }) => applications.includes(name)),
+  );
+  const openButtons = [
+    ...offeredGroups.map(renderGroupPromoteButton),
+    ...toButtons(waiting.length <= MAX_APPLICATION_BUTTONS ? waiting : ungrouped.slice(0, MAX_APPLICATION_BUTTONS)),
+  ].map(
+    ({ style: _style, ...button }, index): Button =>
+      index === 0 && approvals.size === 0 && button.action_id === OPEN_GROUP_ACTION
+        ? { ...button, style: 'primary' }
+        : button,
+  );
+  return [...approvals.values(), ...openButtons].slice(0, MAX_BUTTONS);
+}
+
+/** Returns whether the news concerns an approver whom the alert has not mentioned. */
+export function hasNewApprovers(config: Config, news: Row, earlierMembers: Row): boolean {
+  const listIds = (members: Row): readonly string[] =>
+    members
+      .flatMap(({ name, event }) => (isOutageUpdate(event) ? listApprovers(config, name) : []))
+      .map(({ id }) => id);
+  const mentionedIds = new Set(listIds(earlierMembers));
+  return listIds(news).some((id) => !mentionedIds.has(id));
+}
+
+/** Returns the reply about some members of a list. It mentions their approvers, because an edit notifies no one. */
+export function formatListReply(config: Config, news: Row, alert: AlertRef): string {
+  const mentions = formatAlertMentions(config, listNames(news.filter(({ event }) => isOutageUpdate(event))));
+  const lines = [...groupBy(news, formatState)].map(
+    ([state, row]) => `*${state}:* ${formatList(listNames(row).toSorted(), 20)}.`,
+  );
+  return truncateMrkdwn(
+    `${mentions}${lines.join(' ')} <${formatMessageUrl(alert)}|Open the alert>.`,
+    SLACK_LIMITS.text,
+  );
+}

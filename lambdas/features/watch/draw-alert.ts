@@ -1,0 +1,195 @@
+import type { Config } from '../../../core/base/config/schema.ts';
+import { groupBy } from '../../../core/base/group-by.ts';
+import { findKindTraits } from '../../../core/base/kinds.ts';
+import { formatArmedHold } from '../../../core/engine/armed.ts';
+import { type Message, quoteText } from '../../../core/engine/format/block-kit.ts';
+import { formatMessageUrl } from '../../../core/engine/format/link.ts';
+import { type LedgerEvent, toEvents } from '../../../core/engine/ledger.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { ArmedDecision } from '../../../core/features/armed/decide.ts';
+import {
+  type AlertRef,
+  findLastAlert,
+  findMember,
+  isAnsweredBy,
+  type RecordedMember,
+  type WatchedApplication,
+} from '../../../core/features/watch/alert-members.ts';
+import { describeProgress, type MoveProgress } from '../../../core/features/watch/move-progress.ts';
+import { renderAlert } from '../../../core/features/watch/region-alert.ts';
+import { WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
+import { logError } from '../../base/log.ts';
+import { type Ledger, loadOperation } from '../../engine/ledger.ts';
+import { readLockEntries } from '../../engine/recent-operations.ts';
+import { sendWithSimplerFallback } from '../../slack/notify/send-simplified.ts';
+import { findRootMessage } from '../../slack/notify/view.ts';
+import type { MessageRef, Slack, SlackResult } from '../../slack/slack.ts';
+
+export interface AlertDependencies {
+  readonly config: Config;
+  readonly ledger: Ledger;
+  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage'>;
+}
+
+/** A few drills may have followed the move. */
+const LOCK_ENTRY_COUNT = 5;
+const MAX_DRAW_PASSES = 3;
+/** The members of a large group end one by one, and their group's message needs Slack's 50 edits a minute too. */
+const BUSY_LIST_INTERVAL_MS = 10_000;
+
+export const readWatchHistory = async ({
+  ledger,
+  name,
+}: {
+  readonly ledger: Ledger;
+  readonly name: string;
+}): Promise<readonly LedgerEvent[]> => toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT));
+
+/** Returns the applications that may share an alert, because they have this home. */
+export const loadNeighbours = (
+  { config, ledger }: AlertDependencies,
+  home: string,
+  knownMembers: readonly { readonly name: string }[],
+): Promise<readonly WatchedApplication[]> =>
+  Promise.all(
+    Object.entries(config.applications)
+      .filter(([name, app]) => app.home === home && !knownMembers.some((member) => member.name === name))
+      .map(async ([name, app]) => ({ name, app, history: await readWatchHistory({ ledger, name }) })),
+  );
+
+export const formatArmedLine = (decision: ArmedDecision): string | undefined =>
+  decision.does === 'move' ? undefined : `${formatArmedHold(quoteText(decision.says, 200))}.`;
+
+async function loadArmedLine({ ledger }: AlertDependencies, member: RecordedMember): Promise<string | undefined> {
+  if ('armedLine' in member || member.app.armed === undefined || member.toldSeq === undefined) return member.armedLine;
+  const [event] = toEvents(await ledger.readNewest(ledger.watch(`${member.name}/armed`), 1));
+  return event?.type === 'armed-decided' && event.data.alertSeq === member.toldSeq
+    ? formatArmedLine(event.data.decision)
+    : undefined;
+}
+
+async function loadProgress(
+  { config, ledger }: AlertDependencies,
+  member: RecordedMember,
+): Promise<MoveProgress | undefined> {
+  const entries = await readLockEntries(ledger, member.name, LOCK_ENTRY_COUNT);
+  const entry = entries.find(({ id }) => findKindTraits(id)?.changeOutcome === 'kept');
+  const operation = entry && (await loadOperation(ledger, entry.id));
+  if (operation === undefined || !isAnsweredBy(member, operation)) return undefined;
+  const progress = describeProgress(operation, config, new Date().toISOString());
+  const view = await ledger.read(ledger.view(operation.id));
+  const message = findRootMessage(view) ?? toEvents(view).findLast((event) => event.type === 'message-posted')?.data;
+  return progress && { ...progress, url: message && formatMessageUrl(message) };
+}
+
+/** Returns the alert with each member's move. An operation that cannot be read keeps no alert back. */
+export async function loadAlert(deps: AlertDependencies, members: readonly RecordedMember[]): Promise<Message> {
+  const complete = async (member: RecordedMember): Promise<RecordedMember> => {
+    try {
+      const [armedLine, progress] = await Promise.all([loadArmedLine(deps, member), loadProgress(deps, member)]);
+      return { ...member, armedLine, progress };
+    } catch (error) {
+      logError(`the alert lacks the move of ${member.name}: ${String(error)}`);
+      return member;
+    }
+  };
+  return renderAlert(deps.config, await Promise.all(members.map(complete)));
+}
+
+/**
+ * Edits an alert to what the ledger has, and to `news` that it lacks. Both `watch` and `notify` do so. Each reads again
+ * after its edit, in case it has drawn an older state over a newer one.
+ */
+export async function redrawAlert(
+  deps: AlertDependencies,
+  home: string,
+  alert: AlertRef,
+  news: readonly RecordedMember[] = [],
+): Promise<SlackResult<MessageRef>> {
+  let drawnJson: string | undefined;
+  for (let pass = 0; pass < MAX_DRAW_PASSES; pass += 1) {
+    const others = (await loadNeighbours(deps, home, news)).flatMap((other) => findMember(other, alert) ?? []);
+    const message = await loadAlert(deps, [...others, ...news]);
+    if (JSON.stringify(message) === drawnJson) break;
+    const result = await sendWithSimplerFallback(message, (version) => deps.slack.updateMessage(alert, version));
+    if (!result.ok) return result;
+    drawnJson = JSON.stringify(message);
+  }
+  return { ok: true, value: alert };
+}
+
+/** By application: the move that this execution environment last showed. Losing it costs one needless edit. */
+const shownMoves = new Map<
+  string,
+  { readonly id: string; readonly sentence: string; readonly stage: MoveProgress['stage']; readonly at_ms: number }
+>();
+
+/**
+ * Redraws the alerts whose moves have news. `notify` calls it at once, and the watch catches up on a refused edit in its
+ * next run. So it only logs a failure.
+ */
+export async function followMoves(deps: AlertDependencies, operations: Iterable<Operation>): Promise<void> {
+  try {
+    const moves = (await Promise.all([...operations].map((operation) => findUnshownMove(deps, operation)))).filter(
+      (move) => move !== undefined,
+    );
+    for (const alertMoves of groupBy(moves, ({ alert }) => alert?.ts ?? '').values()) {
+      const [first] = alertMoves;
+      if (first?.alert !== undefined) {
+        if (canWait(alertMoves)) {
+          for (const { name, id, progress } of alertMoves) shownMoves.set(name, { id, ...progress, at_ms: 0 });
+          continue;
+        }
+        const result = await redrawAlert(deps, first.home, first.alert);
+        if (!result.ok) logError('Slack did not update the alert', { failure: result.failure });
+        if (!result.ok && result.failure.kind !== 'rejected') continue;
+      }
+      for (const { name, id, progress } of alertMoves) shownMoves.set(name, { id, ...progress, at_ms: Date.now() });
+    }
+  } catch (error) {
+    logError(`the alert does not follow the move: ${String(error)}`);
+  }
+}
+
+interface UnshownMove {
+  readonly name: string;
+  readonly home: string;
+  readonly id: string;
+  readonly progress: MoveProgress;
+  /** The other applications of its group's request that have the same home. */
+  readonly companions: readonly string[];
+  /** Undefined if no alert follows this move. */
+  readonly alert: AlertRef | undefined;
+}
+
+async function findUnshownMove(
+  { config, ledger }: AlertDependencies,
+  operation: Operation,
+): Promise<UnshownMove | undefined> {
+  const { id, application: name, request } = operation;
+  const app = config.applications[name];
+  const progress = app && describeProgress(operation, config, new Date().toISOString());
+  if (app === undefined || progress === undefined) return undefined;
+  const shown = shownMoves.get(name);
+  if (shown?.id === id && shown.sentence === progress.sentence && shown.stage === progress.stage) return undefined;
+  const history = await readWatchHistory({ ledger, name });
+  const alert = findLastAlert(history);
+  const member = alert && findMember({ name, app, history }, alert);
+  const isFollowed = member !== undefined && !('movedTo' in member.event) && isAnsweredBy(member, operation);
+  const companions = (request.group?.members ?? [])
+    .map(({ application }) => application)
+    .filter((other) => other !== name && config.applications[other]?.home === app.home);
+  return { name, home: app.home, id, progress, companions, alert: isFollowed ? alert : undefined };
+}
+
+/** Returns whether the list was just drawn, and the end of another running member will draw it again. */
+function canWait(moves: readonly UnshownMove[]): boolean {
+  const others = (moves[0]?.companions ?? [])
+    .filter((other) => !moves.some(({ name }) => name === other))
+    .flatMap((other) => shownMoves.get(other) ?? []);
+  return (
+    moves.every(({ progress }) => progress.stage === 'ended') &&
+    others.some(({ stage }) => stage === 'running') &&
+    others.some(({ at_ms }) => Date.now() - at_ms < BUSY_LIST_INTERVAL_MS)
+  );
+}
