@@ -117,7 +117,8 @@ export class LiveView {
       const taskCountTexts = app.services.map(
         (service) => `${service.name} ${countRunning(simulatedApp, service, side)}`,
       );
-      return `  ${side.padEnd(8)} ${region.padEnd(11)} ${servesLabel}  ${writerLabel}  ${usersLabel}  running: ${taskCountTexts.join(', ')}`;
+      const countsText = world.environment.regionServes(region) ? taskCountTexts.join(', ') : 'out of reach';
+      return `  ${side.padEnd(8)} ${region.padEnd(11)} ${servesLabel}  ${writerLabel}  ${usersLabel}${app.services.length === 0 ? '' : `  running: ${countsText}`}`;
     });
   }
 }

@@ -36,7 +36,9 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
       : ['What the channel says', `  ${replaceMentions(asSimulated(operationMessage.text), people)}`, '']),
     ...formatGroupFigures(result),
     'People',
-    `  asked by ${result.requestedBy ?? 'no one'}`,
+    result.requestedBy == null && result.outcome === 'failed'
+      ? `  the ${result.kind} was not requested, because the operation before it did not finish`
+      : `  asked by ${result.requestedBy ?? 'no one'}`,
     ...(result.approvals.length > 0
       ? [`  approved by ${result.approvals.map((a) => `${a.by} at ${formatElapsedClock(a.at_s)}`).join(', ')}`]
       : ['  not approved']),
@@ -59,7 +61,10 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...world.switches.map(
       ({ name, leadsTo }) => `  switch ${name} leads to ${leadsTo.join(' and ') || 'neither region'}`,
     ),
-    ...world.services.map((s) => `  ${s.region}  ${s.service}: ${s.running} of ${s.desired} running`),
+    ...world.services.map(
+      (s) =>
+        `  ${s.region}  ${s.service}: ${world.lostRegions.includes(s.region) ? 'out of reach' : `${s.running} of ${s.desired} running`}`,
+    ),
     `  home's fence: ${world.fence ?? 'not part of it'}`,
     '',
     `AWS calls: ${result.calls.length}, of these ${bestEffortCalls.length} best effort and ${unansweredCalls.length} never answered`,

@@ -10,6 +10,19 @@ const SLASH_COMMAND_PATTERN = new RegExp(
   'gm',
 );
 
+const EMOJI_SIGNS: Readonly<Record<string, string>> = {
+  grey_question: '?',
+  lock: '!',
+  octagonal_sign: '!',
+  rotating_light: '!',
+  unlock: '!',
+  warning: '!',
+  white_check_mark: '✓',
+  x: '✗',
+};
+/** Within a word, such as an ARN, colons mark no emoji. */
+const EMOJI_PATTERN = new RegExp(`(?<!\\w):(${Object.keys(EMOJI_SIGNS).join('|')}):`, 'g');
+
 /** Slack's mrkdwn (docs.slack.dev/messaging/formatting-message-text) as a terminal shows it, with the commands to type there. */
 export function toTerminalText(mrkdwn: string, isColored: boolean): string {
   const text = mrkdwn
@@ -19,7 +32,7 @@ export function toTerminalText(mrkdwn: string, isColored: boolean): string {
     // Whom Slack would notify; their names are beside it.
     .replace(/<[@#!][^>]*>\s?/g, '')
     .replace(/<(https?:[^>]*)>/g, '$1')
-    .replace(/:(warning|octagonal_sign|lock):/g, '!')
+    .replace(EMOJI_PATTERN, (code, name: string) => EMOJI_SIGNS[name] ?? code)
     .replace(SLASH_COMMAND_PATTERN, '$1npx muster ')
     .replace(BOLD_PATTERN, isColored ? BOLD_REPLACEMENT : '$1');
   return unescapeMrkdwn(text);

@@ -14,3 +14,11 @@ export const COMPUTE_RULES: HandlersByKind<ServiceConfig, 'kind', ComputeRules> 
 };
 
 export const getComputeRules = (service: ServiceConfig): ComputeRules => dispatchByKind(COMPUTE_RULES, 'kind', service);
+
+/** Returns what an application runs, in the plural: `tasks`, `pods`. `services` if it has several kinds, or none. */
+export function formatCountNouns(app: { readonly services: readonly ServiceConfig[] } | undefined): string {
+  const [noun = 'services', ...others] = new Set(
+    app?.services.map((service) => `${getComputeRules(service).countNoun}s`),
+  );
+  return others.length === 0 ? noun : 'services';
+}

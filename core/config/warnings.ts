@@ -1,3 +1,4 @@
+import { ROUTE_53_REGION } from '../aws/record-sets.ts';
 import { parseLoadBalancerRegion } from '../base/config/regions.ts';
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { findTargetZoneId, findZoneRegion } from '../base/config/target-zones.ts';
@@ -6,6 +7,8 @@ import { normalizeHostName } from '../base/host-names.ts';
 import { SIDES } from '../base/side.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { formatLostApiWarning } from '../drivers/route53-name.ts';
+import { listSwitchesOfKind } from '../drivers/switches.ts';
 import { findFenceAccountWarnings } from './accounts.ts';
 import { findOwnApproverWarnings, findOwnRequesterWarnings } from './approvers.ts';
 import { findSharingWarnings } from './shared-warnings.ts';
@@ -16,6 +19,7 @@ export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
     [
       ...findCapacityWarnings(app),
       ...findRestartWarnings(app),
+      ...findNameSwitchWarnings(app),
       ...findZoneWarnings(app),
       ...findInternalTargetWarnings(app),
       ...findArmingWarnings(app),
@@ -70,6 +74,16 @@ const findRestartWarnings = ({ restartTasks, services }: ApplicationConfig): Key
     const fix = `Muster cannot restart the ${countNoun}s of ${service.name}, so they may keep connections to the old database. Restart them in a step of your own (steps.ready), or make the application reconnect`;
     return [{ path: ['restartTasks'], value: restartTasks, fix }];
   });
+
+/** Route 53 changes records in one region only. */
+export const findNameSwitchWarnings = (app: ApplicationConfig): KeyProblem[] =>
+  app.home === ROUTE_53_REGION
+    ? listSwitchesOfKind(app, 'route53-name').map((config) => ({
+        path: ['switches', (app.switches ?? []).indexOf(config)],
+        value: config.name,
+        fix: `${formatLostApiWarning(config, app.home)}. Give each region a private zone in which that name leads to its own database, and remove the switch ${config.name}`,
+      }))
+    : [];
 
 /** An id that Muster does not know gives no warning: readiness compares it with the load balancer's. */
 const findZoneWarnings = (app: ApplicationConfig): KeyProblem[] =>

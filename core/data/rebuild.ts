@@ -85,5 +85,5 @@ export function describeWriteRisk(
   const runningServices = services.flatMap((service) =>
     service.known && service.value.running > 0 ? [service.value.name] : [],
   );
-  return runningServices.length === 0 ? undefined : `tasks run there (${runningServices.join(', ')})`;
+  return runningServices.length === 0 ? undefined : `services run there (${runningServices.join(', ')})`;
 }

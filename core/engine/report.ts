@@ -14,6 +14,8 @@ export interface Outage {
   /** The truth lies between these. `most_s` is null if users were not seen served before. Not in ledgers before version 5. */
   readonly least_s?: number;
   readonly most_s?: number | null;
+  /** The move only rerouted users, and no observation found them failing. Not in ledgers before version 6. */
+  readonly isUnseen?: true;
   /** Seconds until the watch had told people. Left out if the watch did not see the outage (core/features/watch/notifications.ts). */
   readonly noticing_s?: number;
   /** Seconds until the request, from there until enough people had approved, and from there to the end. */

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { OperationKind } from '../base/kinds.ts';
+import { getStepTitleForApp } from '../engine/format/text.ts';
 import type { Operation } from '../engine/operation.ts';
 import { describeUnneededStep, type StepDefinition, type StepDescription } from '../engine/step-definition.ts';
 import type { StepId } from '../engine/steps.ts';
@@ -32,7 +33,7 @@ export function describeSteps(
   facts: readonly PlanFacts[] = [],
 ): readonly DescribedStep[] {
   return sortByExecutionOrder(listVisibleSteps(plan.kind), plan).map((definition) => {
-    const step = withOwnStepTitle(definition, plan, app);
+    const step = withAppTitle(definition, plan, app);
     const description = step.describe(plan, app);
     const obstacles = description.applies ? facts.map((planFacts) => step.findObstacle?.(plan, app, planFacts)) : [];
     const [firstObstacle] = obstacles;
@@ -46,9 +47,9 @@ export function describeSteps(
   });
 }
 
-function withOwnStepTitle(step: StepDefinition<StepId>, plan: Plan, app: ApplicationConfig): StepDefinition<StepId> {
+function withAppTitle(step: StepDefinition<StepId>, plan: Plan, app: ApplicationConfig): StepDefinition<StepId> {
   const ownStep = step.ownStepPoint && findOwnStep(step.ownStepPoint, app, plan);
-  return ownStep === undefined ? step : { ...step, title: ownStep.title };
+  return { ...step, title: ownStep?.title ?? getStepTitleForApp(step.id, app) };
 }
 
 const CAPACITY_STEPS: readonly StepId[] = ['scale-out', 'own-capacity'];

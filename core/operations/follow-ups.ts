@@ -1,12 +1,15 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
+import { formatCountNouns } from '../compute/kinds.ts';
 import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
 import { formatList } from '../engine/format/block-kit.ts';
 import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
+import { getApprovedApp } from '../engine/terms.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { formatRequestCommand } from '../plan/requests.ts';
+import { hasNothingToFence, staysRunningWhenLeft } from '../plan/without-services.ts';
 import { isOpenForUsers } from '../steps/fence/stranded-users.ts';
 import {
   findFencedTimeBeforeUnreachable,
@@ -42,6 +45,10 @@ export type FollowUp =
       readonly manualStops?: readonly string[];
       /** With `fence`: muster.yaml names no service that Muster could stop. */
       readonly isLeftToPeople?: boolean;
+      /** With `fence`: what Muster stops there, such as `pods`. */
+      readonly countNouns?: string;
+      /** With `fence`: the application may run in both regions, and only these workers must stop. */
+      readonly workers?: readonly string[];
       /** With `standby`: the database in the region is still a writer of its own. */
       readonly hasOldWriter?: boolean;
       /** With `fence`: Muster lets the region serve its last users. */
@@ -80,18 +87,25 @@ export function listFollowUps(
   const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
   const unread = fenceHolder && findUnreadServices(fenceHolder);
   const manualStops = fenceHolder === undefined ? [] : listManualStops(fenceHolder);
+  const app = fenceHolder && getApprovedApp(fenceHolder);
+  const isLeftToPeople = fenceHolder !== undefined && isStopLeftToPeople(fenceHolder) && !staysRunningWhenLeft(app);
+  const workers = app !== undefined && staysRunningWhenLeft(app) ? app.workers.map(({ name }) => name) : [];
   const says = (intentHolder && formatSkippedWork(intentHolder)) ?? '';
   const followUps: readonly FollowUp[] = [
-    ...listFollowUpIfOpen('fence', fenceHolder, (move) => lacksConfirmedFence(move) || isStopLeftToPeople(move)).map(
-      (entry) => ({
-        ...entry,
-        ...(stoppedAt !== undefined && { stoppedAt }),
-        ...(unread !== undefined && { unread }),
-        ...(manualStops.length > 0 && { manualStops }),
-        ...(fenceHolder && isStopLeftToPeople(fenceHolder) && { isLeftToPeople: true }),
-        ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
-      }),
-    ),
+    ...listFollowUpIfOpen(
+      'fence',
+      fenceHolder,
+      (move) => isLeftToPeople || (lacksConfirmedFence(move) && !hasNothingToFence(app)),
+    ).map((entry) => ({
+      ...entry,
+      ...(stoppedAt !== undefined && { stoppedAt }),
+      ...(unread !== undefined && { unread }),
+      ...(manualStops.length > 0 && { manualStops }),
+      countNouns: formatCountNouns(app),
+      ...(isLeftToPeople && { isLeftToPeople }),
+      ...(workers.length > 0 && { workers }),
+      ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
+    })),
     ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({
       ...entry,
       says,

@@ -1,4 +1,4 @@
-import { getComputeRules } from '../compute/kinds.ts';
+import { formatCountNouns, getComputeRules } from '../compute/kinds.ts';
 import { escapeInline, formatList, quoteText } from '../engine/format/block-kit.ts';
 import { quoteStepTitle, withFullStop } from '../engine/format/text.ts';
 import { isBackHomeWithoutFailback } from '../engine/intent.ts';
@@ -74,7 +74,9 @@ export function findSkippedWork(move: Operation): SkippedWork {
   ];
   const titles = STEPS_LEFT_TO_PEOPLE.filter(isSkipped).map((step) => `"${quoteStepTitle(step, move)}"`);
   if (move.steps.get('set-switches')?.outcome === 'unconfirmed')
-    titles.unshift(`the restart of the tasks in ${move.plan.to}, which may write to the old database`);
+    titles.unshift(
+      `the restart of the ${formatCountNouns(getApprovedApp(move))} in ${move.plan.to}, which may write to the old database`,
+    );
   const leftOut = formatLeftOutServices(move);
   const unconfirmed = listUnconfirmedWork(move);
   return {

@@ -1,5 +1,6 @@
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
+import { getComputeRules } from '../compute/kinds.ts';
 import type { EarlierEvidence } from './assessment.ts';
 import { isServedOnlyByWorkers, isWorkerService } from './capacity-calls.ts';
 import { type Checks, doChecksPass, getChecks } from './checks.ts';
@@ -52,7 +53,8 @@ export function countTargetChecks(
   if (answer.known && doChecksPass(getChecks(answer.value))) return known(getChecks(answer.value));
   if (isServedOnlyByWorkers(app)) return unknown('only workers serve it, and they start later');
   const [idleService] = findServicesWithoutTask(app, placement, to);
-  if (idleService !== undefined) return unknown(`${idleService.name} has no task there`, NO_TASK_CODE);
+  if (idleService !== undefined)
+    return unknown(`${idleService.name} has no ${getComputeRules(idleService).countNoun} there`, NO_TASK_CODE);
   if (!answer.known) return unknown(answer.why, isClosed(answer) ? CLOSED_CODE : undefined);
   const { needsWriter } = app.verify;
   if (needsWriter === true) return unknown('its health page needs the writer, as verify.needsWriter says');

@@ -7,7 +7,7 @@ import { err, ok } from '../base/result.ts';
 import type { FailbackDecision } from '../data/database-plan.ts';
 import { listChoiceWarnings, settleDispute, withChoice } from '../data/dispute.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
-import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
+import { getDatabaseRules, getMoveRules, hasDatabase } from '../data/kinds.ts';
 import { NO_MOVE_RULES } from '../data/none/rules.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
@@ -206,7 +206,9 @@ function buildFailbackFacts(
       ...getTrafficRules(app.traffic).failbackExtras.notices,
       ...loadNotices.notices,
       ...(topology.home.verdict === 'impaired'
-        ? [`${app.home} is impaired. Muster checks its application again before the writer moves.`]
+        ? [
+            `${app.home} is impaired. Muster checks its application again before ${hasDatabase(app) ? 'the writer moves' : 'users move'}.`,
+          ]
         : []),
     ],
     warnings,

@@ -37,7 +37,7 @@ function listDatabaseAndComputeNeeds(plan: Plan): readonly RegionNeed[] {
 
 const SOURCE_NEED_TEXTS = {
   rds: "RDS (a switchover is called in the primary's region)",
-  compute: 'its APIs (Muster stops the tasks there first)',
+  compute: 'its APIs (Muster stops the services there first)',
 } as const;
 
 /** Returns what the plan needs of the region that it leaves, or undefined if nothing. Its notices speak of Route 53. */

@@ -1,6 +1,7 @@
 import { listDaemonNotices } from '../aws/capacity.ts';
 import { findConflictingSchedules } from '../aws/schedules.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { formatCountNouns } from '../compute/kinds.ts';
 import type { DatabaseMethod } from '../data/database-plan.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import type { HomeVerdict } from './home.ts';
@@ -39,7 +40,9 @@ export const listPlanWarnings = (
 /** Returns the notices that every plan of its kind has. */
 export const listStandardNotices = ({ forced, from }: NoticeInput, app: ApplicationConfig): readonly string[] =>
   forced && !lacksServices(app)
-    ? [`Muster stops ${from} if it answers. If it comes back later, tasks may run there for up to a minute.`]
+    ? [
+        `Muster stops ${from} if it answers. If it comes back later, ${formatCountNouns(app)} may run there for up to a minute.`,
+      ]
     : [];
 
 /** Returns a warning if the move may lose writes that its figure does not count. */

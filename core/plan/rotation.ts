@@ -8,7 +8,7 @@ import { refuse } from '../base/refusals.ts';
 import type { Result } from '../base/result.ts';
 import { err, ok } from '../base/result.ts';
 import { formatCount } from '../base/units.ts';
-import { getComputeRules } from '../compute/kinds.ts';
+import { formatCountNouns, getComputeRules } from '../compute/kinds.ts';
 import { findDialObstacle } from '../traffic/endpoint-health.ts';
 import { findRotationRules } from '../traffic/kinds.ts';
 import { listTakeOutProblems } from '../traffic/rotation.ts';
@@ -77,7 +77,7 @@ export function planTakeOut(
       notices: [
         ...warnings,
         ...loadNotices.notices,
-        `The tasks in ${standby} keep running. To send users there again, run \`/dr put-back ${application}\`.`,
+        `The ${formatCountNouns(app)} in ${standby} keep running. To send users there again, run \`/dr put-back ${application}\`.`,
       ],
       warnings,
     },

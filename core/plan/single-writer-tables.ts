@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
+import { formatCountNouns } from '../compute/kinds.ts';
 import { listSingleWriterTables } from '../data/stores.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
@@ -30,14 +31,15 @@ export function listWriteStopNotices(
 ): readonly string[] {
   const tables = listSingleWriterTables(app).join(', ');
   if (forced || tables === '') return [];
+  const stopped = app.services.length === 0 ? 'workers' : formatCountNouns(app);
   if (hasDnsFailover && app.listener === undefined && hasServicesOrWorkers(app)) {
     return [
-      `Without a listener the move will pause, because both regions would write to ${tables}. ${hasZone(app.traffic) ? 'Route 53 fails' : 'The traffic switch may fail'} over as soon as Muster stops the tasks in ${from}. Configure a listener in muster.yaml first, or accept that with Skip.`,
+      `Without a listener the move will pause, because both regions would write to ${tables}. ${hasZone(app.traffic) ? 'Route 53 fails' : 'The traffic switch may fail'} over as soon as Muster stops the ${stopped} in ${from}. Configure a listener in muster.yaml first, or accept that with Skip.`,
     ];
   }
   return hasServicesOrWorkers(app)
     ? [
-        `Muster stops all tasks in ${from} before users move, because only one region may write to ${tables}. Users get errors until they reach the new region.`,
+        `Muster stops all ${stopped} in ${from} before users move, because only one region may write to ${tables}. Users get errors until they reach the new region.`,
       ]
     : [
         `Stop what writes to ${tables} in ${from} before you approve. Only one region may write there, and muster.yaml names no service that Muster could stop.`,

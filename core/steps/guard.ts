@@ -195,7 +195,7 @@ function checkFence(intentHolder: Operation, region: string, facts: GuardFacts):
 const checkReopening = ({ app, intentHolder, placement }: GuardFacts): GuardRefusal | undefined =>
   intentHolder !== undefined && canOldRegionServeSafely(intentHolder, app, placement) === true
     ? undefined
-    : refuse('cannot-write', 'its tasks are not seen to reach the writer');
+    : refuse('cannot-write', 'its services are not seen to reach the writer');
 
 /** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
 function mayWriterHaveBeenForcedBack(intentHolder: Operation, region: string, placement: Placement): boolean {

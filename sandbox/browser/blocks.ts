@@ -70,7 +70,7 @@ const INPUTS: { readonly [type in Input['type']]: (field: Field) => Html } = {
   },
   radio_buttons: ({ element, about, value, reader }) => {
     const option = (one: Json): Html =>
-      html`<label><input type="radio" value="${one['value'] as string}"${one['value'] === value && html` checked`} ${about}><span>${words(one['text'], reader)}${one['description'] !== undefined && html`<small>${words(one['description'], reader)}</small>`}</span></label>`;
+      html`<label><input type="radio" value="${one['value'] as string}"${one['value'] === value && html` checked`} ${about}><span>${words(one['text'], reader)}${one['description'] !== undefined && html` <small>${words(one['description'], reader)}</small>`}</span></label>`;
     return html`${objectsOf(element, 'options').map(option)}`;
   },
 };

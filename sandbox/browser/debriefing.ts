@@ -8,6 +8,7 @@ import { makeResult, type RehearsalResult } from '../rehearsal/result.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
 import { type Html, html } from './html.ts';
+import { measureOngoingOutage_s, type Sample } from './users.ts';
 
 /** Watches a world from its beginning, and says at the end of a move what it cost. */
 export class Debriefing {
@@ -37,15 +38,15 @@ export class Debriefing {
   }
 
   /** Returns the debriefing of a promote or failback that has ended, and an empty text for all other operations. */
-  of(running: RunningApplication, operation: Operation | undefined): Html {
+  of(running: RunningApplication, operation: Operation | undefined, samples: readonly Sample[]): Html {
     if (operation?.ended === undefined || !['promote', 'failback'].includes(parseOperationKind(operation.id) ?? ''))
       return html``;
-    const known = this.#done.get(operation.id) ?? this.#drawn(running, operation);
+    const known = this.#done.get(operation.id) ?? this.#drawn(running, operation, samples);
     this.#done.set(operation.id, known);
     return known;
   }
 
-  #drawn(running: RunningApplication, operation: Operation): Html {
+  #drawn(running: RunningApplication, operation: Operation, samples: readonly Sample[]): Html {
     const world = this.#world;
     const { id, ended, plan, rounds, steps } = operation;
     const { draftedAt, requestedAt = draftedAt } = operation.request;
@@ -82,7 +83,10 @@ export class Debriefing {
     const asked_s = rounds.reduce((sum, one) => sum + getElapsed_s(one.askedAt, one.decision?.at ?? one.askedAt), 0);
     const people_s = Math.min(whole_s, (Date.parse(requestedAt) - zero_ms) / 1_000 + asked_s);
     const until = `${formatDuration(Math.round(whole_s))} from ${from} until Muster had verified the move`;
-    return figures(result, plan.forced, { until, whole_s, people_s });
+    // Without a lost region, the world's figures begin at the request or later, and users may have failed before it.
+    const outage_s =
+      plan.forced && lost !== undefined ? undefined : measureOngoingOutage_s(samples, zero_ms, endedAt_ms);
+    return figures(result, plan.forced, { until, whole_s, people_s }, outage_s);
   }
 }
 
@@ -90,9 +94,10 @@ function figures(
   { kind, home, rto_s, trueLoss_s, overhead_s, steps }: RehearsalResult,
   isForced: boolean,
   { until, whole_s, people_s }: { readonly until: string; readonly whole_s: number; readonly people_s: number },
+  outage_s: number | undefined,
 ): Html {
   // While the old region serves, users wait only for the move itself.
-  const downtime_s = isForced ? rto_s : home?.downtime_s;
+  const downtime_s = outage_s ?? (isForced ? rto_s : home?.downtime_s);
   const lost_s = isForced ? trueLoss_s : home?.rows && home.rows.missingOfSurvivor / 1_000;
   // AWS moves caches and workers while it restarts tasks, and the result's least possible time knows only the tasks.
   const took_s = (id: string): number =>
@@ -108,7 +113,7 @@ function figures(
   const before_s = (nth: number): number => parts.slice(0, nth).reduce((sum, one) => sum + one.took_s, 0);
   const percent = (part_s: number): string => `${((100 * part_s) / whole_s).toFixed(2)}%`;
   return html`<h2>Debriefing</h2>
-    <div class="columns"><p><b class="figure">${told(downtime_s)}</b><br>of downtime, until a user could write again</p><p><b class="figure">${told(lost_s)}</b><br>of writes lost</p></div>
+    <div class="columns"><p><b class="figure">${told(downtime_s)}</b><br>of downtime, ${outage_s === undefined ? 'until a user could write again' : 'in which some or all users could not write'}</p><p><b class="figure">${told(lost_s)}</b><br>of writes lost</p></div>
     <p>${until}:</p>
     <svg width="100%" height="12" aria-hidden="true">${parts.map(({ color, took_s }, nth) => html`<rect fill="var(--${color})" x="${percent(before_s(nth))}" width="${percent(took_s)}" height="12"/>`)}</svg>
     <div class="columns">${parts.map(({ name, color, took_s, what }) => html`<p><svg width="12" height="10" aria-hidden="true"><rect fill="var(--${color})" width="8" height="10"/></svg><b>${name} ${formatDuration(Math.round(took_s))}</b><br><small>${what}</small></p>`)}</div>`;

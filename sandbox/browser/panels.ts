@@ -47,7 +47,7 @@ export function panels(
     waiting: html`${drive.speed === 0 && `Paused.${drive.waiting > 0 ? ' What you did happens when time runs again.' : ''}`}`,
     regions: regionsHtml(world, running, samples.at(-1)),
     writes: writesHtml({ application: running.name, samples, operation, marks, zone }),
-    debriefing: operation === undefined ? stayed(play, samples) : debriefing.of(running, operation),
+    debriefing: operation === undefined ? stayed(play, samples) : debriefing.of(running, operation, samples),
     disasters: html`${disastersOf(play, running)
       .filter(({ id }) => id !== running.config.home && id !== running.config.standby)
       .map(

@@ -1,4 +1,6 @@
 import { SIDES } from '../../core/base/side.ts';
+import { formatCountNouns } from '../../core/compute/kinds.ts';
+import { capitalize } from '../../core/engine/format/text.ts';
 import { applicationState } from '../ports/state.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
@@ -20,7 +22,7 @@ export function regionsHtml(world: World, running: RunningApplication, last: Sam
       <p class="state">${isLost ? 'Does not answer' : 'Answers'}</p>
       <dl>
         <dt>Database</dt><dd>${database(running, region, state.writer)}</dd>
-        <dt>Tasks</dt><dd>${isLost ? 'out of reach' : `${tasks.join(', ')} running`}</dd>
+        ${tasks.length > 0 && html`<dt>${capitalize(formatCountNouns(app))}</dt><dd>${isLost ? 'out of reach' : `${tasks.join(', ')} running`}</dd>`}
         <dt>Users</dt><dd>${formatUsers(last?.sent[region] ?? 0, served)}</dd>
       </dl>
       <button type="button" data-break="${region}" data-on="${isLost ? 'no' : 'yes'}">${isLost ? 'Restore' : 'Lose'} ${region}</button>

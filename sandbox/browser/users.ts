@@ -48,7 +48,8 @@ export class Users {
       const region = address === undefined ? undefined : application.regionOf(address, at_ms);
       if (region === undefined) continue;
       sent[region] = (sent[region] ?? 0) + 1;
-      if (application.writeAt(region, at_ms)?.served === true) servedIn[region] = (servedIn[region] ?? 0) + 1;
+      // A fault that hits a share of the writes is drawn by the millisecond, so each user has one of their own.
+      if (application.writeAt(region, at_ms + user)?.served === true) servedIn[region] = (servedIn[region] ?? 0) + 1;
     }
     return { at_ms, served: Object.values(servedIn).reduce((sum, count) => sum + count, 0), sent, servedIn };
   }
@@ -61,4 +62,16 @@ export class Users {
     this.#answers[user] = answer;
     return answer;
   }
+}
+
+/** Returns the seconds in which a user failed, from the start of the outage that lasts at `at_ms`. Undefined if none does. */
+export function measureOngoingOutage_s(
+  samples: readonly Sample[],
+  at_ms: number,
+  until_ms: number,
+): number | undefined {
+  const earlier = samples.filter((sample) => sample.at_ms <= at_ms);
+  const lastServed = earlier.findLastIndex(({ served }) => served === USERS);
+  if (lastServed === earlier.length - 1) return undefined;
+  return samples.slice(lastServed + 1).filter((sample) => sample.at_ms <= until_ms && sample.served < USERS).length;
 }

@@ -1,6 +1,8 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { hasZone } from '../../core/base/config/traffic-zone.ts';
+import { formatCountNouns } from '../../core/compute/kinds.ts';
+import { findNameSwitchWarnings } from '../../core/config/warnings.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { StepId } from '../../core/engine/steps.ts';
@@ -131,6 +133,11 @@ const missing =
   };
 
 const OF_APPLICATION: readonly Cause[] = [
+  ({ world, app, operation }) => {
+    if (world.environment.regionServes(ROUTE_53_REGION) || !isOpen(operation, 'set-switches')) return undefined;
+    const [warning] = findNameSwitchWarnings(app);
+    return warning && { key: warning.path.join('.'), says: `${warning.fix}.` };
+  },
   ({ world, app, operation }) =>
     app.traffic.strategy === 'record' &&
     app.home === ROUTE_53_REGION &&
@@ -157,7 +164,7 @@ const OF_APPLICATION: readonly Cause[] = [
       ? undefined
       : {
           key: `services.${index}.active.desired`,
-          says: 'no task runs in the region that takes over, so it cannot serve users. Write how many tasks serve users.',
+          says: `nothing runs in the region that takes over, so it cannot serve users. Write how many ${formatCountNouns(app)} serve users.`,
         };
   },
   ({ app, operation, checks }) => {
@@ -198,7 +205,7 @@ const OF_APPLICATION: readonly Cause[] = [
     checks.some(({ step, result }) => step === 'health-checks' && result !== 'pass')
       ? {
           key: 'drill.scaleOut_percent',
-          says: `add a share of the active capacity: no task of ${listBalancedServicesIdleAtZero(app).join(', ')} runs in the standby, so a drill gets no answer.`,
+          says: `add a share of the active capacity: nothing of ${listBalancedServicesIdleAtZero(app).join(', ')} runs in the standby, so a drill gets no answer.`,
         }
       : undefined,
   ({ app, checks }) =>

@@ -86,6 +86,8 @@ export interface RehearsalResult {
       desired: number;
       running: number;
     }[];
+    /** The counts of these regions are the last ones before their loss, or 0. */
+    readonly lostRegions: readonly string[];
     readonly fence: string | null;
   };
   /**
@@ -305,6 +307,7 @@ function worldNow(
         };
       }),
     ),
+    lostRegions: SIDES.map((side) => app[side]).filter((region) => !world.environment.regionServes(region)),
     fence: fence?.fence ?? null,
   };
 }

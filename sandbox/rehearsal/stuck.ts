@@ -33,10 +33,9 @@ export function stuckIn(
         minutesSince(Date.parse(pause.at)) > DECIDED_WITHIN_MINUTES,
     );
     const isUnled = steps.some(
-      ({ step, status, startedAt }) =>
-        step === 'switch-traffic' &&
+      ({ step, status, startedAt, progress }) =>
+        (progress?.waitsFor === 'route53-api' || (step === 'switch-traffic' && traffic.strategy === 'record')) &&
         status === 'running' &&
-        traffic.strategy === 'record' &&
         !world.environment.regionServes(ROUTE_53_REGION) &&
         minutesSince(Date.parse(startedAt)) > ROUTE_53_WITHIN_MINUTES,
     );

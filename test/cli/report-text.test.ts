@@ -30,6 +30,7 @@ const RESULT: RehearsalResult = {
     pinned: false,
     switches: [],
     services: [],
+    lostRegions: [],
     fence: null,
   },
   led: {},

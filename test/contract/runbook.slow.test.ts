@@ -119,7 +119,7 @@ describe('the exported page', () => {
       ...['Scale out', 'Promote the database', 'Move the traffic', 'Verify from outside'],
     ]);
     expect(steps('full')).toEqual(
-      expect.arrayContaining(['Start the workers', 'Restart the tasks', 'Open the standby load balancer']),
+      expect.arrayContaining(['Start the workers', 'Restart the services', 'Open the standby load balancer']),
     );
     expect(steps('none')).not.toContain('Promote the database');
   });

@@ -46,7 +46,9 @@ test('a replica without services comes home on a person’s word, and loses no r
   expect(run).toMatchObject({ ...AT_HOME, home: { rows: { lost: 0, missingOfSurvivor: 0 } } });
   expect(run.steps.find(({ id }) => id === 'fence')?.detail).toMatch(/^confirmed by Raj/);
   expect(run.said).toContain('*Do this now:* stop whatever writes in eu-west-1. Its database still takes writes');
-  expect(run.said.match(/.*(stops? the tasks|stop its tasks|its tasks may|Muster stops eu).*/g)).toBeNull();
+  expect(
+    run.said.match(/.*(stops? (the|its) (tasks|services)|its (tasks|services) may|Muster stops eu).*/g),
+  ).toBeNull();
 });
 
 test('a planned move of a replica without services stops the workers, and then asks', async () => {

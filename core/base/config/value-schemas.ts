@@ -1,9 +1,15 @@
 import * as v from 'valibot';
+import { FILE_LIMITS } from '../file-limits.ts';
 import { REGION_PATTERN } from './regions.ts';
 
 /** Types that many keys of `muster.yaml` use. Their errors say what to write instead. */
-export const textSchema = (description: string) =>
-  v.pipe(v.string(`write ${description}`), v.trim(), v.nonEmpty(`write ${description}`));
+export const textSchema = (description: string, maxLength: number = FILE_LIMITS.textLength) =>
+  v.pipe(
+    v.string(`write ${description}`),
+    v.trim(),
+    v.nonEmpty(`write ${description}`),
+    v.check((text) => text.length <= maxLength, `it has more than ${maxLength} characters: write ${description}`),
+  );
 export const patternSchema = (pattern: RegExp, description: string) =>
   v.pipe(textSchema(description), v.regex(pattern, `write ${description}`));
 export const integerSchema = (min: number, max: number) =>

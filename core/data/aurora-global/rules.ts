@@ -53,7 +53,8 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
     findEarlyTrafficObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
     findEarlyTrafficRemedy: (staticPageAdvice, mustSwitchListener) => {
-      const ownClusterRemedy = 'let each region’s tasks write to their own cluster (database.writesThrough: cluster)';
+      const ownClusterRemedy =
+        'let each region’s services write to their own cluster (database.writesThrough: cluster)';
       return mustSwitchListener
         ? staticPageAdvice
         : hasGlobalEndpoint

@@ -19,6 +19,8 @@ export const createNoDatabaseRunbook = (): DatabaseRunbook => ({
 
 const renderSharedBash = (): string => bash`
 # ---- The application has no database: capacity and users move ----
+NO_DATABASE=yes MOVED_PARTS=users START_HEADING='Start the capacity'
+PLANNED_EFFECT='writes fail only if the old region must stop before users move'
 has_moved() { is_dns_switched; }
 start_database_move() { :; }
 await_database_move() { :; }

@@ -24,7 +24,7 @@ export const formatHomeStaysWritableNotice = (region: string): string =>
   `${region} can still take writes, which would be lost. The way back deletes its database, and can take hours.`;
 
 export const formatStopAction = ({ lacksServices }: { readonly lacksServices?: boolean }): string =>
-  lacksServices ? 'asks you to stop all writes' : 'stops the tasks';
+  lacksServices ? 'asks you to stop all writes' : 'stops the services';
 
 export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   awsServiceName: 'RDS',
@@ -37,7 +37,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   isLossless: plan.method === 'switchover',
   losslessReason: plan.isStopByPeople
     ? 'you confirm that writes have stopped, and Muster waits'
-    : 'Muster stops the tasks and waits',
+    : 'Muster stops the services and waits',
   decidingStep: 'promote-database',
   oldDatabaseAfterMove: 'stale',
   changesEndpoint: false,
@@ -56,7 +56,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
     noFenceReason: 'muster.yaml names no service that Muster could stop',
     planned: plan.isStopByPeople
       ? `asks you to stop all that writes in ${from}, and to confirm it: users cannot write from then on`
-      : `stops all tasks and workers in ${from}: users cannot write from here on`,
+      : `stops all services and workers in ${from}: users cannot write from here on`,
   }),
   formatState: formatReplicaState,
   formatRestoreCommand: (snapshot, region) =>
@@ -89,7 +89,7 @@ function findPromotionObstacle(
 ): CallObstacle | undefined {
   if (fencedAt === undefined)
     return {
-      why: isStopByPeople ? 'no one has confirmed that writes have stopped' : 'Muster did not see every task stop',
+      why: isStopByPeople ? 'no one has confirmed that writes have stopped' : 'Muster did not see every service stop',
       isPermanent: true,
     };
   if (replica === undefined) return { why: 'the replica is gone', isPermanent: false, isKnownBeforeStop: true };

@@ -66,7 +66,7 @@ const formatMetricCommand = (app: ReplicaApp, side: Side, metric: string): strin
 const listLagCheckCommands = (app: ReplicaApp, to: Side): readonly string[] => [
   '# Go on only when the newest point is 0, or the remaining clients only read. Their writes would be lost.',
   formatMetricCommand(app, getOtherSide(to), 'DatabaseConnections'),
-  '# Go on only when a point from after the last task stopped is 0. PostgreSQL: when its time minus its value is after the stop.',
+  '# Go on only when a point from after the last service stopped is 0. PostgreSQL: when its time minus its value is after the stop.',
   formatMetricCommand(app, to, 'ReplicaLag'),
 ];
 

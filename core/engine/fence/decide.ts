@@ -2,7 +2,7 @@ import { type Act, toCapacityBounds } from '../../aws/acts.ts';
 import { type Capacity, DAEMON_STOP_HINT, planServiceStop, toCapacity } from '../../aws/capacity.ts';
 import type { Change } from '../../aws/changes.ts';
 import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
-import { getComputeRules } from '../../compute/kinds.ts';
+import { formatCountNouns, getComputeRules } from '../../compute/kinds.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
 import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -233,14 +233,14 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { a
     case 'fenced':
       return `${(forced || needsWritesStopped(plan)) && app.services.length > 0 ? 'nothing' : 'no worker'} that muster.yaml names runs in ${from} any more${formatNeighbours(observation)}${listenerDetail}`;
     case 'closed':
-      return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${runningText}${formatNeighbours(observation)}`;
+      return `users of ${from} get a 503 (confirmed), and its ${formatCountNouns(app)} were told to stop; still draining: ${runningText}${formatNeighbours(observation)}`;
     case 'draining':
       return `${from} answers and is being stopped${runningText === '' ? '' : `; still at work: ${runningText}`}${listenerDetail}`;
     case 'unreachable':
       // A planned move has seen the rest of the region answer.
       return !forced || observation.listeners.some((result) => result.ok)
-        ? `the services of ${from} do not answer, and their tasks may still run${listenerDetail}`
-        : `${from} does not answer, and its tasks may run again when it recovers`;
+        ? `the services of ${from} do not answer, and their ${formatCountNouns(app)} may still run${listenerDetail}`
+        : `${from} does not answer, and its ${formatCountNouns(app)} may run again when it recovers`;
     case 'unknown':
       return `${from} answers only in part: what runs there is not known${listenerDetail}`;
   }

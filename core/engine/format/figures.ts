@@ -18,6 +18,7 @@ export function getDowntimeRange(outage: Outage): Required<Pick<Outage, 'least_s
 export function formatDowntime(outage: Outage): string {
   const { least_s, most_s } = getDowntimeRange(outage);
   if (most_s === null) return `at least ${formatDuration(Math.floor(least_s))}`;
+  if (outage.isUnseen) return 'no interruption seen';
   if (outage.bound === 'at-most' || least_s === 0) return formatUpperBound(most_s);
   if (outage.bound === 'seen' && most_s <= 2 * least_s) return `about ${formatDuration(getTotalOutage_s(outage))}`;
   return outage.bound === 'seen' || least_s < 60

@@ -30,8 +30,8 @@ export function formatNote(note: Note): string {
       return `the switch ${note.name} ${note.isSet ? 'leads' : 'no longer leads'} to the new region`;
     case 'target-released':
       return note.unstopped.length === 0
-        ? 'the switches have settled, so tasks that start now reach only the new database'
-        : `Muster could not stop ${note.unstopped.join(', ')} in the new region. Older tasks may write to the old database: restart them`;
+        ? 'the switches have settled, so services that start now reach only the new database'
+        : `Muster could not stop ${note.unstopped.join(', ')} in the new region. Old processes may write to the old database: restart them`;
     case 'cache-busy':
       return `${note.globalDatastore} cannot be changed now`;
     case 'deletion-waits':
@@ -57,7 +57,7 @@ export function formatNote(note: Note): string {
     case 'writes-stopped':
       return `nothing has run in the old region since ${note.since}`;
     case 'fence-broken':
-      return 'tasks were started again after the fence, so Muster cannot confirm that the replica has every write';
+      return 'services were started again after the fence, so Muster cannot confirm that the replica has every write';
     case 'writes-again':
       return 'something runs in the old region again: Muster stops it';
     case 'checks-pass':

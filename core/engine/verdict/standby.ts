@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { DrillStepCheckData } from '../../base/check-results.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { isDenied, isNotFound } from '../../base/observed.ts';
+import { getComputeRules } from '../../compute/kinds.ts';
 import { assessMove } from '../../plan/assess-move.ts';
 import type { EarlierEvidence } from '../../plan/assessment.ts';
 import { doChecksPass } from '../../plan/checks.ts';
@@ -76,10 +77,10 @@ export function judgeHealthPage(
   if (target.code === NO_TASK_CODE)
     return findServicesWithoutTask(app, placement, standby)
       .filter(({ idle }) => idle.desired > 0)
-      .flatMap(({ name, idle }) =>
+      .flatMap((service) =>
         toReason(
           'unknown',
-          `${name} has no task in ${standby}, and should have ${idle.desired}`,
+          `${service.name} has no ${getComputeRules(service).countNoun} in ${standby}, and should have ${service.idle.desired}`,
           'start it, or run a drill to see whether it starts',
         ),
       );

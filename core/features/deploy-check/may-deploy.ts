@@ -1,6 +1,8 @@
 import { APPLICATION_CHANGING_KINDS } from '../../base/kinds.ts';
+import { formatCountNouns } from '../../compute/kinds.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { formatRunningOperation } from './deploys.ts';
 
 export interface DeployState {
@@ -36,7 +38,7 @@ export function listDeployBlockers(
       : [
           {
             because: 'fence',
-            why: `its home ${fenceHolder.plan.from} is fenced since ${fenceHolder.id}, and a deployment would start tasks there: wait until it follows again, or end the fence with /dr unfence ${application}`,
+            why: `its home ${fenceHolder.plan.from} is fenced since ${fenceHolder.id}, and a deployment would start ${formatCountNouns(getApprovedApp(fenceHolder))} there: wait until it follows again, or end the fence with /dr unfence ${application}`,
           } as const,
         ]),
     ...locks.map(

@@ -115,7 +115,10 @@ function explainToDo(
     return { lines: [...lines, ...(links === '' ? [] : [`AWS console: ${links}`])], commands };
   }
   if (followUp.kind === 'fence' && !followUp.isOpenForUsers && !followUp.isLeftToPeople)
-    return { lines, commands: listManualCommands('fence', operation, app) };
+    return {
+      lines,
+      commands: listManualCommands(followUp.workers === undefined ? 'fence' : 'switch-workers', operation, app),
+    };
   if (followUp.kind !== 'skipped') return { lines, commands };
   const skippedSteps = [...operation.steps.values()].filter(
     ({ step: id, outcome }) => outcome === 'skipped' && followUp.byHand?.includes(quoteStepTitle(id, operation)),

@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { assertNever } from '../../base/refusals.ts';
 import { shellQuote } from '../../base/shell.ts';
+import { formatCountNouns } from '../../compute/kinds.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 
 /** What an entry means for its reader, so that no one needs the manual at night. `lines` are mrkdwn. */
@@ -21,10 +22,14 @@ export function explainFollowUp(followUp: FollowUp, app: ApplicationConfig): Exp
   switch (followUp.kind) {
     case 'fence':
       if (followUp.isLeftToPeople) return explain(`Whatever runs in ${region} may work again when the region returns.`);
+      if (followUp.workers !== undefined)
+        return explain(
+          `The application itself may run in both regions. If ${region} answers and Muster still cannot disable its workers, run:`,
+        );
       return followUp.isOpenForUsers
         ? explain('Some users cannot be moved yet, and would lose their service.')
         : explain(
-            `Its tasks may start again when the region returns, so deploy nothing there. If ${region} answers and Muster still cannot stop them, run:`,
+            `Its ${formatCountNouns(app)} may start again when the region returns, so deploy nothing there. If ${region} answers and Muster still cannot stop them, run:`,
           );
     case 'skipped':
       return explain();

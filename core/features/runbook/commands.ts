@@ -4,8 +4,8 @@ import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
-import { getComputeRules } from '../../compute/kinds.ts';
-import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
+import { formatCountNouns, getComputeRules } from '../../compute/kinds.ts';
+import { getDatabaseRules, getDatabaseRunbook, hasDatabase } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { getSwitchRunbook } from '../../drivers/switch-bash.ts';
 import type { StepId } from '../../engine/steps.ts';
@@ -13,6 +13,7 @@ import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.
 import { hasFront } from '../../plan/closed.ts';
 import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
 import { canTargetWriteToOldDatabase } from '../../plan/switches.ts';
+import { staysRunningWhenLeft } from '../../plan/without-services.ts';
 import { listListenersToClose } from '../../steps/fence/definition.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatStartFailureAdvice, listAdvice } from './advice.ts';
@@ -210,7 +211,9 @@ function formatWorkerCommand(worker: WorkerConfig, side: Side, region: string, s
 }
 
 export const needsStopByHand = (app: ApplicationConfig, mode: MoveMode): boolean =>
-  app.services.length === 0 && (mode === 'forced' || getDatabaseRules(app).plannedFenceScope === 'everything');
+  app.services.length === 0 &&
+  !staysRunningWhenLeft(app) &&
+  (mode === 'forced' || getDatabaseRules(app).plannedFenceScope === 'everything');
 
 function buildVerifyStep(app: ApplicationConfig): ManualStep {
   const { headers, healthUrl, writeUrl } = app.verify;
@@ -219,6 +222,9 @@ function buildVerifyStep(app: ApplicationConfig): ManualStep {
   const curlWithHeaders =
     headers &&
     `aws secretsmanager get-secret-value --region ${app.standby} --secret-id ${shellQuote(headers.secret)} --query SecretString --output text | jq -r 'to_entries[] | .key + ": " + .value' 2>/dev/null | curl -q -H @- -sS -m 5 ${statusOnly}`;
+  const firstRemedy = hasDatabase(app)
+    ? `old connections to the database: restart the ${formatCountNouns(app)}`
+    : `read the application’s log in ${app.standby}`;
   return {
     plannedOrder: 10,
     commands: [
@@ -226,6 +232,6 @@ function buildVerifyStep(app: ApplicationConfig): ManualStep {
       ...(writeUrl === undefined ? [] : [`${curlWithHeaders ?? 'curl -sS -m 5'} -X POST ${shellQuote(writeUrl)}`]),
     ],
     expectedResult: `200${writeUrl === undefined ? '' : ', and a write that is taken'}. Write down the time.`,
-    troubleshooting: `old connections to the database: restart the tasks. After 401, 403 or no connection, ${headers ? 'check that jq is installed, or ' : ''}ask from where users are.`,
+    troubleshooting: `${firstRemedy}. After 401, 403 or no connection, ${headers ? 'check that jq is installed, or ' : ''}ask from where users are.`,
   };
 }

@@ -4,11 +4,13 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
 import { escapeMarkdown } from '../../base/escape-markdown.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
-import { getDatabaseRunbook } from '../../data/kinds.ts';
+import { getDatabaseRunbook, hasDatabase } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
+import { getStepTitleForApp } from '../../engine/format/text.ts';
 import { listSteps } from '../../operations/registry.ts';
 import { isWorkerService } from '../../plan/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { staysRunningWhenLeft } from '../../plan/without-services.ts';
 import { findRotationRules } from '../../traffic/kinds.ts';
 import { formatNeededPrograms, listAdvice } from './advice.ts';
 import {
@@ -44,13 +46,13 @@ Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx muster pro
     `3. **Run the script.** It looks at both regions, proposes what loses least, and asks before what cannot be undone.`,
     `| what you see | run |
 |---|---|
-| ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT_NAME}\` |
+| ${home} is gone${hasDatabase(app) ? ', or its database is' : ''} | \`bash ${PROMOTE_SCRIPT_NAME}\` |
 ${servesBoth(app) ? `| ${standby} fails or is gone, and ${home} works | no script: "Take ${standby} out" below |\n` : ''}| ${home} works, and you want to leave it | ${plannedMoveText} |
 | users are served, and only AWS's consoles and APIs fail | nothing: a move would cut users off |
 | ${home} is back, and ${appName} runs in ${standby} | ${failbackText} |
 | ${appName} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT_NAME}\` |`,
     `It stopped? Its last lines say why and what to do. Run it again at any time: it does only what remains. When ${home} wakes up
-after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT_NAME} fence\`.`,
+after a forced move ${staysRunningWhenLeft(app) ? 'its workers must stay off' : 'it must stay quiet'}: \`bash ${PROMOTE_SCRIPT_NAME} fence\`.`,
     ...renderRotationSections(appName, app),
     ...renderManualSteps(appName, app, 'forced'),
     ...renderManualSteps(appName, app, 'planned'),
@@ -72,7 +74,7 @@ function renderRotationSections(appName: string, app: ApplicationConfig): readon
   );
   return [
     `## Take ${standby} out`,
-    `Does Muster answer? Then use \`/dr take-out ${appName} ${standby}\`. The database stays as it is, and no data is lost.`,
+    `Does Muster answer? Then use \`/dr take-out ${appName} ${standby}\`. ${hasDatabase(app) ? 'The database stays as it is, and no' : 'No'} data is lost.`,
     `Go on only if the application works in ${home}, and ${appName} was not promoted to ${standby}.`,
     ...(scaleCommands.length === 0
       ? [`Give ${home} the capacity for all users.`]
@@ -82,7 +84,7 @@ function renderRotationSections(appName: string, app: ApplicationConfig): readon
         ]),
     `Send all users to ${home}, and keep them there. This call needs ${rotation.serviceName}'s API in ${rotation.apiRegion}:`,
     formatShellBlock(rotation.listCommands(true)),
-    `When ${standby} is healthy and its database follows, run \`/dr put-back ${appName}\`, or:`,
+    `When ${standby} is healthy${hasDatabase(app) ? ' and its database follows' : ''}, run \`/dr put-back ${appName}\`, or:`,
     formatShellBlock(rotation.listCommands(false)),
   ];
 }
@@ -127,7 +129,8 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
       step.describe(plan, app).applies ||
       listServicesStartedByStep(step.id, app, mode).length > 0;
     const manualStep = isApplicable ? getManualStep(step.id, app, mode) : undefined;
-    return manualStep === undefined || manualStep.commands.length === 0 ? [] : [{ title: step.title, manualStep }];
+    const title = getStepTitleForApp(step.id, app);
+    return manualStep === undefined || manualStep.commands.length === 0 ? [] : [{ title, manualStep }];
   });
   // A switchover waits until the standby can carry the load. A forced move does not wait.
   const orderedSteps =

@@ -2,7 +2,7 @@ import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { shellQuote } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
-import { getDatabaseRunbook } from '../../data/kinds.ts';
+import { getDatabaseRunbook, hasDatabase } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
@@ -68,7 +68,12 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
       'home',
       `Brings ${appName} from ${standby} home to ${home}`,
       [
-        ['', toPlannedMoveHelp('waits until home has everything, asks, and brings writer and users home')],
+        [
+          '',
+          toPlannedMoveHelp(
+            `waits until home has everything, asks, and brings ${hasDatabase(app) ? 'writer and users' : 'users'} home`,
+          ),
+        ],
         IDLE_USAGE_ROW,
       ],
       [...databaseRunbook.failbackBash, FAILBACK_MAIN_BASH],

@@ -4,6 +4,7 @@ import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import type { Observed } from '../../base/observed.ts';
 import { known, unknown } from '../../base/observed.ts';
+import { getComputeRules } from '../../compute/kinds.ts';
 import { findDispute } from '../../data/dispute.ts';
 import { findNewestData, isStandbyDisposable } from '../../data/newest-data.ts';
 import { isRebuildOnly } from '../../data/rebuild.ts';
@@ -26,7 +27,7 @@ import { isMovedToStandby } from '../../plan/promoted.ts';
 import { toPlacement } from '../../plan/to-placement.ts';
 import type { Topology } from '../../plan/topology.ts';
 import { isOutage, summarizeUsers } from '../../plan/users.ts';
-import { lacksServices } from '../../plan/without-services.ts';
+import { hasNothingToFence, lacksServices, staysRunningWhenLeft } from '../../plan/without-services.ts';
 import { getMoveDuration_s } from '../../slack/messages/measured.ts';
 import { getPhase } from '../../slack/messages/state.ts';
 import { diagnoseUsers } from '../../steps/diagnosis/doubts.ts';
@@ -324,14 +325,15 @@ function listServiceStatuses(
   observed: readonly Observed<ServiceObserved>[],
   { services }: ApplicationConfig,
 ): readonly ServiceStatus[] {
-  return services.map(({ name }, index) => {
+  return services.map((service, index) => {
+    const subject = { name: service.name, region, countNoun: getComputeRules(service).countNoun };
     const entry = observed[index];
     if (entry?.known !== true) {
       const why = entry?.why ?? 'not checked';
-      return { name, region, running: null, desired: null, healthy: null, suspended: [], why };
+      return { ...subject, running: null, desired: null, healthy: null, suspended: [], why };
     }
     const { running, desired, healthy = null, suspended = [] } = entry.value;
-    return { name, region, running, desired, healthy, suspended, why: null };
+    return { ...subject, running, desired, healthy, suspended, why: null };
   });
 }
 
@@ -350,7 +352,9 @@ const listUnobservedSchedules = (
   observed === undefined || observed.known ? [] : [{ region, why: observed.why }];
 
 function buildFenceStatus(fenceHolder: Operation | undefined, followUps: readonly FollowUp[]): FenceStatus | null {
-  if (fenceHolder === undefined) return null;
+  const app = fenceHolder && getApprovedApp(fenceHolder);
+  if (fenceHolder === undefined || hasNothingToFence(app)) return null;
+  const isLeftToPeople = lacksServices(app) && !staysRunningWhenLeft(app);
   const verdict = getLatestFenceVerdict(fenceHolder);
   return {
     operation: fenceHolder.id,
@@ -359,10 +363,11 @@ function buildFenceStatus(fenceHolder: Operation | undefined, followUps: readonl
     seenAt: verdict?.at ?? null,
     detail: verdict?.detail ?? '',
     // People say that they have stopped it by dismissing the entry.
-    isConfirmed: isStopLeftToPeople(fenceHolder)
-      ? fenceHolder.ended !== undefined && followUps.every(({ kind }) => kind !== 'fence')
-      : !lacksConfirmedFence(fenceHolder),
-    ...(lacksServices(getApprovedApp(fenceHolder)) && { isLeftToPeople: true }),
+    isConfirmed:
+      isLeftToPeople && isStopLeftToPeople(fenceHolder)
+        ? fenceHolder.ended !== undefined && followUps.every(({ kind }) => kind !== 'fence')
+        : !lacksConfirmedFence(fenceHolder),
+    ...(isLeftToPeople && { isLeftToPeople }),
     // Refused while it runs: it decides what works at home.
     ...(isOpenForUsers(fenceHolder) && { isOpenForUsers: true }),
     canEnd: fenceHolder.ended !== undefined,

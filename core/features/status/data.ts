@@ -232,6 +232,8 @@ export interface DatabaseStatus {
 export interface ServiceStatus {
   readonly name: string;
   readonly region: string;
+  /** What the counts count, in the singular: `task`, `pod`. */
+  readonly countNoun: string;
   readonly running: number | null;
   readonly desired: number | null;
   readonly healthy: number | null;

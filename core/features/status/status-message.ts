@@ -85,7 +85,7 @@ function formatFence(fence: FenceStatus, { application, followUps, home }: Appli
   const [side, fenceEndHint] =
     region === home.region ? ['Home', unfenceHint] : ['Standby', ' The fence ends when its database follows again.'];
   if (fence.isOpenForUsers)
-    return `• *${side} ${region} is open to users.* Leave it running. Muster stops its tasks when its last users have left.`;
+    return `• *${side} ${region} is open to users.* Leave it running. Muster stops its services when its last users have left.`;
   if (fence.isLeftToPeople) {
     return isConfirmed
       ? `• *${side} ${region} is stopped,* as a person has confirmed. Muster cannot check that.`
@@ -94,7 +94,7 @@ function formatFence(fence: FenceStatus, { application, followUps, home }: Appli
   // The entry of the list says what that means.
   const meaning = followUps.some(({ kind }) => kind === 'fence')
     ? ''
-    : ' Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.';
+    : ' Its services, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.';
   return isConfirmed
     ? `• *${side} ${region} is fenced:* ${checkText}. Muster checks it every minute.${fenceEndHint}`
     : `• *${side} ${region} is not fenced:* ${checkText}.${meaning}${fenceEndHint}`;

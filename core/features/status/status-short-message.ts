@@ -84,14 +84,14 @@ function formatRegionLine(status: ApplicationStatus, region: string): string {
   const { home, services } = status;
   const serviceTexts = services
     .filter((service) => service.region === region)
-    .map(({ name, running, desired, suspended }) => {
-      const taskCountText = running === null ? 'unknown' : `${running} of ${desired} tasks`;
+    .map(({ name, countNoun, running, desired, suspended }) => {
+      const taskCountText = running === null ? 'unknown' : `${running} of ${desired} ${countNoun}s`;
       return `${name} ${taskCountText}${suspended.length === 0 ? '' : ' (scaling SUSPENDED)'}`;
     });
   const side = region === home.region ? 'home' : 'standby';
   const parts = [...formatDatabaseRole(status, region), ...serviceTexts.slice(0, 6)];
   const overflowNote = serviceTexts.length > 6 ? `, and ${serviceTexts.length - 6} more` : '';
-  return `*${region}* (${side}): ${parts.join(', ') || 'nothing runs'}${overflowNote}`;
+  return `*${region}* (${side}): ${parts.join(', ') || 'muster.yaml names no services'}${overflowNote}`;
 }
 
 /** CloudWatch shows a data point a minute or two late. */

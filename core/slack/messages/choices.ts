@@ -1,3 +1,5 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { formatCountNouns } from '../../compute/kinds.ts';
 import { getMoveRules, needsStopConfirmed } from '../../data/kinds.ts';
 import { findNoSkipReason, type StepState } from '../../engine/folds/steps.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -8,32 +10,32 @@ import { formatRequestCommand, formatReverseCommand } from '../../plan/requests.
 import { findWayBack } from '../../steps/diagnosis/way-back.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
-type EffectFormatter = (plan: Plan) => string;
+type EffectFormatter = (plan: Plan, countNouns: string) => string;
 
 /** The effect of Skip on users. All other steps are just left out. */
 const SKIP_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
   'await-sync': ({ to }) => `moves users to ${to}, where data may be missing.`,
-  fence: (plan) =>
+  fence: (plan, nouns) =>
     needsStopConfirmed(plan)
       ? 'gives up the move without loss. The database then waits for your decision.'
-      : `moves to ${plan.to} while tasks may still run in ${plan.from}.`,
+      : `moves to ${plan.to} while ${nouns} may still run in ${plan.from}.`,
   preflight: ({ to }) => `moves to ${to} all the same, with that consequence.`,
   'stop-writes': ({ from, to }) =>
     `moves users to ${to} although ${from} may still write, or its last writes are missing.`,
-  'scale-out': ({ to }) => `sends users to ${to} with the tasks that run now.`,
+  'scale-out': ({ to }, nouns) => `sends users to ${to} with the ${nouns} that run now.`,
   'own-capacity': ({ to }) => `sends users to ${to} without this step.`,
   'own-ready': ({ to }) => `sends users to ${to} without this step.`,
   'switch-workers': ({ to }) => `continues without some crons and consumers in ${to}.`,
-  'restart-tasks': () => 'keeps the old tasks, which may still use the old database.',
-  'set-switches': ({ from, to }) =>
-    `sends users to ${to} although a switch may still lead to ${from}, or tasks are missing.`,
+  'restart-tasks': (_, nouns) => `keeps the old ${nouns}, which may still use the old database.`,
+  'set-switches': ({ from, to }, nouns) =>
+    `sends users to ${to} although a switch may still lead to ${from}, or ${nouns} are missing.`,
   'promote-caches': ({ to }) => `continues with a cache in ${to} that may refuse writes.`,
   'switch-traffic': ({ to }) => `continues although some users may not reach ${to}.`,
   verify: ({ to }) => `ends the operation without a check that ${to} serves users.`,
 };
 
 const RETRY_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
-  'scale-out': () => 'waits for the tasks again.',
+  'scale-out': (_, nouns) => `waits for the ${nouns} again.`,
   'switch-traffic': (plan) =>
     ['tries again to move users.', ...(getTrafficMove(plan)?.adviceBeforeRetry ?? [])].join(' '),
   verify: () => 'checks again.',
@@ -43,13 +45,19 @@ const RETRY_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
 export const CONFIRM_EFFECT_TEXT = 'answers yes, and Muster continues.';
 
 /** Returns the effect of Retry on a paused step. It follows the word `Retry` in a sentence. */
-export const formatRetryEffect = (step: StepId, plan: Plan): string =>
-  RETRY_EFFECTS[step]?.(plan) ?? 'tries this step again.';
+export const formatRetryEffect = (step: StepId, plan: Plan, app: ApplicationConfig | undefined): string =>
+  RETRY_EFFECTS[step]?.(plan, formatCountNouns(app)) ?? 'tries this step again.';
 
 /** Returns the effect of Skip on a paused step, or undefined if people cannot skip it. */
-export function formatSkipEffect({ step, pause }: Pick<StepState, 'step' | 'pause'>, plan: Plan): string | undefined {
+export function formatSkipEffect(
+  { step, pause }: Pick<StepState, 'step' | 'pause'>,
+  plan: Plan,
+  app: ApplicationConfig | undefined,
+): string | undefined {
   if (findNoSkipReason({ step, pause }) !== undefined) return undefined;
-  const effect = SKIP_EFFECTS[pause?.cause === 'gate' ? 'preflight' : step]?.(plan) ?? 'continues without this step.';
+  const effect =
+    SKIP_EFFECTS[pause?.cause === 'gate' ? 'preflight' : step]?.(plan, formatCountNouns(app)) ??
+    'continues without this step.';
   if (plan.rotation === undefined && (step === 'scale-out' || step === 'switch-workers'))
     return `${effect} Muster adds the rest later.`;
   // No step follows the check of users, which asks again where they are.

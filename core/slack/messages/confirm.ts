@@ -13,6 +13,7 @@ import {
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
 import { getRequiredConfirmation } from '../../engine/solo-approval.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { needsApproverReason } from '../../plan/approval.ts';
 import { CONFIRM_MODAL } from '../inbound.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
@@ -94,8 +95,8 @@ export function renderPauseDecisionModal(
         choice === 'retry'
           ? pause?.cause === 'question'
             ? `Confirm ${CONFIRM_EFFECT_TEXT} Muster records your name.`
-            : `Retry ${formatRetryEffect(step, plan)} If that does not help, the step pauses again.`
-          : `Skip ${formatSkipEffect({ step, pause }, plan) ?? ''} You are responsible for it.`,
+            : `Retry ${formatRetryEffect(step, plan, getApprovedApp(operation))} If that does not help, the step pauses again.`
+          : `Skip ${formatSkipEffect({ step, pause }, plan, getApprovedApp(operation)) ?? ''} You are responsible for it.`,
       ].join('\n'),
     ),
     ...(choice === 'skip' ? [renderReasonInput()] : []),

@@ -6,7 +6,7 @@ type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;
 
 const FENCE_TEXTS = {
   fenced: 'FENCED',
-  closed: 'CLOSED to users. Its last tasks are stopping',
+  closed: 'CLOSED to users. Its last services are stopping',
   draining: 'NOT fenced (draining)',
   unreachable: 'NOT fenced (unreachable)',
   unknown: 'NOT fenced (unknown)',

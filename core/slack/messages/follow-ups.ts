@@ -15,12 +15,14 @@ function formatEntry(followUp: FollowUp, runbookUrl: string | undefined): string
     case 'fence':
       if (followUp.isLeftToPeople)
         return `*Stop what writes in ${region}* as soon as you can. ${STOPS_NO_SERVICE_TEXT}`;
+      if (followUp.workers !== undefined)
+        return `${formatDoubleRunRisk(followUp.workers)} Muster tries every minute to disable the workers in ${region}.`;
       if (followUp.isOpenForUsers)
-        return `*Leave ${region} running.* Muster stops its tasks when its last users have left.`;
+        return `*Leave ${region} running.* Muster stops its ${followUp.countNouns ?? 'services'} when its last users have left.`;
       if (followUp.unread !== undefined)
         return `*Check that nothing runs in ${region}.* Muster cannot see ${quoteText(followUp.unread, 300)}. It tries again every minute.`;
       return followUp.stoppedAt === undefined
-        ? `*Do not use ${region} yet.* Muster could not stop its tasks. It tries again every minute.`
+        ? `*Do not use ${region} yet.* Muster could not stop its ${followUp.countNouns ?? 'services'}. It tries again every minute.`
         : `*Do not use ${region} yet.* It was stopped at ${followUp.stoppedAt.slice(11, 16)} UTC, and does not answer now.`;
     case 'skipped':
       return followUp.says ?? '';
@@ -56,3 +58,6 @@ const formatStaleStandby = (region: string, reprotectCommand: string, commands: 
   commands.length === 0
     ? `*NO STANDBY:* the database in ${region} is stale. Rebuild it: \`${reprotectCommand}\`.`
     : `*NO STANDBY:* the database in ${region} is stale. With \`database.replaceStandby\` in muster.yaml, \`${reprotectCommand}\` rebuilds it. Or do it yourself. Only while home is healthy, lift its deletion protection if it has one, and replace it: ${commands.map((command) => `\`${command}\``).join(', then ')}. A wait gives up after 30 minutes: repeat that command.`;
+
+export const formatDoubleRunRisk = (workers: readonly string[]): string =>
+  `The ${workers.length === 1 ? 'worker' : 'workers'} ${quoteText(workers.join(', '), 100)} may run twice, once in each region.`;

@@ -3,6 +3,7 @@ import { BOLD_PATTERN, quoteText } from '../../engine/format/block-kit.ts';
 import { capitalize } from '../../engine/format/text.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
+import { formatDoubleRunRisk } from './follow-ups.ts';
 
 /** One thing that a move leaves, in the words of a short message. Details has the explanation (follow-ups.ts). */
 export interface LeftItem {
@@ -51,6 +52,12 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
         return [{ sort: 'do', text: `Stop whatever writes in ${region}. ${why}` }];
       }
       const manualStops = (followUp.manualStops ?? []).map(toInstruction);
+      if (followUp.workers !== undefined)
+        return [
+          ...manualStops,
+          { sort: 'risk', text: formatDoubleRunRisk(followUp.workers) },
+          { sort: 'goes-on', text: `disable the workers in ${region}` },
+        ];
       if (followUp.isOpenForUsers)
         return [
           ...manualStops,
@@ -67,7 +74,9 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
           { sort: 'avoid', text: `use ${region}` },
         ];
       const task =
-        followUp.stoppedAt === undefined ? `stop the tasks in ${region}` : `confirm that ${region} is stopped`;
+        followUp.stoppedAt === undefined
+          ? `stop the ${followUp.countNouns ?? 'services'} in ${region}`
+          : `confirm that ${region} is stopped`;
       return [...manualStops, { sort: 'avoid', text: `use ${region}` }, { sort: 'goes-on', text: task }];
     }
     case 'skipped': {

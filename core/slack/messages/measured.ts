@@ -77,6 +77,8 @@ export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): strin
     return 'How long users could not write was not measured: Muster did not see when they could again';
   }
   const { noticing_s, deciding_s, approval_s, muster_s, aws_s, bound, since, least_s = 0, most_s } = outage;
+  if (outage.isUnseen && most_s != null)
+    return `No interruption was seen. One between two observations would have lasted ${formatUpperBound(most_s)}`;
   const totalText = formatDowntime(outage);
   const sinceText = `since ${formatClockTime(since)}`;
   const noticingPart = noticing_s === undefined ? '' : `noticing ${formatMinutesSeconds(noticing_s)}, `;

@@ -63,7 +63,7 @@ function formatSoloApprovalPage(
     subject: `Muster: ${approverName} moves ${application} ALONE`,
     text: [
       `${approverName} approved ${id} alone, because no one else answered: ${reason}`,
-      `To stop it before the database moves: /dr abort ${application} in Slack, or npx muster abort ${id}`,
+      `To stop it before the point of no return: /dr abort ${application} in Slack, or npx muster abort ${id}`,
       `To follow it: npx muster watch ${id}`,
     ].join('\n'),
   };

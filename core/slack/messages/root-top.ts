@@ -9,6 +9,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { findSoloVote } from '../../engine/solo-approval.ts';
 import { ASK_AFTER_STALL_S } from '../../engine/stall.ts';
 import { getStepRules } from '../../engine/steps.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect, formatWayBackLines } from './choices.ts';
@@ -206,7 +207,7 @@ function formatPausedLines(
   // The sentence of AWS says more than its code.
   const fullReason = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
   const shortReason = shortenToSentences(fullReason, maxLength);
-  const skipEffect = formatSkipEffect(state, plan);
+  const skipEffect = formatSkipEffect(state, plan, getApprovedApp(operation));
   const skipLines = skipEffect === undefined || cuts.includes('skip-effect') ? [] : [`• *Skip* ${skipEffect}`];
   const manualMoveLines = cuts.includes('docs-hint')
     ? listManualMoveInstructions(operation)
@@ -245,5 +246,10 @@ function formatPausedLines(
   const pauseLine = `${usersPrefix}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shortReason))}${formatPauseDeadline(operation, state)}`;
   return cuts.includes('retry-effect')
     ? [`${pauseLine}${threadHint}`, ...manualMoveLines, ...skipLines]
-    : [pauseLine, ...manualMoveLines, `• *Retry* ${formatRetryEffect(step, plan)}${threadHint}`, ...skipLines];
+    : [
+        pauseLine,
+        ...manualMoveLines,
+        `• *Retry* ${formatRetryEffect(step, plan, getApprovedApp(operation))}${threadHint}`,
+        ...skipLines,
+      ];
 }

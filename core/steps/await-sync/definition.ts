@@ -1,3 +1,4 @@
+import { formatCount } from '../../base/units.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { isRebuildOnly } from '../../data/rebuild.ts';
 import { listStores } from '../../data/stores.ts';
@@ -21,7 +22,8 @@ export const awaitSync: StepDefinition<'await-sync'> = {
   describe: (plan, app) => {
     const { to, database } = plan;
     const stores = isRebuildOnly(plan) ? [] : listStores(app);
-    const storesNote = stores.length === 0 ? '' : `until ${to} has everything of ${stores.length} stores`;
+    const storesNote =
+      stores.length === 0 ? '' : `until ${to} has everything of ${formatCount(stores.length, 'store')}`;
     const databaseTask =
       database.method === 'adopt' ? 'the writer is there already' : getDatabaseRules(app).describeTask('sync');
     if (typeof databaseTask === 'string')

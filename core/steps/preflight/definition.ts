@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { hasDatabase } from '../../data/kinds.ts';
 import {
   describeReadOnlyStep,
   type Permission,
@@ -46,6 +47,9 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
     'verify-votes',
   ],
   dataSchema: v.object({ home: v.picklist(['silent', 'answered', 'not-asked']), silentSince: v.nullable(v.string()) }),
-  describe: (plan) =>
-    describeReadOnlyStep(plan.to, 'only looks; asks again when the writer, the target or the loss bound changed'),
+  describe: (plan, app) =>
+    describeReadOnlyStep(
+      plan.to,
+      `only looks; asks again when ${hasDatabase(app) ? 'the writer, ' : ''}the target or the loss bound changed`,
+    ),
 };

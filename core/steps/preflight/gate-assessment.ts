@@ -1,5 +1,6 @@
 import { getMinHealthyCount } from '../../aws/capacity.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { formatCountNouns } from '../../compute/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { listUserObservations } from '../../engine/users.ts';
 import { secondsSince } from '../../engine/waiting.ts';
@@ -111,7 +112,9 @@ function findMissingCapacity(
     const { running } = count.value;
     return running < getMinHealthyCount(planned, app.enough_percent) ? `${service.name} ${running} of ${planned}` : [];
   });
-  return shortfalls.length === 0 ? undefined : `${plan.to} runs too few tasks so far: ${shortfalls.join(', ')}`;
+  return shortfalls.length === 0
+    ? undefined
+    : `${plan.to} runs too few ${formatCountNouns({ services: listLoadBalancedServices(app) })} so far: ${shortfalls.join(', ')}`;
 }
 
 /** Returns that the failures which people approved the move for have ended while it waited. */

@@ -1,3 +1,4 @@
+import { formatCountNouns } from '../../compute/kinds.ts';
 import { findPlannedInstance } from '../../data/added-instance.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import {
@@ -21,7 +22,7 @@ export const prewarm: StepDefinition<'prewarm'> = {
     // A failback may have stopped its tasks for a promotion in the other region. They would write beside that one.
     if (plan.database.method === 'adopt' && getMoveRules(plan).oldDatabaseAfterMove === 'stale')
       return describeUnneededStep(
-        `the database in ${plan.to} takes writes already, so its tasks start after the approval`,
+        `the database in ${plan.to} takes writes already, so its ${formatCountNouns(app)} start after the approval`,
       );
     const instanceCalls = findPlannedInstance(plan, 'before-move') === undefined ? [] : ['rds:CreateDBInstance'];
     if (app.services.length + instanceCalls.length === 0) return describeUnneededStep(NO_SERVICES_REASON);

@@ -1,5 +1,7 @@
+import { formatCountNouns } from '../../compute/kinds.ts';
 import { keepsOldWriterRunning, needsWritesStopped } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { getPreviousCapacity } from '../../engine/undo.ts';
 
 /** Returns whether people have skipped the pause about other clients of the old database. A Skip at the closed gate answers another question. */
@@ -30,6 +32,6 @@ export function findSwitchoverLossDoubt(operation: Operation): string | undefine
   if (areOtherClientsAccepted(operation)) return 'other clients may have written to the old database';
   if (!facts.expectedLoss_s.known) return facts.expectedLoss_s.why;
   return mayTargetHaveRunEarly(operation)
-    ? `tasks in ${plan.to} may have written to the old database through a switch`
+    ? `${formatCountNouns(getApprovedApp(operation))} in ${plan.to} may have written to the old database through a switch`
     : undefined;
 }

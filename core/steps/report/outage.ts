@@ -1,5 +1,7 @@
+import { isWriterMove } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { Outage } from '../../engine/report.ts';
+import { findFirstUserStoppingAct } from '../../engine/users.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import type { OutsideEvidence } from '../diagnosis/old-region.ts';
 import { buildTimeline, type Span, sumDowntime_s } from '../diagnosis/timeline.ts';
@@ -31,10 +33,18 @@ export function measureOutage(operation: Operation, records: WatchRecords = { pl
     ...extent,
     least_s: sumDowntime_s(timeline, 0),
     most_s,
+    ...(start.bound === 'at-most' && isUninterrupted(operation, timeline) && { isUnseen: true as const }),
     ...splitOutageIntoPhases(operation, extent, getDowntimeUntil_s, wasNotified ? records.notifiedAt : undefined),
   };
   return { ...outage, aws_s: getAwsWait_s(operation, outage) };
 }
+
+/** A move of the writer or a stop interrupts users, even if that falls between two observations. */
+const isUninterrupted = (operation: Operation, timeline: readonly Span[]): boolean =>
+  !isWriterMove(operation.plan) &&
+  !operation.plan.forced &&
+  findFirstUserStoppingAct(operation) === undefined &&
+  timeline.every(({ access }) => access !== 'down');
 
 /** Returns when the outage began that this move ends, and which figure of its range the phases add up to. */
 export function findOutageStart(

@@ -1,3 +1,4 @@
+import { formatCountNouns } from '../../compute/kinds.ts';
 import { getSwitchKind } from '../../drivers/switches.ts';
 import {
   describeReversibleStep,
@@ -22,7 +23,8 @@ export const setSwitches: StepDefinition<'set-switches'> = {
     const { switches = [] } = app;
     if (switches.length === 0) return describeUnneededStep('no switch is configured');
     const restarted = canTargetWriteToOldDatabase(app, plan) ? listRestartedServices(plan, app) : [];
-    const restartNote = restarted.length === 0 ? '' : `, with the tasks in ${plan.to} stopped, and starts new ones`;
+    const restartNote =
+      restarted.length === 0 ? '' : `, with the ${formatCountNouns(app)} in ${plan.to} stopped, and starts new ones`;
     return describeReversibleStep(
       plan.to,
       [...new Set([...switches.map((config) => getSwitchKind(config).call), ...listFenceCalls(restarted)])],

@@ -2,6 +2,7 @@ import type { StoreObserved } from '../../../core/aws/stores.ts';
 import type { StoreConfig } from '../../../core/base/config/data.ts';
 import { getStoreName } from '../../../core/base/config/data-rules.ts';
 import { known, type Observed } from '../../../core/base/observed.ts';
+import { formatCount } from '../../../core/base/units.ts';
 import { evaluateStoreReplication } from '../../../core/data/evaluate.ts';
 import { listStores, listStoresOfKind } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
@@ -69,7 +70,11 @@ export function decideStoreSync(
   const unsyncedStores = configuredStores.flatMap((store, index) => listIfUnsynced(store, index, observation, context));
   const [firstUnsynced] = unsyncedStores;
   if (firstUnsynced === undefined) {
-    return { do: 'done', outcome: 'done', detail: `${to} has all data of ${configuredStores.length} stores` };
+    return {
+      do: 'done',
+      outcome: 'done',
+      detail: `${to} has all data of ${formatCount(configuredStores.length, 'store')}`,
+    };
   }
   const manualStores = unsyncedStores.filter(({ commands }) => commands !== undefined);
   if (manualStores.length > 0) {

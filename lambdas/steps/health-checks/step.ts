@@ -56,7 +56,7 @@ export const healthChecks: Step<HealthObservation, never, DrillStepCheckData> = 
   },
   decide: (observation, { app }) => {
     if (observation.isStandbyStarting === true)
-      return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
+      return { do: 'wait', why: 'nothing runs in the standby yet', waitsForStep: true };
     const checks = [
       observation.closedHealth
         ? evaluateClosedHealth(observation.closedHealth, app)

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { unknown } from '../../../core/base/observed.ts';
-import { getMoveRules } from '../../../core/data/kinds.ts';
+import { getMoveRules, hasDatabase } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatArmedHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
 import { findStaleApprovalReason } from '../../../core/engine/freshness.ts';
@@ -99,7 +99,7 @@ export function findSecondApprovalReason(operation: Operation, app: ApplicationC
   const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.outcome === 'approved');
   if (isReapproved) return undefined;
   const homeStateText = listHomeReadinessDoubts(operation, app).join('; ') || 'home is ready';
-  return `${homeStateText}: from here on the writer and the users move, and users notice it`;
+  return `${homeStateText}: from here on ${hasDatabase(app) ? 'the writer and the users move, and users notice it' : 'the users move, and may notice it'}`;
 }
 
 /** Returns the reminder that preflight adds to the thread if people approved although the standby was not ready. */

@@ -1,4 +1,5 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { formatCountNouns } from '../../../core/compute/kinds.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
@@ -64,7 +65,7 @@ export function decideIfCallObstructed(
   const isFenceBroken = oldRegionTasks === 'restarted' || wasFenceBroken(context.operation);
   const fencedAt = fenceVerdict?.fence === 'fenced' && !isFenceBroken ? fenceVerdict.at : undefined;
   const tasksObstacle = {
-    why: `Muster cannot see whether the tasks in ${formatStoppedRegions(context.app, plan)} are still stopped`,
+    why: `Muster cannot see whether the ${formatCountNouns(context.app)} in ${formatStoppedRegions(context.app, plan)} are still stopped`,
     isPermanent: false,
   };
   const mayOthersWrite = areOtherClientsAccepted(context.operation);

@@ -2,6 +2,7 @@ import type { StoreObserved } from '../../../core/aws/stores.ts';
 import type { StoreConfig } from '../../../core/base/config/data.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
+import { formatCountNouns } from '../../../core/compute/kinds.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { isWithinMetricWindow, type StoreCopyFaults, type StoreLoss } from '../../../core/data/store.ts';
@@ -98,7 +99,10 @@ function computeDatabaseLoss(
     const stoppedAt = loss.isUnbounded === true ? findFencedTimeBeforeUnreachable(operation) : undefined;
     if (stoppedAt === undefined) return loss;
     const stopText = `${plan.from} was stopped at ${stoppedAt.slice(11, 16)} UTC, and then fell silent`;
-    return { ...loss, how: `not bounded: ${stopText}, so its tasks may have started again` };
+    return {
+      ...loss,
+      how: `not bounded: ${stopText}, so its ${formatCountNouns(getApprovedApp(operation))} may have started again`,
+    };
   }
   // The ledger has changes, and not each check. So it does not prove how long the silence lasted, and the figure counts it.
   const breakdownText = formatLossAroundSilence(operation, copiedUntil, silentSince);

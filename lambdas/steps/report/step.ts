@@ -1,7 +1,8 @@
 import type { Change } from '../../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { compareByTime } from '../../../core/base/order.ts';
-import { getMoveRules } from '../../../core/data/kinds.ts';
+import { formatCountNouns } from '../../../core/compute/kinds.ts';
+import { getMoveRules, hasDatabase } from '../../../core/data/kinds.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatNote } from '../../../core/engine/format/notes.ts';
@@ -17,6 +18,7 @@ import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
 import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { addSeconds, type HomeResponse } from '../../../core/plan/loss.ts';
+import { staysRunningWhenLeft } from '../../../core/plan/without-services.ts';
 import { getLatestVerifiedSnapshot } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import { formatSnapshotNotes } from '../../../core/steps/delete-stale/stale.ts';
 import { wasIsolationStopped } from '../../../core/steps/isolate/result.ts';
@@ -243,7 +245,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
       ...toDo,
       ...(forced ? formatStrandedWorkers(operation).map((item) => `may still work: ${item}`) : []),
       ...(forced && formatStoreLosses(loss.data) !== '' ? [formatLateDeliveryNotice(from, loss.data)] : []),
-      ...(forced ? [`${from} may wake up with its tasks and its old writer: check it before anyone uses it`] : []),
+      ...(forced ? listWakeUpNotes(from, getApprovedApp(operation)) : []),
     ],
     toDo,
   };
@@ -304,4 +306,10 @@ function listVerifyFollowUps(operation: Operation): string[] {
       (item) => `the resolver ${item} did not always answer: the others lead to ${operation.plan.to}`,
     ),
   ];
+}
+
+function listWakeUpNotes(region: string, app: ApplicationConfig | undefined): readonly string[] {
+  if (app === undefined || staysRunningWhenLeft(app)) return [];
+  const writerText = hasDatabase(app) ? ' and its old writer' : '';
+  return [`${region} may wake up with its ${formatCountNouns(app)}${writerText}: check it before anyone uses it`];
 }

@@ -1,6 +1,7 @@
 import { formatScalingProgress, getMinHealthyCount, isServiceUp } from '../../../core/aws/capacity.ts';
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { isNotFound } from '../../../core/base/observed.ts';
+import { formatCountNouns } from '../../../core/compute/kinds.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { listLoadBalancedServices } from '../../../core/plan/idle-services.ts';
 import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
@@ -35,7 +36,11 @@ export const scaleOut = {
   observe: observeStartingServices,
   decide: (observations, context): Decision<CapacityAction, ScaleOutData> =>
     isTargetRestarted(context.operation)
-      ? { do: 'done', outcome: 'not-needed', detail: 'new tasks start when the switches have settled' }
+      ? {
+          do: 'done',
+          outcome: 'not-needed',
+          detail: `new ${formatCountNouns(context.app)} start when the switches have settled`,
+        }
       : decideScaleOut(observations, context),
   perform: (action, context) => setStandbyCapacity(action, context, definition.id),
   countCallsPerPoll: (app) => app.services.length,

@@ -1,6 +1,6 @@
 import { planServiceStop } from '../../../core/aws/capacity.ts';
 import type { PendingChange } from '../../../core/aws/changes.ts';
-import { getComputeRules } from '../../../core/compute/kinds.ts';
+import { formatCountNouns, getComputeRules } from '../../../core/compute/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { wasStopRequested } from '../../../core/steps/fence/verdict.ts';
@@ -59,7 +59,10 @@ export const setSwitchesWithRestart: Step<RestartObservation, PendingChange | Ca
     const release = findRelease(context.operation);
     if (release === undefined)
       return (
-        decideBeforeStart(readings, services, context) ?? { ...waitForEarlierStep('the tasks start next'), every_s: 1 }
+        decideBeforeStart(readings, services, context) ?? {
+          ...waitForEarlierStep(`the ${formatCountNouns(context.app)} start next`),
+          every_s: 1,
+        }
       );
     return switchDecision.do === 'done'
       ? decideStart(services, release, switchDecision.detail, context)
@@ -128,11 +131,11 @@ function decideBeforeStart(
   if (dueChanges.length > 0) return { do: 'change', changes: dueChanges };
   if (switchDecision.do !== 'done') return switchDecision;
   if (unstopped.length > 0 && !isWaitOver) {
-    const why = `older tasks may still run in ${plan.to}: ${unstopped.join(', ')}`;
+    const why = `older ${formatCountNouns(context.app)} may still run in ${plan.to}: ${unstopped.join(', ')}`;
     return { do: 'wait', why, every_s: POLL_INTERVAL_S, ignoresTimeLimit: true };
   }
   return shouldStartAfterPromotion(app) && !isWriterMoved(operation)
-    ? waitForEarlierStep(`the tasks in ${plan.to} start when their database takes writes`)
+    ? waitForEarlierStep(`the ${formatCountNouns(context.app)} in ${plan.to} start when their database takes writes`)
     : undefined;
 }
 
@@ -156,9 +159,14 @@ function decideStart(
   if (decision.do === 'wait') return isWriterMoved(operation) ? decision : waitForEarlierStep(decision.why);
   if (decision.do !== 'done') return decision;
   // Workers start after this step, so it watches the switches until then.
-  if (!isWriterMoved(operation)) return waitForEarlierStep('the new tasks wait for their database');
+  if (!isWriterMoved(operation))
+    return waitForEarlierStep(`the new ${formatCountNouns(context.app)} wait for their database`);
   if (unstopped.length === 0)
-    return { do: 'done', outcome: 'done', detail: `${switchesText}; new tasks: ${decision.detail}` };
-  const detail = `${switchesText}; NOT RESTARTED: ${unstopped.join(', ')}, whose older tasks may write to the old database`;
+    return {
+      do: 'done',
+      outcome: 'done',
+      detail: `${switchesText}; new ${formatCountNouns(context.app)}: ${decision.detail}`,
+    };
+  const detail = `${switchesText}; NOT RESTARTED: ${unstopped.join(', ')}, whose older ${formatCountNouns(context.app)} may write to the old database`;
   return { do: 'done', outcome: 'unconfirmed', detail };
 }

@@ -10,7 +10,7 @@ const MACHINE_WORDS: readonly (readonly [name: string, pattern: RegExp])[] = [
   ['a code of the ledger', /\b(not-needed|already-decided)\b/],
   [
     'a plural of one',
-    /(?<![\w.,-]|of )1 (minute|hour|day|write|row|object|check|task|stack|instance|approval|vote|event)s\b/,
+    /(?<![\w.,-]|of )1 (minute|hour|day|write|row|object|check|task|pod|store|stack|instance|approval|vote|event)s\b/,
   ],
   ['a placeholder in a sentence', /\btook (not measured|unknown)|\bwriter (is )?in no region/],
   // Muster quotes AWS and its SDK unchanged.

@@ -24,8 +24,8 @@ test('on a quiet day it has the answer, what a move costs, and both regions', ()
     '*shop serves users from us-east-1,* its home.',
     'us-east-1 is healthy. shop is ready to promote to us-west-2.',
     '*If you promote now:* no data loss, 2 to 5 minutes of downtime.',
-    '*us-east-1* (home): database writer, web 6 of 6 tasks, jobs 2 of 2 tasks',
-    '*us-west-2* (standby): replica 12 ms behind, web 1 of 1 tasks, jobs 1 of 1 tasks',
+    '*us-east-1* (home): database writer, web 6 of 6 tasks, jobs 2 of 2 instances',
+    '*us-west-2* (standby): replica 12 ms behind, web 1 of 1 tasks, jobs 1 of 1 instances',
   ]);
 });
 

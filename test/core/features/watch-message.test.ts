@@ -114,7 +114,7 @@ test.each<['ok' | 'failing', boolean]>([
   const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
   const alert = readable(renderWatchMessage(config(), 'shop', shop(), change));
   for (const text of [alert, formatOutagePagerText('shop', change, shop())]) {
-    expect([text.includes('/dr failback'), text.includes('Check the records')]).toEqual([isAdvised, !isAdvised]);
+    expect([text.includes('/dr failback'), text.includes('Check the routing')]).toEqual([isAdvised, !isAdvised]);
   }
 });
 

@@ -8,7 +8,7 @@ const format = (followUps: readonly FollowUp[], isAway = true) => formatLeftToDo
 test('a forced promote leaves three warnings, one line of Muster’s own work, and nothing to do', () => {
   expect(
     format([
-      { ...left, kind: 'fence' },
+      { ...left, kind: 'fence', countNouns: 'tasks' },
       { ...left, kind: 'code' },
       { ...left, kind: 'snapshot', snapshot: null },
       { ...left, kind: 'pin' },

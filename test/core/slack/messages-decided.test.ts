@@ -49,7 +49,7 @@ test('an abort says that the tasks which Muster had stopped start again, and wha
   const restored = asked(HEALTHY)
     .op('operation-undone', { done: [web], left: [] })
     .op('operation-ended', end);
-  expect(root(restored)).toContain('Muster had stopped tasks in us-east-1. They are starting again.');
+  expect(root(restored)).toContain('Muster had stopped services in us-east-1. They are starting again.');
   // Home may have been lost since the plan was made.
   expect(root(asked(HEALTHY).op('operation-ended', end))).not.toMatch(/Users (are|were) served/);
   const why = { code: 'AccessDenied', says: 'AccessDenied: not allowed' };
@@ -65,7 +65,7 @@ test('an abort says that the tasks which Muster had stopped start again, and wha
 test('Retry of refused routing controls says what people change first', () => {
   const { plan } = asked().operation();
   const arc = { ...plan, traffic: { ...plan.traffic, strategy: 'arc' as const } };
-  expect(formatRetryEffect('switch-traffic', arc)).toContain('Change a safety rule that refuses it first.');
+  expect(formatRetryEffect('switch-traffic', arc, undefined)).toContain('Change a safety rule that refuses it first.');
 });
 
 test('a pause shows whole sentences, and leads to the commands in the thread', () => {

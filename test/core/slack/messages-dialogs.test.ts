@@ -77,7 +77,7 @@ describe('the dialog', () => {
       readable(
         renderPlanModal({ ...draft, request: { ...draft.request, requester } }, config, draft.request.draftedAt),
       );
-    expect(words('ana')).toContain('Muster starts tasks in us-west-2 meanwhile');
+    expect(words('ana')).toContain('Muster starts services in us-west-2 meanwhile');
     expect(words('dora')).not.toContain('meanwhile');
   });
 
@@ -159,7 +159,7 @@ describe('the dialog', () => {
     [
       'skip',
       'Skip',
-      /Skip moves to us-west-2 while tasks may still run in us-east-1\..*You are responsible for it/,
+      /Skip moves to us-west-2 while services may still run in us-east-1\..*You are responsible for it/,
       ['reason'],
     ],
   ] as const)(

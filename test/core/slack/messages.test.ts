@@ -214,7 +214,7 @@ describe('under way', () => {
   test('names the next step between two steps, and never one that does not apply', () => {
     const words = readable(root(underWay().done('promote-database', 'the writer is in us-west-2')));
     expect(words).toMatch(/\*Step \d of \d+: [A-Z][a-z -]+\* begins\./);
-    expect(words).not.toMatch(/Start the workers|Restart the tasks/);
+    expect(words).not.toMatch(/Start the workers|Restart the/);
   });
 
   test('is not shown as merely approved after a second approval in the middle of the operation', () => {
@@ -248,7 +248,7 @@ describe('the end', () => {
       '*Downtime:* at least 6 min 12 s.',
       '*Writes lost:* *unknown*, not measured.',
       '*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.',
-      'Nothing else is needed now. Muster keeps trying to stop the tasks in us-east-1 and save lost rows.',
+      'Nothing else is needed now. Muster keeps trying to stop the services in us-east-1 and save lost rows.',
       '[Details] [Report] [Add a finding ...]',
     ]);
   });

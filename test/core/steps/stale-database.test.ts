@@ -174,8 +174,8 @@ describe('the snapshot that people are told to keep', () => {
 test.each<[TrafficObserved['answer'] | undefined, number, string | undefined]>([
   ['home', 0, 'users are led there'],
   ['mixed', 0, 'users are led there'],
-  ['standby', 1, 'tasks run there (web)'],
-  [undefined, 1, 'tasks run there (web)'],
+  ['standby', 1, 'services run there (web)'],
+  [undefined, 1, 'services run there (web)'],
   ['standby', 0, undefined],
   [undefined, 0, undefined],
 ])('with DNS at %s and %i tasks at home, its database may take writes: %s', (answer, running, risk) => {

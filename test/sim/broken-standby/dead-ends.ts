@@ -117,7 +117,7 @@ export const DEAD_ENDS: readonly Break[] = [
   ['certificates', 'fail: www.example.com is EXPIRED', expireWww('shop')],
   ['certificates', 'fail: www.example.com is EXPIRED, valid', expireWww('api', 'EC_prime256v1')],
   ['record-sets', 'fail: lies in no larger location of home', locateHome({ CountryCode: 'US', SubdivisionCode: 'OH' })],
-  ['images', 'fail: is ARCHIVED, so no task can pull it', ({ ecr }) => ecr.archiveImage(STANDBY, 'sha256:web')],
+  ['images', 'fail: is ARCHIVED, so it cannot be pulled', ({ ecr }) => ecr.archiveImage(STANDBY, 'sha256:web')],
   [
     'audit-logs',
     'warn: LatestDeliveryError',

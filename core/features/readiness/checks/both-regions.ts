@@ -5,6 +5,7 @@ import { hasZone } from '../../../base/config/traffic-zone.ts';
 import type { CheckContext, CheckOutcome, ReadAws, ReadinessCheck } from '../../../checks/check.ts';
 import { fail, PASS, skip, warn } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
+import { formatCountNouns } from '../../../compute/kinds.ts';
 import { getDatabaseRules } from '../../../data/kinds.ts';
 import { formatForwardingCommand } from '../../../plan/write-forwarding.ts';
 import { canRouteToBoth, findRotationRules } from '../../../traffic/kinds.ts';
@@ -78,7 +79,7 @@ async function checkWriteForwarding({
       fix: 'fix database in muster.yaml',
     },
   });
-  const what = `users in ${standby} cannot write: tasks use their own cluster (writesThrough: cluster), and write forwarding of ${cluster} is ${status}`;
+  const what = `users in ${standby} cannot write: ${formatCountNouns(app)} use their own cluster (writesThrough: cluster), and write forwarding of ${cluster} is ${status}`;
   const fix = formatForwardingCommand(standby, cluster);
   return status === 'enabled' ? [] : [fail(`no-forwarding ${cluster}`, what, fix)];
 }
@@ -89,7 +90,7 @@ export const lostStandbyCheck: ReadinessCheck = {
   title: 'The loss of the standby with `serves: both`',
   why: 'Muster runs in the standby, and cannot scale home for the users of a lost standby.',
   run: async ({ app }) => {
-    const what = `if all of ${app.standby} is lost, so is Muster: ${findRotationRules(app)?.serviceName} moves its users, and only the scaling of ${app.home} adds tasks for them`;
+    const what = `if all of ${app.standby} is lost, so is Muster: ${findRotationRules(app)?.serviceName} moves its users, and only the scaling of ${app.home} adds ${formatCountNouns(app)} for them`;
     const fix = `let ${app.home} scale up to active.max by itself, and keep the runbook at hand (docs/guides/both-regions.md)`;
     return servesBoth(app) ? [warn('standby-lost', what, fix)] : [];
   },

@@ -12,6 +12,7 @@ import {
   type ReadinessCheck,
   warn,
 } from '../../../checks/check.ts';
+import { formatCountNouns } from '../../../compute/kinds.ts';
 import { listSwitchesOfKind } from '../../../drivers/switches.ts';
 import { listCandidateGroupIds } from '../containers/caches.ts';
 import { checkEachService, readServiceContainers } from '../containers/read.ts';
@@ -69,7 +70,7 @@ async function checkName(
   if (usedHosts.includes(name))
     return targetsByName.get(name)?.some(isCounterpart)
       ? report(warn, ', or to the standby’s. Route 53 chooses, wherever the writer is')
-      : report(fail, ', and the standby’s tasks use that name');
+      : report(fail, `, and the standby’s ${formatCountNouns(context.app)} use that name`);
   // Secrets and user data are not read, so a name may be in use although no variable has it.
   const usedTargets = usedHosts.flatMap((host) => [host, ...(targetsByName.get(host) ?? [])]);
   if (hasRegionCode(name, home) || usedTargets.includes(name) || usedTargets.some(isCounterpart)) return PASS;
@@ -114,7 +115,7 @@ export const databaseNamesCheck: ReadinessCheck = {
       if (!isUnresolved || !listTargets(zones, name, { region: home, vpcIds: [] }).some(isAtHome)) return [];
       return fail(
         `unresolved ${name}`,
-        `the standby’s tasks use ${name}, which only home’s VPC resolves`,
+        `the standby’s ${formatCountNouns(context.app)} use ${name}, which only home’s VPC resolves`,
         ZONE_PER_REGION_ADVICE,
       );
     });

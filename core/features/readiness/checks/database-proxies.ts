@@ -11,6 +11,7 @@ import {
   warn,
 } from '../../../checks/check.ts';
 import { firstItemSchema, listSchema } from '../../../checks/response-schemas.ts';
+import { formatCountNouns } from '../../../compute/kinds.ts';
 import { getDatabaseRules } from '../../../data/kinds.ts';
 import { checkEachEnvReference } from '../containers/env-references.ts';
 
@@ -51,7 +52,7 @@ const toAddress = ([, name = '', suffix, region = '']: RegExpMatchArray): ProxyA
 });
 
 const REPLICA_FIX =
-  'RDS Proxy takes no read replica. Give the standby’s tasks the instance’s own endpoint, or register the promoted instance in a step of your own (steps.ready)';
+  'RDS Proxy takes no read replica. Give the standby’s services the instance’s own endpoint, or register the promoted instance in a step of your own (steps.ready)';
 
 const formatCreateCommand = (name: string, region: string): string =>
   `aws rds create-db-proxy --region ${region} --db-proxy-name ${name} --engine-family ... --auth ... --role-arn ... --vpc-subnet-ids ...`;
@@ -111,7 +112,7 @@ async function checkStandbyProxy(
   const region = app.standby;
   if (standby === undefined) {
     if (!getDatabaseRules(app).canProxyStandby) return PASS;
-    const what = `home’s tasks reach the database through the proxy ${home.name}, and those in ${region} through none`;
+    const what = `home’s ${formatCountNouns(context.app)} reach the database through the proxy ${home.name}, and those in ${region} through none`;
     return warn(`none-there ${home.name}`, what, formatCreateCommand(home.name, region));
   }
   const { name } = standby;
@@ -164,7 +165,7 @@ async function checkTargets(
       return fail(
         id,
         `${what}, and not to ${database}`,
-        `give the standby’s tasks an endpoint that leads to ${database}`,
+        `give the standby’s ${formatCountNouns(context.app)} an endpoint that leads to ${database}`,
       );
     if (getDatabaseRules(app).canProxyStandby)
       return fail(id, what, `aws rds register-db-proxy-targets ${proxyArgs} --db-cluster-identifiers ${database}`);

@@ -39,7 +39,7 @@ const DATABASE_PROPERTIES: readonly Property<DatabaseSettings>[] = [
     read: ({ port }) => (port === undefined ? undefined : [{ name: 'its port', text: `${port}` }]),
     changed: 'warn',
     fix: ({ standby }) =>
-      `make sure that the standby’s tasks connect to ${standby.port}. Or give it home’s port while it serves no users: that restarts it`,
+      `make sure that the standby’s services connect to ${standby.port}. Or give it home’s port while it serves no users: that restarts it`,
   },
   {
     id: 'log-exports',

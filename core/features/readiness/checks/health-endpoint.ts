@@ -69,7 +69,7 @@ async function checkTargetChecks({ app, read }: CheckContext, side: Side): Promi
   // Only one of several services answers the health endpoint. Without the writer, ECS would replace every task that fails it.
   if (paths.length === 0 || paths.includes(pathname) || app.verify.needsWriter === true) return [];
   const what = `The target group checks ${[...new Set(paths)].join(' and ')}, not ${pathname}, so Muster may miss a failing ${side}`;
-  const fix = `let Muster in with verify.headers, if a header rule keeps it out. Or let the group in ${region} check ${pathname}, if tasks that fail it should be replaced`;
+  const fix = `let Muster in with verify.headers, if a header rule keeps it out. Or let the group in ${region} check ${pathname}, if targets that fail it should be replaced`;
   return [warn(`shallow-check ${side}`, what, fix)];
 }
 

@@ -13,6 +13,7 @@ import {
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { readQuota } from '../../../compute/checks.ts';
 import { readSubnetsById } from '../../../compute/ecs/checks/networks.ts';
+import { formatCountNouns } from '../../../compute/kinds.ts';
 import { readStandbyNetworks } from '../resources.ts';
 
 export const ROUTES_PER_TABLE_QUOTA = { title: 'routes per route table', ServiceCode: 'vpc', QuotaCode: 'L-93826ACB' };
@@ -52,13 +53,17 @@ async function checkTaskSubnets(context: CheckContext, subnets: readonly string[
   const taskSubnets = [...new Set(subnetsByService.flat())];
   const foreignIds = subnets.filter((id) => !taskSubnets.includes(id)).join(', ');
   const unisolatedIds = taskSubnets.filter((id) => !subnets.includes(id)).join(', ');
-  const fix = `name the subnets of the tasks in ${app.standby} in drill.isolate.subnets`;
+  const fix = `name the subnets of the ${formatCountNouns(app)} in ${app.standby} in drill.isolate.subnets`;
   const areAllSubnetsKnown = subnetsByService.length > 0 && subnetsByService.every((ids) => ids.length > 0);
   const what = `AWS shows no service of ${appName} in ${foreignIds}, which a live drill cuts off`;
   if (foreignIds !== '') return (areAllSubnetsKnown ? fail : warn)(`foreign ${foreignIds}`, what, fix);
   return unisolatedIds === ''
     ? PASS
-    : warn(`uncut ${unisolatedIds}`, `tasks in ${unisolatedIds} still reach ${app.home} in a live drill`, fix);
+    : warn(
+        `uncut ${unisolatedIds}`,
+        `${formatCountNouns(app)} in ${unisolatedIds} still reach ${app.home} in a live drill`,
+        fix,
+      );
 }
 
 /** Returns the routes of each subnet. */
@@ -91,7 +96,7 @@ async function checkGateways(context: CheckContext, subnets: readonly string[]):
       return GatewayId?.startsWith('vgw-') ? `the virtual private gateway ${GatewayId}` : [];
     });
   const list = [...new Set(gateways)].toSorted().join(', ');
-  const what = `the isolated subnets have a route to ${list}, which a live drill does not block: it may pass although tasks need ${context.app.home}`;
+  const what = `the isolated subnets have a route to ${list}, which a live drill does not block: it may pass although ${formatCountNouns(context.app)} need ${context.app.home}`;
   return list === ''
     ? PASS
     : warn(`gateways ${list}`, what, `if that route leads to ${context.app.home}, block it yourself during the drill`);

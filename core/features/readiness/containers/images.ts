@@ -62,7 +62,7 @@ export const containerImagesCheck: ReadinessCheck = {
         if (details !== null && details.imageStatus !== 'ACTIVE')
           return fail(
             `archived ${image}`,
-            `the image ${image} is ${details.imageStatus}, so no task can pull it`,
+            `the image ${image} is ${details.imageStatus}, so it cannot be pulled`,
             'restore it in ECR, which takes up to 20 minutes, and exempt it from lifecycle rules that archive images',
           );
         const home = await readServiceContainers(context, service, 'home');

@@ -37,7 +37,7 @@ if is_routed_home && [ "$ALREADY_MOVED" = yes ] && are_services_up && is_served;
   run_own_served
   print_outcome
   require_workers_moved
-  log "Nothing to do: the writer is in $TO already, and so are capacity and users."
+  log "Nothing to do: $\{MOVED_PARTS:-writer and users} are in $TO already, and so is the capacity."
   exit
 fi
 [ "$ALREADY_MOVED" = yes ] || log "the newest replication lag in ms (None: unknown): $(read_lag_ms 30)"
@@ -46,7 +46,7 @@ confirm "A failover of $APP: $TO takes over BY FORCE. What was not copied from $
 print_heading "Fence $FROM, as far as it answers"
 fence_source
 each_from_worker try_switch_worker_off || true
-print_heading "Move the writer, and start the capacity in $TO meanwhile"
+print_heading "$\{START_HEADING:-Move the writer, and start the capacity in $TO meanwhile}"
 start_database_move failover
 hold_target || each_to_service scale_out_unless_worker || true
 run_own_capacity

@@ -32,7 +32,7 @@ stop_writes() {
   SOURCE_SILENT=no
   each_from_service stop_service || die "A service in $FROM could not be stopped: two regions would write."
   each_from_worker switch_worker off || die "A worker in $FROM could not be stopped: two regions would write."
-  wait_for 900 "$FROM" are_services_stopped || die "Tasks in $FROM do not end: $PROGRESS"
+  wait_for 900 "$FROM" are_services_stopped || die "Services in $FROM do not end: $PROGRESS"
   await_last_writes
 }
 `;

@@ -5,11 +5,11 @@ export const PROMOTE_MAIN_BASH = bash`
 # ---- What it does ----
 move_planned() {
   ADVICE_IF_REFUSED="If it hangs or home dies meanwhile, and losing data is better than waiting: bash $SCRIPT failover"
-  confirm "A SWITCHOVER of $APP from $FROM to $TO. Nothing is lost; writes fail for one to three minutes." "$APP"
+  confirm "A SWITCHOVER of $APP from $FROM to $TO. Nothing is lost; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
   start_user_services
   run_own_capacity
   fence_workers
-  print_heading 'Move the writer'
+  [ -n "$\{NO_DATABASE:-}" ] || print_heading 'Move the writer'
   start_database_move switchover
   await_database_move
   set_switches_after_writer
@@ -29,7 +29,7 @@ move_forced() {
   if [ "$METHOD" = detach ] && [ "$FENCED" = no ] && [ "$SOURCE_SILENT" = no ]; then
     confirm "NOT CONFIRMED that nothing runs in $FROM: TWO REGIONS MAY WRITE after a $\{MOVE_NOUN:-detach}. Stop it there first, unless you cannot." "$FROM"
   fi
-  print_heading "Move the writer, and start the capacity in $TO meanwhile"
+  print_heading "$\{START_HEADING:-Move the writer, and start the capacity in $TO meanwhile}"
   start_database_move "$METHOD"
   hold_target || each_to_service scale_out_unless_worker || true
   # In a silent region each try takes 3 seconds, so they are made while the writer moves.

@@ -35,14 +35,14 @@ hold_target() {
   [ "$OLD_DATABASE_STAYS" = yes ] || [ "$METHOD" = detach ] || return 1
   each_switch hold_unless_set
   [ "$TARGET_HELD" = yes ] || return 1
-  log "$TO stays stopped until the switches have moved: its tasks may be connected to the old database"
+  log "$TO stays stopped until the switches have moved: its services may be connected to the old database"
   each_to_service stop_service || true
 }
 is_service_at_zero() { read_service && [ "$RUNNING" = 0 ]; }
 release_target() {
   PROGRESS=''
   if [ "$SERVICE_COUNT" = 0 ] || ! wait_for 130 "$TO" each_to_service is_service_at_zero; then
-    log "NOT RESTARTED: older tasks in $TO may write to the old database. Restart them by hand."
+    log "NOT RESTARTED: services in $TO may write to the old database. Restart them by hand."
   fi
   each_to_service scale_out_unless_worker || true
 }
