@@ -4,6 +4,8 @@ import { installedBrowser, openBrowser, openSandbox, submit } from '../../../scr
 
 const executable = installedBrowser();
 const REQUEST = ['us-west-2', 'us-east-1 does not answer'];
+/** No request waits longer for the second check of home. */
+const SECOND_CHECK_MS = 20_000;
 const INVITATION = 'has requested this move. Your approval starts it.';
 
 const getLog = (page: Page) => page.getByRole('log', { name: '#incident' });
@@ -35,10 +37,14 @@ async function alertTwoPeople(): Promise<readonly [Page, Page]> {
 /** Muster checks a lost region twice, and asks a person who is faster than that to press again. */
 async function requestApproval(page: Page): Promise<void> {
   const button = page.getByRole('button', { name: 'Request approval' });
-  while ((await button.count()) > 0) {
-    await button.click({ timeout: 1_000 }).catch(() => undefined);
-    await page.waitForTimeout(700);
-  }
+  const error = page.locator('dialog .error').filter({ hasText: /\w/ });
+  await button.click();
+  await expect
+    .poll(async () => (await button.count()) === 0 || (await error.count()) > 0, { timeout: 60_000 })
+    .toBe(true);
+  if ((await button.count()) === 0) return;
+  await page.waitForTimeout(SECOND_CHECK_MS);
+  await button.click();
 }
 
 async function confirmAndExpectStart(page: Page): Promise<void> {
