@@ -16,9 +16,12 @@ const findObjection = ({ facts }: PlanChoice): string | undefined =>
  * Returns the method that people choose who have read the open dialog. While writes fail, they take another method if only
  * that has no objection. Throws if they stay.
  */
-export function chooseMethod({ world }: Stage, app: RunningApplication, wanted: string): string {
+export function chooseMethod({ world }: Stage, app: RunningApplication, wanted: string, requester: string): string {
   const operations = world.operationIds().flatMap((id) => world.operation(id) ?? []);
-  const choices = operations.findLast(({ application }) => application === app.name)?.request.choices ?? [];
+  const draft = operations.findLast(
+    ({ application, request }) => application === app.name && request.requester === requester,
+  );
+  const choices = draft?.request.choices ?? [];
   const preferred = choices.find(({ choice }) => choice === wanted) ?? choices[0];
   const objection = preferred && findObjection(preferred);
   if (objection === undefined) return wanted;

@@ -218,7 +218,7 @@ export class People {
     const rival = this.#setup['joins'] === true ? this.#seatRival(requester, app) : undefined;
     await rival?.type(`/dr ${line}`);
     await this.#pause(10, 30);
-    const chosen = people === 'insist' || name !== app.name ? method : chooseMethod(this.#stage, app, method);
+    const chosen = people === 'insist' || name !== app.name ? method : chooseMethod(this.#stage, app, method, id);
     // The dialog offers only the methods that are possible.
     if (hasMethods(view)) await person.fill('Method', chosen).catch(() => undefined);
     await this.#submit(person, view);

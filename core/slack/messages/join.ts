@@ -30,7 +30,7 @@ const formatRequester = ({ request }: Operation, personId: string, config: Confi
   request.requester === personId ? 'You have' : `${formatPersonName(config, request.requester)} has`;
 
 /** A person who asks for what is requested already. */
-export interface Joiner {
+interface Joiner {
   readonly personId: string;
   /** The title of the method that they chose in their own dialog, if the request has another one. */
   readonly chosenMethod?: string | undefined;
