@@ -76,7 +76,9 @@ const isName = (value: unknown): boolean => typeof value === 'string' && value !
 
 const isIdentified = (item: unknown): boolean =>
   typeof item === 'object' && item !== null
-    ? Object.entries(item).every(([key, value]) => !IDENTIFYING_KEYS.includes(key) || isName(value))
+    ? Object.entries(item).every(
+        ([key, value]) => !IDENTIFYING_KEYS.includes(key) || value === undefined || isName(value),
+      )
     : isName(item);
 
 /** Returns a member that AWS sends even if it is empty. Throws if it is missing: that does not show that there is nothing. */

@@ -15,11 +15,11 @@ test.each<[string, (marker: number) => { NextToken?: number; IsTruncated?: boole
 
 test('an entry without a name makes its listing partial, and the others are kept', async () => {
   const listing = await new AccountReader().list('global', 's3:ListAllMyBuckets', async () => [
-    { name: 'a' },
+    { name: 'a', host: undefined },
     { name: 7 },
     null,
   ]);
-  expect(listing).toEqual({ items: [{ name: 'a' }], isComplete: false });
+  expect(listing).toEqual({ items: [{ name: 'a', host: undefined }], isComplete: false });
 });
 
 test.each([
