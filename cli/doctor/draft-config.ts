@@ -5,7 +5,7 @@ import { type ConfigResult, parseConfig, TO_FILL_IN_TEXT } from '../../core/conf
 import { formatPersonPlaceholder, SLACK_ID_PLACEHOLDERS } from '../placeholders.ts';
 
 /** The keys that `muster discover` leaves open, and that no check of an application reads. */
-const STAND_INS: Readonly<Record<string, unknown>> = {
+export const STAND_INS: Readonly<Record<string, unknown>> = {
   'slack.team_id': SLACK_ID_PLACEHOLDERS.team,
   'slack.app_id': SLACK_ID_PLACEHOLDERS.app,
   'slack.channel': SLACK_ID_PLACEHOLDERS.channel,

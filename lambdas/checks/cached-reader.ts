@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { ReadAction } from '../../core/checks/actions.ts';
-import { type ReadAws, ReadError, type ReadRequest } from '../../core/checks/check.ts';
+import { isReadError, type ReadAws, ReadError, type ReadRequest } from '../../core/checks/check.ts';
 import {
   type AwsCallFailure,
   findOtherBucketRegion,
@@ -93,6 +93,8 @@ export function createCachedReader({
       failureStreaks.delete(key);
       return answer;
     } catch (error) {
+      // A sender may judge its own failures.
+      if (isReadError(error)) throw error;
       const failure = toCallFailure(error);
       if (failure.kind === 'refused') failureStreaks.delete(key);
       else failureStreaks.set(key, (failureStreaks.get(key) ?? 0) + 1);

@@ -1,0 +1,66 @@
+import { READINESS_READ_ACTIONS, SCALING_GROUP_READ_ACTIONS } from '../../core/checks/actions.ts';
+
+/** Every call that an audit may make, as IAM names it. `--policy` prints this list, and the guard enforces it. */
+export const AUDIT_ACTIONS: ReadonlySet<string> = new Set([
+  ...READINESS_READ_ACTIONS,
+  ...SCALING_GROUP_READ_ACTIONS,
+  'cloudfront:ListDistributions',
+  'cloudwatch:DescribeAlarms',
+  'cloudwatch:GetMetricData',
+  'codebuild:ListBuildsForProject',
+  'dynamodb:ListTables',
+  'ecs:ListClusters',
+  'ecs:ListServices',
+  'eks:ListClusters',
+  'events:DescribeRule',
+  'events:ListRules',
+  'globalaccelerator:DescribeEndpointGroup',
+  'globalaccelerator:ListAccelerators',
+  'globalaccelerator:ListEndpointGroups',
+  'globalaccelerator:ListListeners',
+  'lambda:GetEventSourceMapping',
+  'lambda:GetFunctionConcurrency',
+  'lambda:ListEventSourceMappings',
+  'rds:DescribeDBParameterGroups',
+  'rds:DescribeGlobalClusters',
+  'rds:DescribeOrderableDBInstanceOptions',
+  'route53:ListHealthChecks',
+  's3:GetBucketVersioning',
+  's3:ListAllMyBuckets',
+  's3:ListBucket',
+  's3:ListJobs',
+  'scheduler:GetSchedule',
+  'scheduler:ListSchedules',
+  'secretsmanager:ListSecrets',
+  'sts:GetCallerIdentity',
+  // AWS also demands these two for wafv2:GetWebACLForResource.
+  'elasticloadbalancing:GetLoadBalancerWebACL',
+  'wafv2:GetWebACL',
+]);
+
+export const AUDIT_POLICY = {
+  Version: '2012-10-17',
+  Statement: [{ Sid: 'MusterAudit', Effect: 'Allow', Action: [...AUDIT_ACTIONS].toSorted(), Resource: '*' }],
+} as const;
+
+/** The SDK gets its credentials with these. They need no right in the audit's policy. */
+export const SIGN_IN_ACTIONS: ReadonlySet<string> = new Set([
+  'awsssoportal:GetRoleCredentials',
+  'signin:CreateOAuth2Token',
+  'sso-oauth:CreateToken',
+  'sts:AssumeRole',
+  'sts:AssumeRoleWithWebIdentity',
+]);
+
+const IAM_NAMES: Readonly<Record<string, string>> = {
+  's3:GetBucketEncryption': 's3:GetEncryptionConfiguration',
+  's3:GetBucketReplication': 's3:GetReplicationConfiguration',
+  's3:HeadBucket': 's3:ListBucket',
+  's3:ListBuckets': 's3:ListAllMyBuckets',
+};
+
+/** `monitoring`, `GetMetricDataCommand` -> `cloudwatch:GetMetricData`. */
+export function toIamAction(signingName: string, commandName: string): string {
+  const call = `${signingName === 'monitoring' ? 'cloudwatch' : signingName}:${commandName.replace(/Command$/, '')}`;
+  return IAM_NAMES[call] ?? call;
+}

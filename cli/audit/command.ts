@@ -1,0 +1,97 @@
+import { parseArgs } from 'node:util';
+import { listStateFiles } from '../discover/discover.ts';
+import { requireWritableOutput } from '../files.ts';
+import { createProgressLine } from '../progress-line.ts';
+import { requireRegionPair, requireWebUrl, runWithUsageErrors, UsageError } from '../usage.ts';
+import { AUDIT_POLICY } from './actions.ts';
+import type { Audit } from './result.ts';
+import { type AuditSource, runAudit } from './run.ts';
+import { formatAudit } from './text.ts';
+
+const USAGE = `usage: muster audit (--home REGION --standby REGION [--tfstate FILE...] | --config FILE) [options]
+       muster audit --policy
+
+  Tells for each application whether it would survive the loss of home today. It only reads, and needs no deployment.
+  --home REGION          the region that serves in normal times
+  --standby REGION       the region that takes over
+  --tfstate FILE...      also read these Terraform states
+  --config FILE          audit the applications of this muster.yaml, which may be a draft
+  --standby-url APP=URL  ask the standby's health endpoint at this address; once for each application
+  --json                 print one JSON object and nothing else
+  --html FILE            also write the result as one page
+  --allow-unknown        exit with 0 if an application was found, and none is "not ready"
+  --any-region           accept region names that this version does not know
+  --policy               print the IAM policy that an audit needs, and call nothing
+
+exit status: 0 all are ready, 1 unknown, 2 wrong usage, 3 an application is not ready`;
+
+const OPTIONS = {
+  home: { type: 'string' },
+  standby: { type: 'string' },
+  tfstate: { type: 'string', multiple: true },
+  config: { type: 'string' },
+  'standby-url': { type: 'string', multiple: true },
+  json: { type: 'boolean' },
+  html: { type: 'string' },
+  'allow-unknown': { type: 'boolean' },
+  'any-region': { type: 'boolean' },
+  policy: { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+} as const;
+
+export const auditCommand = (args: readonly string[]): Promise<number> =>
+  runWithUsageErrors('audit', USAGE, () => audit(args));
+
+async function audit(args: readonly string[]): Promise<number> {
+  const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
+  if (values.help || values.policy) {
+    console.log(values.help ? USAGE : JSON.stringify(AUDIT_POLICY, null, 2));
+    return 0;
+  }
+  const stateFiles = listStateFiles(values.tfstate, positionals);
+  if (values.config !== undefined && (values.home ?? values.standby ?? values.tfstate) !== undefined)
+    throw new UsageError(
+      '--config names the regions and applications itself: leave out --home, --standby and --tfstate',
+    );
+  const source: AuditSource =
+    values.config === undefined
+      ? { pair: requireRegionPair(values.home, values.standby, values['any-region']), stateFiles }
+      : { configFile: values.config };
+  const standbyUrls = parseStandbyUrls(values['standby-url'] ?? []);
+  if (values.html !== undefined) await requireWritableOutput('--html', values.html, true);
+  const result = await runWithProgress(source, standbyUrls);
+  if (typeof result === 'number') return result;
+  console.log(values.json ? JSON.stringify(result, null, 2) : formatAudit(result));
+  return toExitStatus(result, values['allow-unknown'] === true);
+}
+
+function parseStandbyUrls(texts: readonly string[]): ReadonlyMap<string, string> {
+  const urls = new Map<string, string>();
+  const example = 'shop=https://standby.example.com/healthz';
+  for (const text of texts) {
+    const [, name, url = ''] = /^([\w-]+)=(.*)$/.exec(text) ?? [];
+    if (name === undefined) throw new UsageError(`--standby-url needs APP=URL: write it like ${example}`);
+    if (urls.has(name)) throw new UsageError(`--standby-url names ${name} twice: keep one`);
+    urls.set(name, requireWebUrl('--standby-url', url, example).href);
+  }
+  return urls;
+}
+
+/** A terminal shows one line that changes. A log gets a line for each stage. */
+async function runWithProgress(source: AuditSource, standbyUrls: ReadonlyMap<string, string>): Promise<Audit | number> {
+  const progress = createProgressLine(process.stderr);
+  let loggedStage = '';
+  const onProgress = (stage: string, callCount: number): void => {
+    progress.show(`${stage}: ${callCount} reads`);
+    if (!process.stderr.isTTY && stage !== loggedStage) console.error(stage);
+    loggedStage = stage;
+  };
+  try {
+    return await runAudit(source, { standbyUrls, onProgress });
+  } finally {
+    progress.show('');
+  }
+}
+
+export const toExitStatus = ({ verdict, applications }: Audit, isUnknownAllowed: boolean): number =>
+  ({ ready: 0, unknown: isUnknownAllowed && applications.length > 0 ? 0 : 1, 'not-ready': 3 })[verdict];

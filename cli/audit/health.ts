@@ -1,0 +1,72 @@
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { findServicesWithoutTask } from '../../core/plan/count-checks.ts';
+import type { HealthAnswer, Placement } from '../../core/plan/placement.ts';
+import { sendHttpsRequest } from '../../lambdas/aws/web.ts';
+import { tryCall } from '../../lambdas/base/errors.ts';
+import type { Problem } from './parts.ts';
+import { STAND_IN_DOMAIN } from './stand-ins.ts';
+
+const TIMEOUT_MS = 10_000;
+
+export interface HealthAccess {
+  /** From `--standby-url`. */
+  readonly url: string | undefined;
+  readonly hasOtherEndpoint: boolean;
+}
+
+/** An answer for the verdict to judge, or why this machine has none. */
+interface HealthEvidence {
+  readonly answer?: HealthAnswer;
+  readonly gaps: readonly Problem[];
+}
+
+const reportGap = (what: string, fix: string): Problem => ({
+  check: 'health',
+  verdict: 'unknown',
+  what,
+  fix,
+  side: 'standby',
+});
+
+/** Sends at most two GETs, and follows no redirect. */
+export async function askHealthEndpoint(
+  name: string,
+  app: ApplicationConfig,
+  placement: Placement,
+  { url, hasOtherEndpoint }: HealthAccess,
+): Promise<HealthEvidence> {
+  const { standby, traffic, verify } = app;
+  const coldGaps = findServicesWithoutTask(app, placement, standby).map((service) => ({
+    ...reportGap(
+      `${service.name} has no task in ${standby}, so it was not seen to serve`,
+      'start one task there, or deploy Muster and run a drill',
+    ),
+    part: `service ${service.name}`,
+  }));
+  if (coldGaps.length > 0) return { gaps: coldGaps };
+  const urlFix = `name an address at which this machine reaches it: --standby-url ${name}=URL`;
+  const toUnknown = (why: string, fix = urlFix): HealthEvidence => ({
+    gaps: [reportGap(`the health endpoint in ${standby} ${why}`, fix)],
+  });
+  if (url === undefined) {
+    // The open key is a finding already.
+    if (`${verify.healthUrl} ${traffic.standby.target}`.includes(STAND_IN_DOMAIN)) return { gaps: [] };
+    if (hasOtherEndpoint) return toUnknown('was not asked, because AWS_ENDPOINT_URL or the profile names an endpoint');
+    if (app.listener !== undefined) return toUnknown('was not asked, because a maintenance page may answer for it');
+  }
+  const address = url === undefined ? traffic.standby.target : new URL(url).hostname.replace(/^\[|\]$/g, '');
+  const ask = () => tryCall(sendHttpsRequest('GET', url ?? verify.healthUrl, address, TIMEOUT_MS));
+  const first = await ask();
+  if (!first.ok) return toUnknown(`does not answer this machine (${first.failure.text})`);
+  const { status } = first.value;
+  const detail = `HTTP ${status}`;
+  if (status >= 200 && status < 300) return { answer: { result: 'ok', detail }, gaps: [] };
+  if (status < 500) return toUnknown(`answers this machine with ${detail}`);
+  if (verify.needsWriter === true)
+    return toUnknown(`answers ${detail}, and needs the writer`, `name one that needs none: --standby-url ${name}=URL`);
+  // The verdict takes one failure for chance.
+  const second = await ask();
+  return second.ok && second.value.status >= 500
+    ? { answer: { result: 'failing', detail, checks: { ok: 0, of: 2 } }, gaps: [] }
+    : toUnknown(`answered one of two requests with ${detail}`, `read the application’s log in ${standby}`);
+}

@@ -1,0 +1,60 @@
+import { type ReadAws, ReadError } from '../../core/checks/check.ts';
+import { findOtherBucketRegion, isNotFoundError } from '../../lambdas/base/errors.ts';
+import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
+import { createSdkReader } from '../../lambdas/checks/sdk-reader.ts';
+import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
+import type { FailedRead } from '../discover/reader.ts';
+import { AUDIT_ACTIONS } from './actions.ts';
+import type { FailedCall, Guard } from './guard.ts';
+import type { Finding } from './result.ts';
+
+export const DEPLOY_FIX = 'deploy Muster: its readiness checks see that (docs/start/install.md)';
+/** The subject of a question that the audit may not ask, such as one to a driver. */
+export const NOT_ASKED_ID = 'not-asked';
+const MAX_ERROR_LENGTH = 200;
+
+const suggestPermissionFix = (action: string): string =>
+  `allow ${action} to your identity. npx muster audit --policy prints all that an audit needs`;
+const suggestRetry = (): string => "run the audit again. If that stays, check this machine's network and status.aws";
+
+export function describeFailedRead({ action, region, isDenied, errorText }: FailedRead): Pick<Finding, 'what' | 'fix'> {
+  const call = region === 'global' || /^(route53|iam):/.test(action) ? action : `${action} in ${region}`;
+  return isDenied
+    ? { what: `no permission for ${call}`, fix: suggestPermissionFix(action) }
+    : { what: `${call} failed: ${errorText.slice(0, MAX_ERROR_LENGTH)}`, fix: suggestRetry() };
+}
+
+/** Returns undefined if the error is an answer: the resource does not exist, or is in another region. */
+export function toFailedRead({ action, region, error }: FailedCall): FailedRead | undefined {
+  const isAbsent = isNotFoundError(error) && (error as Error).name !== 'ValidationError';
+  if (isAbsent || findOtherBucketRegion(error, region) !== undefined) return undefined;
+  const { isDenied, text: errorText } = describeAwsError(error);
+  return { action, region, isDenied, errorText };
+}
+
+/** Answers the checks. Unlike the hourly run, it names each call that fails, and still asks the rest of that service. */
+export function createAuditReader(guard: Guard): ReadAws {
+  const send = createSdkReader(createCliClientConfig);
+  return createCachedReader({
+    send: async (call) => {
+      const { endpoint: _, ...regionalCall } = call;
+      const { action, region } = call;
+      if (!AUDIT_ACTIONS.has(action))
+        throw new ReadError('silent', NOT_ASKED_ID, `a check needs ${action}, which an audit never calls`, DEPLOY_FIX);
+      try {
+        return await send(guard.hasOtherEndpoint ? regionalCall : call);
+      } catch (error) {
+        const failedRead = toFailedRead({ action, region, error });
+        if (failedRead === undefined) throw error;
+        const { what, fix } = describeFailedRead(failedRead);
+        const id = `${action}@${region} ${(error as Error).name}`;
+        throw new ReadError(failedRead.isDenied ? 'denied' : 'silent', id, what, fix);
+      }
+    },
+    // The guard keeps the rates, for discovery and plans too.
+    rateLimiter: null,
+    deadline_ms: Number.POSITIVE_INFINITY,
+    suggestPermissionFix,
+    suggestRetry,
+  }).read;
+}

@@ -1,0 +1,92 @@
+import { checkCredentials, readDiscovery } from '../discover/discover.ts';
+import { formatNameList } from '../discover/yaml.ts';
+import { type RegionPair, UsageError } from '../usage.ts';
+import { examine } from './examine.ts';
+import { type GuardOptions, installGuard } from './guard.ts';
+import { createAuditReader } from './reader.ts';
+import type { ApplicationAudit, Audit } from './result.ts';
+import { listUncovered, readFileSubjects, toDiscoveredSubject } from './sources.ts';
+import type { Subject } from './subjects.ts';
+
+export type AuditSource =
+  | { readonly configFile: string }
+  | { readonly pair: RegionPair; readonly stateFiles: readonly string[] };
+
+export interface AuditOptions extends GuardOptions {
+  /** The health endpoint of each application's standby, by the application's name. */
+  readonly standbyUrls?: ReadonlyMap<string, string>;
+  readonly onProgress?: (stage: string, callCount: number) => void;
+}
+
+interface Scope extends Pick<Audit, 'account' | 'notChecked'> {
+  readonly subjects: readonly Subject[];
+}
+
+/** Enough to keep each API at its rate while some applications wait for a silent one. */
+const APPLICATIONS_AT_ONCE = 8;
+
+/** Audits the account of the SDK's credentials. Without any, it prints why and returns the exit status. Throws UsageError. */
+export async function runAudit(source: AuditSource, options: AuditOptions = {}): Promise<Audit | number> {
+  const { standbyUrls = new Map<string, string>(), onProgress } = options;
+  let [stage, callCount] = ['Looking for applications', 0];
+  const guard = installGuard(options, () => {
+    callCount += 1;
+    // The first call signs in, and is followed by a line of its own.
+    if (callCount > 1) onProgress?.(stage, callCount);
+  });
+  const scope = await readScope(source, [...standbyUrls.keys()]);
+  if (typeof scope === 'number') return scope;
+  const { account, notChecked } = scope;
+  const subjects = scope.subjects.map((subject) => limitToAccount(subject, account));
+  const fleet = Object.fromEntries(subjects.flatMap(({ name, app }) => (app ? [[name, app]] : [])));
+  const shared = { fleet, read: createAuditReader(guard) };
+  const applications: ApplicationAudit[] = [];
+  const queue = subjects.entries();
+  const examineQueued = async (): Promise<void> => {
+    for (const [index, subject] of queue) {
+      stage = `Checking ${subject.name} (${index + 1} of ${subjects.length})`;
+      onProgress?.(stage, callCount);
+      const health = { url: standbyUrls.get(subject.name), hasOtherEndpoint: guard.hasOtherEndpoint };
+      applications[index] = await examine(subject, shared, health);
+    }
+  };
+  await Promise.all(Array.from({ length: APPLICATIONS_AT_ONCE }, examineQueued));
+  const verdict =
+    (['not-ready', 'unknown', 'ready'] as const).find((answer) => applications.some((app) => app.verdict === answer)) ??
+    'unknown';
+  const calls = Object.fromEntries(Object.entries(guard.calls).toSorted());
+  return { version: 1, at: new Date().toISOString(), account, verdict, applications, notChecked, calls };
+}
+
+async function readScope(source: AuditSource, namesWithUrl: readonly string[]): Promise<Scope | number> {
+  if ('configFile' in source) {
+    const subjects = await readFileSubjects(source.configFile);
+    requireSubjects(namesWithUrl, subjects);
+    const identity = await checkCredentials(subjects[0]?.standby ?? '');
+    return typeof identity === 'number' ? identity : { account: identity.account, subjects, notChecked: [] };
+  }
+  const discovery = await readDiscovery({ ...source, isOffline: false });
+  if (typeof discovery === 'number') return discovery;
+  const subjects = discovery.drafts.map((draft) => toDiscoveredSubject(draft, discovery));
+  if (discovery.failedReadCount === 0 && subjects.length > 0) requireSubjects(namesWithUrl, subjects);
+  return { account: discovery.account ?? '', subjects, notChecked: listUncovered(discovery) };
+}
+
+function requireSubjects(namesWithUrl: readonly string[], subjects: readonly Subject[]): void {
+  const names = subjects.map(({ name }) => name);
+  const stranger = namesWithUrl.find((name) => !names.includes(name));
+  if (stranger !== undefined)
+    throw new UsageError(
+      `--standby-url: there is no application '${stranger}'`,
+      `Name one of: ${formatNameList(names)}.`,
+    );
+}
+
+/** Nothing of another account can be seen, and unseen is not the same as absent. */
+function limitToAccount(subject: Subject, callerAccount: string): Subject {
+  const { account = callerAccount } = subject;
+  if (account === callerAccount) return subject;
+  const what = `it lives in account ${account}, and these credentials are of ${callerAccount}`;
+  const fix = 'audit again with a --profile of that account';
+  return { ...subject, app: undefined, gaps: [{ check: 'account', verdict: 'unknown', what, fix }] };
+}

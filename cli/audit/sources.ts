@@ -1,0 +1,130 @@
+import { readFile } from 'node:fs/promises';
+import { decodeConfigFile } from '../../core/base/config/decode.ts';
+import { type ConfigProblem, formatConfigProblem } from '../../core/base/config/problem.ts';
+import { TO_FILL_IN_TEXT } from '../../core/config/parse.ts';
+import { checkConfig } from '../config-file.ts';
+import { findDatabasesNamedAfter } from '../discover/database.ts';
+import type { readDiscovery } from '../discover/discover.ts';
+import type { ApplicationDraft } from '../discover/draft.ts';
+import { listWordRuns, toNameStem } from '../discover/names.ts';
+import type { FailedRead } from '../discover/reader.ts';
+import { NO_ANSWERS, renderApplication, renderNewRegions } from '../discover/write.ts';
+import { listUnmovedAndUnclaimedNotes, renderUnclaimedFooter } from '../discover/write-unmoved.ts';
+import { UsageError } from '../usage.ts';
+import type { Doubt } from './assumptions.ts';
+import { type Problem, ROUTING_CHECKS } from './parts.ts';
+import { describeFailedRead } from './reader.ts';
+import { isIgnoredKey, parseSubjects, type Subject } from './subjects.ts';
+
+type Discovery = Exclude<Awaited<ReturnType<typeof readDiscovery>>, number>;
+
+/** Returns the applications of a muster.yaml or of its draft. Throws UsageError for any other error in it. */
+export async function readFileSubjects(file: string): Promise<readonly Subject[]> {
+  const refuseErrors = (problems: readonly ConfigProblem[]): void => {
+    if (problems.length === 0) return;
+    const lines = problems.map((problem) => formatConfigProblem(problem, file));
+    throw new UsageError(lines.join('\n'), `Correct ${file}, or audit with --home and --standby.`);
+  };
+  const result = checkConfig(file);
+  if (!result.ok)
+    refuseErrors(result.failure.filter(({ key, value }) => !isIgnoredKey(key) && value !== TO_FILL_IN_TEXT));
+  const text = decodeConfigFile(await readFile(file));
+  const { subjects, errors } = parseSubjects(text.ok ? text.value : '', `write its value in ${file}`);
+  // Stand-ins have moved the lines.
+  refuseErrors(errors.map((error) => ({ ...error, line: undefined })));
+  return subjects;
+}
+
+/** Returns what the search for applications could not read, and what it found outside of them. */
+export const listUncovered = ({ drafts, inventory, failedReads }: Discovery): readonly string[] => [
+  ...failedReads.map((read) => `what one call would show: ${describeFailedRead(read).what}`),
+  ...renderUnclaimedFooter(drafts, inventory).flatMap((line) => /^# {3}(\w.* .*: .*)/.exec(line)?.[1] ?? []),
+  ...listUnmovedAndUnclaimedNotes(drafts, inventory),
+  ...inventory.notes,
+];
+
+/** Each draft is parsed alone, so that an odd one leaves the others valid. */
+export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discovery): Subject {
+  const { pair, failedReads } = discovery;
+  const fix = `run npx muster discover --home ${pair.home} --standby ${pair.standby}, complete its file, and audit with --config muster.yaml`;
+  const lines = ['version: 1', ...renderNewRegions(pair), 'applications:'];
+  const { subjects, errors } = parseSubjects(
+    [...lines, ...renderApplication(draft, discovery, NO_ANSWERS), ''].join('\n'),
+    fix,
+  );
+  const [subject = createEmptySubject(draft, discovery)] = subjects;
+  const absences = listAbsences(draft, discovery);
+  const isAbsent = (id: string | null | undefined): boolean => absences.some(({ part }) => part === id);
+  const reportUnknown = (what: string): Problem => ({ check: 'discovery', verdict: 'unknown', what, fix });
+  const { items, isComplete } = draft.services;
+  const isComputeUnseen = items.length === 0 || !isComplete;
+  return {
+    ...subject,
+    parts: subject.parts.map((part) =>
+      isAbsent(part.id) ? { ...part, standby: { state: 'absent', name: null } } : part,
+    ),
+    gaps: [
+      ...absences,
+      // What a failed read has hidden may belong to any application.
+      ...failedReads.map((read): Problem => ({ check: 'discovery', verdict: 'unknown', ...describeFailedRead(read) })),
+      ...subject.gaps.filter(({ part }) => !isAbsent(part)),
+      ...(isComputeUnseen && subject.gaps.every(({ part }) => part !== 'service')
+        ? [reportUnknown('not all that runs it was seen: an audit cannot look into EKS or Lambda')]
+        : []),
+      ...errors.slice(0, 1).map((error) => reportUnknown(`no check ran: ${formatConfigProblem(error, 'its draft')}`)),
+    ],
+    doubts: [...subject.doubts, ...failedReads.flatMap(toDoubts)],
+  };
+}
+
+const createEmptySubject = ({ name }: ApplicationDraft, { pair }: Discovery): Subject => ({
+  ...{ name, ...pair, account: undefined, app: undefined },
+  ...{ parts: [], gaps: [], skippedChecks: [], assumed: [], doubts: [] },
+});
+
+/** Without these lists, a draft may have another strategy than the application, or lack a switch, a store or a cache. */
+function toDoubts({ action }: FailedRead): readonly Doubt[] {
+  const cause = `a guess, because ${action} failed`;
+  if (/^(route53|globalaccelerator|cloudfront):/.test(action))
+    return [{ cause, checks: [...ROUTING_CHECKS, 'database-names', 'plan'] }];
+  return action.startsWith('elasticache:') ? [{ cause, checks: ['caches'] }] : [];
+}
+
+/** Returns the parts whose standby a complete listing lacks. */
+function listAbsences(draft: ApplicationDraft, discovery: Discovery): readonly Problem[] {
+  const report = (part: string, label: string): Problem => ({
+    check: 'no-standby',
+    verdict: 'fail',
+    what: `${label} has no standby in ${discovery.pair.standby}`,
+    fix: 'create one (docs/start/install.md), or name another region with --standby',
+    part,
+    side: 'standby',
+  });
+  const database = findDatabaseWithoutStandby(draft, discovery);
+  return [
+    ...(draft.traffic.standby.kind === 'absent' ? [report('traffic', 'its load balancer')] : []),
+    ...draft.services.items
+      .filter(({ resources }) => resources.standby.kind === 'absent')
+      .map(({ name }) => report(`service ${name}`, `the service ${name}`)),
+    ...(database === undefined ? [] : [report('database', `the database ${database}`)]),
+  ];
+}
+
+/** Returns a database at home that has the application's name, if no replicated one has it. */
+function findDatabaseWithoutStandby(
+  { name, database }: ApplicationDraft,
+  { inventory, failedReads }: Discovery,
+): string | undefined {
+  if (database.kind === 'known')
+    return database.value.standby.kind === 'absent' ? database.value.globalCluster : undefined;
+  if (failedReads.some(({ action }) => action.startsWith('rds:'))) return undefined;
+  if (findDatabasesNamedAfter([name], inventory).length > 0) return undefined;
+  const { databaseClusters, unmovedResources } = inventory.home;
+  const replicatedIds = new Set(
+    inventory.standby.databaseClusters.items.flatMap(({ globalCluster }) => globalCluster ?? []),
+  );
+  return [
+    ...databaseClusters.items.filter(({ globalCluster = '' }) => !replicatedIds.has(globalCluster)).map(({ id }) => id),
+    ...unmovedResources.items.filter(({ kind }) => kind === 'aws_db_instance').map((instance) => instance.name),
+  ].find((id) => listWordRuns(id).includes(toNameStem(name, [])));
+}

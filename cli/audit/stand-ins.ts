@@ -1,0 +1,73 @@
+import { type Document, isSeq } from 'yaml';
+import { SIDES } from '../../core/base/side.ts';
+import { CAPACITY_CHECKS, CHECKS_BY_PART, type CheckName, ROUTING_CHECKS } from './parts.ts';
+
+/** Ends the host names that stand in for open keys. No such host exists (RFC 2606), and none is asked. */
+export const STAND_IN_DOMAIN = 'audit.invalid';
+
+/**
+ * Takes the parts with open keys out of an application, so that the rest is valid and can be checked. A part that every
+ * application needs gets a stand-in. Returns the checks that cannot judge it then.
+ */
+export function removeOpenParts(
+  document: Document,
+  name: string,
+  openKeys: readonly (readonly string[])[],
+): readonly CheckName[] {
+  const toPath = (key: string): readonly string[] => ['applications', name, ...key.split('.')];
+  const get = (key: string): unknown => document.getIn(toPath(key));
+  const set = (key: string, value: unknown): void => document.setIn(toPath(key), document.createNode(value));
+  const remove = (...keys: readonly string[]): void => {
+    for (const key of keys) document.deleteIn(toPath(key));
+  };
+  const host = `${name}.${STAND_IN_DOMAIN}`;
+
+  const replaceTraffic = (): readonly CheckName[] => {
+    const findKnown = (key: string): unknown =>
+      openKeys.some((open) => key.startsWith(open.join('.'))) ? undefined : get(key);
+    const record = findKnown('traffic.record');
+    const [home, standby] = SIDES.map((side) => findKnown(`traffic.${side}.target`));
+    // This strategy names nothing in the account that another check would read.
+    set('traffic', {
+      strategy: 'function',
+      function: { observe: `${name}-observe`, set: `${name}-set` },
+      record: record ?? host,
+      home: { target: home ?? `home.${host}` },
+      standby: { target: standby ?? `standby.${host}` },
+    });
+    set('verify.regionHeader', 'x-region');
+    remove('serves', 'armed', 'drill');
+    if (!home || !standby) return CHECKS_BY_PART.traffic;
+    return record ? ROUTING_CHECKS : [...ROUTING_CHECKS, 'certificates'];
+  };
+
+  const removeSection = (section: string): readonly CheckName[] => {
+    if (section === 'traffic') return ['plan', ...replaceTraffic()];
+    if (section === 'verify') {
+      set('verify.healthUrl', `https://${host}/`);
+      return [];
+    }
+    if (section === 'database') {
+      set('database', { kind: 'none' });
+      remove('switches', 'armed');
+      return ['plan', ...CHECKS_BY_PART.database];
+    }
+    const keys = openKeys.filter(([first]) => first === section);
+    const list = get(section);
+    if (!isSeq(list) || keys.some(({ length }) => length === 1)) {
+      remove(section);
+      return section === 'account' ? [] : ['plan'];
+    }
+    const capacityKeys = keys.filter(([, , key]) => key === 'active' || key === 'idle');
+    for (const [, index] of capacityKeys) {
+      set(`${section}.${index}.active`, { min: 1, desired: 1, max: 1 });
+      set(`${section}.${index}.idle`, { min: 0, desired: 0, max: 1 });
+      remove('serves');
+    }
+    const openIndexes = keys.filter((key) => !capacityKeys.includes(key)).map(([, index]) => Number(index));
+    list.items = list.items.filter((_, index) => !openIndexes.includes(index));
+    return ['plan', ...(capacityKeys.length > 0 ? CAPACITY_CHECKS : [])];
+  };
+
+  return [...new Set(openKeys.map(([section = '']) => section))].flatMap(removeSection);
+}
