@@ -1,7 +1,9 @@
 import type { Config } from '../core/base/config/schema.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import { getStepRules } from '../core/engine/steps.ts';
+import { renderReportHtml } from '../core/features/report/html.ts';
 import { runningOperation } from '../sandbox/rehearsal/actions.ts';
+import { readOperationReport } from '../sandbox/rehearsal/operation-report.ts';
 import { rehearse, START_MS, WARM_UP_MS } from '../sandbox/rehearsal/rehearse.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
 import { asSimulated } from '../sandbox/simulated-words.ts';
@@ -61,20 +63,21 @@ function formatProgress(world: World): string {
   return `SIMULATED ${formatElapsedClock((world.clock.now_ms() - START_MS - WARM_UP_MS) / 1000)}  ${activity}`;
 }
 
-/** Writes the page that the simulated Muster has attached in Slack. Returns false if there is none. */
+/** Writes the operation's report as a page. Returns false if no operation has ended. */
 async function writeReport(
   world: World,
-  operation: string,
+  id: string,
   { file, canOverwrite }: NonNullable<PlayOptions['html']>,
 ): Promise<boolean> {
-  const page = [...world.slack.workspace.files.values()].find(({ name }) => name === `${operation}.html`);
-  if (page === undefined) {
+  const operation = world.operation(id);
+  if (operation?.ended === undefined) {
     console.error(
-      `${file} was not written: this run has posted no report. Only an operation that has run to its end has one.`,
+      `${file} was not written: this run has no report. Only an operation that has run to its end has one.`,
     );
     return false;
   }
-  await writeWholeFile(file, asSimulated(Buffer.from(page.content).toString()), canOverwrite);
+  const report = withSlashCommand(readOperationReport(world, operation), world.config.slack.command);
+  await writeWholeFile(file, asSimulated(renderReportHtml(report)), canOverwrite);
   console.error(`The report is in ${file}.`);
   return true;
 }

@@ -1,6 +1,7 @@
 import { assertNever } from '../../core/base/refusals.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import { formatNoReturnCause } from '../../core/engine/format/acts.ts';
+import { formatRollbackPromise } from '../../core/engine/format/rollback.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { formatRepeatCommand } from '../../core/plan/requests.ts';
@@ -84,9 +85,10 @@ export function formatDeadExecution(operation: Operation, status: string, cause:
   const endText = `Muster stopped half way: the execution in AWS ended as ${status}${cause === undefined || cause === '' ? '' : ` (${shortenKeepingCause(cause, 200)})`}`;
   const consequence =
     operation.noReturn === undefined
-      ? 'Muster restores the capacity that it changed'
+      ? formatRollbackPromise(operation)
       : `Nothing is rolled back, because it is past the point of no return (${formatNoReturnCause(operation.noReturn)})`;
-  return `${endText}. ${consequence}. \`${formatRepeatCommand(operation.plan)}\` continues with the steps that are not done`;
+  const command = formatRepeatCommand(operation.plan);
+  return [endText, consequence, command && `To try again: \`${command}\``].filter(Boolean).join('. ');
 }
 
 /** The end, once: it releases the lock, and an alarm rings. */

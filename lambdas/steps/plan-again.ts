@@ -1,8 +1,9 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { formatRefusal, type Refusal } from '../../core/base/refusals.ts';
 import { ok } from '../../core/base/result.ts';
-import { isRebuildOnly, isStandbyRebuild } from '../../core/data/rebuild.ts';
+import { getRebuild, isRebuildOnly, isStandbyRebuild } from '../../core/data/rebuild.ts';
 import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
+import { hasReachedGoal } from '../../core/engine/goal-state.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { correctFactsForSkippedSync } from '../../core/engine/skipped-sync.ts';
 import { findApprovalInvalidation } from '../../core/plan/approval.ts';
@@ -73,7 +74,7 @@ export function planRepeatedRound(
   topology: Topology,
 ): { readonly plan: Plan; readonly planHash: string; readonly facts: PlanFacts; readonly observationText: string } {
   const unchangedPlan = { plan: round.plan, planHash: round.planHash, facts: round.facts };
-  const changeText = describeChangeSinceRound(round, app, topology);
+  const changeText = describeChangeSinceRound(operation, round, app, topology);
   const { verdict } = topology.home;
   if (changeText === undefined)
     return { ...unchangedPlan, observationText: `observed again: home is ${verdict}, and the plan still holds` };
@@ -95,6 +96,7 @@ export function planRepeatedRound(
 }
 
 function describeChangeSinceRound(
+  operation: Operation,
   { plan, facts }: ApprovalRound,
   app: ApplicationConfig,
   topology: Topology,
@@ -108,7 +110,10 @@ function describeChangeSinceRound(
     at,
     homeResponse: relevantResponse,
   });
-  if (invalidation !== undefined) return invalidation;
+  // A stale database takes writes until it is rebuilt, so it looks like a new writer.
+  const awaitsRebuild = getRebuild(plan)?.stale != null && !hasReachedGoal(operation, 'recreate-home');
+  if (invalidation !== undefined)
+    return awaitsRebuild ? `Muster has not rebuilt the database in ${plan.to} yet` : invalidation;
   if (home.verdict !== facts.verdict) return `home was ${facts.verdict} and is ${home.verdict} now`;
   return findHomePartChangeText(facts.home, home);
 }

@@ -102,3 +102,15 @@ test('--html writes the report, and the terminal folds the steps that are not ne
   expect(log?.mock.calls.join().match(/not needed/gi)).toHaveLength(1);
   expect(await rehearseCommand(args)).toBe(2);
 });
+
+test('--html writes the report of a take-out, which Slack does not get as a file', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-report-'));
+  for (const name of ['log', 'error'] as const) vi.spyOn(console, name).mockImplementation(() => undefined);
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    rmSync(folder, { recursive: true });
+  });
+  const file = join(folder, 'report.html');
+  expect(await rehearseCommand(['take-out', '--config', 'examples/configs/both.yaml', '--html', file])).toBe(0);
+  expect(readFileSync(file, 'utf8')).toContain('us-west-2 is out of rotation');
+});

@@ -30,7 +30,7 @@ import { formatEndedLines, formatResultLines, listToDos, type OperationEnd } fro
 import { formatShortTitle, formatStateLabel } from '../../slack/messages/root-headline.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
-import { getManualStep } from '../runbook/commands.ts';
+import { getManualStep, listHomeFenceCommands } from '../runbook/commands.ts';
 import { explainFollowUp } from './explanations.ts';
 
 interface DetailsView {
@@ -127,8 +127,12 @@ function explainToDo(
 }
 
 /** The runbook knows the steps of a promote only. */
-const listManualCommands = (step: StepId, { plan }: Operation, app: ApplicationConfig): readonly string[] =>
-  (isMoveFromHome(plan) && getManualStep(step, app, plan.forced ? 'forced' : 'planned')?.commands) || [];
+function listManualCommands(step: StepId, { plan }: Operation, app: ApplicationConfig): readonly string[] {
+  if (!isMoveFromHome(plan)) return [];
+  const mode = plan.forced ? 'forced' : 'planned';
+  // Before a move, the fence may stop the standby too. By now, the standby serves the users.
+  return step === 'fence' ? listHomeFenceCommands(app, mode) : (getManualStep(step, app, mode)?.commands ?? []);
+}
 
 /** More blocks than any one entry may take of a dialog's hundred. */
 const MAX_CODE_BLOCKS = 8;

@@ -115,7 +115,14 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   if (!isMove(plan)) return [];
   const { recovery, loss } = toPastRunMetrics(operation, app) ?? {};
   return [
-    toCriterion('Recovery time (RTO)', recoveryTarget_s, recovery, formatOutageSentence(operation)),
+    toCriterion(
+      'Recovery time (RTO)',
+      recoveryTarget_s,
+      recovery,
+      ended?.report === undefined
+        ? 'Muster measures it only at the end of a complete move'
+        : formatOutageSentence(operation),
+    ),
     evaluateLossCriterion(lossTarget_s, loss, ended?.report),
     verifyCriterion,
     ...listIsolationCriteria(operation),

@@ -1,6 +1,7 @@
 import { formatCount } from '../../base/units.ts';
 import { formatStoreLoss, formatStoreName } from '../../engine/format/stores.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
+import { isMove } from '../../plan/plan.ts';
 import type { OperationReport } from './content.ts';
 import { formatRunFigure, type PastRunMetrics } from './criteria.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
@@ -67,12 +68,18 @@ const MODE_DESCRIPTIONS = {
   rehearsal: 'DRILL: no users were moved',
 } as const;
 
+function describeMode({ nature, result, scope }: OperationReport): string {
+  if (nature === 'real' && !isMove(scope)) return 'REAL: not a drill';
+  if (nature === 'live drill' && result?.outcome !== 'succeeded') return 'LIVE DRILL: a move of users, for practice';
+  return MODE_DESCRIPTIONS[nature];
+}
+
 function buildOverviewSections(report: OperationReport): readonly ReportSection[] {
   const { scope, plan, scenario, result } = report;
   return [
     buildFactsSection('summary', 'Summary', [
       ['Operation', report.id],
-      ['Type', MODE_DESCRIPTIONS[report.nature]],
+      ['Type', describeMode(report)],
       ['Scenario', `${scenario.reason || 'no reason given'} (home was ${scenario.home} when it was planned)`],
       ['Outcome', result === null ? 'it has not ended' : `${result.outcome}: ${result.why}`],
     ]),
@@ -87,7 +94,9 @@ function buildOverviewSections(report: OperationReport): readonly ReportSection[
         conclusion ?? verdict,
         how || 'not recorded',
       ]),
-      'Every data check below passes.',
+      report.nature === 'rehearsal'
+        ? 'Every data check below must pass.'
+        : 'None: only a promote and a failback have objectives.',
     ),
     ...(report.hint === undefined ? [] : [buildListSection('faster', 'How to recover faster', [report.hint], '')]),
     ...(report.past.length === 0 ? [] : [buildPastRunsSection(report.past)]),
@@ -205,7 +214,7 @@ function buildFollowUpSections({ drift, deviations, failback, findings }: Operat
       drift === null ? NOT_MEASURED : 'Nothing was changed.',
     ),
     buildListSection('deviations', 'Deviations from the plan', deviations, 'none recorded'),
-    buildListSection('failback', 'Failback', failback, 'not part of this operation'),
+    buildListSection('failback', 'Failback', failback, 'none recorded'),
     buildTableSection(
       'findings',
       'Findings',

@@ -34,21 +34,7 @@ type BuildManualStep = (app: ApplicationConfig, mode: MoveMode) => ManualStep;
 const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   fence: (app, mode) => ({
     plannedOrder: 2,
-    commands: [
-      ...listListenersToClose({ forced: mode === 'forced' }, app).flatMap((arn) => [
-        '# Not if other applications are behind this load balancer: it answers everybody with 503.',
-        `aws elbv2 create-rule --region ${app.home} --listener-arn ${shellQuote(arn)} --priority 1 --conditions 'Field=path-pattern,Values=*' --actions 'Type=fixed-response,FixedResponseConfig={StatusCode=503,ContentType=text/plain,MessageBody=muster-fence}'`,
-      ]),
-      ...listServicesToFence({ forced: mode === 'forced' }, app).flatMap((service) => listStopCommands(service, app)),
-      ...(needsStopByHand(app, mode)
-        ? [`# Stop all that writes in ${app.home} yourself: muster.yaml names no services.`]
-        : []),
-      ...(mode === 'planned' && getDatabaseRules(app).plannedFenceScope === 'everything'
-        ? app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false))
-        : []),
-      ...(mode === 'planned' ? listEndCheckCommands(listServicesToFence({ forced: false }, app), app) : []),
-      ...listTargetStopCommands(app, mode),
-    ],
+    commands: [...listHomeFenceCommands(app, mode), ...listTargetStopCommands(app, mode)],
     expectedResult: `${listAdvice(listServicesToFence({ forced: mode === 'forced' }, app), ({ stopResult }) => stopResult).join('; ') || 'no more writes there'}.`,
     troubleshooting:
       mode === 'forced'
@@ -186,6 +172,21 @@ const listEndCheckCommands = (
         '# Go on only when the running count is 0, and this prints nothing. What is still stopping works, and is not counted.',
         ...services.map((service) => getComputeRules(service).formatStoppingCommand(side, app[side])),
       ];
+
+export const listHomeFenceCommands = (app: ApplicationConfig, mode: MoveMode): readonly string[] => [
+  ...listListenersToClose({ forced: mode === 'forced' }, app).flatMap((arn) => [
+    '# Not if other applications are behind this load balancer: it answers everybody with 503.',
+    `aws elbv2 create-rule --region ${app.home} --listener-arn ${shellQuote(arn)} --priority 1 --conditions 'Field=path-pattern,Values=*' --actions 'Type=fixed-response,FixedResponseConfig={StatusCode=503,ContentType=text/plain,MessageBody=muster-fence}'`,
+  ]),
+  ...listServicesToFence({ forced: mode === 'forced' }, app).flatMap((service) => listStopCommands(service, app)),
+  ...(needsStopByHand(app, mode)
+    ? [`# Stop all that writes in ${app.home} yourself: muster.yaml names no services.`]
+    : []),
+  ...(mode === 'planned' && getDatabaseRules(app).plannedFenceScope === 'everything'
+    ? app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false))
+    : []),
+  ...(mode === 'planned' ? listEndCheckCommands(listServicesToFence({ forced: false }, app), app) : []),
+];
 
 const mustStopTarget = (app: ApplicationConfig, mode: MoveMode): boolean =>
   canTargetWriteToOldDatabase(app, { database: getDatabaseRunbook(app).planMove(mode === 'forced') });

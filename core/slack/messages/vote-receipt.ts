@@ -18,5 +18,5 @@ export const formatVoteReceipt = ({
   readonly operation: string;
 }): string =>
   choice === 'abort'
-    ? `Muster is aborting \`${operation}\`. It restores the capacity that it changed. Its message in the channel says when that is done.`
+    ? `Muster is aborting \`${operation}\`. Its message in the channel says when that is done.`
     : `Your ${VOTE_LABELS[choice]} counts for \`${operation}\`. \`/dr watch ${operation}\` shows what follows.`;

@@ -10,7 +10,8 @@ const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot'];
 export function mergeChangesByResource(changes: readonly Change[]): readonly Change[] {
   const changeByResource = new Map<string, Change>();
   for (const change of changes) {
-    const key = getResourceKey(change);
+    // A database has one writer, whichever region took the call that moved it.
+    const key = getResourceKey(getWriter(change.after) === undefined ? change : { ...change, region: 'global' });
     changeByResource.set(key, { ...change, before: changeByResource.get(key)?.before ?? change.before });
   }
   return [...changeByResource.values()].filter(

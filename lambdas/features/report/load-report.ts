@@ -1,10 +1,8 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { foldFindings } from '../../../core/features/findings/fold.ts';
 import type { OperationReport } from '../../../core/features/report/content.ts';
-import { toPastRunMetrics } from '../../../core/features/report/criteria.ts';
+import { buildReportContext } from '../../../core/features/report/context.ts';
 import { buildReport } from '../../../core/features/report/report.ts';
 import { hashText } from '../../base/digest.ts';
 import { type Ledger, loadOperationWithHistory, tryLoadOperations } from '../../engine/ledger.ts';
@@ -18,17 +16,12 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
   if (loaded === undefined) return undefined;
   const { operation, history } = loaded;
   const { application } = operation;
-  const { draftedAt } = operation.request;
   const [recentOperations, drillRecords] = await Promise.all([
     loadReadableOperations(ledger, application),
     ledger.read(ledger.drill(application)),
   ]);
-  // Later operations are left out, so that the report is the same at any time.
-  const pastRuns = recentOperations
-    .filter((past) => past.request.draftedAt <= draftedAt)
-    .flatMap((past) => toPastRunMetrics(past, getApprovedApp(past)) ?? []);
-  const findings = foldFindings(toEvents(drillRecords)).filter((finding) => finding.operation === id);
-  return buildReport(operation, history, config, { findings, pastRuns }, hashText);
+  const context = buildReportContext(operation, recentOperations, toEvents(drillRecords));
+  return buildReport(operation, history, config, context, hashText);
 }
 
 /** Returns the newest operations, oldest first. One of a newer Muster must not hide the reports of the others. */

@@ -2,7 +2,7 @@ import type { Change } from '../../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { compareByTime } from '../../../core/base/order.ts';
 import { formatCountNouns } from '../../../core/compute/kinds.ts';
-import { getMoveRules, hasDatabase } from '../../../core/data/kinds.ts';
+import { getMoveRules, hasDatabase, needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatNote } from '../../../core/engine/format/notes.ts';
@@ -251,11 +251,16 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   };
 }
 
-/** After a planned move, the old side keeps its capacity for the bake. That is no drift. */
+/** After a planned move, the old side keeps its capacity for the bake. That is no drift, unless the move has stopped it. */
 const createNonBakeFilter =
   ({ plan }: Operation) =>
   ({ region, after }: Change): boolean =>
-    plan.forced || region !== plan.from || typeof after !== 'object' || after === null || !('desired' in after);
+    plan.forced ||
+    needsWritesStopped(plan) ||
+    region !== plan.from ||
+    typeof after !== 'object' ||
+    after === null ||
+    !('desired' in after);
 
 /**
  * After a switchover, the old writer follows as a secondary. After a forced move, there is no standby unless Muster

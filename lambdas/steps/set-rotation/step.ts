@@ -131,7 +131,9 @@ function decide(observation: RotationObservation, context: StepContext): Decisio
     };
   const detail = isOut
     ? `${serviceName} sends all users of ${operation.application} to ${app.home}. ${region} is OUT`
-    : `${serviceName} sends users of ${operation.application} to ${app.home} and ${region} again`;
+    : operation.facts.verdict === 'healthy'
+      ? `${serviceName} sends users of ${operation.application} to ${app.home} and ${region} again`
+      : `${serviceName} sends users of ${operation.application} to ${region} again. ${app.home} was not healthy at the request, and may get none`;
   return { do: 'done', outcome: (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted', detail };
 }
 

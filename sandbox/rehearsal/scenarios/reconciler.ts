@@ -1,6 +1,6 @@
 import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import type { World } from '../../world/world.ts';
-import { ANA, approve, askForPromote, BO, CHEN, HOME, promoteByTwo, STANDBY } from '../actions.ts';
+import { ANA, approve, askForPromote, BO, CHEN, HOME, promoteByTwo } from '../actions.ts';
 import type { Scenario } from '../scenario.ts';
 import { requested, until } from './people.ts';
 
@@ -71,15 +71,16 @@ export const executionDies: Scenario = {
 
 /** As a person in the console does it. */
 export async function stopExecution(world: World): Promise<void> {
-  const running = world.stepFunctions.executions(STANDBY).find((execution) => execution.status === 'RUNNING');
+  const { region } = world.deployment;
+  const running = world.stepFunctions.executions(region).find((execution) => execution.status === 'RUNNING');
   await world.stepFunctions.service.operations['StopExecution']?.(
     { executionArn: running?.arn, error: 'Console', cause: 'stopped by hand' },
     {
       clock: world.clock,
       random: world.random.split('console'),
       accountId: '111122223333',
-      region: STANDBY,
-      caller: { name: 'person', region: STANDBY },
+      region,
+      caller: { name: 'person', region },
     },
   );
 }
