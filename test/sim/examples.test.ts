@@ -4,6 +4,7 @@ import type { Closure } from '../../sandbox/application/admission.ts';
 import { lastOf } from '../../sandbox/rehearsal/scenarios/failback.ts';
 import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
 import { readText } from './small-file.ts';
+import { expectTranscript, recordChapter } from './wording/transcript.ts';
 import { eventsOf, setStage } from './world.ts';
 
 const FOLDER = 'examples/configs';
@@ -51,6 +52,25 @@ async function deployExample(file: string, closed?: Closure, edit = (text: strin
   };
 }
 
+async function expectPromoteWording(file: string, example: Awaited<ReturnType<typeof deployExample>>): Promise<void> {
+  const { world, config, script, app, play, pass } = example;
+  const { home, standby } = app.config;
+  await pass(30);
+  const chapter = await recordChapter(example, 'succeeded', async () => {
+    world.lose(home);
+    await pass(120);
+    const asked = { command: 'promote', application: app.name, region: standby, reason: 'a test' } as const;
+    expect(await play(() => teamOf(config).move(world, script, asked))).toBe(true);
+    return lastOf(world, 'promote', app.name);
+  });
+  expect(chapter.texts.join('\n'), 'a command that stops the serving region').not.toMatch(
+    new RegExp(`--region ${standby} .*--(desired-count|desired-capacity|replicas) 0`),
+  );
+  await expectTranscript(`examples/${file.replace('.yaml', '')}`, `promote, with ${FOLDER}/${file}. ${home} is lost.`, [
+    chapter,
+  ]);
+}
+
 const DEPLOYMENTS: readonly (readonly [title: string, deployment: Parameters<typeof deployExample>])[] = [
   ...readdirSync(FOLDER).map((file): (typeof DEPLOYMENTS)[number] => [
     file,
@@ -67,8 +87,9 @@ test.each(DEPLOYMENTS)(
   '%s is ready, passes its drill, and has no new finding',
   { timeout: (10 + QUIET_HOURS) * 60_000 },
   async (title, deployment) => {
+    const example = await deployExample(...deployment);
     const { world, config, script, app, play, pass, until, checkReadiness, listFindings, listPosts, askStatus } =
-      await deployExample(...deployment);
+      example;
     await checkReadiness();
     const listNewFindings = () => listFindings().filter((text) => !FIRST_WARNINGS[title]?.test(text));
     await pass(120);
@@ -90,7 +111,7 @@ test.each(DEPLOYMENTS)(
       eventsOf(world, world.streams.watch(app.name)).filter(({ data }) => 'ts' in data),
       'alerts',
     ).toEqual([]);
-    if (QUIET_HOURS === 0) return;
+    if (QUIET_HOURS === 0) return title === deployment[0] ? expectPromoteWording(title, example) : undefined;
 
     await pass(120);
     const postCount = listPosts().length;
