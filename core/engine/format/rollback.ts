@@ -1,12 +1,18 @@
 import type { Operation } from '../operation.ts';
 import { getStepRules } from '../steps.ts';
+import { getApprovedApp } from '../terms.ts';
+import { planRollback } from '../undo.ts';
 
 /** Returns what Muster rolls back if the operation ends before its point of no return, or undefined if there is nothing. */
-export function formatRollbackPromise({ steps }: Operation): string | undefined {
-  const changedSteps = [...steps.values()].filter(
+export function formatRollbackPromise(operation: Operation): string | undefined {
+  const changedSteps = [...operation.steps.values()].filter(
     ({ step, acts }) => getStepRules(step).isRolledBack && acts.length > 0,
   );
   if (changedSteps.length === 0) return undefined;
+  const app = getApprovedApp(operation);
+  const settings = app === undefined ? [] : planRollback(operation, app);
+  if (settings.length > 0 && settings.every(({ role }) => role === 'shared'))
+    return 'Muster restores the minimum that it raised, so that scaling can lower the count';
   return changedSteps.every(({ step }) => step === 'prewarm' || step === 'scale-out')
     ? 'Muster restores the capacity that it changed'
     : 'Muster restores the settings that it changed';
