@@ -143,7 +143,7 @@ test('offers the promote if home is lost during a reprotect, and only then', () 
   expect(answer(lost).buttons?.[0]?.text.text).toBe('Open promote ...');
   const quiet = statusOf({ recent, scene: HEALTHY }, config);
   expect(said(quiet)).not.toContain('promote');
-  expect(answer(quiet).buttons?.[0]?.text.text).toBe('Details');
+  expect(answer(quiet).buttons?.[0]?.text.text).toBe('Open the request ...');
 });
 
 test('an application is still away during a reprotect of its home', () => {
