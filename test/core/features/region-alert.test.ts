@@ -95,7 +95,7 @@ test('a list has a row for each state, and buttons only where a move helps', () 
     auth: *Moving to us-west-2.*
     *Healthy again:* wiki
     [Approve mail ...]
-    [Open promote of the group store (2) ...]
+    [Promote group store (2) ...]
     [Open promote of cart ...]
     [Open promote of shop ...]
     For one application: \`/dr status NAME\` or \`/dr promote NAME\`"
