@@ -168,11 +168,10 @@ async function updateAlert(
     [...members, ...news].every((member) => member.name === name) && 'service' in event
       ? `${formatAlertMentions(config, isOutageUpdate(event) ? [name] : [])}${formatHeadline(name, app, event).replaceAll('*', '')}`
       : formatListReply(config, news, alert);
-  const options = {
-    threadTs: alert.ts,
-    isBroadcast: !isFresh && news.some(isForChannel),
-    dedupeKey: getDedupeKey(news),
-  };
+  const isBroadcast = !isFresh && news.some(isForChannel);
+  // A reply that the channel shows calls people. Other news for the channel, such as an all-clear, is a plain message.
+  const isReply = !isBroadcast || news.some((member) => isOutageUpdate(member.event));
+  const options = { ...(isReply && { threadTs: alert.ts, isBroadcast }), dedupeKey: getDedupeKey(news) };
   const reply = await slack.postMessage(alert.channel, { text, blocks: [] }, options);
   return reply.ok ? edit : reply;
 }
