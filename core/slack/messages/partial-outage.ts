@@ -1,3 +1,4 @@
+import { isWriterMove } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { doChecksPass, formatChecks } from '../../plan/checks.ts';
 import type { HomePart } from '../../plan/home.ts';
@@ -24,7 +25,7 @@ export function listRollbackAdvice({ plan, facts }: Planned): readonly string[] 
   const isOnlyApplicationFailing =
     getVerdict('frontDoor') === 'impaired' &&
     isHomePartHealthy(facts, 'controlPlane') &&
-    (isHomePartHealthy(facts, 'database') || plan.database.method === 'none');
+    (isHomePartHealthy(facts, 'database') || !isWriterMove(plan));
   return isMoveFromHome(plan) && plan.database.method !== 'adopt' && isOnlyApplicationFailing
     ? ['*Only the application fails.* If you have just deployed, a rollback may be faster than a move.']
     : [];

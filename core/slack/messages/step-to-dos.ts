@@ -7,6 +7,7 @@ import { getStepData } from '../../engine/step-data.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { isMove } from '../../plan/plan.ts';
+import { canLeaveTwoWriters } from '../../plan/two-writers.ts';
 import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapshot.ts';
 import { recreateHome } from '../../steps/recreate-home/definition.ts';
 import { areUsersLeftBehind } from '../../steps/report/users-left-behind.ts';
@@ -88,12 +89,16 @@ export function listScaleInToDos({ ended, facts }: Operation): readonly ToDo[] {
   return [{ text, items: [{ sort: 'later', text }], fullText: formatText(scaleInCommands.slice(0, 10)) }];
 }
 
-/** Returns a check for people if a move has succeeded, but Muster does not see it serve all users from the target. */
+/** Returns a check for people if an operation has succeeded, but leaves users or their writes in doubt. */
 export function listUserCheckToDos(operation: Operation): readonly ToDo[] {
   const { application, ended, facts, home, plan } = operation;
-  if (ended?.outcome !== 'succeeded' || !isMove(plan)) return [];
-  const { canWrite, regions = [] } = describeUsers(operation)?.claims.users ?? {};
+  if (ended?.outcome !== 'succeeded') return [];
   const command = `\`/dr status ${application}\``;
+  if (canLeaveTwoWriters(plan)) return [createToDo(`Check that only one region takes writes: ${command}.`)];
+  if (plan.rotation !== undefined && facts.verdict !== 'healthy')
+    return [createToDo(`Check the home region, which was not healthy at the request: ${command}.`)];
+  if (!isMove(plan)) return [];
+  const { canWrite, regions = [] } = describeUsers(operation)?.claims.users ?? {};
   if (canWrite !== 'all') return [createToDo(`Check whether users are served: ${command}.`)];
   const areUsersElsewhere = regions.length > 0 && !regions.includes(plan.to) && !facts.keepsUsersInStandby;
   return areUsersElsewhere || isWriterBackInOldRegion(operation) || home.intentBlocked?.cause === 'moved'

@@ -44,6 +44,6 @@ test('its message names the risk while people are asked, and no writer or recove
     90,
   );
   const message = renderRootMessage(asked('standby', [ended]), two, later(100));
-  expect(message.text).toMatch(/^DONE: .* Nothing else is needed now\.$/);
+  expect(message.text).toMatch(/^DONE: .* Do this now: check that only one region takes writes: \/dr status shop\.$/);
   expect(JSON.stringify(message)).not.toMatch(/RTO|Writer:|Standby:/);
 });

@@ -58,3 +58,9 @@ test('after a forced move, a worker needs people only while home is alive and ma
   expect(read(withHomeAlive(observeFence(['nightly'])))).toContain('Do this now: stop nightly in us-east-1');
   expect(read(withHomeAlive(observeFence([])))).toContain(NOTHING_NEEDED_TEXT);
 });
+
+test('a put-back beside a failing home needs people', () => {
+  const { plan, ...move } = over({ verdict: 'impaired' }).operation();
+  const putBack = { ...plan, kind: 'put-back', to: plan.from, rotation: { region: plan.to, isOut: false } };
+  expect(read({ ...move, plan: putBack } as Operation)).toMatch(/Do this now.*the home region, which was not healthy/);
+});
