@@ -54,8 +54,9 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
       const manualStops = (followUp.manualStops ?? []).map(toInstruction);
       if (followUp.workers !== undefined)
         return [
-          ...manualStops,
-          { sort: 'risk', text: formatDoubleRunRisk(followUp.workers) },
+          ...(manualStops.length > 0
+            ? manualStops
+            : [{ sort: 'risk', text: formatDoubleRunRisk(followUp.workers) } as const]),
           { sort: 'goes-on', text: `disable the workers in ${region}` },
         ];
       if (followUp.isOpenForUsers)
