@@ -201,13 +201,13 @@ export function hasNewApprovers(config: Config, news: Row, earlierMembers: Row):
 }
 
 /** Returns the reply about some members of a list. It mentions their approvers, because an edit notifies no one. */
-export function formatListReply(config: Config, news: Row, alert: AlertRef): string {
+export function formatListReply(config: Config, news: Row, alert: AlertRef, now: string): string {
   const mentions = formatAlertMentions(config, listNames(news.filter(({ event }) => isOutageUpdate(event))));
   const lines = [...groupBy(news, formatState)].map(
     ([state, row]) => `*${state}:* ${formatList(listNames(row).toSorted(), 20)}.`,
   );
   return truncateMrkdwn(
-    `${mentions}${lines.join(' ')} <${formatMessageUrl(alert)}|Open the alert>.`,
+    `${mentions}${lines.join(' ')} Seen at ${formatSlackTime(now)}. <${formatMessageUrl(alert)}|Open the alert>.`,
     SLACK_LIMITS.text,
   );
 }

@@ -2,7 +2,7 @@ import { toCanonicalJson } from '../../../core/base/canonical.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { groupBy } from '../../../core/base/group-by.ts';
 import { listApprovers } from '../../../core/base/people.ts';
-import type { Message } from '../../../core/engine/format/block-kit.ts';
+import { type Message, quoteText } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
   type AlertRef,
@@ -166,8 +166,8 @@ async function updateAlert(
   const { name, app, event } = first;
   const text =
     [...members, ...news].every((member) => member.name === name) && 'service' in event
-      ? `${formatAlertMentions(config, isOutageUpdate(event) ? [name] : [])}${formatHeadline(name, app, event).replaceAll('*', '')}`
-      : formatListReply(config, news, alert);
+      ? `${formatAlertMentions(config, isOutageUpdate(event) ? [name] : [])}${formatHeadline(name, app, event).replaceAll('*', '')} ${quoteText(event.fails[0] ?? '')}`.trimEnd()
+      : formatListReply(config, news, alert, first.recordedAt);
   const isBroadcast = !isFresh && news.some(isForChannel);
   // A reply that the channel shows calls people. Other news for the channel, such as an all-clear, is a plain message.
   const isReply = !isBroadcast || news.some((member) => isOutageUpdate(member.event));

@@ -120,7 +120,7 @@ test('an application that joins a list notifies its own approvers, unless the li
   const teams = { ...CONFIG, applications };
   expect(hasNewApprovers(teams, [toMember('pay')], [toMember('shop')])).toBe(true);
   expect(hasNewApprovers(teams, [toMember('pay')], [toMember('wiki')])).toBe(false);
-  expect(formatListReply(teams, [toMember('pay')], { channel: 'C1', ts: '1.2' })).toMatch(
+  expect(formatListReply(teams, [toMember('pay')], { channel: 'C1', ts: '1.2' }, later(0))).toMatch(
     /^<@U0BO> <@U0CHEN> \*Down:\* pay\./,
   );
 });
