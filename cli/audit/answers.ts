@@ -51,13 +51,13 @@ export function requireContent(action: string, { $metadata: _, ...fields }: Fiel
 const CURSOR_KEY_PATTERN =
   /^(nextToken|(Next)?Marker|ContinuationToken|(Start|Next)Record\w+|(ExclusiveStart|LastEvaluated)TableName)$/i;
 /** A filtered list may have some empty pages in a row. */
-const MAX_EQUAL_PAGES = 20;
+const MAX_EQUAL_PAGES = 15;
 
 function splitCursor({ $metadata: _, ...fields }: Fields): { readonly cursor: string; readonly content: string } {
   const entries = Object.entries(fields);
   const cursorValues = entries.flatMap(([key, value]) => (CURSOR_KEY_PATTERN.test(key) && value ? [value] : []));
   return {
-    cursor: cursorValues.toSorted().join(' '),
+    cursor: [...new Set(cursorValues)].toSorted().join(' '),
     content: JSON.stringify(entries.filter(([key]) => !CURSOR_KEY_PATTERN.test(key))),
   };
 }

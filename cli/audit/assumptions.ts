@@ -25,6 +25,8 @@ const CHECKS_BY_KEY: Readonly<Record<string, readonly CheckName[]>> = {
   'traffic.hostedZoneId': [...ROUTING_CHECKS, 'controllers'],
   'traffic.standby': [...CHECKS_BY_PART.traffic, 'health'],
   'services.standby': CHECKS_BY_PART.service,
+  services: CHECKS_BY_PART.service,
+  'traffic.home': CHECKS_BY_PART.traffic,
   data: CHECKS_BY_PART.store,
   caches: CHECKS_BY_PART.cache,
   workers: CHECKS_BY_PART.worker,

@@ -8,12 +8,14 @@ import type { readDiscovery } from '../discover/discover.ts';
 import type { ApplicationDraft } from '../discover/draft.ts';
 import { listWordRuns, toNameStem } from '../discover/names.ts';
 import type { FailedRead } from '../discover/reader.ts';
+import { toCompleteListing } from '../discover/search-result.ts';
 import { NO_ANSWERS, renderApplication, renderNewRegions } from '../discover/write.ts';
 import { listUnmovedAndUnclaimedNotes, renderUnclaimedFooter } from '../discover/write-unmoved.ts';
 import { UsageError } from '../usage.ts';
 import type { Doubt } from './assumptions.ts';
 import { type Problem, ROUTING_CHECKS } from './parts.ts';
-import { describeFailedRead } from './reader.ts';
+import { DEPLOY_FIX, describeFailedRead } from './reader.ts';
+import type { Part, PartResource } from './result.ts';
 import { isIgnoredKey, parseSubjects, type Subject } from './subjects.ts';
 
 type Discovery = Exclude<Awaited<ReturnType<typeof readDiscovery>>, number>;
@@ -48,33 +50,61 @@ export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discover
   const { pair, failedReads } = discovery;
   const fix = `run npx muster discover --home ${pair.home} --standby ${pair.standby}, complete its file, and audit with --config muster.yaml`;
   const lines = ['version: 1', ...renderNewRegions(pair), 'applications:'];
+  // What runs it, as far as that is unseen, is one finding and not one for each open key.
+  const seen = { ...draft, services: toCompleteListing(draft.services.items), eks: undefined, unclaimedServices: [] };
   const { subjects, errors } = parseSubjects(
-    [...lines, ...renderApplication(draft, discovery, NO_ANSWERS), ''].join('\n'),
+    [...lines, ...renderApplication(seen, discovery, NO_ANSWERS), ''].join('\n'),
     fix,
   );
   const [subject = createEmptySubject(draft, discovery)] = subjects;
   const absences = listAbsences(draft, discovery);
   const isAbsent = (id: string | null | undefined): boolean => absences.some(({ part }) => part === id);
-  const reportUnknown = (what: string): Problem => ({ check: 'discovery', verdict: 'unknown', what, fix });
-  const { items, isComplete } = draft.services;
-  const isComputeUnseen = items.length === 0 || !isComplete;
+  const computeGaps = listComputeGaps(draft, fix);
+  const parts = subject.parts.toSpliced(1, 0, ...listUnwrittenServices(draft));
+  const toGap = (text: Pick<Problem, 'what' | 'fix'>): Problem => ({ check: 'discovery', verdict: 'unknown', ...text });
   return {
     ...subject,
-    parts: subject.parts.map((part) =>
-      isAbsent(part.id) ? { ...part, standby: { state: 'absent', name: null } } : part,
-    ),
+    parts: parts.map((part) => (isAbsent(part.id) ? { ...part, standby: { state: 'absent', name: null } } : part)),
     gaps: [
       ...absences,
       // What a failed read has hidden may belong to any application.
-      ...failedReads.map((read): Problem => ({ check: 'discovery', verdict: 'unknown', ...describeFailedRead(read) })),
+      ...failedReads.map(describeFailedRead).map(toGap),
+      ...computeGaps,
       ...subject.gaps.filter(({ part }) => !isAbsent(part)),
-      ...(isComputeUnseen && subject.gaps.every(({ part }) => part !== 'service')
-        ? [reportUnknown('not all that runs it was seen: an audit cannot look into EKS or Lambda')]
-        : []),
-      ...errors.slice(0, 1).map((error) => reportUnknown(`no check ran: ${formatConfigProblem(error, 'its draft')}`)),
+      ...errors
+        .slice(0, 1)
+        .map((error) => toGap({ what: `no check ran: ${formatConfigProblem(error, 'its draft')}`, fix })),
     ],
+    skippedChecks: [...subject.skippedChecks, ...(absences.length + computeGaps.length > 0 ? (['plan'] as const) : [])],
     doubts: [...subject.doubts, ...failedReads.flatMap(toDoubts)],
   };
+}
+
+function listComputeGaps({ eks, services, homeOnlyServices }: ApplicationDraft, fix: string): readonly Problem[] {
+  const gap = { check: 'discovery', verdict: 'unknown' } as const;
+  if (eks !== undefined) {
+    const what = `it ${eks.isTagged ? 'runs' : 'may run'} on EKS, and an audit cannot see pods`;
+    return [{ ...gap, what, fix: DEPLOY_FIX, part: 'service EKS' }];
+  }
+  if (services.items.length + homeOnlyServices.length === 0)
+    return [{ ...gap, what: 'no ECS service or Auto Scaling group was seen to run it', fix }];
+  return services.isComplete ? [] : [{ ...gap, what: 'it may have more services than were seen', fix }];
+}
+
+/** Returns the services that muster.yaml could not hold as they are. */
+function listUnwrittenServices({ eks, homeOnlyServices }: ApplicationDraft): readonly Part[] {
+  const toResource = ([name, ...others]: readonly string[]): PartResource =>
+    name === undefined || others.length > 0 ? { state: 'not-seen', name: null } : { state: 'named', name };
+  return [
+    ...homeOnlyServices.map((name) => ({ name, home: [name], standby: [] })),
+    ...(eks === undefined ? [] : [{ name: 'EKS', ...eks }]),
+  ].map(({ name, home, standby }) => ({
+    id: `service ${name}`,
+    kind: 'service',
+    name,
+    home: toResource(home),
+    standby: toResource(standby),
+  }));
 }
 
 const createEmptySubject = ({ name }: ApplicationDraft, { pair }: Discovery): Subject => ({
@@ -103,9 +133,11 @@ function listAbsences(draft: ApplicationDraft, discovery: Discovery): readonly P
   const database = findDatabaseWithoutStandby(draft, discovery);
   return [
     ...(draft.traffic.standby.kind === 'absent' ? [report('traffic', 'its load balancer')] : []),
-    ...draft.services.items
-      .filter(({ resources }) => resources.standby.kind === 'absent')
-      .map(({ name }) => report(`service ${name}`, `the service ${name}`)),
+    ...draft.homeOnlyServices.map((name): Problem => {
+      const problem = report(`service ${name}`, `the service ${name}`);
+      const fix = 'create one there. If users do not need it, leave it out of a muster.yaml and audit with --config';
+      return { ...problem, fix, verdict: draft.areServicesGuessed ? 'unknown' : 'fail' };
+    }),
     ...(database === undefined ? [] : [report('database', `the database ${database}`)]),
   ];
 }

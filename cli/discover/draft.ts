@@ -28,6 +28,8 @@ export interface ApplicationDraft {
   readonly areServicesGuessed?: boolean | undefined;
   /** Set if it runs on EKS, or seems to. `services` is then not complete. */
   readonly eks?: EksDraft | undefined;
+  /** Its services that the standby surely lacks. They are not in `services`. */
+  readonly homeOnlyServices: readonly string[];
   readonly unclaimedServices: readonly string[];
   readonly workers: readonly WorkerDraft[];
   /** What it stores beside its database. */
@@ -93,7 +95,7 @@ function draftApplication(
 ): Omit<ApplicationDraft, 'unclaimedServices'> {
   const ecsServices = claimServices(app, inventory.home, context);
   const compute = findCompute(app, ecsServices, inventory, context);
-  const { services, notes } = draftServices(app, compute, inventory);
+  const { services, homeOnlyServices, notes } = draftServices(app, compute, inventory);
   const name = claimUniqueName(toConfigKey(app.title), context.takenAppNames);
   const nameStems = [name, ...ecsServices.map((service) => toNameStem(service.cluster, context.regions))];
   const isNamedAfterOther = (id: string): boolean =>
@@ -116,6 +118,7 @@ function draftApplication(
     database,
     switches: draftSwitches(database, inventory),
     services,
+    homeOnlyServices,
     areServicesGuessed: compute.isGuessed,
     eks: compute.eks,
     workers: draftWorkers(nameStems, inventory, context),

@@ -49,6 +49,7 @@ export type ServiceDraft = { readonly name: string } & Capacities &
 
 export interface ServicesDraft {
   readonly services: Listing<ServiceDraft>;
+  readonly homeOnlyServices: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -62,9 +63,12 @@ export function draftServices(
   const regions = [home.region, standby.region];
   const takenServiceNames = new Set<string>();
   const notes = ecsServices.filter((service) => service.isDaemon).map(formatDaemonNote);
-  const keepOrNoteHomeOnly = (resourceName: string, counterpart: SearchResult<unknown>): boolean => {
-    if (counterpart.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
-    return counterpart.kind !== 'absent';
+  const homeOnlyServices: string[] = [];
+  const keepOrNoteHomeOnly = (name: string, counterpart: SearchResult<unknown>, label = name): boolean => {
+    if (counterpart.kind !== 'absent') return true;
+    notes.push(`${label} is in home only: it is not moved`);
+    homeOnlyServices.push(name);
+    return false;
   };
   const standbyBalancer = findBalancerBehind(inventory, 'standby', app.traffic.standby);
   const standbyGroupArns = standbyBalancer === undefined ? [] : listTargetGroupArnsBehind(standbyBalancer.arn, standby);
@@ -110,7 +114,7 @@ export function draftServices(
       listBehind: (side) => findScalingGroupsBehind(inventory[side].scalingGroups.items, groupArns[side]),
     });
     const counterpart = pairBySuffix(group, byBalancer, [home.scalingGroups, standby.scalingGroups], getName);
-    if (!keepOrNoteHomeOnly(`the Auto Scaling group ${group.name}`, counterpart)) return [];
+    if (!keepOrNoteHomeOnly(group.name, counterpart, `the Auto Scaling group ${group.name}`)) return [];
     notes.push(...listScalingGroupNotes(group, home));
     if (counterpart.kind === 'known') notes.push(...listScalingGroupNotes(counterpart.value, standby));
     return [
@@ -124,6 +128,7 @@ export function draftServices(
   });
   return {
     services: { items: [...services, ...groups], isComplete },
+    homeOnlyServices,
     notes,
   };
 }

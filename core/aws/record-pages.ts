@@ -3,6 +3,8 @@ import { isUserFacingSet, type RecordSet } from './record-sets.ts';
 
 /** Enough for the sets of most names. Geolocation sets can be several hundred for each type. */
 const PAGE_SIZE = 100;
+/** No name has so many pages. */
+const MAX_PAGES = 50;
 
 export interface RecordPageRequest {
   readonly HostedZoneId: string;
@@ -28,7 +30,8 @@ export async function readAllRecordSets<Set extends RecordSet>(
 ): Promise<Set[]> {
   const firstRequest = { HostedZoneId, StartRecordName: name, MaxItems: PAGE_SIZE };
   const sets: Set[] = [];
-  for (let request: RecordPageRequest = firstRequest; ; ) {
+  let request: RecordPageRequest = firstRequest;
+  for (let page = 0; page < MAX_PAGES; page += 1) {
     const {
       ResourceRecordSets = [],
       NextRecordName = '',
@@ -43,4 +46,5 @@ export async function readAllRecordSets<Set extends RecordSet>(
       ...(NextRecordIdentifier === undefined ? {} : { StartRecordIdentifier: NextRecordIdentifier }),
     };
   }
+  throw new Error(`route53:ListResourceRecordSets has more than ${MAX_PAGES} pages for ${name}`);
 }

@@ -43,7 +43,7 @@ export interface CliWorld {
 const FASTER = 50;
 
 /** The example's world, or a changed one's, on local ports, and the built command line. Its functions are never called, so they do nothing. */
-export async function openCliWorld(change = (config: Config): Config => config): Promise<CliWorld> {
+export async function openCliWorld(change = (config: Config): Config => config, age_ms = 0): Promise<CliWorld> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-cli-'));
   const example = await readFile(join(ROOT, 'muster.yaml'), 'utf8');
   const base = parseConfig(example);
@@ -63,13 +63,14 @@ export async function openCliWorld(change = (config: Config): Config => config):
     sleep: (delay_ms) => wall.sleep(delay_ms / FASTER),
     hold: () => wall.hold(),
   };
-  const opened = { ahead_ms: 0, deny: (_: FaultPoint): boolean => false };
+  const opened = { ahead_ms: -age_ms, deny: (_: FaultPoint): boolean => false };
   const world = createWorld({
     config: parsed.value.config,
     seed: 'cli',
     clock,
     artifacts: { bundles, machines },
   });
+  opened.ahead_ms = 0;
   world.rules.push((at) =>
     opened.deny(at)
       ? { kind: 'error', latency_ms: 0, code: 'AccessDenied', message: 'not allowed', status: 403 }

@@ -1,0 +1,298 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { RequestListener } from 'node:http';
+import { join } from 'node:path';
+import type { HttpRequest } from '@smithy/types';
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { toIamAction } from '../../cli/audit/actions.ts';
+import { ACTIONS_WITH_EMPTY_ANSWER } from '../../cli/audit/answers.ts';
+import { auditCommand, toExitStatus } from '../../cli/audit/command.ts';
+import { Guard } from '../../cli/audit/guard.ts';
+import type { Audit } from '../../cli/audit/result.ts';
+import { type AuditSource, runAudit } from '../../cli/audit/run.ts';
+import { formatAudit } from '../../cli/audit/text.ts';
+import { removeGuardAfterEach, serve, stubEnvironment } from './audit-servers.ts';
+import { type CliWorld, openCliWorld, READS } from './world.ts';
+
+let cli: CliWorld;
+beforeAll(async () => {
+  // The world is older than the audit, so that its databases have published a lag.
+  cli = await openCliWorld(undefined, 600_000);
+});
+afterAll(() => cli.close());
+beforeEach(() => {
+  stubEnvironment(cli.environment);
+  vi.spyOn(console, 'error').mockImplementation(() => {});
+});
+removeGuardAfterEach();
+
+const inRegions = (home = 'us-east-1', standby = 'us-west-2'): AuditSource => ({
+  pair: { home, standby },
+  stateFiles: [],
+});
+
+function inFile(text: string): AuditSource {
+  const configFile = join(cli.folder, 'audited.yaml');
+  writeFileSync(configFile, text);
+  return { configFile };
+}
+const inChangedFile = (old: string | RegExp, text: string): AuditSource =>
+  inFile(cli.yaml.replace(/\n {2}blog:.*?(?=\n\w|$)/s, '').replace(old, text));
+
+/** With the status 0, no `--standby-url` is given. */
+async function audit(source: AuditSource, healthStatus = 200, answerLimit_ms = 15_000): Promise<Audit> {
+  const url = await serve((_, response) => response.writeHead(healthStatus).end());
+  const standbyUrls = new Map(healthStatus === 0 ? [] : [['shop', url]]);
+  const result = await runAudit(source, { isPaced: false, standbyUrls, answerLimit_ms });
+  if (typeof result === 'number') throw new Error('the audit could not sign in');
+  return result;
+}
+const listFindings = ({ applications }: Audit): readonly string[] =>
+  applications.flatMap(({ findings }) => findings.map(({ verdict, part, what }) => `${verdict} [${part}] ${what}`));
+
+test('a sound application is ready, and only reads are sent', async () => {
+  const before = cli.world.calls.length;
+  const result = await audit(inRegions());
+  expect(listFindings(result)).toEqual([]);
+  expect(formatAudit(result)).toMatch(/^shop: READY\. Lag [\d.]+ s, downtime 3 to 12 min.*Assumed: maxLoss_s: 60/s);
+  expect(toExitStatus(result, false)).toBe(0);
+  expect(cli.world.calls.slice(before).filter(({ action }) => !READS.test(action))).toEqual([]);
+  expect(formatAudit({ ...result, notChecked: ['a\u001b[2J\nb: READY'] })).toContain('a [2J\n           b: READY');
+});
+
+test('each part without a standby is a failure', async () => {
+  const result = await audit(inRegions('us-east-1', 'eu-west-1'), 0);
+  expect(listFindings(result)).toEqual(
+    expect.arrayContaining([
+      'fail [traffic] its load balancer has no standby in eu-west-1',
+      'fail [service shop/web] the service shop/web has no standby in eu-west-1',
+      'fail [database] the database shop-use1 has no standby in eu-west-1',
+    ]),
+  );
+  expect(toExitStatus(result, true)).toBe(3);
+});
+
+test('empty regions have no application, even with --allow-unknown', async () => {
+  const result = await audit(inRegions('eu-central-1', 'eu-west-1'), 0);
+  expect([result.applications, toExitStatus(result, true)]).toEqual([[], 1]);
+});
+
+test('a standby without tasks is unknown, and no host of a mock is asked', async () => {
+  const result = await audit(inFile(cli.yaml), 0);
+  expect(listFindings(result).join('\n')).toMatch(/^unknown .*was not asked.*\nunknown .*blog has no task.*$/);
+  expect([toExitStatus(result, false), toExitStatus(result, true)]).toEqual([1, 0]);
+});
+
+test.each([
+  [302, 'needsWriter: false', 'unknown'],
+  [403, 'needsWriter: false', 'unknown'],
+  [503, '', 'unknown'],
+  [503, 'needsWriter: true', 'unknown'],
+  [503, 'needsWriter: false', 'fail'],
+])('a health endpoint that answers %i, with "%s", counts as %s', async (status, setting, verdict) => {
+  const result = await audit(inChangedFile('inARow: 3', setting), status);
+  expect(listFindings(result)).toEqual([expect.stringMatching(`^${verdict} .service web.*HTTP ${status}`)]);
+});
+
+test.each([
+  ['open traffic', /hostedZoneId: .*/, 'hostedZoneId: # FILL IN: its zone', /^unknown .traffic.*its zone$/],
+  ['an open database', 'standby: shop-usw2', 'standby: # FILL IN: its name', /^unknown .database.*its name$/],
+  ['an open size', /active: .*/, 'active: # FILL IN: its size', /^unknown .service web.*its size$/],
+  ['an open Slack id', /team_id: .*/, 'team_id: # FILL IN: its id', /^$/],
+  ['a wrong bucket', /flag: .*/, 'flag: { bucket: gone, key: shop/standby-is-active }', /^fail .traffic/],
+  [
+    'a wrong, assumed bucket',
+    /flag: .*/,
+    'flag:\n        bucket: gone # CHECK: by name\n        key: shop/standby-is-active',
+    /^unknown .*rests on/,
+  ],
+])('with %s, the rest is checked', async (_, old, text, expected) => {
+  const result = await audit(inChangedFile(old, text));
+  expect(listFindings(result).join('\n')).toMatch(expected);
+  expect(result.applications[0]?.passed).toEqual(expect.arrayContaining(['images', 'certificates', 'health']));
+});
+
+test('an application of another account is unknown, and nothing of it is read', async () => {
+  const result = await audit(
+    inFile(
+      `account: '444455556666'\n${cli.yaml.replace(/^account:.*/m, '').replaceAll('111122223333', '444455556666')}`,
+    ),
+  );
+  expect(result).toMatchObject({ verdict: 'unknown' });
+  expect(result.calls).toEqual({ 'sts:GetCallerIdentity': 1 });
+});
+
+test('pods on EKS are unknown, and their checks do not pass', async () => {
+  const result = await audit(
+    inFile(readFileSync(new URL('../../examples/configs/eks.yaml', import.meta.url), 'utf8')),
+    0,
+  );
+  expect(listFindings(result).join('\n')).toMatch(/^unknown .service.*Kubernetes$/m);
+  expect(result.applications[0]?.passed.filter((id) => id === 'images' || id === 'count-drivers')).toEqual([]);
+});
+
+test('a check that muster.yaml leaves out is listed with its reason', async () => {
+  const result = await audit(
+    inChangedFile('    verify:', '    readiness: { leaveOut: [{ check: images, why: built there }] }\n    verify:'),
+  );
+  expect(result.applications[0]?.notChecked).toContain('the check images: built there');
+  expect(result.applications[0]?.passed).not.toContain('images');
+});
+
+test('a simple record is a failure if home is us-east-1', async () => {
+  const other = await openCliWorld((config) => ({
+    ...config,
+    applications: {
+      blog: JSON.parse(
+        JSON.stringify(config.applications['blog'])
+          .replaceAll('us-east-2', 'us-east-1')
+          .replace('Z3AADJGX6KTTL2', 'Z35SXDOTRQ7X7K'),
+      ),
+    },
+  }));
+  stubEnvironment(other.environment);
+  const result = await audit(inRegions(), 0).finally(other.close);
+  expect(result.applications[0]?.findings[0]).toMatchObject({ check: 'needs-home', verdict: 'fail', part: 'traffic' });
+});
+
+test.each([
+  '--standby us-east-1',
+  '--config muster.yaml',
+  '--standby us-west-2 --html no/such/audit.html',
+  '--standby us-west-2 --standby-url shop=localhost:80',
+  '--standby us-west-2 --standby-url shop',
+])('--home us-east-1 %s is refused before any call', async (flags) => {
+  const before = cli.world.calls.length;
+  expect(await auditCommand(['--home', 'us-east-1', ...flags.split(' ')])).toBe(2);
+  expect(cli.world.calls).toHaveLength(before);
+});
+
+const refuse =
+  (status: number, code: string): RequestListener =>
+  (request, response) => {
+    const error = `<Error><Code>${code}</Code><Message>no</Message></Error>`;
+    const isXml =
+      /urlencoded/.test(request.headers['content-type'] ?? '') ||
+      /\/(s3|route53|cloudfront)\//.test(request.headers.authorization ?? '');
+    response
+      .writeHead(status)
+      .end(isXml ? `<Response>${error}<Errors>${error}</Errors></Response>` : JSON.stringify({ __type: code }));
+  };
+const FAULTS: Readonly<Record<string, RequestListener>> = {
+  denied: refuse(403, 'AccessDenied'),
+  throttled: refuse(400, 'Throttling'),
+  empty: (_, response) => response.end(),
+  malformed: (_, response) => response.writeHead(400).end('{"a": <'),
+  'a proxy’s page': (request, response) =>
+    response.writeHead(request.method === 'HEAD' ? 407 : 404).end('<html>Not found</html>'),
+  'without an end': (request, response) => request.method === 'HEAD' || response.write(' '),
+};
+
+/** Changes each command of the audit, behind the guard. */
+function intercept(change: (...args: Parameters<Guard['attach']>) => void): void {
+  const { attach } = Guard.prototype;
+  vi.spyOn(Guard.prototype, 'attach').mockImplementation(function (this: Guard, ...args) {
+    change(...args);
+    return attach.apply(this, args);
+  });
+}
+
+async function breakAnswers(listener: RequestListener, shouldBreak: (action: string) => boolean): Promise<void> {
+  const { port } = new URL(await serve(listener));
+  intercept((config, { middlewareStack }) =>
+    middlewareStack.add(
+      (next, { commandName = '' }) =>
+        (args) => {
+          if (shouldBreak(toIamAction(config.defaultSigningName, commandName)))
+            (args.request as HttpRequest).port = Number(port);
+          return next(args);
+        },
+      { step: 'build' },
+    ),
+  );
+}
+
+/** Audits until nothing is broken. Each report must name a broken action, which is then repaired, and reveals later calls. */
+async function repairInRounds(
+  source: AuditSource,
+  broken: Set<string>,
+  repaired: Set<string>,
+  limit_ms?: number,
+): Promise<void> {
+  for (;;) {
+    broken.clear();
+    const result = await audit(source, 200, limit_ms);
+    if (broken.size === 0) return;
+    const report = formatAudit(result);
+    expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
+    expect(report).not.toContain('defect');
+    const named = [...broken].filter((action) => report.includes(`${action} `) || report.includes(`${action}\n`));
+    expect(named, `${[...broken]}\n${report}`).not.toEqual([]);
+    for (const action of named) repaired.add(action);
+  }
+}
+
+test.each(Object.entries(FAULTS))(
+  'for every action, an answer that is %s is unknown and names the call',
+  async (fault, listener) => {
+    const broken = new Set<string>();
+    const repaired = new Set(['sts:GetCallerIdentity', ...(fault === 'empty' ? ACTIONS_WITH_EMPTY_ANSWER : [])]);
+    await breakAnswers(listener, (action) => !repaired.has(action) && Boolean(broken.add(action)));
+    // The file comes first, because a failed search would keep these actions from the checks.
+    for (const source of [inChangedFile('', ''), inRegions()])
+      await repairInRounds(source, broken, repaired, fault === 'without an end' ? 1_000 : undefined);
+    expect(repaired.size).toBeGreaterThan(45);
+  },
+);
+
+test.each(['the same', 'a new'])(
+  'every list that always names %s next page is unknown and names the call',
+  async (kind) => {
+    const [broken, repaired] = [new Set<string>(), new Set<string>()];
+    const firstPages = new Map<string, Record<string, unknown>>();
+    intercept((config, { middlewareStack }) =>
+      middlewareStack.add(
+        (next, { commandName = '' }) =>
+          async (args) => {
+            const action = toIamAction(config.defaultSigningName, commandName);
+            if (repaired.has(action)) return next(args);
+            const asked = /endless-\d+/.exec(JSON.stringify(args.input))?.[0];
+            if (asked) broken.add(action);
+            const page = firstPages.get(asked ?? '') ?? (await next(args)).output;
+            const token = (kind === 'the same' && asked) || `endless-${firstPages.size}`;
+            firstPages.set(token, page);
+            const keys = [
+              'NextToken',
+              'nextToken',
+              'Marker',
+              'NextMarker',
+              'ContinuationToken',
+              'LastEvaluatedTableName',
+            ];
+            const cursor = action.endsWith('RecordSets')
+              ? {
+                  IsTruncated: true,
+                  NextRecordName: 'shop.example.com',
+                  NextRecordType: 'A',
+                  NextRecordIdentifier: token,
+                }
+              : Object.fromEntries(keys.map((key) => [key, token]));
+            return { response: {}, output: { ...page, ...cursor } };
+          },
+        { step: 'initialize', priority: 'low' },
+      ),
+    );
+    for (const source of [inChangedFile('', ''), inRegions()]) await repairInRounds(source, broken, repaired);
+    expect(repaired.size).toBeGreaterThan(15);
+  },
+);
+
+test.each([
+  ['ecr:DescribeImages', 'images'],
+  ['ec2:DescribeSecurityGroups', 'security-groups'],
+])('a failing %s costs only the check %s', async (brokenAction, check) => {
+  const [sound] = (await audit(inRegions())).applications;
+  await breakAnswers(refuse(500, 'InternalError'), (action) => action === brokenAction);
+  const [shop] = (await audit(inRegions())).applications;
+  expect(sound?.passed.filter((id) => !shop?.passed.includes(id))).toEqual([check]);
+  expect(shop).toMatchObject({ verdict: 'unknown', promote: { steps: sound?.promote?.steps } });
+});
