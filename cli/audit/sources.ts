@@ -76,6 +76,7 @@ export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discover
         .map((error) => toGap({ what: `no check ran: ${formatConfigProblem(error, 'its draft')}`, fix })),
     ],
     skippedChecks: [...subject.skippedChecks, ...(absences.length + computeGaps.length > 0 ? (['plan'] as const) : [])],
+    notes: draft.notes,
     doubts: [...subject.doubts, ...failedReads.flatMap(toDoubts)],
   };
 }

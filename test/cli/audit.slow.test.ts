@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import type { HttpRequest } from '@smithy/types';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { parse } from 'yaml';
 import { toIamAction } from '../../cli/audit/actions.ts';
 import { ACTIONS_WITH_EMPTY_ANSWER } from '../../cli/audit/answers.ts';
 import { auditCommand, toExitStatus } from '../../cli/audit/command.ts';
@@ -29,6 +30,9 @@ const inRegions = (home = 'us-east-1', standby = 'us-west-2'): AuditSource => ({
   pair: { home, standby },
   stateFiles: [],
 });
+
+const readExample = (name: string): string =>
+  readFileSync(new URL(`../../examples/configs/${name}.yaml`, import.meta.url), 'utf8');
 
 function inFile(text: string): AuditSource {
   const configFile = join(cli.folder, 'audited.yaml');
@@ -122,10 +126,7 @@ test('an application of another account is unknown, and nothing of it is read', 
 });
 
 test('pods on EKS are unknown, and their checks do not pass', async () => {
-  const result = await audit(
-    inFile(readFileSync(new URL('../../examples/configs/eks.yaml', import.meta.url), 'utf8')),
-    0,
-  );
+  const result = await audit(inFile(readExample('eks')), 0);
   expect(listFindings(result).join('\n')).toMatch(/^unknown .service.*Kubernetes$/m);
   expect(result.applications[0]?.passed.filter((id) => id === 'images' || id === 'count-drivers')).toEqual([]);
 });
@@ -217,15 +218,16 @@ async function repairInRounds(
   broken: Set<string>,
   repaired: Set<string>,
   limit_ms?: number,
+  healthStatus = 200,
 ): Promise<void> {
   for (;;) {
     broken.clear();
-    const result = await audit(source, 200, limit_ms);
+    const result = await audit(source, healthStatus, limit_ms);
     if (broken.size === 0) return;
     const report = formatAudit(result);
     expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
     expect(report).not.toContain('defect');
-    const named = [...broken].filter((action) => report.includes(`${action} `) || report.includes(`${action}\n`));
+    const named = [...broken].filter((action) => new RegExp(`${action}\\b`).test(report));
     expect(named, `${[...broken]}\n${report}`).not.toEqual([]);
     for (const action of named) repaired.add(action);
   }
@@ -235,11 +237,15 @@ test.each(Object.entries(FAULTS))(
   'for every action, an answer that is %s is unknown and names the call',
   async (fault, listener) => {
     const broken = new Set<string>();
-    const repaired = new Set(['sts:GetCallerIdentity', ...(fault === 'empty' ? ACTIONS_WITH_EMPTY_ANSWER : [])]);
+    const repaired = new Set<string>();
+    const exempt = ['sts:GetCallerIdentity', ...(fault === 'empty' ? ACTIONS_WITH_EMPTY_ANSWER : [])];
     await breakAnswers(listener, (action) => !repaired.has(action) && Boolean(broken.add(action)));
-    // The file comes first, because a failed search would keep these actions from the checks.
-    for (const source of [inChangedFile('', ''), inRegions()])
+    // The search and the checks share some actions, and each must survive their failure.
+    for (const source of [inChangedFile('', ''), inRegions()]) {
+      repaired.clear();
+      for (const action of exempt) repaired.add(action);
       await repairInRounds(source, broken, repaired, fault === 'without an end' ? 1_000 : undefined);
+    }
     expect(repaired.size).toBeGreaterThan(45);
   },
 );
@@ -281,7 +287,10 @@ test.each(['the same', 'a new'])(
         { step: 'initialize', priority: 'low' },
       ),
     );
-    for (const source of [inChangedFile('', ''), inRegions()]) await repairInRounds(source, broken, repaired);
+    for (const source of [inChangedFile('', ''), inRegions()]) {
+      repaired.clear();
+      await repairInRounds(source, broken, repaired);
+    }
     expect(repaired.size).toBeGreaterThan(15);
   },
 );
@@ -296,3 +305,18 @@ test.each([
   expect(sound?.passed.filter((id) => !shop?.passed.includes(id))).toEqual([check]);
   expect(shop).toMatchObject({ verdict: 'unknown', promote: { steps: sound?.promote?.steps } });
 });
+
+test.each(['accelerator', 'both', 'database-name', 'replica', 'serverless'])(
+  'the example %s needs only the policy’s actions, and survives the denial of each',
+  async (name) => {
+    const other = await openCliWorld(() => parse(readExample(name)), 600_000);
+    onTestFinished(other.close);
+    stubEnvironment(other.environment);
+    const source = inFile(other.yaml);
+    const findings = listFindings(await audit(source, 0));
+    expect(findings.filter((line) => !/^warn|AWS_ENDPOINT_URL|has no task/.test(line))).toEqual([]);
+    const [broken, repaired] = [new Set<string>(), new Set(['sts:GetCallerIdentity'])];
+    await breakAnswers(refuse(403, 'AccessDenied'), (action) => !repaired.has(action) && Boolean(broken.add(action)));
+    await repairInRounds(source, broken, repaired, undefined, 0);
+  },
+);
