@@ -45,7 +45,11 @@ function formatSection({ id, title, content }: ReportSection): string {
     content.kind === 'list'
       ? content.items
       : content.rows.map((row) => (id === 'timeline' ? [row[1], ...row.slice(3)] : row).join(' | '));
-  return [`--- Report: ${title}`, ...lines].join('\n');
+  // Parallel steps begin, and change their resources, in any order.
+  const isSorted = id === 'timeline' || id === 'drift';
+  return [`--- Report: ${title}${isSorted ? ', sorted by name' : ''}`, ...(isSorted ? lines.toSorted() : lines)].join(
+    '\n',
+  );
 }
 
 /** Plays one operation to its end, and returns its dialogs, requests, end and report. */
