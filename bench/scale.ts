@@ -5,20 +5,23 @@ import { loadArtifacts } from '../cli/artifacts.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { requireWithinTemplateLimits } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
+import { type AuditLoad, measureAudit, UNRELATED_RECORDS } from './audit.ts';
 import { buildFleet } from './fleet.ts';
 import { type FleetRun, type FunctionLoad, runFleet } from './fleet-run.ts';
 
 interface ScaleRow extends FleetRun {
   readonly applications: number;
   readonly template_bytes: number;
+  readonly audit: AuditLoad;
 }
 
 export async function measureScale(counts: readonly number[]): Promise<readonly ScaleRow[]> {
   const rows: ScaleRow[] = [];
   for (const applications of counts) {
+    const audit = await measureAudit(applications);
     const config = buildFleet(applications);
     const { world: _, ...run } = await runFleet(config);
-    rows.push({ applications, template_bytes: await measureTemplate_bytes(config), ...run });
+    rows.push({ applications, template_bytes: await measureTemplate_bytes(config), ...run, audit });
   }
   return rows;
 }
@@ -65,5 +68,11 @@ export function formatScale(rows: readonly ScaleRow[]): string {
     formatLine('  outages that the watch found', (row) => row.outagesFound),
     formatLine('  the last of them after, s', (row) => row.lastFoundAfter_s),
     formatLine('  alerts in Slack after 4 minutes', (row) => row.alertsPosted),
+    `muster audit, in real time, beside ${UNRELATED_RECORDS.toLocaleString('en-US')} unrelated DNS records`,
+    formatLine('  applications that it found ready', ({ audit }) => audit.ready),
+    formatLine('  calls', ({ audit }) => audit.calls),
+    formatLine('  throttled calls', ({ audit }) => audit.throttledCalls),
+    formatLine('  duration, s', ({ audit }) => audit.took_s),
+    formatLine('  peak memory, MB (target 500)', ({ audit }) => audit.memory_mb),
   ].join('\n');
 }

@@ -31,12 +31,16 @@ export async function loadArtifacts(config: Config, transport: SdkTransport = 'w
             Object.entries(bundleTexts).map(([name, text]) => [name, embedConfigInBundle(text, config)]),
           ),
         };
+  return { ...bundleArtifacts, machines: await loadMachines() };
+}
+
+export async function loadMachines(): Promise<Artifacts['machines']> {
   const machines = await Promise.all(
     OPERATION_KINDS.map(
       async (name) => [name, await readFile(resolvePackagePath(`statemachines/${name}.asl.json`), 'utf8')] as const,
     ),
   );
-  return { ...bundleArtifacts, machines: Object.fromEntries(machines) };
+  return Object.fromEntries(machines);
 }
 
 /** A configuration, and the bundles that carry it. */

@@ -1,4 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { installedBrowser, openBrowser, openSandbox, submit } from './drive-browser.ts';
 
@@ -38,17 +41,49 @@ async function playIncident(page: Page): Promise<void> {
   await takePicture('done', findMessage(/DONE/));
 }
 
+async function pictureIncident(page: Page): Promise<void> {
+  const sandbox = await openSandbox();
+  try {
+    await page.goto(`${sandbox.url}?as=ana`);
+    await playIncident(page);
+  } finally {
+    await sandbox.stop();
+  }
+}
+
+/** The page of `muster audit --demo`, down to the end of its first application. */
+async function pictureAudit(page: Page): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-picture-'));
+  try {
+    const file = join(folder, 'audit.html');
+    execFileSync(process.execPath, ['cli/muster.ts', 'audit', '--demo', '--html', file]);
+    await page.setContent(readFileSync(file, 'utf8'));
+    const next = await page.locator('#application-2').boundingBox();
+    await page.setViewportSize({ width: 1100, height: Math.floor(next?.y ?? 800) });
+    await takePicture('audit', page);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+const [wanted] = process.argv.slice(2);
+const subjects = Object.entries({ audit: pictureAudit, incident: pictureIncident }).filter(
+  ([name]) => name === (wanted ?? name),
+);
+if (subjects.length === 0) {
+  console.error('usage: npm run screenshots -- [audit|incident]');
+  process.exit(2);
+}
 const executable = installedBrowser();
 if (executable === undefined) process.exit(1);
 const browser = await openBrowser(executable);
-const sandbox = await openSandbox();
 try {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
-  // A busy machine is slow, and a picture can wait.
-  page.setDefaultTimeout(180_000);
-  await page.goto(`${sandbox.url}?as=ana`);
-  await playIncident(page);
+  for (const [, picture] of subjects) {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+    // A busy machine is slow, and a picture can wait.
+    page.setDefaultTimeout(180_000);
+    await picture(page);
+  }
 } finally {
   await browser.close();
-  await sandbox.stop();
 }

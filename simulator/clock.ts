@@ -145,6 +145,7 @@ const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 export class WallClock implements Clock {
   readonly #speed: number;
   readonly #start_ms = Date.now();
+  readonly #pending = new Set<Timer>();
   #isStopped = false;
 
   constructor(speed = 1) {
@@ -164,13 +165,20 @@ export class WallClock implements Clock {
       const leg_ms = Math.min(left_ms, LONGEST_TIMEOUT_MS);
       left_ms -= leg_ms;
       handle = setTimeout(() => {
-        if (this.#isStopped) return;
-        if (left_ms > 0) wait();
-        else fn();
+        if (left_ms > 0) return wait();
+        this.#pending.delete(timer);
+        fn();
       }, leg_ms);
     };
+    const cancel = (): void => {
+      clearTimeout(handle);
+      this.#pending.delete(timer);
+    };
+    const timer: Timer = { due_ms: this.now_ms() + wait_ms, cancel };
+    if (this.#isStopped) return timer;
+    this.#pending.add(timer);
     wait();
-    return { due_ms: this.now_ms() + wait_ms, cancel: () => clearTimeout(handle) };
+    return timer;
   }
 
   sleep(delay_ms: number): Promise<void> {
@@ -186,6 +194,7 @@ export class WallClock implements Clock {
   /** Calls nothing back from now on. A world's timers renew themselves, so it would run for as long as its process. */
   stop(): void {
     this.#isStopped = true;
+    for (const timer of this.#pending) timer.cancel();
   }
 }
 

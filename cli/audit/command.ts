@@ -1,14 +1,16 @@
 import { parseArgs } from 'node:util';
 import { listStateFiles } from '../discover/discover.ts';
-import { requireWritableOutput } from '../files.ts';
+import { requireWritableOutput, writeWholeFile } from '../files.ts';
 import { createProgressLine } from '../progress-line.ts';
 import { requireRegionPair, requireWebUrl, runWithUsageErrors, UsageError } from '../usage.ts';
 import { AUDIT_POLICY } from './actions.ts';
+import { renderAuditPage } from './page/page.ts';
 import type { Audit } from './result.ts';
-import { type AuditSource, runAudit } from './run.ts';
+import { type AuditOptions, type AuditSource, runAudit } from './run.ts';
 import { formatAudit } from './text.ts';
 
 const USAGE = `usage: muster audit (--home REGION --standby REGION [--tfstate FILE...] | --config FILE) [options]
+       muster audit --demo [--json] [--html FILE]
        muster audit --policy
 
   Tells for each application whether it would survive the loss of home today. It only reads, and needs no deployment.
@@ -21,6 +23,7 @@ const USAGE = `usage: muster audit (--home REGION --standby REGION [--tfstate FI
   --html FILE            also write the result as one page
   --allow-unknown        exit with 0 if an application was found, and none is "not ready"
   --any-region           accept region names that this version does not know
+  --demo                 audit a simulated account with typical faults, without credentials; exits with 0
   --policy               print the IAM policy that an audit needs, and call nothing
 
 exit status: 0 all are ready, 1 unknown, 2 wrong usage, 3 an application is not ready`;
@@ -35,6 +38,7 @@ const OPTIONS = {
   html: { type: 'string' },
   'allow-unknown': { type: 'boolean' },
   'any-region': { type: 'boolean' },
+  demo: { type: 'boolean' },
   policy: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
 } as const;
@@ -49,6 +53,7 @@ async function audit(args: readonly string[]): Promise<number> {
     return 0;
   }
   const stateFiles = listStateFiles(values.tfstate, positionals);
+  if (values.demo) return auditDemo(values);
   if (values.config !== undefined && (values.home ?? values.standby ?? values.tfstate) !== undefined)
     throw new UsageError(
       '--config names the regions and applications itself: leave out --home, --standby and --tfstate',
@@ -59,10 +64,37 @@ async function audit(args: readonly string[]): Promise<number> {
       : { configFile: values.config };
   const standbyUrls = parseStandbyUrls(values['standby-url'] ?? []);
   if (values.html !== undefined) await requireWritableOutput('--html', values.html, true);
-  const result = await runWithProgress(source, standbyUrls);
+  const result = await runWithProgress(source, { standbyUrls });
   if (typeof result === 'number') return result;
-  console.log(values.json ? JSON.stringify(result, null, 2) : formatAudit(result));
+  await writeResult(result, values);
   return toExitStatus(result, values['allow-unknown'] === true);
+}
+
+interface OutputFlags {
+  readonly json?: boolean;
+  readonly html?: string;
+  readonly demo?: boolean;
+}
+
+async function auditDemo(flags: OutputFlags): Promise<number> {
+  const stray = ['home', 'standby', 'tfstate', 'config', 'standby-url'].find((name) => name in flags);
+  if (stray !== undefined) throw new UsageError(`--demo has an account of its own: leave out --${stray}, or --demo`);
+  if (flags.html !== undefined) await requireWritableOutput('--html', flags.html, true);
+  console.error('This account is simulated. The demo uses none of your credentials, and calls no AWS.');
+  // Only the demo needs the simulator.
+  const { withDemoAccount } = await import('./demo.ts');
+  const result = await withDemoAccount(runWithProgress);
+  if (typeof result === 'number') return result;
+  await writeResult(result, flags);
+  console.error('To audit your own account: npx muster audit --home REGION --standby REGION --html audit.html');
+  return 0;
+}
+
+async function writeResult(result: Audit, { json, html, demo }: OutputFlags): Promise<void> {
+  console.log(json ? JSON.stringify(result, null, 2) : formatAudit(result));
+  if (html === undefined) return;
+  await writeWholeFile(html, renderAuditPage(result, demo), true);
+  console.error(`${html} is written: open it in a browser.`);
 }
 
 function parseStandbyUrls(texts: readonly string[]): ReadonlyMap<string, string> {
@@ -78,7 +110,7 @@ function parseStandbyUrls(texts: readonly string[]): ReadonlyMap<string, string>
 }
 
 /** A terminal shows one line that changes. A log gets a line for each stage. */
-async function runWithProgress(source: AuditSource, standbyUrls: ReadonlyMap<string, string>): Promise<Audit | number> {
+async function runWithProgress(source: AuditSource, options: AuditOptions): Promise<Audit | number> {
   const progress = createProgressLine(process.stderr);
   let loggedStage = '';
   const onProgress = (stage: string, callCount: number): void => {
@@ -87,7 +119,7 @@ async function runWithProgress(source: AuditSource, standbyUrls: ReadonlyMap<str
     loggedStage = stage;
   };
   try {
-    return await runAudit(source, { standbyUrls, onProgress });
+    return await runAudit(source, { ...options, onProgress });
   } finally {
     progress.show('');
   }

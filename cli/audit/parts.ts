@@ -82,10 +82,19 @@ export function findPartId(written: unknown, [section = '', index]: readonly str
   return kind === undefined ? null : toPart(kind, Array.isArray(value) ? value[Number(index)] : value).id;
 }
 
+/** Several kinds of parts have security groups. A finding about them begins with its part. */
+function findGuardedKind(what: string): Part['kind'] | undefined {
+  if (what.startsWith('the load balancer ')) return 'traffic';
+  if (what.startsWith('the database ')) return 'database';
+  return what.includes(' inbound ') ? 'service' : undefined;
+}
+
 /** A check tells the kind of the part. Its text tells the region, and which of several parts it means. */
 export function locateProblem(problem: Problem, parts: readonly Part[], regions: RegionPair): Finding {
   const { check, verdict, what, fix } = problem;
-  const candidates = parts.filter(({ kind }) => CHECKS_BY_PART[kind].includes(check));
+  const candidates = parts.filter(({ kind }) =>
+    check === 'security-groups' ? kind === findGuardedKind(what) : CHECKS_BY_PART[kind].includes(check),
+  );
   const findNamed = (words: readonly string[]): Part | undefined =>
     candidates.find((part) =>
       [part.name, ...SIDES.map((side) => part[side].name?.split('/').at(-1))].some(
@@ -97,6 +106,11 @@ export function locateProblem(problem: Problem, parts: readonly Part[], regions:
   const { part = named?.id ?? null } = problem;
   // A standby that refers to home names home's region, and is itself at fault.
   const namedSide = (['standby', 'home'] as const).find((side) => what.includes(`in ${regions[side]}`));
-  const side = check === 'home-references' && verdict !== 'unknown' ? 'standby' : namedSide;
+  // An ARN or a host name has its region inside.
+  const isOfStandby = what.includes(regions.standby) && !ROUTING_CHECKS.includes(check);
+  const side =
+    check === 'home-references' && verdict !== 'unknown'
+      ? 'standby'
+      : (namedSide ?? (isOfStandby ? 'standby' : undefined));
   return { check, verdict, what, fix, part, side: problem.side ?? side ?? null };
 }

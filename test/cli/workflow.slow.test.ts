@@ -1,15 +1,16 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadArtifacts } from '../../cli/artifacts.ts';
+import type { Audit } from '../../cli/audit/result.ts';
 import { getSecretName } from '../../core/base/secrets.ts';
 import { anchorsOf, blocksOf, prose } from '../contract/markdown.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from '../infra/unzip.ts';
 import { openTeam, type Team } from './team.ts';
-import { type CliWorld, openCliWorld } from './world.ts';
+import { type CliWorld, openCliWorld, READS } from './world.ts';
 
 /**
  * The pages with commands for a team. This test runs these commands in a repository of its own, with the sandbox for
@@ -82,6 +83,45 @@ test('no link or anchor is dead in the installed package', () => {
   expect(links.filter(({ path, anchor }) => anchor && !anchorsOf(readFileSync(path, 'utf8')).includes(anchor))).toEqual(
     [],
   );
+});
+
+test('muster audit finds the shop without any file, and only reads', async () => {
+  const before = cli.world.calls.length;
+  const { status, said } = await type('npx muster audit --home us-east-1 --standby us-west-2 --html audit.html');
+  // With AWS_ENDPOINT_URL, it asks no health endpoint.
+  expect({ status, said }).toMatchObject({ status: 1, said: expect.stringContaining('shop: UNKNOWN') });
+  expect(readFileSync(join(team.folder, 'audit.html'), 'utf8')).toContain('shop-usw2');
+  const actions = cli.world.calls.slice(before).map(({ action }) => action);
+  expect(actions.length).toBeGreaterThan(50);
+  expect(actions.filter((action) => !READS.test(action))).toEqual([]);
+});
+
+test('muster audit --demo finds the planted faults, and uses no profile, key or endpoint of its user', async () => {
+  const endpoint = cli.environment['AWS_ENDPOINT_URL'];
+  const profile = 'credential_process = touch signed-in\nservices = own';
+  const aws = join(team.folder, 'user/.aws');
+  await mkdir(aws, { recursive: true });
+  await writeFile(
+    join(aws, 'config'),
+    `[default]\n${profile}\n[profile own]\n${profile}\n[services own]\necs =\n  endpoint_url = ${endpoint}\n`,
+  );
+  const before = cli.world.calls.length;
+  const { status, said } = await type(
+    `HOME=$PWD/user AWS_PROFILE=own AWS_ENDPOINT_URL_RDS=${endpoint} npx muster audit --demo --json >demo.json`,
+  );
+  expect({ status, said }).toMatchObject({ status: 0 });
+  const { applications }: Audit = JSON.parse(readFileSync(join(team.folder, 'demo.json'), 'utf8'));
+  expect(
+    applications.map(({ name, verdict, findings }) => [name, verdict, ...new Set(findings.map(({ check }) => check))]),
+  ).toEqual([
+    ['billing', 'not-ready', 'images', 'security-groups'],
+    ['checkout', 'not-ready', 'certificates'],
+    ['search', 'unknown', 'images'],
+    ['shop', 'ready'],
+    ['wiki', 'ready', 'security-groups'],
+  ]);
+  expect(cli.world.calls.slice(before)).toEqual([]);
+  expect(existsSync(join(team.folder, 'signed-in'))).toBe(false);
 });
 
 test('muster init writes muster.yaml, and cdk.json beside it', async () => {

@@ -3,6 +3,7 @@ import io
 import json
 import logging
 import sys
+from pathlib import Path
 
 from botocore.parsers import RpcV2CBORParser
 from botocore.serialize import RpcV2CBORSerializer
@@ -11,6 +12,7 @@ from moto import settings
 from moto.applicationautoscaling.responses import ApplicationAutoScalingResponse
 from moto.core.responses import ActionResult
 from moto.rds.responses import RDSResponse
+from moto.secretsmanager.models import SecretsManagerBackend
 from moto.server import DomainDispatcherApplication, ThreadedMotoServer
 from werkzeug import Request, Response
 
@@ -56,6 +58,27 @@ def translate_cbor(dispatch):
     return call
 
 
+def record_calls(dispatch):
+    """Appends a line for each request to calls.jsonl in the home folder. A REST call has no action."""
+    def call(self, environ, start_response):
+        request = Request(environ, populate_request=False)
+        body = request.get_data()
+        environ['wsgi.input'] = io.BytesIO(body)
+        name = request.headers.get('X-Amz-Target') or request.values.get('Action') or request.path.partition('/operation/')[2]
+        with open(Path.home() / 'calls.jsonl', 'a') as calls:
+            calls.write(json.dumps({'method': request.method, 'path': request.path, 'action': name.split('.')[-1]}) + '\n')
+        return dispatch(self, environ, start_response)
+    return call
+
+
+def complete_secret_arn(describe):
+    """AWS finds a secret by its ARN without the six random characters. moto does not find a replica in that way."""
+    def call(self, secret_id):
+        arns = (one.arn for one in self.secrets.values() if one.arn[:-7] == secret_id)
+        return describe(self, next(arns, secret_id))
+    return call
+
+
 def switchover_global_cluster(self):
     """moto lacks the operation. The example never calls it: the test does, in Muster's place."""
     whole = self.global_backend.global_clusters[self.params['GlobalClusterIdentifier']]
@@ -68,8 +91,9 @@ def switchover_global_cluster(self):
 
 ApplicationAutoScalingResponse.list_tags_for_resource = list_tags_for_resource
 RDSResponse.remove_from_global_cluster = remove_from_global_cluster
-DomainDispatcherApplication.__call__ = translate_cbor(DomainDispatcherApplication.__call__)
+DomainDispatcherApplication.__call__ = record_calls(translate_cbor(DomainDispatcherApplication.__call__))
 RDSResponse.switchover_global_cluster = switchover_global_cluster
+SecretsManagerBackend.describe_secret = complete_secret_arn(SecretsManagerBackend.describe_secret)
 
 logging.getLogger('werkzeug').setLevel(logging.ERROR)
 server = ThreadedMotoServer('127.0.0.1', 0, verbose=False)

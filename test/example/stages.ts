@@ -5,6 +5,7 @@ import { parseDocument } from 'yaml';
 import { parseConfig } from '../../core/config/parse.ts';
 import { ROOT } from '../contract/sources.ts';
 import { type Account, DOMAIN, HOME, STANDBY } from './account.ts';
+import { checkAudit } from './audit.ts';
 import { checkProtection } from './protection.ts';
 
 export interface Trial {
@@ -63,6 +64,8 @@ export const STAGES: Stages = {
     const keys = [...output.matchAll(/^ {2}(\w+)\S*: /gm)].map(([, key]) => key);
     assert.deepEqual([...new Set(keys)].sort(), ['people', 'slack'], output);
   },
+
+  'muster audit sees a planted fault, and only reads': checkAudit,
 
   'readiness sees where the standby is not protected as home is': async ({ folder, account }) => {
     const parsed = parseConfig(readFileSync(completeDraft(folder), 'utf8'));

@@ -1,4 +1,5 @@
 import type { OperationReport } from './content.ts';
+import { renderDocument, renderTable } from './document.ts';
 import { renderGantt } from './gantt.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
@@ -6,32 +7,18 @@ import { buildReportSections, MODE_LABELS, type ReportSection, wasNeeded } from 
 import { REPORT_CSS } from './style.ts';
 import { renderTrendCharts } from './trend.ts';
 
-/** The page is complete by itself. It runs no script and loads no address, whatever text it contains. */
-const CONTENT_SECURITY_POLICY = "default-src 'none'; style-src 'unsafe-inline'";
-
 export function renderReportHtml(content: OperationReport): string {
   const report = qualifyReleasedFigures(content);
   const { id, nature, title } = report;
   const sections = buildReportSections(content);
-  return html`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="${CONTENT_SECURITY_POLICY}">
-<meta name="color-scheme" content="light dark">
-<title>${MODE_LABELS[nature]}: ${id}</title>
-<style>${{ markup: REPORT_CSS }}</style>
-</head>
-<body class="${nature.replace(' ', '-')}">
+  const body = html`<body class="${nature.replace(' ', '-')}">
 <header><p class="mark">${MODE_LABELS[nature]}</p><h1>${title}</h1></header>
 <main>
 ${renderCriteriaCards(report)}
 ${sections.map((section) => renderSection(section, renderChart(section, report)))}
 </main>
-</body>
-</html>
-`.markup;
+</body>`;
+  return renderDocument(`${MODE_LABELS[nature]}: ${id}`, REPORT_CSS, body);
 }
 
 /** The answer first: what was wanted, and what came of it. */
@@ -60,24 +47,9 @@ function renderContent(content: ReportSection['content']): Markup {
     case 'list':
       return html`<ul>${content.items.map((item) => html`<li>${item}</li>`)}</ul>`;
     case 'table':
-      return renderTable(content);
+      return renderTable(content.columns, content.rows, getCellClass);
   }
 }
-
-/**
- * Returns a table. On a phone, each row becomes a card whose cells name their column. The roles keep it a table for
- * screen readers.
- */
-const renderTable = ({ columns, rows }: Extract<ReportSection['content'], { readonly kind: 'table' }>): Markup =>
-  html`<table role="table"><thead role="rowgroup"><tr role="row">${columns.map(
-    (column) => html`<th role="columnheader" scope="col">${column}</th>`,
-  )}</tr></thead><tbody role="rowgroup">${rows.map(
-    (cells) =>
-      html`<tr role="row">${cells.map(
-        (cell, index) =>
-          html`<td role="cell" data-column="${columns[index] ?? ''}" class="${getCellClass(cell)}">${cell}</td>`,
-      )}</tr>`,
-  )}</tbody></table>`;
 
 const getCellClass = (cell: string): string =>
   CSS_CLASS_BY_CELL_TEXT[cell] ?? (/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/.test(cell) ? 'time' : '');

@@ -1,10 +1,9 @@
-import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { installedBrowser, openBrowser, openSandbox, say, submit } from '../../../scripts/drive-browser.ts';
+import { listViolations } from './accessibility.ts';
 
 const executable = installedBrowser();
-const AXE = fileURLToPath(import.meta.resolve('axe-core/axe.min.js'));
 const REQUEST = ['us-west-2', 'us-east-1 does not answer'];
 
 /** One world for all of it, in this order: each test goes on where the one before ended. */
@@ -23,15 +22,6 @@ describe.runIf(executable !== undefined)('in a browser (runs only where `chromiu
   const log = (page: Page) => page.getByRole('log', { name: '#incident' });
   const headed = (page: Page, name: RegExp) => log(page).getByRole('heading', { name }).waitFor();
   const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).last().click();
-  /** Returns the findings of axe-core, in light and dark mode. */
-  const violations = async (page: Page): Promise<unknown[]> => {
-    await page.addScriptTag({ path: AXE });
-    const run = () => page.evaluate(`axe.run().then((found) => found.violations.map((one) => one.nodes[0].html))`);
-    await page.emulateMedia({ colorScheme: 'light' });
-    const light = await run();
-    await page.emulateMedia({ colorScheme: 'dark' });
-    return [light, await run()].flat();
-  };
 
   beforeAll(async () => {
     sandbox = await openSandbox();
@@ -55,7 +45,7 @@ describe.runIf(executable !== undefined)('in a browser (runs only where `chromiu
     await say(ana, '/dr promote shop');
     const region = ana.getByRole('dialog').getByRole('textbox').first();
     await ana.getByRole('dialog').getByText('Data loss').first().waitFor();
-    expect(await violations(ana)).toEqual([]);
+    expect(await listViolations(ana)).toEqual([]);
     // From the dialog over its text to the first field.
     await ana.keyboard.press('Tab');
     await ana.keyboard.press('Tab');
@@ -116,7 +106,7 @@ describe.runIf(executable !== undefined)('in a browser (runs only where `chromiu
     expect(await debriefing.innerText()).toMatch(/\d+ min( \d+ s)?\nof downtime.*\d+ ms\nof writes lost/s);
     await ana.getByRole('img', { name: "Users' writes: 20 of 20 users are served" }).waitFor();
     expect(await ana.getByRole('region', { name: 'us-west-2' }).getByText('writer').count()).toBe(1);
-    expect(await violations(ana)).toEqual([]);
+    expect(await listViolations(ana)).toEqual([]);
   });
 
   test('on a phone the cards have their labels, and no label of the timeline is cut', async () => {
