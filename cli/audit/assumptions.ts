@@ -14,7 +14,7 @@ export interface Doubt {
 }
 
 /** A line that `muster discover` has marked CHECK. */
-export interface Assumption extends Doubt {
+interface Assumption extends Doubt {
   readonly text: string;
 }
 

@@ -16,7 +16,7 @@ export const formatDowntime = ({ promote, verdict }: ApplicationAudit): string =
     ? 'not known'
     : `${[...new Set(promote.downtime_s.map((time_s) => Math.ceil(time_s / 60)))].join(' to ')} min (estimate)`;
 
-export function formatTotal({ applications, calls }: Audit): string {
+function formatTotal({ applications, calls }: Audit): string {
   const counts = Object.entries(VERDICT_WORDS).map(
     ([answer, word]) => `${applications.filter(({ verdict }) => verdict === answer).length} ${word.toLowerCase()}`,
   );
