@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { formatRoleArn, getAccessStackName } from '../base/access.ts';
 import { groupBy } from '../base/group-by.ts';
+import { mayMove } from '../base/mode.ts';
 import { getStateMachineName } from '../base/names.ts';
 import { fillPlaceholders } from '../base/placeholders.ts';
 import {
@@ -166,7 +167,7 @@ export const ownRightsCheck: ReadinessCheck = {
   ...OWN_RIGHTS_CHECK,
   run: async (context) => {
     const { means } = context;
-    if (means === undefined) return [];
+    if (means === undefined || !mayMove(context.app)) return [];
     const sinceThen =
       means.askedBy === 'readiness' ? [markNotChecked('changes of Muster’s rights since their daily check')] : [];
     const { rights } = means;

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { mayMove } from '../../core/base/mode.ts';
 import { tryCall } from '../base/errors.ts';
 import { type ApplicationAnswer, askApplication } from './application-request.ts';
 import { resolveFirstAddress } from './web.ts';
@@ -15,6 +16,8 @@ export async function sendWriteRequest(
   target?: string,
 ): Promise<WriteRequest> {
   const { resolvers, writeUrl } = app.verify;
+  // IAM cannot withhold a request over HTTP.
+  if (!mayMove(app)) return { isSent: false, why: `Muster sends no test write with mode: ${app.mode}` };
   if (writeUrl === undefined) return { isSent: false, why: 'muster.yaml has no verify.writeUrl' };
   const lookup = await tryCall(resolveFirstAddress(resolvers, target ?? new URL(writeUrl).hostname, timeout_ms));
   const address = lookup.ok ? lookup.value : undefined;

@@ -1,5 +1,6 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { getMode } from '../../core/base/mode.ts';
 import { isRebuildOnly } from '../../core/data/rebuild.ts';
 import { getLastHomeVerdict } from '../../core/engine/folds/lost-region.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
@@ -48,7 +49,7 @@ export async function recordPlacementChanges(
         ),
         isDatabaseEndpointVerified(operations),
       ),
-      approvedApp,
+      { ...approvedApp, mode: getMode(app) },
       { operations },
     );
   let placement = await observe(mayShareFail(operation) ? COUNTED_CHECKS : 1);

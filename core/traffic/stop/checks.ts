@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { RecordSetSummary } from '../../aws/record-sets.ts';
+import { mayMove } from '../../base/mode.ts';
 import { type CheckContext, type CheckOutcome, fail, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { checkRoutingHealthChecks, listHealthCheckIds, readHealthCheck } from '../record-health.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
@@ -78,7 +79,9 @@ const recordSetsCheck: ReadinessCheck = {
     if (traffic.strategy !== 'stop') return [];
     return checkRecordSets(context, {
       listSetProblems: (sets) => listFailoverPairProblems(traffic, sets),
-      setupHint: `npx muster adopt-record ${context.appName}, which makes the failover pair`,
+      setupHint: mayMove(context.app)
+        ? `npx muster adopt-record ${context.appName}, which makes the failover pair`
+        : `make the failover pair yourself (docs/start/traffic.md#the-traffic-strategy-stop), or set mode: move and run npx muster adopt-record ${context.appName}`,
       runStrategyChecks: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
     });
   },

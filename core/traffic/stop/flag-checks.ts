@@ -3,6 +3,7 @@ import { findFlagEndpointFault } from '../../aws/checkers.ts';
 import { SPARE_FLAG_KEY } from '../../aws/flag-path.ts';
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
 import { getFunctionRoleName } from '../../base/access.ts';
+import { mayMove } from '../../base/mode.ts';
 import { getDeployedFunctionName } from '../../base/names.ts';
 import {
   fail,
@@ -58,8 +59,10 @@ const TrialResponse = v.object({
 /** IAM's simulation does not see a bucket's policy. So the step that writes the flag tries a spare key, with its own role. */
 export const flagWriteCheck: ReadinessCheck = {
   ...OWN_RIGHTS_CHECK,
-  run: async ({ app: { traffic, standby: region }, readMusterAccount: read, means }) => {
+  run: async ({ app, readMusterAccount: read, means }) => {
+    const { traffic, standby: region } = app;
     if (
+      !mayMove(app) ||
       traffic.strategy !== 'stop' ||
       typeof means?.rights !== 'object' ||
       read === undefined ||

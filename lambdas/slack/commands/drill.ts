@@ -1,4 +1,5 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
+import { mayMove } from '../../../core/base/mode.ts';
 import { refuse } from '../../../core/base/refusals.ts';
 import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import { getRunModeRules } from '../../../core/plan/live-drill.ts';
@@ -17,7 +18,8 @@ export const handleDrill: CommandHandler<'drill'> = async (context, command, req
   const { operations } = await loadOperationsBackTo(context.ledger, application, isSuccessfulMove);
   const lastMove = operations.find(isSuccessfulMove);
   const isInStandby = lastMove !== undefined && KIND_TRAITS[lastMove.plan.kind].sides.to === 'standby';
-  if (!isInStandby) return showPlan(context, command, request, 'promote');
+  if (!isInStandby || !mayMove(context.config.applications[application]))
+    return showPlan(context, command, request, 'promote');
   return getRunModeRules(lastMove.plan).isPractice
     ? showPlan(context, command, request, 'failback')
     : showRefusal(context, request, refuse('away-for-real', { application, region: lastMove.plan.to }));

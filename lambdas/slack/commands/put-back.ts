@@ -1,4 +1,5 @@
 import { servesBoth } from '../../../core/base/config/serves.ts';
+import { mayMove } from '../../../core/base/mode.ts';
 import { findIntentHolder, isSuccessfulMove } from '../../../core/engine/intent.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { refuseServesHome } from '../../../core/plan/rotation.ts';
@@ -12,7 +13,7 @@ export const handlePutBack: CommandHandler<'put-back'> = async (context, command
   const { application } = command;
   const app = context.config.applications[application];
   if (app === undefined) throw new Error(`there is no application ${application}`);
-  if (!servesBoth(app)) return showRefusal(context, request, refuseServesHome(application, app));
+  if (mayMove(app) && !servesBoth(app)) return showRefusal(context, request, refuseServesHome(application, app));
   const intentHolder = findIntentHolder((await loadOperationsBackTo(context.ledger, application)).operations);
   const isHomeOut =
     intentHolder !== undefined && (isMoveFromHome(intentHolder.plan) || !isSuccessfulMove(intentHolder));

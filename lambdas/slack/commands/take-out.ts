@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
+import { mayMove } from '../../../core/base/mode.ts';
 import type { Refusal } from '../../../core/base/refusals.ts';
 import { refuse } from '../../../core/base/refusals.ts';
 import { doChecksPass, getChecks } from '../../../core/plan/checks.ts';
@@ -17,6 +18,8 @@ export const handleTakeOut: CommandHandler<'take-out'> = async (context, command
   const { application, region, reason } = command;
   const app = context.config.applications[application];
   if (app === undefined) throw new Error(`there is no application ${application}`);
+  // The refusals below would name other moves. The draft refuses with the mode.
+  if (!mayMove(app)) return showPlan(context, command, request);
   if (!servesBoth(app)) return showRefusal(context, request, refuseServesHome(application, app));
   if (region === app.standby) return showPlan(context, command, request);
   const { home, standby } = app;

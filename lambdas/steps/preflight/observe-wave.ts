@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { mayMove } from '../../../core/base/mode.ts';
 import { isClosed } from '../../../core/plan/closed.ts';
 import { isServedOnlyFrom } from '../../../core/steps/preflight/waves.ts';
 import { askApplication } from '../../aws/application-request.ts';
@@ -29,7 +30,7 @@ export async function isServingFromStandby({ config, ledger }: Dependencies, app
 /** People may have skipped `verify` because writes failed behind a health page that passes. */
 async function isUserRequestAccepted(app: ApplicationConfig): Promise<boolean> {
   const { healthUrl, resolvers, writeUrl } = app.verify;
-  if (writeUrl !== undefined) {
+  if (writeUrl !== undefined && mayMove(app)) {
     const request = await sendWriteRequest(app, REQUEST_TIMEOUT_MS);
     return request.isSent && request.result.ok && request.result.value.status < 300;
   }

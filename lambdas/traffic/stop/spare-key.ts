@@ -1,5 +1,6 @@
 import { SPARE_FLAG_KEY } from '../../../core/aws/flag-path.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
+import { mayMove } from '../../../core/base/mode.ts';
 import { tryCall } from '../../base/errors.ts';
 import { deleteFlag, setFlag } from './flag.ts';
 
@@ -13,8 +14,8 @@ export async function writeSpareKey({ applications }: Config, bucket: string): P
   const users = Object.values(applications).flatMap((app) =>
     app.traffic.strategy === 'stop' && app.traffic.flag.bucket === bucket ? { app, key: app.traffic.flag.key } : [],
   );
-  const app = users[0]?.app;
-  if (app === undefined) throw new Error(`muster.yaml names no flag in the bucket ${bucket}`);
+  const app = users.find((user) => mayMove(user.app))?.app;
+  if (app === undefined) throw new Error(`muster.yaml names no flag in the bucket ${bucket} that Muster may write`);
   if (users.some(({ key }) => key === SPARE_FLAG_KEY))
     throw new Error(
       `${SPARE_FLAG_KEY} is a real flag in ${bucket}, so writing it would move users. Change traffic.flag.key`,

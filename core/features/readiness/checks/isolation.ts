@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { mayMove } from '../../../base/mode.ts';
 import {
   type CheckContext,
   type CheckOutcome,
@@ -37,7 +38,7 @@ export const isolationCheck: ReadinessCheck = {
   why: 'With other subnets than those of the tasks, a drill proves nothing and may hit others. Without room for its routes, FIS fails.',
   run: async (context) => {
     const subnets = context.app.drill?.isolate?.subnets;
-    return subnets === undefined
+    return subnets === undefined || !mayMove(context.app)
       ? []
       : checkEach([checkTaskSubnets, checkRoutes, checkSharedSubnets], (check) => check(context, subnets));
   },
