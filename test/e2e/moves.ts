@@ -60,15 +60,20 @@ export async function movePlanned(world: World, to: Region, options: Pick<Reques
   assert.deepEqual(await checkMove(world, played, first, to), [], 'A planned move has lost orders.');
 }
 
-/** Home is lost with orders on their way, and people promote the standby. */
-export async function promoteByForce(world: World, options: Pick<Request, 'isStrict'> = {}): Promise<Played> {
-  const first = world.orders.find(({ region }) => region === HOME);
-  assert.ok(first !== undefined);
+/** Home is lost with orders on their way. */
+export async function loseHome(world: World): Promise<void> {
   // So at least one order is lost, however slow the machine is.
   world.faults.isReplicationCut = true;
   await waitForOrder(world, HOME);
   world.faults.lost = HOME;
   narrate(`${HOME} is lost`);
+}
+
+/** Home is lost, unless it is already, and people promote the standby. */
+export async function promoteByForce(world: World, options: Pick<Request, 'isStrict'> = {}): Promise<Played> {
+  const first = world.orders.find(({ region }) => region === HOME);
+  assert.ok(first !== undefined);
+  if (world.faults.lost !== HOME) await loseHome(world);
   const played = await operate(world, { command: 'promote shop', isForced: true, ...options });
   assert.notDeepEqual(await checkMove(world, played, first, STANDBY), [], 'The cut should have cost an order.');
   return played;

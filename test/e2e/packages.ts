@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
+import type { Mode } from '../../core/base/mode.ts';
 import { ROOT } from '../contract/sources.ts';
 import type { DatabaseKind, Strategy } from './shop.ts';
 import {
@@ -26,16 +27,21 @@ export async function checkHistory(commit: string): Promise<void> {
   });
 }
 
-/** Runs `muster package` of a commit, or of this checkout. Returns the package's folder, which is new in `parent`. */
-export async function writePackage(
-  parent: string,
-  strategy: Strategy,
-  database: DatabaseKind,
-  commit: string | undefined,
-): Promise<string> {
+export interface PackageChoice {
+  readonly strategy: Strategy;
+  readonly database: DatabaseKind;
+  /** Undefined for this checkout. */
+  readonly commit: string | undefined;
+  /** Undefined for a file without the key. */
+  readonly mode: Mode | undefined;
+}
+
+/** Runs `muster package`. Returns the package's folder, which is new in `parent`. */
+export async function writePackage(parent: string, choice: PackageChoice): Promise<string> {
+  const { commit } = choice;
   const folder = mkdtempSync(join(parent, 'package-'));
   const config = join(folder, 'muster.yaml');
-  writeFileSync(config, formatConfig(strategy, database));
+  writeFileSync(config, formatConfig(choice));
   const cwd = commit === undefined ? ROOT : await extractCommit(parent, commit);
   const env = { ...process.env, AWS_EC2_METADATA_DISABLED: 'true' };
   await execute(process.execPath, ['cli/muster.ts', 'package', '--config', config, '--out', folder], { cwd, env });
@@ -43,12 +49,14 @@ export async function writePackage(
   return folder;
 }
 
-function formatConfig(strategy: Strategy, kind: DatabaseKind): string {
+function formatConfig({ strategy, database: kind, mode }: PackageChoice): string {
   const config = parseDocument(readFileSync(join(import.meta.dirname, 'muster.yaml'), 'utf8'));
   const traffic = ['applications', 'shop', 'traffic'];
   config.setIn([...traffic, 'strategy'], strategy === 'stop' ? 'stop' : 'record');
   if (strategy !== 'stop')
     for (const key of ['flag', 'healthCheckId', 'interval_s', 'threshold']) config.deleteIn([...traffic, key]);
+  if (mode !== undefined) config.setIn(['applications', 'shop', 'mode'], mode);
+  if (mode !== undefined && strategy === 'stop') config.setIn([...traffic, 'recordsInStack'], true);
   const database = ['applications', 'shop', 'database'];
   config.setIn([...database, 'kind'], isReplica(kind) ? 'rds-replica' : kind);
   if (isReplica(kind)) for (const key of ['globalCluster', 'syncedBelow_ms']) config.deleteIn([...database, key]);

@@ -55,18 +55,23 @@ async function pauseIfLate(took_ms: number, tries: number, failure: string): Pro
   await sleep(LATE_PAUSE_MS);
 }
 
-/** The requester types `/dr status`, and gets an answer. */
-export async function readStatus(world: World): Promise<void> {
+/** The requester types a command, and gets the expected answer, in a message or a modal. */
+export async function readAnswer(world: World, command: string, expected: RegExp): Promise<void> {
   const { slack, requester } = world;
   for (let tries = 1; ; tries += 1) {
     const before = slack.messages.length;
-    const { took_ms } = await requester.type('status');
+    const { took_ms } = await requester.type(command);
     await waitForAnswer(world);
-    const answer = slack.messages.slice(before).findLast((message) => readText(message).includes('shop'));
+    const answers = [...slack.messages.slice(before), requester.modal];
+    requester.closeModal();
+    const answer = answers.findLast((part) => expected.test(readText(part)));
     if (answer !== undefined) return printExcerpt(answer);
-    await pauseIfLate(took_ms, tries, '/dr status got no answer that names the application.');
+    const seen = answers.map((part) => readText(part)).join('\n');
+    await pauseIfLate(took_ms, tries, `/dr ${command} got no answer that matches ${expected}, but: ${seen}`);
   }
 }
+
+export const readStatus = (world: World): Promise<void> => readAnswer(world, 'status', /shop/);
 
 /** Returns the modal that an action opens, when it can be submitted. */
 async function openModal(world: World, user: SlackUser, act: () => Promise<Acknowledgement>): Promise<Modal> {

@@ -3,10 +3,9 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkNamespaces, playInNamespace } from './namespace.ts';
-import { checkHistory, writePackage } from './packages.ts';
+import { checkHistory, type PackageChoice, writePackage } from './packages.ts';
 import { isPartRun, PART_RUNS, playParts } from './part-runs.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
-import type { DatabaseKind, Strategy } from './shop.ts';
 import { installTools, MissingError, TOOLS } from './tools.ts';
 
 const USAGE = `usage: npm run e2e -- [--jobs N] [--commit COMMIT] [--keep] [SCENARIO...]
@@ -62,10 +61,11 @@ function parseOptions(): Options | 'help' {
 /** Returns a line for each scenario that has failed. */
 async function playAll({ scenarios, jobs, commit }: Options, out: string): Promise<readonly string[]> {
   const packages = new Map<string, string>();
-  const getPackage = async (strategy: Strategy, database: DatabaseKind, of: string | undefined): Promise<string> => {
-    const key = `${of ?? 'this checkout'} with ${database} and the strategy ${strategy}`;
+  const getPackage = async (choice: PackageChoice): Promise<string> => {
+    const { strategy, database, mode } = choice;
+    const key = `${choice.commit ?? 'this checkout'} with ${database} and the strategy ${strategy}${mode ? `, in mode ${mode}` : ''}`;
     if (!packages.has(key)) console.log(`Packaging ${key}`);
-    const folder = packages.get(key) ?? (await writePackage(out, strategy, database, of));
+    const folder = packages.get(key) ?? (await writePackage(out, choice));
     packages.set(key, folder);
     return folder;
   };
@@ -73,11 +73,11 @@ async function playAll({ scenarios, jobs, commit }: Options, out: string): Promi
   const playing = new Set<Promise<void>>();
   for (const [
     index,
-    [name, { strategy = 'stop', database = 'aurora-global', startsAt = commit }],
+    [name, { strategy = 'stop', database = 'aurora-global', startsAt = commit, modes }],
   ] of scenarios.entries()) {
     const [firstPackage, latestPackage] = [
-      await getPackage(strategy, database, startsAt),
-      await getPackage(strategy, database, commit),
+      await getPackage({ strategy, database, commit: startsAt, mode: modes?.first }),
+      await getPackage({ strategy, database, commit, mode: modes?.latest }),
     ];
     while (playing.size >= jobs) await Promise.race(playing);
     const settings = { strategy, database, firstPackage, latestPackage, python: TOOLS.python, runtime: TOOLS.runtime };

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Mode } from '../../core/base/mode.ts';
+import { observeThenMove } from './observe.ts';
 import { IDLE_LIMIT_MS } from './aws/front.ts';
 import { takeOutAndPutBack } from './both.ts';
 import { moveBehindCdn } from './closed.ts';
@@ -20,6 +22,8 @@ export interface Scenario {
   readonly database?: DatabaseKind;
   /** The released commit whose package is deployed first. */
   readonly startsAt?: string;
+  /** The mode of the first deployment, and of the one that `world.upgrade` makes. */
+  readonly modes?: { readonly first: Mode; readonly latest: Mode };
   play(world: World): Promise<void>;
 }
 
@@ -40,6 +44,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     async play(world) {
       await recoverHome(world, await promoteByForce(world));
     },
+  },
+  observe: {
+    summary: 'home is lost in mode observe: Muster alerts, and changes nothing; deployed with mode move, it promotes',
+    modes: { first: 'observe', latest: 'move' },
+    play: observeThenMove,
   },
   'shared-name': {
     summary: "a planned move of a replica behind the team's database name, with pooled connections, loses no order",
