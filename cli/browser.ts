@@ -4,7 +4,7 @@ import { type Page, serve } from '../sandbox/browser/server.ts';
 import { Stage } from '../sandbox/browser/stage.ts';
 import { loadArtifacts, loadScenarioDeployment } from './artifacts.ts';
 import { loadSandboxPage } from './built.ts';
-import { loadSimulatedConfig, parseSeed } from './simulated.ts';
+import { loadSimulatedConfig, parseSeed, printObeyedModes } from './simulated.ts';
 import { UsageError } from './usage.ts';
 
 const NON_BROWSER_OPTIONS = ['speed', 'port-base', 'talk', 'json'] as const;
@@ -29,6 +29,7 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
     throw new UsageError(`--port takes a port from 1 to 65535, or 0 for any that is free, not '${values.port}'`);
   const seed = parseSeed(values.seed);
   const config = await loadSimulatedConfig(values.config);
+  printObeyedModes(config);
   const stage = new Stage({
     config,
     load: async (scenario) =>

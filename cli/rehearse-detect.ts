@@ -2,8 +2,9 @@ import { parseArgs } from 'node:util';
 import { formatCount } from '../core/base/units.ts';
 import { LOSSES } from '../sandbox/watch/losses.ts';
 import { type BlipsPlayed, type Detection, playBlips, playLosses } from '../sandbox/watch/play.ts';
+import { withoutModes } from '../sandbox/world/modes.ts';
 import { loadArtifacts } from './artifacts.ts';
-import { CLOSED_HELP, chooseApplication, loadSimulatedConfig, parseClosure } from './simulated.ts';
+import { CLOSED_HELP, chooseApplication, loadSimulatedConfig, parseClosure, printIgnoredModes } from './simulated.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse detect [--config FILE] [--app NAME] [--seeds N] [--days N] [--json]
@@ -56,9 +57,11 @@ export const rehearseDetectCommand = (args: readonly string[]): Promise<number> 
     }
     const seeds = Array.from({ length: parseCount('seeds', values.seeds, MAX_SEEDS) }, (_, index) => String(index + 1));
     const dayCount = parseCount('days', values.days, MAX_DAYS);
-    const config = await loadSimulatedConfig(values.config);
+    const written = await loadSimulatedConfig(values.config);
+    const config = withoutModes(written);
     const application = chooseApplication(config, values.app);
     const changes = { closed: parseClosure(values.closed) };
+    printIgnoredModes(written, [application]);
     const options = { config, application, changes, artifacts: await loadArtifacts(config, 'direct') };
     const detections = await playLosses(options, seeds);
     const blips = await playBlips({ ...options, seed: '1' }, dayCount);

@@ -1,7 +1,8 @@
 import { parseArgs } from 'node:util';
 import { formatNeeds, measureNeeds } from '../sandbox/needs/needs.ts';
+import { withoutModes } from '../sandbox/world/modes.ts';
 import { loadArtifacts } from './artifacts.ts';
-import { chooseApplication, loadSimulatedConfig, parseSeed } from './simulated.ts';
+import { chooseApplication, loadSimulatedConfig, parseSeed, printIgnoredModes } from './simulated.ts';
 import { runWithUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse needs [--config FILE] [--app NAME] [--seed N] [--json]
@@ -29,8 +30,10 @@ export const rehearseNeedsCommand = (args: readonly string[]): Promise<number> =
       console.log(USAGE);
       return 0;
     }
-    const config = await loadSimulatedConfig(values.config);
+    const written = await loadSimulatedConfig(values.config);
+    const config = withoutModes(written);
     const target = { config, application: chooseApplication(config, values.app), seed: parseSeed(values.seed) };
+    printIgnoredModes(written, [target.application]);
     const needs = await measureNeeds({ ...target, artifacts: await loadArtifacts(config, 'direct') });
     console.log(values.json ? JSON.stringify(needs) : formatNeeds(needs));
     return needs.problems.length === 0 ? 0 : 1;

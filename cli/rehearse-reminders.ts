@@ -2,8 +2,9 @@ import { parseArgs } from 'node:util';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import { formatCount } from '../core/base/units.ts';
 import { playReminders, type RemindersPlayed } from '../sandbox/reminders/play.ts';
+import { withoutModes } from '../sandbox/world/modes.ts';
 import { loadArtifacts } from './artifacts.ts';
-import { loadSimulatedConfig, parseSeed } from './simulated.ts';
+import { loadSimulatedConfig, parseSeed, printIgnoredModes } from './simulated.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse reminders [--config FILE] [--days N] [--seed N] [--json]
@@ -38,7 +39,9 @@ export const rehearseRemindersCommand = (args: readonly string[]): Promise<numbe
     if (!/^\d+$/.test(values.days) || days < 1 || days > MAX_DAYS)
       throw new UsageError(`--days takes a whole number from 1 to ${MAX_DAYS}, not '${values.days}'`);
     const seed = parseSeed(values.seed);
-    const config = await loadSimulatedConfig(values.config);
+    const written = await loadSimulatedConfig(values.config);
+    const config = withoutModes(written);
+    printIgnoredModes(written, Object.keys(config.applications));
     const artifacts = await loadArtifacts(config, 'direct');
     const reminderRun = withSlashCommand(await playReminders({ config, artifacts, seed, days }), config.slack.command);
     console.log(values.json ? JSON.stringify(reminderRun) : formatReminders(reminderRun));

@@ -8,7 +8,7 @@ import { loadArtifacts } from './artifacts.ts';
 import { runBrowserSandbox } from './browser.ts';
 import { runRepl } from './repl.ts';
 import { formatSandboxHelp } from './sandbox-text.ts';
-import { CLOSED_HELP, loadSimulatedConfig, parseClosure, parseSeed } from './simulated.ts';
+import { CLOSED_HELP, loadSimulatedConfig, parseClosure, parseSeed, printObeyedModes } from './simulated.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster sandbox [--config FILE] [--speed N] [--port-base PORT] [--seed N] [--closed HOW] [--talk] [--json]
@@ -72,6 +72,7 @@ async function openSandbox({
   closed,
 }: SandboxOptions): Promise<{ world: World; listeners: OpenPorts }> {
   const config = await loadSimulatedConfig(file);
+  printObeyedModes(config);
   const artifacts = await loadArtifacts(config);
   const openedAt_ms = Date.now();
   const clock = new LiveClock(openedAt_ms - WARM_UP_MS, speed);

@@ -2,6 +2,7 @@ import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../rehearsal/scenario.ts';
 import { isExample, ownScenarios } from '../rehearsal/scenarios/own.ts';
 import { PROMOTE_SCENARIOS } from '../rehearsal/scenarios.ts';
+import { listLowered } from '../world/modes.ts';
 
 /** The facts that people have at the start of a scenario. No briefing says what to do. */
 const BRIEFINGS: Readonly<Record<string, string>> = {
@@ -31,7 +32,7 @@ const BRIEFINGS: Readonly<Record<string, string>> = {
 
 /** The scenarios that the page offers: those with a briefing, or what suits a team's own configuration. */
 export const offeredScenarios = (config: Config): readonly Scenario[] =>
-  isExample(config)
+  isExample(config) && !listLowered(config).includes('shop')
     ? Object.keys(BRIEFINGS).flatMap((name) => PROMOTE_SCENARIOS.find((one) => one.name === name) ?? [])
     : ownScenarios(config, Object.keys(config.applications)[0] ?? '');
 

@@ -40,3 +40,9 @@ export const OWN_ANSWERS = {
   fails: ['failed'],
   'never-done': ['again'],
 } as const;
+
+export const REPLICA_VERSIONS: Readonly<Record<string, string>> = {
+  postgres: '16.6',
+  mysql: '8.0.40',
+  mariadb: '10.11.10',
+};

@@ -26,8 +26,9 @@ import { shareClusters } from '../world/shared-cluster.ts';
 import type { World } from '../world/world.ts';
 import { CLOSED_SETTINGS } from './closed-settings.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
+import { MODE_SETTINGS } from './mode-settings.ts';
 import { createNeighbour } from './neighbour.ts';
-import { OWN_ANSWERS, OWN_STEP_SETS, SHAPES, STORES } from './setting-values.ts';
+import { OWN_ANSWERS, OWN_STEP_SETS, REPLICA_VERSIONS, SHAPES, STORES } from './setting-values.ts';
 import { SWITCH_SETTINGS } from './switch-settings.ts';
 
 export type SettingValue = string | boolean;
@@ -82,12 +83,6 @@ const defineOwnAnswers = (key: keyof OwnAnswers, ...more: readonly (keyof typeof
     fits: (_, { ownSteps }) => ownSteps !== undefined,
     seed: (value) => ({ ownAnswers: { [key]: OWN_ANSWERS[value] } }),
   });
-
-export const REPLICA_VERSIONS: Readonly<Record<string, string>> = {
-  postgres: '16.6',
-  mysql: '8.0.40',
-  mariadb: '10.11.10',
-};
 
 /** They are applied in this order. The plainest value of each changes nothing. */
 export const SETTINGS: Readonly<Record<string, Setting>> = {
@@ -362,6 +357,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     fits: (_, setup) => setup['trafficDriver'] === 'accelerator' && allowsBothRegions(setup),
     configure: withBothRegions,
   }),
+  ...MODE_SETTINGS,
 };
 
 /** Returns whether a bucket's objects arrive late or never, so that a move may rightly pause for them. */

@@ -42,7 +42,7 @@ export function preventedBy(world: World, running: RunningApplication): readonly
     .findLast((one) => one.application === running.name && one.request.requestedAt !== undefined);
   if (operation === undefined)
     return [...namesWithoutRecord(world, running), ...listArmingKeys(world, running)].map(within);
-  if (operation.ended?.outcome === 'succeeded') return listDeletionKeys(world);
+  if (operation.ended?.outcome === 'succeeded') return listDeletionKeys(world, running);
   const checks = operation.plan.kind === 'drill' ? listDrillChecks(operation) : [];
   const failed = { world, running, app: running.config, operation, checks };
   return [
@@ -59,13 +59,20 @@ function listArmingKeys(world: World, { name }: RunningApplication): readonly Pr
 }
 
 /** The failback after a promote may have been refused. */
-function listDeletionKeys(world: World): readonly Prevention[] {
-  const isRefused = world
+function listDeletionKeys(world: World, { name }: RunningApplication): readonly Prevention[] {
+  const refusals = world
     .operationIds()
     .flatMap((id) => toEvents(world.ledger().get(world.streams.op(id))))
-    .some(({ type, data }) => type === 'operation-refused' && data.code === 'deletion-lacks-approvers');
+    .flatMap(({ type, data }) => (type === 'operation-refused' ? [data.code] : []));
+  if (refusals.includes('may-not-delete') && world.operation(world.operationIds().at(-1) ?? '')?.ended === undefined)
+    return [
+      {
+        key: `applications.${name}.database.mayDelete`,
+        says: 'the stale database must be deleted first, and Muster may not. In AWS, you run the commands that it prints. To rehearse the rest, write true in a copy of the file.',
+      },
+    ];
   const says = `the failback deletes home’s old database, and too few people besides its requester could approve that. Add an approver, or write \`approvals: { delete: { people: ${world.config.approvals.delete.people}, requesterCounts: true } }\`.`;
-  return isRefused ? [{ key: 'approvals.delete.requesterCounts', says }] : [];
+  return refusals.includes('deletion-lacks-approvers') ? [{ key: 'approvals.delete.requesterCounts', says }] : [];
 }
 
 /** Muster refuses to begin where a name of the application cannot be moved. */

@@ -36,6 +36,8 @@ interface NetworkLinks {
 
 export interface SimulatedNetwork extends Network {
   readonly faults: NetworkFaults;
+  /** Listeners for every HTTP request, whether it arrives or not. */
+  readonly onSend: ((request: WireRequest, caller: Caller) => void)[];
   /** Returns the HTTP status that a health checker gets right now, or undefined if the target does not answer. */
   probe(target: ProbeTarget): number | undefined;
 }
@@ -96,7 +98,9 @@ export function createNetwork(links: NetworkLinks): SimulatedNetwork {
     // If one of the two regions was lost meanwhile, the answer does not arrive.
     return serves(destination.region) && serves(caller.region) ? response : never();
   };
+  const onSend: SimulatedNetwork['onSend'] = [];
   const send = (request: WireRequest, caller: Caller): Promise<WireResponse> => {
+    for (const listener of onSend) listener(request, caller);
     const name = request.url.hostname.toLowerCase();
     return carry({ name, caller, signal: request.signal, route: () => route(links, faults, name, request, caller) });
   };
@@ -127,7 +131,7 @@ export function createNetwork(links: NetworkLinks): SimulatedNetwork {
     const host = faults.host(address) === 'hang' ? undefined : links.addresses(address);
     return host === undefined || host.neverHangs === true || !serves(host.region);
   };
-  return { faults, timesOutInHandshake, send, call, resolve, probe: (target) => probe(links, faults, target) };
+  return { faults, onSend, timesOutInHandshake, send, call, resolve, probe: (target) => probe(links, faults, target) };
 }
 
 function never(): Promise<never> {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Mode } from '../../core/base/mode.ts';
-import { observeThenMove } from './observe.ts';
 import { IDLE_LIMIT_MS } from './aws/front.ts';
 import { takeOutAndPutBack } from './both.ts';
 import { moveBehindCdn } from './closed.ts';
 import { countOrders, movePlanned, promoteByForce, recoverHome, reprotectHome, waitForOrder } from './moves.ts';
+import { observeThenMove } from './observe.ts';
 import { readText } from './parts/blocks.ts';
 import { listAliases } from './parts/route53.ts';
 import { operate, operateUntilPause, printExcerpt, readStatus } from './people.ts';

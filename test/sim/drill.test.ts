@@ -74,6 +74,14 @@ describe('a rehearsal', () => {
     expect([told[0], told.at(-1), isLed(run)]).toEqual([1, 0, false]);
   });
 
+  test('is cleaned up after a crash under mode: drill', async () => {
+    const run = await play('drill-crashes');
+    const drill = drillOf(run);
+    expect([run.app.mode, drill.ended?.outcome, drill.steps.has('clean-up')]).toEqual(['drill', 'failed', false]);
+    expect([isLed(run), listDrillLeftovers(drill)]).toEqual([false, []]);
+    expect(capacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
+  });
+
   test('has measured nothing where no read is answered, and so has not passed', async () => {
     const run = await play('region-hangs');
     const results = listDrillChecks(drillOf(run)).map(({ step, result }) => `${step} ${result}`);

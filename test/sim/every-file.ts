@@ -4,6 +4,7 @@ import { loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { ownScenarios } from '../../sandbox/rehearsal/scenarios/own.ts';
+import { withoutModes } from '../../sandbox/world/modes.ts';
 import { rehearsed } from './rehearsed.ts';
 import { readText } from './small-file.ts';
 
@@ -27,6 +28,7 @@ const PREVENTING = [
   'approvals.promote.expires_minutes',
   'traffic.strategy',
   'database.syncedBelow_ms',
+  'database.mayDelete',
   'approvals.delete.requesterCounts',
   'services.*.active.desired',
   'services.*.worker',
@@ -55,7 +57,7 @@ async function play(config: Config, scenario: Scenario, application: string): Pr
 function rehearsing<T>(textOf: (drawn: T) => Promise<string>) {
   let failed: string | undefined;
   return async (drawn: T, nth: number): Promise<void> => {
-    const config = readText(await textOf(drawn));
+    const config = withoutModes(readText(await textOf(drawn)));
     const names = Object.keys(config.applications);
     const application = names[nth % names.length] ?? '';
     for (const scenario of ownScenarios(config, application)) {

@@ -1,5 +1,7 @@
 import fc from 'fast-check';
 import { stringify } from 'yaml';
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import type { Mode } from '../../core/base/mode.ts';
 import { type Surroundings, validApplication } from './valid-application.ts';
 
 const OWN = '111122223333';
@@ -106,20 +108,46 @@ function withoutFirstApprover({
   return approvers.length > approvals.promote.people ? { approvers } : {};
 }
 
+/** An armed application keeps the mode `move`. */
+function withholdRights(app: object, { mode, mayDelete }: Rights): object {
+  const { armed, database, traffic } = app as ApplicationConfig;
+  const hasKey = mayDelete !== undefined && database.kind !== 'none';
+  return {
+    ...app,
+    ...(hasKey && { database: { ...database, mayDelete, ...(!mayDelete && { replaceStandby: undefined }) } }),
+    ...(mode !== undefined &&
+      !armed && { mode, traffic: traffic.strategy === 'stop' ? { recordsInStack: true, ...traffic } : traffic }),
+  };
+}
+
+interface Rights {
+  readonly mode?: Mode;
+  readonly mayDelete?: boolean;
+}
+
+const rights: fc.Arbitrary<Rights> = fc.record(
+  { mode: fc.constantFrom('move', 'observe', 'drill'), mayDelete: fc.constantFrom(true, true, false) },
+  { requiredKeys: [] },
+);
+
 /** The text of a valid `muster.yaml`, with one to four applications. */
 export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
   const applications = fc.tuple(...all.map((one) => validApplication(one)));
   const [{ standby } = { standby: '' }] = all;
-  return fc.tuple(deciders, slack, rest(standby), applications).map(([people, inSlack, more, drawn]) => {
+  const parts = fc.tuple(deciders, slack, rest(standby), applications, fc.tuple(...all.map(() => rights)));
+  return parts.map(([people, inSlack, more, drawn, given]) => {
     const named = all.map(({ name, isElsewhere }, index) => [
       name,
-      {
-        ...drawn[index],
-        ...(index === 0 && 'paging' in more ? armedIfPossible(drawn[index]) : {}),
-        // The last of several applications does without the first approver, if enough remain.
-        ...(index > 0 && index === all.length - 1 ? withoutFirstApprover(people) : {}),
-        ...(isElsewhere ? { account: { id: ELSEWHERE, externalId: 'muster' } } : {}),
-      },
+      withholdRights(
+        {
+          ...drawn[index],
+          ...(index === 0 && 'paging' in more ? armedIfPossible(drawn[index]) : {}),
+          // The last of several applications does without the first approver, if enough remain.
+          ...(index > 0 && index === all.length - 1 ? withoutFirstApprover(people) : {}),
+          ...(isElsewhere ? { account: { id: ELSEWHERE, externalId: 'muster' } } : {}),
+        },
+        given[index] ?? {},
+      ),
     ]);
     const [first, ...later] = all.map(({ name }) => name);
     const groups = later.length < 2 ? {} : { groups: { all: [[first, ...later]] } };

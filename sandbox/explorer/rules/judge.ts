@@ -12,6 +12,7 @@ import { FORESIGHT } from './foresight.ts';
 import { HARM } from './harm.ts';
 import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
+import { MODE } from './mode.ts';
 import { ROTATION } from './rotation.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
 import { SAFETY } from './safety.ts';
@@ -33,6 +34,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
   ...FORESIGHT,
   ...WAVES,
   ...ROTATION,
+  ...MODE,
 };
 
 const formatTruth = ({ users, writer, workers }: Truth): string =>

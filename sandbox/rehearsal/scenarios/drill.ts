@@ -1,5 +1,6 @@
 import type { DrillConfig } from '../../../core/base/config/drill.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
+import { withMode } from '../../world/modes.ts';
 import type { World } from '../../world/world.ts';
 import {
   ANA,
@@ -16,6 +17,7 @@ import {
 } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
 import { changeShop } from './aws.ts';
+import { stopExecution } from './reconciler.ts';
 
 const weekly = (world: World, script: Script): Promise<void> =>
   askForDrill(script, world.person(DEE), { reason: 'the weekly look' });
@@ -133,10 +135,29 @@ const regionHangs: Scenario = {
   },
 };
 
+const drillCrashes: Scenario = {
+  name: 'drill-crashes',
+  says: 'with mode: drill, the state machine is stopped half way: Muster removes the test record and lowers the standby all the same',
+  application: 'shop',
+  kind: 'drill',
+  config: (config) => changeShop(drilling(config, { scaleOut_percent: 50 }), (shop) => withMode(shop, 'drill')),
+  people: async (world, script) => {
+    const hasCalled = (name: string): boolean =>
+      world.calls.some(({ action, outcome }) => action === name && outcome === 'ok');
+    await weekly(world, script);
+    await watchFor(world, 'the changes of the drill', () =>
+      ['UpdateService', 'ChangeResourceRecordSets'].every(hasCalled),
+    );
+    await stopExecution(world);
+    await world.clock.sleep(5 * 60_000);
+  },
+};
+
 export const DRILL_SCENARIOS: readonly Scenario[] = [
   rehearsal,
   smokeTestFails,
   promoteDuringRehearsal,
   cleanUpFails,
   regionHangs,
+  drillCrashes,
 ];

@@ -1,0 +1,79 @@
+import type { ChangeResourceRecordSetsRequest } from '@aws-sdk/client-route-53';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { isMusters, named } from '../../rehearsal/invariants/rule.ts';
+import type { RunningApplication } from '../../world/applications.ts';
+import { COMPUTE_APIS } from '../../world/kinds/compute.ts';
+import { isDriverObservation, parseInvocation } from '../../world/kinds/count-drivers.ts';
+import type { Rule } from './rule.ts';
+
+const READS = /^(Describe|Get|List|Head|BatchGet|Simulate)/;
+const MUSTER_SERVICES: readonly string[] = ['kms', 'sfn', 'sns', 'sts'];
+
+/** Returns whether the call goes to Muster's ledger, archive, scripts or functions. The EKS driver changes an application. */
+function isInternal({ service, action, input }: FaultPoint): boolean {
+  if (service === 'dynamodb') return !/"TableName":"(?!muster-)/.test(JSON.stringify(input));
+  if (service === 's3') return /^muster-(archive|runbook)/.test(`${input['Bucket']}`);
+  if (action === 'Invoke') return /(^|:)muster-(?!eks-)/.test(`${input['FunctionName']}`);
+  return action === 'PutMetricData' || MUSTER_SERVICES.includes(service);
+}
+
+/** Returns whether the call changes only the standby's capacity or the test name, or runs a smoke test. */
+function isForDrill(call: FaultPoint, { standby, drill, services }: ApplicationConfig): boolean {
+  const { service, action, region, input } = call;
+  if (action === 'ChangeResourceRecordSets') {
+    const changes = (input as unknown as ChangeResourceRecordSetsRequest).ChangeBatch?.Changes ?? [];
+    return changes.every(({ ResourceRecordSet: set }) => set?.Name?.replace(/\.$/, '') === drill?.record);
+  }
+  if (region !== standby) return false;
+  if (service !== 'lambda') return COMPUTE_APIS.includes(service);
+  const event = parseInvocation(call);
+  if (event?.['do'] === 'set')
+    return event['region'] === standby && services.some(({ name }) => name === event['name']);
+  return (drill?.smokeTests ?? []).some((test) => test.kind === 'lambda' && test.function === input['FunctionName']);
+}
+
+function deletesDatabase({ action, region, input }: FaultPoint, { database, home }: ApplicationConfig): boolean {
+  if (database.kind === 'none' || !/^DeleteDB(Cluster|Instance)$/.test(action)) return false;
+  const id = `${input['DBClusterIdentifier'] ?? input['DBInstanceIdentifier']}`.split(':').at(-1);
+  return id === database[region === home ? 'home' : 'standby'];
+}
+
+/** Returns the key that withholds a call from Muster, or undefined if none does. */
+export function findWithholdingKey(call: FaultPoint, app: ApplicationConfig): string | undefined {
+  const { mode = 'move', database } = app;
+  if (!isMusters(call) || READS.test(call.action)) return undefined;
+  if (database.kind !== 'none' && database.mayDelete === false && deletesDatabase(call, app)) return 'mayDelete: false';
+  if (mode === 'move' || isInternal(call) || isDriverObservation(call)) return undefined;
+  return mode === 'drill' && isForDrill(call, app) ? undefined : `mode: ${mode}`;
+}
+
+/** The explorer's other applications have their name in every resource but their health check. */
+function isAbout({ input }: FaultPoint, { name, config: { traffic } }: RunningApplication): boolean {
+  const isItsCheck = traffic.strategy === 'stop' && traffic.healthCheckId === input['HealthCheckId'];
+  return isItsCheck || JSON.stringify(input).includes(name);
+}
+
+/** The simulator enforces no policy, so Muster's own refusals must hold here. */
+export const MODE: Readonly<Record<string, Rule>> = {
+  /** Muster attempts no call and no test write that `mode` or `database.mayDelete` withholds. */
+  'keeps-to-mode': ({ world, app, fail }) => {
+    const { mode = 'move', verify } = app.config;
+    const others = world.applications.filter((one) => one !== app);
+    // Unlike `onArrival`, the fault rules also see a call that then fails or hangs.
+    world.rules.unshift((call) => {
+      const key = findWithholdingKey(call, app.config);
+      if (key !== undefined && (mode === 'move' || !others.some((one) => isAbout(call, one))))
+        fail(`${call.caller.name} calls ${named(call)} despite ${key}`);
+      return undefined;
+    });
+    if (mode === 'move' || verify.writeUrl === undefined) return {};
+    const { pathname } = new URL(verify.writeUrl);
+    world.network.onSend.push(({ method, url, headers }, caller) => {
+      const isForOther = others.some(({ name }) => (headers['host'] ?? url.host).includes(name));
+      if (method === 'POST' && url.pathname === pathname && !isForOther)
+        fail(`${caller.name} sends a test write despite mode: ${mode}`);
+    });
+    return {};
+  },
+};

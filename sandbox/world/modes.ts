@@ -1,0 +1,29 @@
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { getMode, type Mode } from '../../core/base/mode.ts';
+
+/** Returns the application in a mode. The stack Stop keeps the records that it owns. */
+export function withMode({ traffic, ...app }: ApplicationConfig, mode: Mode): ApplicationConfig {
+  return {
+    ...app,
+    mode,
+    traffic: traffic.strategy === 'stop' ? { ...traffic, recordsInStack: traffic.recordsInStack ?? true } : traffic,
+  };
+}
+
+export function withoutDeletion(app: ApplicationConfig): ApplicationConfig {
+  const { database } = app;
+  if (database.kind === 'none') return app;
+  const kept = database.kind === 'rds-replica' ? { ...database, replaceStandby: false } : database;
+  return { ...app, database: { ...kept, mayDelete: false } };
+}
+
+/** Returns the names of the applications whose mode is below `move`. */
+export const listLowered = ({ applications }: Config): readonly string[] =>
+  Object.keys(applications).filter((name) => getMode(applications[name]) !== 'move');
+
+/** Returns the configuration that a rehearsal plays. A team rehearses to decide whether to raise the mode. */
+export function withoutModes(config: Config): Config {
+  if (listLowered(config).length === 0) return config;
+  const raised = Object.entries(config.applications).map(([name, { mode: _, ...app }]) => [name, app]);
+  return { ...config, applications: Object.fromEntries(raised) };
+}

@@ -1,0 +1,55 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { parseDocument } from 'yaml';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
+import { loadWithDirectTransport } from '../../cli/explore-pool.ts';
+import { rehearseCommand } from '../../cli/rehearse.ts';
+import { type LoadScenario, playRun } from '../../sandbox/explorer/play.ts';
+import { parseRun, type Run } from '../../sandbox/explorer/run.ts';
+import { withoutModes } from '../../sandbox/world/modes.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Rehearses the example with `mode: observe`. */
+async function rehearseObserved(...args: string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-mode-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = parseDocument(readFileSync(new URL('../../muster.yaml', import.meta.url), 'utf8'));
+  file.setIn(['applications', 'shop', 'mode'], 'observe');
+  file.setIn(['applications', 'shop', 'traffic', 'recordsInStack'], false);
+  writeFileSync(join(folder, 'muster.yaml'), String(file));
+  const [log, error] = (['log', 'error'] as const).map((name) => vi.spyOn(console, name).mockReturnValue());
+  const status = await rehearseCommand([...args, '--config', join(folder, 'muster.yaml')]);
+  return { status, out: log?.mock.calls.join('\n'), err: error?.mock.calls.join('\n') };
+}
+
+test.each([
+  [['--json'], /^\{.*"outcome": ?"succeeded"/s],
+  [['--tell', '{"seed":"1","acts":[{}]}'], /users meet us-west-2 ok/],
+])('rehearse %j moves an application with mode: observe, and says so', async (args, moved) => {
+  expect(await rehearseObserved(...args)).toEqual({
+    status: 0,
+    out: expect.stringMatching(moved),
+    err: 'shop has mode: observe. This plays what mode: move would do.',
+  });
+});
+
+async function listFailures(load: LoadScenario): Promise<readonly string[]> {
+  const target = { config: await loadConfigOrExample(), application: 'shop', isOwn: false };
+  // Readiness writes no spare key for this traffic, so a test write is the first thing that Muster could send.
+  const setup = { mode: 'observe', traffic: 'alias' };
+  const acts = [{ operation: 'drill', notice_min: 6, troubles: [{ what: 'home-rds-silent' }] }];
+  const { failures } = await playRun(target, parseRun({ seed: '1', setup, acts }) as Run, load);
+  return failures.map(({ detail }) => detail);
+}
+
+test('with mode: observe, a silent RDS brings no test write, and the explorer would notice one', async () => {
+  const loadDisobedient: LoadScenario = async (...args) => {
+    const { config } = await loadWithDirectTransport(...args);
+    return { config, artifacts: await loadArtifacts(withoutModes(config), 'direct') };
+  };
+  expect(await listFailures(loadWithDirectTransport)).toEqual([]);
+  expect(await listFailures(loadDisobedient)).toEqual(['shop: muster-watch sends a test write despite mode: observe']);
+});
