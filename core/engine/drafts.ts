@@ -41,7 +41,7 @@ export const fingerprintChoices = (choices: readonly PlanChoice[]): string =>
       plan.maxLoss_s,
       facts.assessment?.objections.map(({ code }) => code),
       facts.data?.map(({ loss }) => loss),
-      facts.warnings?.length,
+      (facts.warnings?.length ?? 0) - (facts.sampledWarningCount ?? 0),
       facts.home?.parts.map(({ verdict }) => verdict),
     ]),
   );

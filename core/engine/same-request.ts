@@ -1,5 +1,6 @@
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 import { getRunMode } from '../plan/live-drill.ts';
+import { needsGroupApproval } from './groups.ts';
 import type { Operation } from './operation.ts';
 import { withPendingPlan } from './rounds.ts';
 
@@ -22,3 +23,7 @@ export function isOvertakenBy(draft: Operation, other: Operation): boolean {
 /** Returns whether the state machine has yet to ask people. That takes a few seconds after the request. */
 export const isAboutToAsk = ({ abort, ended, plan, rounds }: Operation): boolean =>
   KIND_TRAITS[plan.kind].needsApproval && rounds.length === 0 && ended === undefined && abort === undefined;
+
+/** Returns the id that an approval names: that of the group, if one confirmation answers for all its members. */
+export const getApprovalTarget = (operation: Operation): string =>
+  (needsGroupApproval(operation) ? operation.request.group?.id : undefined) ?? operation.id;

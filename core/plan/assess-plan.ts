@@ -94,11 +94,13 @@ function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, 
   const targetNotices = unchecked === undefined ? [] : [unchecked.text];
   const homeAnswer = getApplicationAnswer(placement, plan.from);
   const homeChecks = homeAnswer.known ? homeAnswer.value.checks : undefined;
+  const sampledWarningCount = tradeOffs.length + Number(unchecked?.isSampled === true);
   return {
     plan,
     facts: {
       ...facts,
       assessment,
+      ...(sampledWarningCount > 0 && { sampledWarningCount }),
       ...(homeChecks && areChecksMixed(homeChecks) && { homeChecks }),
       earlier,
       ...(switchFailures.length > 0 && { isDowntimeOpen: true }),
@@ -144,14 +146,14 @@ function describeUncheckedTarget(
   { target, users }: Assessment,
   placement: Placement,
   shouldStay: boolean,
-): { readonly text: string; readonly isWarning: boolean } | undefined {
+): { readonly text: string; readonly isWarning: boolean; readonly isSampled?: boolean } | undefined {
   const answer = getApplicationAnswer(placement, to);
   if (target.known) return isTargetHealth(answer) ? { text: formatOnlyTargetHealth(to), isWarning: true } : undefined;
   const mayBeBroken = target.code === NO_TASK_CODE || target.code === MAY_NEED_WRITER_CODE;
-  return {
-    text: `The application in ${to} was not checked, because ${target.why}.`,
-    isWarning: isClosed(answer) || (mayBeBroken && !shouldStay && users.known && doHalfOfChecksPass(users.value)),
-  };
+  const text = `The application in ${to} was not checked, because ${target.why}.`;
+  if (isClosed(answer)) return { text, isWarning: true };
+  if (!mayBeBroken || shouldStay || !users.known || !doHalfOfChecksPass(users.value)) return { text, isWarning: false };
+  return { text, isWarning: true, isSampled: !doChecksPass(users.value) };
 }
 
 /** While most checks pass, a move of the writer first stops users who are served. Only people can guess how long a fault lasts. */

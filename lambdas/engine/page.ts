@@ -76,6 +76,13 @@ export function findDuePage(
   return { round: round.round, stage, stages: stageMinutes.length, why: armedPages?.why ?? why };
 }
 
+/** A request that can wait needs only one page that SNS has accepted, however often it is repeated. */
+function limitToOnePage(page: DuePage, { rounds }: Operation): DuePage | undefined {
+  if (listUnansweredRounds(rounds, rounds.at(-1)).some(({ sentPageStages }) => sentPageStages?.length))
+    return undefined;
+  return { ...page, stages: page.stage, why: `${page.why}. This failback can wait, so Muster pages only once` };
+}
+
 /** Muster pages for its own request at once. If it then holds, it pages again, and the usual stages begin. */
 function planArmedPages(operation: Operation, round: ApprovalRound, rule: ApprovalConfig) {
   const vetoEndsAt = getVetoWindowEnd(operation, round);
@@ -149,16 +156,17 @@ async function tryRecordPage(
  * Pages the approvers, once per stage. The event is written before sending, so a crash cannot cause a second page.
  * After a failure it is written afterwards, so a page that is still under way lets no one approve alone.
  */
-export async function pageIfDue(operation: Operation, deps: PagingDependencies): Promise<void> {
+export async function pageIfDue(operation: Operation, deps: PagingDependencies, canWait = false): Promise<void> {
   const topicArn = deps.config.paging?.topicArn;
   // The self-test has an alarm of its own, and perhaps another channel.
   if (topicArn === undefined || KIND_TRAITS[operation.plan.kind].isInternal) return;
-  const duePage = findDuePage(
+  const stagePage = findDuePage(
     operation,
     getApprovalRule(operation),
     deps.getNow_ms(),
     await findPostingProblem(operation, deps),
   );
+  const duePage = stagePage && canWait ? limitToOnePage(stagePage, operation) : stagePage;
   if (duePage === undefined) return;
   // The first member that waits for the answer pages for its whole group.
   const members = await loadMembersIfGroupRound(operation, deps);

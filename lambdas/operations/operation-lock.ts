@@ -1,8 +1,8 @@
 import { KIND_TRAITS, type OperationKind, parseOperationKind } from '../../core/base/kinds.ts';
 import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { isOvertakenBy } from '../../core/engine/same-request.ts';
+import { findApprovedRound, type Operation } from '../../core/engine/operation.ts';
+import { getApprovalTarget, isOvertakenBy } from '../../core/engine/same-request.ts';
 import { getRunModeRules } from '../../core/plan/live-drill.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { startExecution } from '../aws/executions.ts';
@@ -102,8 +102,20 @@ export async function ensureLockHolderExecution(deps: Dependencies, holder: Oper
   if (holder.request.requestedAt !== undefined) await startExecution(deps.environment, holder.id);
 }
 
+/** A request holds the lock too, but runs only after its approval. */
+function describeHolder(holder: Operation): Readonly<Record<'state' | 'verb' | 'advice', string>> {
+  return KIND_TRAITS[holder.plan.kind].needsApproval && findApprovedRound(holder) === undefined
+    ? {
+        state: 'requested',
+        verb: 'asked for',
+        advice: `To read its plan and approve: \`/dr approve ${getApprovalTarget(holder)}\`.`,
+      }
+    : { state: 'running', verb: 'started', advice: 'Follow it in the channel.' };
+}
+
 export const refuseAlreadyRunning = (deps: Pick<Dependencies, 'config'>, holder: Operation): Refusal =>
   refuse(getRunModeRules(holder.plan).busyRefusalCode, {
+    ...describeHolder(holder),
     region: holder.plan.to,
     operation: holder.id,
     application: holder.application,

@@ -20,8 +20,8 @@ describe('while a promote runs', () => {
   test('no failback starts: the requester reads which operation runs', async () => {
     const pending = await askedFor(stage, 'power maintenance in us-east-1');
     const told = await typed(stage, BO, '/dr failback shop');
-    expect(told.all).toMatch(ALREADY);
-    expect(told.all).toContain(pending.operation);
+    expect(told.all).toContain('is already requested for shop. Ana Souza asked for it');
+    expect(told.all).toContain(`/dr approve ${pending.operation}`);
     await approveBy(pending, BO);
     await stage.until(() => stage.world.operation(pending.operation)?.noReturn !== undefined);
     expect((await typed(stage, BO, '/dr failback shop')).all).toMatch(ALREADY);

@@ -105,13 +105,15 @@ function formatHeadline(members: Row, first: AlertMember): string {
   const region = getFailingRegion({ ...first, event: failures[0] ?? first.event });
   const subject = `${members.length} applications`;
   const formatTime = (word: string): string => (since === undefined ? '' : ` ${word} ${formatSlackTime(since)}`);
-  if (failures.every(isAboutRights)) return `*Muster was denied checks of ${subject} in ${region}*${formatTime('at')}.`;
+  if (failures.length > 0 && failures.every(isAboutRights))
+    return `*Muster was denied checks of ${subject} in ${region}*${formatTime('at')}.`;
   const isOutage = members.some(
     ({ event, worstChange }) => isOutageUpdate(event) || (worstChange && isOutageUpdate(worstChange)),
   );
   if (members.every((member) => isFailing(member) && formatState(member) === 'Down'))
     return `*${subject} are down in ${region}*${formatTime('since')}.`;
-  return `*${isOutage ? 'Outage' : 'Failed checks'} of ${subject} in ${region},* first seen${formatTime('at')}.`;
+  const title = `${isOutage ? 'Outage' : 'Failed checks'} of ${subject} in ${region}`;
+  return since === undefined ? `*${title}.*` : `*${title},* first seen${formatTime('at')}.`;
 }
 
 function formatState({ event }: AlertMember): string {

@@ -8,7 +8,7 @@ import { formatMethodClause, formatUtcTime, prefixIfDrill } from '../../engine/f
 import { needsGroupApproval } from '../../engine/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
-import { isAboutToAsk } from '../../engine/same-request.ts';
+import { getApprovalTarget, isAboutToAsk } from '../../engine/same-request.ts';
 import { isMove } from '../../plan/plan.ts';
 import { JOINING_MODAL } from '../inbound.ts';
 import { formatQuorumNote } from './confirm.ts';
@@ -21,10 +21,6 @@ export function isAwaitingApprovalOf(operation: Operation, personId: string, con
   const round = findOpenApproval(getPhase(operation, config, now))?.round;
   return round !== undefined && listPendingApprovers(operation, config, round).some(({ id }) => id === personId);
 }
-
-/** Returns the id that an approval names: that of the group, if one confirmation answers for all its members. */
-export const getApprovalTarget = (operation: Operation): string =>
-  (needsGroupApproval(operation) ? operation.request.group?.id : undefined) ?? operation.id;
 
 const formatRequester = ({ request }: Operation, personId: string, config: Config): string =>
   request.requester === personId ? 'You have' : `${formatPersonName(config, request.requester)} has`;

@@ -15,6 +15,8 @@ export interface LeftItem {
    */
   readonly sort: 'do' | 'later' | 'risk' | 'avoid' | 'goes-on';
   readonly text: string;
+  /** With `risk`: what people must check before they go. Only the end of the move asks for it. */
+  readonly lastCheck?: string;
 }
 
 /** An entry of the whole list, which Details and the terminal show. */
@@ -113,7 +115,11 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
       const isToldAbove = all.some((other) => other.kind === 'fence' && other.isLeftToPeople);
       const oldWriterNote =
         followUp.hasOldWriter && !isToldAbove ? ` The old database in ${region} still takes writes.` : '';
-      const risk = { sort: 'risk', text: `There is no standby.${oldWriterNote}` } as const;
+      const risk: LeftItem = {
+        sort: 'risk',
+        text: `There is no standby.${oldWriterNote}`,
+        ...(followUp.hasOldWriter && { lastCheck: 'keep your own jobs and scripts off the old database' }),
+      };
       const { reprotectCommand } = followUp;
       return reprotectCommand === undefined
         ? [risk]
@@ -126,9 +132,12 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
 
 export const NOTHING_NEEDED_TEXT = 'Nothing else is needed now.';
 
-/** Returns the sentence that lets people go. Undefined if an item needs them now, or if a command must follow. */
-export const formatDismissal = (items: readonly LeftItem[], hasNextCommand: boolean): string | undefined =>
-  hasNextCommand || items.some(({ sort }) => sort === 'do') ? undefined : NOTHING_NEEDED_TEXT;
+/** Returns the sentence that lets people go, or their last check. Undefined if an item needs them now, or if a command must follow. */
+export function formatDismissal(items: readonly LeftItem[], hasNextCommand: boolean): string | undefined {
+  if (hasNextCommand || items.some(({ sort }) => sort === 'do')) return undefined;
+  const [lastCheck] = items.flatMap((item) => item.lastCheck ?? []);
+  return lastCheck === undefined ? NOTHING_NEEDED_TEXT : `*Next:* ${lastCheck}.`;
+}
 
 /** Each part is mrkdwn, and undefined if it has no item. */
 interface LeftToDoLines {

@@ -4,8 +4,8 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import { capitalize, withFullStop } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
+import { canFailbackWait } from '../../steps/diagnosis/waiting-failback.ts';
 import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
-import { canFailbackWait } from './postponed-failback.ts';
 
 /** Which of a failback's approvals is asked for. */
 export interface ApprovalStage {

@@ -3,11 +3,10 @@ import type { ModalView } from '../../../core/engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../../core/engine/format/link.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { isAboutToAsk } from '../../../core/engine/same-request.ts';
+import { getApprovalTarget, isAboutToAsk } from '../../../core/engine/same-request.ts';
 import {
   formatJoinNote,
   formatRequestState,
-  getApprovalTarget,
   isAwaitingApprovalOf,
   renderJoiningModal,
   renderRequestStateModal,

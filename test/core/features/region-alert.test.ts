@@ -136,3 +136,8 @@ test('the explorer reads the claim of the row that names an application', () => 
   const read = (name: string) => readRowClaims(JSON.parse(JSON.stringify(blocks)), name)?.users?.canWrite;
   expect(['shop', 'shop-2', 'pay', 'users'].map(read)).toEqual(['none', 'all', 'none', undefined]);
 });
+
+test('a list whose failures are no longer in the history blames no rights', () => {
+  const members = ['shop', 'blog'].map((name) => toMember(name, { service: 'served' }));
+  expect(renderAlert(CONFIG, members).text).toMatch(/^Failed checks of 2 applications in us-east-1\. /);
+});

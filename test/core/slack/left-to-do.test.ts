@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FollowUp } from '../../../core/operations/follow-ups.ts';
-import { formatLeftToDo, sortFollowUps } from '../../../core/slack/messages/left-to-do.ts';
+import { formatDismissal, formatLeftToDo, sortFollowUps } from '../../../core/slack/messages/left-to-do.ts';
 
 const left = { operation: 'promote-shop-1', region: 'us-east-1' };
 const format = (followUps: readonly FollowUp[], isAway = true) => formatLeftToDo(sortFollowUps(followUps), isAway);
@@ -58,4 +58,11 @@ test('at home, nothing waits for a failback, and lost rows are the promote’s',
 test('a team that stays beside a stale home reads how to get a standby', () => {
   const { later } = format([{ ...left, kind: 'standby', reprotectCommand: '/dr reprotect shop' }]);
   expect(later).toBe('*When you have time:* to stay, get a standby in us-east-1: `/dr reprotect shop`.');
+});
+
+test.each([
+  [true, '*Next:* keep your own jobs and scripts off the old database.'],
+  [false, 'Nothing else is needed now.'],
+])('an old database that takes writes (%s) decides the last sentence of a move', (hasOldWriter, sentence) => {
+  expect(formatDismissal(sortFollowUps([{ ...left, kind: 'standby', hasOldWriter }]), false)).toBe(sentence);
 });

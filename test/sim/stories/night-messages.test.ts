@@ -26,6 +26,10 @@ test.each([
       expect(shown).toContain('The database in us-east-2 stays in sync');
       expect(shown).toContain('Type `/dr failback shop` when it suits you.');
       expect(shown).not.toContain('Do this now');
+      if (outcome === 'expired')
+        expect(story.pages.filter((page) => page.includes('needs your approval by'))).toEqual([
+          expect.stringContaining('This failback can wait'),
+        ]);
       expect(await story.look('status shop')).toMatch(/replica .* behind.*There is no hurry/s);
       expect((await story.run('failback shop'))?.ended?.outcome).toBe('succeeded');
       const actions = story.world.calls.filter(({ at_ms }) => at_ms > prepared_ms).map(({ action }) => action);
@@ -40,6 +44,8 @@ test('in a partial outage, the dialog and the request count the checks of both r
     await story.begin('home-fails-60-percent');
     await story.wait(3);
     const counts = /Why:\* \d of 10 checks pass in us-east-2, and 10 of 10 in us-west-2\./;
+    // The second check of each dialog draws another count.
+    for (let nth = 0; nth < 3; nth += 1) expect(await story.look('promote shop')).not.toContain('plan has changed');
     const dialog = await story.ask('promote shop');
     expect(dialog).toMatch(counts);
     expect(dialog).toContain('RDS (working now)');
