@@ -33,9 +33,9 @@ test('a second approver joins a take-out and a put-back', async () => {
   expect(broken).toEqual([]);
 });
 
-test('a second approver joins a promote, an unfence and a reprotect', async () => {
+test.each(['unfence', 'reprotect'])('a second approver joins a promote, and the %s after it', async (kind) => {
   const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
-    for (const command of ['promote', 'unfence', 'reprotect']) await expectJoin(story, `${command} shop`);
+    for (const command of ['promote', kind]) await expectJoin(story, `${command} shop`);
   });
   expect(broken).toEqual([]);
 });
