@@ -19,7 +19,7 @@ test('a message’s text drops markup and context, and keeps names and commands 
 
 test('the text of DONE is as short as its blocks, and the terminal has the whole list', () => {
   expect(renderRootMessage(streams.operation(), config, streams.now).text).toBe(
-    'DONE: REAL promote of shop to us-west-2. <@U0ANA> <@U0BO> shop serves users from us-west-2. Downtime: at least 6 min 12 s. Writes lost: unknown, not measured. Until the failback: there is no standby. Do not use us-east-1, and do not apply your infrastructure code. Nothing else is needed now. Muster keeps trying to stop the tasks in us-east-1 and save lost rows.',
+    'DONE: REAL promote of shop to us-west-2. <@U0ANA> <@U0BO> shop serves users from us-west-2. Downtime: at least 6 min 12 s. Writes lost: unknown, not measured. Until the failback: there is no standby. Do not use us-east-1, and do not apply your infrastructure code. Nothing else is needed now. Muster keeps trying to stop the services in us-east-1 and save lost rows.',
   );
   expect(formatPlainSummary(streams.operation(), config, streams.now)).toMatch(
     /1\. Do not use us-east-1 yet\..*muster-rescue-\*.*\d\. There is no standby now\. .*\/dr failback shop/,
