@@ -85,7 +85,7 @@ const COVERED_NAMES: Property<Listener> = {
 const EXPIRY_WARNING_MS = 30 * 24 * 3600_000;
 
 function checkValidity({ app, now }: CheckContext, { arn, Status, NotAfter }: Certificate): CheckOutcome {
-  const fix = `aws acm describe-certificate --region ${app.standby} --certificate-arn ${arn}`;
+  const fix = `renew or replace it. ACM tells what it lacks: aws acm describe-certificate --region ${app.standby} --certificate-arn ${arn}`;
   const remaining_ms = (NotAfter?.getTime() ?? Number.POSITIVE_INFINITY) - Date.parse(now);
   const expiryDay = NotAfter?.toISOString().slice(0, 10);
   if (Status !== 'ISSUED' || remaining_ms < 0) {
