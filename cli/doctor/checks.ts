@@ -8,7 +8,7 @@ import {
   listNotChecked,
   type ReadAws,
   type ReadinessCheck,
-  runCheckSafely,
+  runCheck,
 } from '../../core/checks/check.ts';
 import { formatCommonCause } from '../../core/checks/unanswered.ts';
 import { explainStandingHold } from '../../core/features/armed/decide.ts';
@@ -44,7 +44,7 @@ export async function runReadinessChecks(
   const results = await Promise.all(
     checks
       .filter(({ id }) => leaveOut.every(({ check }) => check !== id))
-      .map(async (check) => ({ check, outcomes: await runCheckSafely(() => check.run(context)) })),
+      .map(async (check) => ({ check, outcomes: await runCheck(check, context) })),
   );
   const problems = results.flatMap(({ check: { id }, outcomes }) =>
     outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : { ...outcome, checks: id === null ? [] : [id] })),
@@ -105,7 +105,7 @@ export const runSingleCheck = async (
 ): Promise<readonly DoctorFinding[]> =>
   context.app.readiness?.leaveOut.some((entry) => entry.check === check.id)
     ? []
-    : (await runCheckSafely(() => check.run(context))).flatMap((outcome) => toFinding(area, check, outcome));
+    : (await runCheck(check, context)).flatMap((outcome) => toFinding(area, check, outcome));
 
 function describeArming(
   area: string,

@@ -1,7 +1,7 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { VERDICTS } from '../../core/base/verdicts.ts';
 import { EMPTY_READINESS } from '../../core/engine/readiness.ts';
-import { ANSWER_TEXTS } from '../../core/engine/verdict/format.ts';
+import { formatAnswer } from '../../core/engine/verdict/format.ts';
 import { judgeReadiness } from '../../core/engine/verdict/verdict.ts';
 import { listReadinessChecks } from '../../core/features/readiness/checks.ts';
 import { toObserved, tryCall } from '../../lambdas/base/errors.ts';
@@ -45,7 +45,7 @@ export async function judgeApplications(
           area: `application ${name}`,
           status: VERDICTS[verdict].doctor,
           what,
-          means: `by Muster’s own records, ${name} is ${ANSWER_TEXTS[answer]}`,
+          means: `by Muster’s own records, ${formatAnswer(name, answer, config.applications[name])}`,
           todo: fix,
         })),
     ),

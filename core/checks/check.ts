@@ -3,6 +3,7 @@ import type { ApplicationLoad } from '../aws/load.ts';
 import type { ApplicationConfig, Config } from '../base/config/schema.ts';
 import type { Controller } from '../base/controllers.ts';
 import type { LastWriter } from '../base/last-writer.ts';
+import { withManualAdvice } from '../base/manual-advice.ts';
 import type { ReadinessCheckId } from '../base/readiness-ids.ts';
 import type { Side } from '../base/side.ts';
 import type { ReadinessVerdict } from '../base/verdicts.ts';
@@ -199,6 +200,10 @@ export async function runCheckSafely(
     return [{ verdict: why === 'absent' || why === 'elsewhere' ? 'fail' : 'unknown', id: `${why} ${id}`, what, fix }];
   }
 }
+
+/** Runs a check, and returns only fixes that the application's mode allows. Never rejects. */
+export const runCheck = async (check: ReadinessCheck, context: CheckContext): Promise<readonly CheckOutcome[]> =>
+  withManualAdvice(await runCheckSafely(() => check.run(context)), context.appName, context.app);
 
 export const isPermissionDenied = (outcome: CheckOutcome): boolean =>
   outcome.verdict === 'unknown' && outcome.id.startsWith('denied ');

@@ -1,5 +1,6 @@
 import type { Config, KeyProblem } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
+import { mayMove } from '../base/mode.ts';
 import { findNearestWord } from '../base/nearest.ts';
 import { formatCount } from '../base/units.ts';
 
@@ -62,3 +63,7 @@ export function checkGroups({ groups = {}, applications }: Config): KeyProblem[]
     return appNames.includes(group) ? [{ path: ['groups', group], value: waves, fix }, ...problems] : problems;
   });
 }
+
+/** Returns how many applications of a group Muster may move. */
+export const countMovableMembers = ({ applications, groups }: Config, group: string): number =>
+  (groups?.[group] ?? []).flat().filter((name) => mayMove(applications[name])).length;

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { mayMove } from '../base/mode.ts';
 import { normalizeTypedName } from '../base/name-matching.ts';
 import { isNotFound } from '../base/observed.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
@@ -38,13 +39,16 @@ export function findDispute(app: ApplicationConfig, facts: DisputeFacts): Refusa
   const newest = findNewestData(app, facts);
   if (newest.holder !== 'disputed') return undefined;
   const { application } = facts;
+  const commands = SIDES.filter((side) => !isNotFound(getDatabasesBySide(facts)[side]))
+    .map((side) => formatKeepCommand(application, side, getDatabaseName(app, side)))
+    .join(' or ');
   return refuse('data-disputed', {
     application,
     why: newest.why,
     known: SIDES.map((side) => describeDatabase(app, facts, side)).join(' '),
-    commands: SIDES.filter((side) => !isNotFound(getDatabasesBySide(facts)[side]))
-      .map((side) => formatKeepCommand(application, side, getDatabaseName(app, side)))
-      .join(' or '),
+    choice: mayMove(app)
+      ? `Two approvers can then choose one: ${commands}`
+      : `Then lead users to one by hand: \`npx muster runbook ${application}\``,
   });
 }
 

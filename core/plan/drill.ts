@@ -3,6 +3,7 @@ import { findWriter } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { servesBoth } from '../base/config/serves.ts';
 import { getRouterName } from '../base/config/traffic-zone.ts';
+import { mayMove } from '../base/mode.ts';
 import { known, unknown } from '../base/observed.ts';
 import { refuse } from '../base/refusals.ts';
 import { err, ok } from '../base/result.ts';
@@ -58,7 +59,9 @@ export function planDrill(
       expectedDowntime_s: [0, 0],
       notices: [
         'Muster removes everything that the drill creates. Its message says when that is done.',
-        `A promote does not wait for it: \`/dr promote ${appName}\` ends the drill and begins at once.`,
+        mayMove(app)
+          ? `A promote does not wait for it: \`/dr promote ${appName}\` ends the drill and begins at once.`
+          : `Before you move it by hand, end the drill: \`/dr abort ${appName}\`.`,
       ],
     },
   });

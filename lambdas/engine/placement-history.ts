@@ -1,4 +1,5 @@
-import type { Config } from '../../core/base/config/schema.ts';
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { mayMove } from '../../core/base/mode.ts';
 import { isWithinMetricWindow } from '../../core/data/store.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import {
@@ -12,6 +13,7 @@ import {
   type RecordedPlacement,
   shouldRecordPlacement,
 } from '../../core/engine/placement-history.ts';
+import { findRegionChosenByHand } from '../../core/plan/moved-by-hand.ts';
 import type { Placement } from '../../core/plan/placement.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { readEnvironment } from '../base/environment.ts';
@@ -35,6 +37,14 @@ export async function readCurrentPlacement(
   const [newest] = await readPlacements(ledger, application, 1);
   return newest !== undefined && isPlacementCurrent(newest, new Date().toISOString()) ? newest : undefined;
 }
+
+/** Returns `findRegionChosenByHand` of the watch's newest record. Reads nothing if Muster may move the application. */
+export const readRegionChosenByHand = async (
+  ledger: Ledger,
+  application: string,
+  app: ApplicationConfig,
+): Promise<string | undefined> =>
+  mayMove(app) ? undefined : findRegionChosenByHand(app, (await readCurrentPlacement(ledger, application))?.placement);
 
 /** Returns what the watch knows of the start of an outage, for a plan. A plan does without it if the ledger fails. */
 export async function readOutageStartTimes(

@@ -1,5 +1,6 @@
 import type { EventBridgeEvent } from 'aws-lambda';
 import { parseOperationKind } from '../../core/base/kinds.ts';
+import { mayMove } from '../../core/base/mode.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
@@ -36,7 +37,7 @@ export async function handler(
   const why = [error, cause].filter((part) => part !== null && part !== '').join(': ');
   await endOperationAsFailed(deps, operationId, formatDeadExecution(operation, status, why));
   const app = config.applications[operation.application];
-  if (app === undefined) return;
+  if (app === undefined || !mayMove(app)) return;
   const history = {
     name: operation.application,
     app,

@@ -132,7 +132,7 @@ import { STORE_SCENARIOS, STORE_WAYS_HOME } from './scenarios/stores.ts';
 import { SWITCH_SCENARIOS } from './scenarios/switches.ts';
 import { TEAM_SCENARIOS } from './scenarios/teams.ts';
 import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead, standbyFails } from './scenarios/verdict.ts';
-import { noticedByTheWatch } from './scenarios/watched.ts';
+import { noticedByTheWatch, observeRegionLost } from './scenarios/watched.ts';
 import { withoutSlack, withoutSlackHome } from './scenarios/without-slack.ts';
 import { workers, workersHome, workersPlanned } from './scenarios/workers.ts';
 
@@ -161,6 +161,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   // The default runs with the watch, as a deployment does.
   { ...homeRegionLost, isWatched: true },
   noticedByTheWatch,
+  observeRegionLost,
   declined,
   fiftyClicks,
   homeControlPlaneLost,

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parseDocument } from 'yaml';
 import { type CliWorld, openCliWorld } from './world.ts';
 
 let cli: CliWorld;
@@ -10,6 +11,10 @@ beforeAll(async () => {
   // The zone has no pair for this name yet.
   const more = cli.yaml.replace('record: shop.example.com', 'record: shop.example.com\n      names: [www.example.com]');
   await writeFile(join(cli.folder, 'more.yaml'), more);
+  const file = parseDocument(cli.yaml);
+  file.setIn(['applications', 'shop', 'mode'], 'observe');
+  file.setIn(['applications', 'shop', 'traffic', 'recordsInStack'], false);
+  await writeFile(join(cli.folder, 'observe.yaml'), String(file));
 }, 300_000);
 afterAll(() => cli.close());
 
@@ -17,6 +22,7 @@ test.each([
   [[], 'name one application'],
   [['shp'], "did you mean 'shop'?"],
   [['blog'], 'has the strategy record'],
+  [['shop', '--yes', '--config', 'observe.yaml'], 'has mode: observe'],
 ])('%j is wrong usage', async (args, says) => {
   expect(await cli.muster(['adopt-record', ...args])).toMatchObject({ status: 2, err: expect.stringContaining(says) });
 });

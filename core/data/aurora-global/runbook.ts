@@ -1,5 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
+import { formatCanWait } from '../../base/manual-advice.ts';
+import type { HasMode } from '../../base/mode.ts';
 import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import { NEWEST_DATA_CAUTION, SUCCESSOR_TAG } from '../newest-data.ts';
@@ -74,14 +76,14 @@ const formatArnLookupBash = (region: string, cluster: string): string =>
 function formatRebuildSection(
   application: string,
   database: AuroraConfig,
-  { home, standby }: AppRegions,
+  app: AppRegions & HasMode,
 ): readonly string[] {
+  const { home, standby } = app;
   const [globalCluster, homeCluster] = [database.globalCluster, database.home].map(shellQuote);
   const snapshotName = shellQuote(`${application}-home-diverged`);
   return [
     "## Home's database is stale or gone",
-    `After a detach ${home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
-\`/dr failback ${application}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${standby}: **never delete that.**`,
+    `After a detach ${home} keeps its own database, which is out of date. ${formatCanWait(application, app)} By hand, two people: one reads the names aloud, one types. Users write to the database in ${standby}: **never delete that.**`,
     NEWEST_DATA_CAUTION,
     [
       '```sh',

@@ -1,3 +1,5 @@
+import { formatCanWait } from '../../base/manual-advice.ts';
+import { type HasMode, mayMove } from '../../base/mode.ts';
 import { bash, formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import { getOtherSide, SIDES, type Side } from '../../base/side.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
@@ -7,8 +9,11 @@ import { FORCED_HOME_TAG } from './instance.ts';
 
 const FAILBACK_SECTION_TITLE = 'The way home';
 
-export function createReplicaRunbook(database: ReplicaConfig, { home, standby }: AppRegions): DatabaseRunbook {
-  const app = { database, home, standby };
+export function createReplicaRunbook(
+  database: ReplicaConfig,
+  { home, standby, mode = 'move' }: AppRegions & HasMode,
+): DatabaseRunbook {
+  const app = { database, home, standby, mode };
   return {
     listShellAssignments: (from, to) => [
       formatShellAssignments({
@@ -76,7 +81,7 @@ const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
 ];
 
 /** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
-function formatFailbackSection(application: string, app: ReplicaApp): readonly string[] {
+function formatFailbackSection(application: string, app: ReplicaApp & HasMode): readonly string[] {
   const [homeArgs, snapshotArg] = [formatInstanceArgs(app, 'home'), '--db-snapshot-identifier "$SNAPSHOT"'];
   const formatArnLookupBash = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;
   const commands = [
@@ -103,11 +108,10 @@ function formatFailbackSection(application: string, app: ReplicaApp): readonly s
   ];
   return [
     `## ${FAILBACK_SECTION_TITLE}`,
-    `After a promotion ${app.home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
-\`/dr failback ${application}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
+    `After a promotion ${app.home} keeps its own database, which is out of date. ${formatCanWait(application, app)} By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
     NEWEST_DATA_CAUTION,
     ['```sh', ...commands, '```'].join('\n'),
-    `Afterwards users write to the database in ${app.home}, and there is no standby. \`/dr reprotect ${application}\` rebuilds it. By hand, do 1 and 2 with the regions and the instances exchanged.`,
+    `Afterwards users write to the database in ${app.home}, and there is no standby. ${mayMove(app) ? `\`/dr reprotect ${application}\` rebuilds it. By hand` : 'To rebuild it'}, do 1 and 2 with the regions and the instances exchanged.`,
   ];
 }
 
@@ -176,7 +180,7 @@ prepare_move() {
   case $ENGINE in postgres | mysql | mariadb) ;; *) die "$TO_CLUSTER runs $ENGINE. This script knows PostgreSQL, MySQL and MariaDB." ;; esac
   case $(echo "$SOURCE" | cut -d: -f4,7) in
     None)
-      [ "$SUCCESSOR" = None ] || die "$TO_CLUSTER is STALE since the failback: there is no standby. Rebuild it: /dr reprotect $APP"
+      [ "$SUCCESSOR" = None ] || die "$TO_CLUSTER is STALE since the failback: there is no standby. Rebuild it: $\{MANUAL_ADVICE:-/dr reprotect $APP}"
       [ "$ACTION" = detach ] || is_dns_switched ||
         die "$TO_CLUSTER is no replica: it may be an old copy. If you promoted it just now in order to leave $FROM: bash $SCRIPT detach"
       return 0
@@ -240,6 +244,6 @@ mark_source_stale() {
       --tags "Key=$SUCCESSOR_TAG,Value=$writer" || die "$FROM_CLUSTER is NOT TAGGED as stale. Run this again when $FROM answers."
   fi
   aws rds remove-tags-from-resource --region "$TO" --resource-name "$writer" --tag-keys "$FORCED_TAG" || true
-  log "$FROM_CLUSTER is tagged as stale. Now type: /dr failback $APP, and then: /dr reprotect $APP"
+  log "$FROM_CLUSTER is tagged as stale. Now $\{MANUAL_ADVICE:-type: /dr failback $APP, and then: /dr reprotect $APP}"
 }
 `;

@@ -1,3 +1,4 @@
+import { type HasMode, mayMove } from '../../base/mode.ts';
 import { formatClosed } from '../../plan/closed.ts';
 import { escapeEntities, quoteText } from '../format/block-kit.ts';
 import { capitalize } from '../format/text.ts';
@@ -11,14 +12,29 @@ export const ANSWER_TEXTS: Readonly<Record<Verdict['answer'], string>> = {
   unknown: 'not known to be ready',
 };
 
+/** For an application that Muster may not move, the answer is about its standby. */
+export const STANDBY_ANSWER_TEXTS: Readonly<Record<Verdict['answer'], string>> = {
+  ready: 'its standby is ready',
+  'not-ready': 'its standby is NOT ready',
+  unknown: 'its standby is not known to be ready',
+};
+
+export const formatAnswer = (application: string, answer: Verdict['answer'], app: HasMode | undefined): string =>
+  mayMove(app) ? `${application} is ${ANSWER_TEXTS[answer]}` : `${application}: ${STANDBY_ANSWER_TEXTS[answer]}`;
+
 /** Returns the answer in mrkdwn, with its worst reason and the next action. */
-export function formatVerdict(application: string, standby: string, { answer, reasons }: Verdict): string {
+export function formatVerdict(
+  application: string,
+  standby: string,
+  { answer, reasons }: Verdict,
+  app: HasMode | undefined,
+): string {
   const [worst, ...others] = reasons;
-  if (worst === undefined) return `${application} is ${ANSWER_TEXTS[answer]} to ${standby}.`;
+  if (worst === undefined) return `${formatAnswer(application, answer, app)} ${mayMove(app) ? 'to' : 'in'} ${standby}.`;
   const countNote = others.length === 0 ? '' : ` (and ${others.length} more)`;
   // Muster's own refusals may contain a command.
   const what = worst.source === 'assessment' ? escapeEntities(worst.what) : quoteText(worst.what, 400);
-  const text = `*${application} is ${ANSWER_TEXTS[answer]}:* ${what}${countNote}.`;
+  const text = `*${formatAnswer(application, answer, app)}:* ${what}${countNote}.`;
   // A status has its own line for the plan's advice, and the fix of a check may be a long command.
   if (worst.source === 'assessment') return text;
   return `${text} ${worst.source === 'readiness' ? `Run \`/dr readiness ${application}\`` : quoteText(capitalize(worst.fix), 300)}.`;

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { DrillStepCheckData } from '../../base/check-results.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { mayDrill } from '../../base/mode.ts';
 import { isDenied, isNotFound } from '../../base/observed.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { assessMove } from '../../plan/assess-move.ts';
@@ -81,7 +82,7 @@ export function judgeHealthPage(
         toReason(
           'unknown',
           `${service.name} has no ${getComputeRules(service).countNoun} in ${standby}, and should have ${service.idle.desired}`,
-          'start it, or run a drill to see whether it starts',
+          mayDrill(app) ? 'start it, or run a drill to see whether it starts' : 'start it',
         ),
       );
   if (!answer.known && answer.code === NO_RESOLVER_CODE)

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { mayMove } from '../../base/mode.ts';
 import type { Observed } from '../../base/observed.ts';
 import { formatCommonCause } from '../../checks/unanswered.ts';
 import type { EarlierEvidence } from '../../plan/assessment.ts';
@@ -87,6 +88,7 @@ export function judgeReadiness(app: ApplicationConfig, evidence: VerdictEvidence
     ...judgeSelfTest(recorded?.selfTest, now),
     ...[
       ...(app.services.length === 0 ? ['its compute, because muster.yaml names no service'] : []),
+      ...(mayMove(app) ? [] : [`the rights for a move, which mode: ${app.mode} withholds`]),
       ...NEVER_CHECKED,
     ].map((notChecked) => ({ notChecked })),
   ]);

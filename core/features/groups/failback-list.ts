@@ -1,3 +1,4 @@
+import { formatModeLine, type Mode, mayMove } from '../../base/mode.ts';
 import { formatCount } from '../../base/units.ts';
 import * as kit from '../../engine/format/block-kit.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
@@ -10,6 +11,8 @@ interface FailbackEntry {
   readonly wave: number;
   readonly state: 'away' | 'home' | 'busy' | 'unknown';
   readonly says: string;
+  /** Left out unless muster.yaml sets it. */
+  readonly mode?: Mode;
 }
 
 /**
@@ -20,7 +23,11 @@ export function listFailbackEntries(
   members: readonly { readonly application: string; readonly wave: number }[],
   overviews: readonly (ApplicationOverview | UnreadOverview)[],
 ): readonly FailbackEntry[] {
-  const entries = members.map(({ application, wave }, index) => ({ application, wave, ...describe(overviews[index]) }));
+  const entries = members.map(({ application, wave }, index) => {
+    const overview = overviews[index];
+    const mode = overview !== undefined && 'app' in overview ? overview.app.mode : undefined;
+    return { application, wave, ...(mode && { mode }), ...describe(overview) };
+  });
   return entries.map((entry) => {
     const awaitedNames = entries.flatMap(({ application, state, wave }) =>
       wave < entry.wave && state !== 'home' ? [application] : [],
@@ -55,8 +62,10 @@ function formatHeading(group: string, entries: readonly FailbackEntry[]): string
     : `*Move ${awayCount} of ${formatCount(entries.length, 'application')} of the group ${group} home, in this order.* Nothing has started. Each has its own plan and approvals.`;
 }
 
-const formatEntry = ({ application, says, wave }: FailbackEntry): string => `Wave ${wave}: *${application}* ${says}`;
-const canOpen = ({ state }: FailbackEntry): boolean => state === 'away' || state === 'unknown';
+const formatEntry = (entry: FailbackEntry): string =>
+  `Wave ${entry.wave}: *${entry.application}* ${entry.says}${mayBeAway(entry) && !mayMove(entry) ? ` ${formatModeLine(entry.application, entry)}` : ''}`;
+const mayBeAway = ({ state }: FailbackEntry): boolean => state === 'away' || state === 'unknown';
+const canOpen = (entry: FailbackEntry): boolean => mayBeAway(entry) && mayMove(entry);
 
 /** Returns the list with a command in place of each button. */
 export const formatFailbackList = (group: string, entries: readonly FailbackEntry[]): string =>

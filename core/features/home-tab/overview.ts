@@ -9,6 +9,7 @@ import { isPlacementCurrent, type RecordedPlacement } from '../../engine/placeme
 import type { Verdict } from '../../engine/verdict/reasons.ts';
 import { isReadinessOutdated, judgeReadiness } from '../../engine/verdict/verdict.ts';
 import { type FollowUp, listFollowUps, withoutRebuildAdvice } from '../../operations/follow-ups.ts';
+import { findRegionChosenByHand } from '../../plan/moved-by-hand.ts';
 import { canWriteIfRoutedTo, hasRegionAnswered, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { isMove } from '../../plan/plan.ts';
 import { summarizeUsers, type UsersObserved } from '../../plan/users.ts';
@@ -40,6 +41,8 @@ export interface ApplicationOverview {
   readonly rotation: 'home-fails' | 'standby-fails' | 'out' | 'out-and-well' | undefined;
   /** Null unless a move has left it in the standby. */
   readonly awaySince: string | null;
+  /** People have moved it to the standby, and no operation records that. */
+  readonly isAwayByHand: boolean;
   /** The last hourly check could not tell which database has the newest data, and no move has ended since. */
   readonly isDataDisputed: boolean;
   readonly runningOperation: Operation | undefined;
@@ -67,7 +70,12 @@ export function buildOverview(
   const { watched: recorded } = records;
   const current = recorded !== undefined && isPlacementCurrent(recorded, now) ? recorded : undefined;
   const holder = findIntentHolder(operations.filter(({ ended }) => ended !== undefined));
-  const isAway = holder !== undefined && getIntent(holder).users === app.standby && !isBackHomeWithoutFailback(holder);
+  const chosenRegion = findRegionChosenByHand(app, current?.placement);
+  const isAway =
+    chosenRegion !== app.home &&
+    holder !== undefined &&
+    getIntent(holder).users === app.standby &&
+    !isBackHomeWithoutFailback(holder);
   const isDataDisputed =
     records.readiness.findings.some(({ id }) => id === DISPUTE_FINDING_ID) &&
     !isReadinessOutdated(records.readinessCheckedAt, holder ? [holder] : []);
@@ -76,6 +84,7 @@ export function buildOverview(
     application,
     app,
     isDataDisputed,
+    isAwayByHand: chosenRegion === app.standby && !isAway,
     users: findNewestUsers(current, operations),
     outageSince: current?.outage?.since ?? null,
     home: getHomeState(current, app.home),

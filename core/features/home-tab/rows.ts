@@ -1,6 +1,8 @@
 import { formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
+import { withManualAdvice } from '../../base/manual-advice.ts';
+import { formatModeLine, mayDrill, mayRun } from '../../base/mode.ts';
 import { type Button, escapeEntities, quoteText } from '../../engine/format/block-kit.ts';
 import { capitalize, getOperationKindTitle } from '../../engine/format/text.ts';
 import { formatUncheckedStandby, formatVerdict } from '../../engine/verdict/format.ts';
@@ -62,16 +64,17 @@ const toUnreadRow = ({ application, why }: UnreadOverview): HomeRow => ({
 });
 
 function toRow(overview: ApplicationOverview, config: Config, now: string): HomeRow {
-  const { application, awaySince, followUps } = overview;
+  const { app, application, awaySince, followUps } = overview;
   const urgency = getUrgency(overview, config, now);
-  const nextKind = findNextKind(overview, urgency);
+  const helpfulKind = findNextKind(overview, urgency);
+  const nextKind = helpfulKind !== undefined && mayRun(app, helpfulKind) ? helpfulKind : undefined;
   const { doNow, avoid } = formatLeftToDo(sortFollowUps(followUps), awaySince !== null);
   const lines = [
     `${URGENCIES.indexOf(urgency) <= URGENCIES.indexOf('home-lost') ? ':warning: ' : ''}${formatUsers(overview, now)}`,
     formatMove(overview, config, now),
-    doNow,
-    avoid,
-    formatDrills(overview),
+    ...withManualAdvice([doNow, avoid], application, app),
+    formatModeLine(application, app),
+    mayDrill(app) && !overview.isAwayByHand ? formatDrills(overview) : undefined,
   ];
   return {
     application,
@@ -93,7 +96,7 @@ function getUrgency(overview: ApplicationOverview, config: Config, now: string):
   if (runningOperation !== undefined)
     return isAwaitingDecision(getPhase(runningOperation, config, now)) ? 'waiting' : 'moving';
   if (overview.isDataDisputed) return 'disputed';
-  if (awaySince !== null) return 'away';
+  if (awaySince !== null || overview.isAwayByHand) return 'away';
   if (home === 'lost') return 'home-lost';
   if (rotation === 'home-fails' || rotation === 'standby-fails') return 'region-fails';
   if (overview.verdict.answer !== 'ready') return 'not-ready';
@@ -141,9 +144,11 @@ function formatMove(overview: ApplicationOverview, config: Config, now: string):
   return [
     ...(awaySince === null || isServedAway ? [] : [`It was moved to ${app.standby}, its standby.`]),
     ...(home === 'lost' ? [`${app.home} does not answer.`] : []),
-    ...listRotationSentences(overview),
+    ...withManualAdvice(listRotationSentences(overview), overview.application, app),
     ...(awaySince !== null && home === 'answers' ? [`${app.home} answers, so you can plan the failback.`] : []),
-    ...(awaySince === null ? [formatReadiness(overview, now), ...(app.armed ? ['It is armed.'] : [])] : []),
+    ...(awaySince === null && !overview.isAwayByHand
+      ? [formatReadiness(overview, now), ...(app.armed ? ['It is armed.'] : [])]
+      : []),
     ...(lock === undefined
       ? []
       : [`:lock: Locked by ${formatPersonName(config, lock.by)}: ${quoteText(lock.reason, 100).replace(/\.$/, '')}.`]),
@@ -165,7 +170,7 @@ function formatReadiness({ app, application, readiness, verdict }: ApplicationOv
       ? 'The hourly checks have yet to run.'
       : `The hourly checks ran ${formatPastTime(lookedAt, now)}${worst?.verdict === 'warn' ? ', with a warning' : ''}.`;
   return [
-    formatVerdict(application, app.standby, verdict),
+    formatVerdict(application, app.standby, verdict, app),
     checksText,
     ...formatUncheckedStandby(verdict, app.standby),
   ].join(' ');

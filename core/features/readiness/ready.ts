@@ -6,7 +6,7 @@ import {
   hasPassed,
   isArmingFinding,
   listNotChecked,
-  runCheckSafely,
+  runCheck,
 } from '../../checks/check.ts';
 import type { Readiness, ReadinessFinding } from '../../engine/readiness.ts';
 import { getReadinessCheck } from './checks.ts';
@@ -18,9 +18,7 @@ export async function runReadinessChecks(context: CheckContext): Promise<CheckRu
   const { leaveOut = [] } = context.app.readiness ?? {};
   const ids = READINESS_CHECK_IDS.filter((id) => leaveOut.every(({ check }) => check !== id));
   return new Map(
-    await Promise.all(
-      ids.map(async (id) => [id, await runCheckSafely(() => getReadinessCheck(id).run(context))] as const),
-    ),
+    await Promise.all(ids.map(async (id) => [id, await runCheck(getReadinessCheck(id), context)] as const)),
   );
 }
 

@@ -7,10 +7,11 @@ import type { HistoryData, PastOperation } from './history.ts';
  * Returns the text of `/dr history`: a line for each operation, newest first, then the trend of the recovery time.
  * Pure.
  */
-export function formatHistory(history: HistoryData): string {
+export function formatHistory(history: HistoryData, canDrill: boolean): string {
   const { application, operations, total } = history;
   const scope = application ?? 'all applications';
   if (total === 0) {
+    if (!canDrill) return `*${scope}: no operations yet.* A drill needs \`mode: drill\`.`;
     return `*${scope}: no operations yet.* Start with a drill, which moves no users: \`/dr drill ${application ?? '<application>'}\`.`;
   }
   const lines = [

@@ -3,6 +3,7 @@ import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
 import { escapeMarkdown } from '../../base/escape-markdown.ts';
+import { mayMove } from '../../base/mode.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook, hasDatabase } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
@@ -36,8 +37,8 @@ export function renderRunbookPage(appName: string, app: ApplicationConfig): stri
       : ['no script: "By hand, planned" below', `no script: "${manualFailbackSection}" below`];
   return `${[
     `# ${appName}: moving it without Muster`,
-    `From ${home} to ${standby}, and back. For when Muster does not answer: ${formatNeededPrograms(app)} are enough.
-Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx muster promote ${appName}\`.`,
+    `From ${home} to ${standby}, and back. ${mayMove(app) ? 'For when Muster does not answer:' : 'To move it,'} ${formatNeededPrograms(app)} are enough.
+${mayMove(app) ? `Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx muster promote ${appName}\`.` : `Muster cannot move it (\`mode: ${app.mode}\`), and stops nothing in the region that you leave. \`/dr plan ${appName}\` shows the possible loss.`}`,
     '## Act',
     `1. **Two people.** One reads aloud, one types. Say in the call that you work by hand.
 2. **Whose credentials are these?** ${app.account === undefined ? 'You need those of the account that the application lives in.' : `You need those of the account ${app.account.id}.`}`,
@@ -74,7 +75,7 @@ function renderRotationSections(appName: string, app: ApplicationConfig): readon
   );
   return [
     `## Take ${standby} out`,
-    `Does Muster answer? Then use \`/dr take-out ${appName} ${standby}\`. ${hasDatabase(app) ? 'The database stays as it is, and no' : 'No'} data is lost.`,
+    `${mayMove(app) ? `Does Muster answer? Then use \`/dr take-out ${appName} ${standby}\`. ` : ''}${hasDatabase(app) ? 'The database stays as it is, and no' : 'No'} data is lost.`,
     `Go on only if the application works in ${home}, and ${appName} was not promoted to ${standby}.`,
     ...(scaleCommands.length === 0
       ? [`Give ${home} the capacity for all users.`]
@@ -84,7 +85,7 @@ function renderRotationSections(appName: string, app: ApplicationConfig): readon
         ]),
     `Send all users to ${home}, and keep them there. This call needs ${rotation.serviceName}'s API in ${rotation.apiRegion}:`,
     formatShellBlock(rotation.listCommands(true)),
-    `When ${standby} is healthy${hasDatabase(app) ? ' and its database follows' : ''}, run \`/dr put-back ${appName}\`, or:`,
+    `When ${standby} is healthy${hasDatabase(app) ? ' and its database follows' : ''}${mayMove(app) ? `, run \`/dr put-back ${appName}\`, or` : ''}:`,
     formatShellBlock(rotation.listCommands(false)),
   ];
 }

@@ -1,4 +1,5 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
+import { mayMove } from '../../base/mode.ts';
 import { shellQuote } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
@@ -50,6 +51,9 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
     text: `${[
       renderHeader(app, fileName, purpose, usage),
       renderScriptSettings({ config, appName, app, from: getOtherSide(to), to }),
+      ...(mayMove(app)
+        ? []
+        : [`# With mode: ${app.mode}, Muster takes over none of this work.\nMANUAL_ADVICE='follow runbook.md'`]),
       ...listSharedBashParts(app, to),
       renderOwnStepsBash(appName, app, to),
       ...mainBashParts,

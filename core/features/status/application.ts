@@ -2,6 +2,7 @@ import { listRecordNames } from '../../aws/alias.ts';
 import type { ScheduledActionObserved, ServiceObserved } from '../../aws/topology.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
+import { withManualAdvice } from '../../base/manual-advice.ts';
 import type { Observed } from '../../base/observed.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
@@ -20,6 +21,7 @@ import { type FollowUp, listFollowUps, withoutRebuildAdvice } from '../../operat
 import { planPromote } from '../../plan/assess-plan.ts';
 import { areUsersUnanswered } from '../../plan/fill-unknown.ts';
 import { areProbesOnlyDenied, toHomeFacts } from '../../plan/home.ts';
+import { findRegionChosenByHand } from '../../plan/moved-by-hand.ts';
 import { describeTwoWriters } from '../../plan/old-writer.ts';
 import type { Placement } from '../../plan/placement.ts';
 import { isMove, type PlanResult } from '../../plan/plan.ts';
@@ -124,16 +126,17 @@ export function buildApplicationStatus(
       ? describeTwoWriters(placement, app, topology, listControllers(decidingOperation))
       : undefined;
   const followUps = input.followUps ?? listFollowUps(recentOperations);
-  const promote = planPromote(topology.application, app, topology);
+  const promote = withManualAdvice(planPromote(topology.application, app, topology), topology.application, app);
   const isServedAfterPromote =
-    decidingOperation?.ended?.outcome === 'succeeded' &&
     canWrite === 'all' &&
     !twoWriters &&
-    topology.intendedRegion === app.standby;
+    (findRegionChosenByHand(app, placement) === app.standby ||
+      (decidingOperation?.ended?.outcome === 'succeeded' && topology.intendedRegion === app.standby));
   const shortServices = promote.ok && isServedAfterPromote ? listShortServices(topology, app) : [];
   const { ledgerError, verdictRecords = records && known(records) } = input;
   const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
+    ...(app.mode && { mode: app.mode }),
     at: topology.at,
     verdict: judgeReadiness(app, {
       now: input.now,
@@ -164,7 +167,11 @@ export function buildApplicationStatus(
     locks: input.locks ?? [],
     promote: buildPromoteStatus(promote),
     database: buildDatabaseStatus(topology, app),
-    ...(twoWriters && { twoWriters: dispute ? twoWriters.says : `${twoWriters.says} ${twoWriters.next}` }),
+    ...(twoWriters && {
+      twoWriters: dispute
+        ? twoWriters.says
+        : `${twoWriters.says} ${withManualAdvice(twoWriters.next, topology.application, app)}`,
+    }),
     ...(dispute && runningOperation === undefined && { dispute: { why: dispute.sentence, next: dispute.next } }),
     services: [
       ...listServiceStatuses(app.home, topology.homeServices, app),
@@ -202,7 +209,7 @@ export function buildApplicationStatus(
     ...partialStatus,
     state,
     ...(armedHold && { armedHold }),
-    says: formatStatusSentence({ ...partialStatus, state }),
+    says: withManualAdvice(formatStatusSentence({ ...partialStatus, state }), topology.application, app),
   };
 }
 

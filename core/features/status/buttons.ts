@@ -1,3 +1,4 @@
+import { mayMove, mayRun } from '../../base/mode.ts';
 import { type Button, plainText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { isOutage } from '../../plan/users.ts';
 import { renderTakeOutButton } from '../watch/both-regions.ts';
@@ -41,10 +42,10 @@ export const isDrillDue = (drills: DrillsStatus | null): boolean =>
 
 /** Returns the button of the command that fits the status, or none. It never offers a move that Muster advises against. */
 export function renderNextButtons(status: ApplicationStatus): readonly Button[] {
-  if (status.standby.rotation === 'failing' && status.operation === null)
+  if (status.standby.rotation === 'failing' && status.operation === null && mayMove(status))
     return [renderTakeOutButton(status.application, status.standby.region)];
   const kind = findNextKind(status);
-  if (kind !== undefined) return [renderOpenButton(kind, status.application)];
+  if (kind !== undefined && mayRun(status, kind)) return [renderOpenButton(kind, status.application)];
   return status.operation?.needsPeople ? [renderOpenRequestButton(status.application)] : [];
 }
 

@@ -1,5 +1,6 @@
 import type { Day } from '../../base/calendar.ts';
 import type { OperationKind } from '../../base/kinds.ts';
+import type { Mode } from '../../base/mode.ts';
 import type { DatabaseMethod } from '../../data/database-plan.ts';
 import type { StoreLoss } from '../../data/store.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
@@ -51,6 +52,8 @@ type TrafficDestination = { readonly to: string | 'both' | 'neither' | null; rea
 
 export interface ApplicationStatus {
   readonly application: string;
+  /** Left out unless muster.yaml sets it. Below `move`, `promote` describes a move that only people can make. */
+  readonly mode?: Mode;
   /** When Muster checked it. */
   readonly at: string;
   readonly state: ApplicationState;

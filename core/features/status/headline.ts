@@ -1,3 +1,5 @@
+import { withManualAdvice } from '../../base/manual-advice.ts';
+import { formatModeLine, mayMove } from '../../base/mode.ts';
 import { escapeEntities, formatList, quoteText } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, formatSlackTime, getElapsed_s } from '../../engine/format/text.ts';
 import { formatVerdict } from '../../engine/verdict/format.ts';
@@ -57,7 +59,7 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
   const isUnfenced =
     operation === null && fence !== null && !fence.isConfirmed && !fence.isOpenForUsers && !isListed('fence');
   const rotationAdvice = formatRotationAdvice(status, isAwayFromHome(status));
-  return [
+  const sentences = [
     rotationAdvice && `${rotationAdvice}.`,
     ledgerError === null
       ? undefined
@@ -73,9 +75,12 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
     isAwayFromHome(status) && standby.follows === false && !isListed('standby') ? 'There is no standby.' : undefined,
     isUnfenced ? `${fence.region} is not confirmed to be stopped.` : undefined,
     formatRouting(status),
-  ]
-    .filter((sentence) => sentence !== undefined)
-    .join(' ');
+    isAwayFromHome(status) && !mayMove(status) && fence === null
+      ? `Muster stops nothing in ${status.home.region}: see that its workers stay off.`
+      : undefined,
+    formatModeLine(status.application, status),
+  ].filter((sentence) => sentence !== undefined);
+  return withManualAdvice(sentences.join(' '), status.application, status);
 }
 
 /** The reconciler starts the services that a move went on without. Another promote raises any other. */
@@ -137,9 +142,10 @@ function formatMoveState(status: ApplicationStatus): string | undefined {
   return `${isNeedless ? stayAdvice : ''}${formatReadiness(status)}`;
 }
 
-function formatReadiness({ application, promote, standby, users, verdict }: ApplicationStatus): string {
+function formatReadiness(status: ApplicationStatus): string {
+  const { application, promote, standby, users, verdict } = status;
   const isStillProposed = verdict.answer !== 'ready' && promote.ready && promote.stay === null && isOutage(users);
-  return `${formatVerdict(application, standby.region, verdict)}${isStillProposed ? ' You can still promote.' : ''}`;
+  return `${formatVerdict(application, standby.region, verdict, status)}${isStillProposed && mayMove(status) ? ' You can still promote.' : ''}`;
 }
 
 function formatReadinessDuringOperation(status: ApplicationStatus): string | undefined {

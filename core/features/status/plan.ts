@@ -1,5 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
+import { withManualAdvice } from '../../base/manual-advice.ts';
+import type { Mode } from '../../base/mode.ts';
 import type { Refusal } from '../../base/refusals.ts';
 import type { Result } from '../../base/result.ts';
 import type { PlanChoice } from '../../engine/ledger.ts';
@@ -11,6 +13,8 @@ import { toMoveEstimate, toRefusalData } from './move.ts';
 /** The answer of `npx muster plan --json`: the plans that people would approve now. */
 export interface PlanData {
   readonly application: string;
+  /** Left out unless muster.yaml sets it. Below `move`, Muster refuses the request even if `refusal` is null. */
+  readonly mode?: Mode;
   /** When Muster observed the application. */
   readonly at: string;
   /** The kind of operation that is planned. Null if there is no plan, because another operation is under way. */
@@ -45,14 +49,16 @@ export function buildPlanData(
   app: ApplicationConfig,
   { at, kind, choices }: Pick<PlanData, 'at' | 'kind'> & { readonly choices: Result<readonly PlanChoice[], Refusal> },
 ): PlanData {
-  if (!choices.ok) return { application, at, kind, choices: [], refusal: toRefusalData(choices.failure) };
+  const subject = { application, ...(app.mode && { mode: app.mode }), at, kind };
+  if (!choices.ok)
+    return { ...subject, choices: [], refusal: withManualAdvice(toRefusalData(choices.failure), application, app) };
   const choicesData = choices.value.map(({ plan, planHash, facts }) => ({
     planHash,
     plan,
-    cost: toMoveEstimate(plan, facts),
+    cost: withManualAdvice(toMoveEstimate(plan, facts), application, app),
     steps: listPlanStepData(plan, app, facts),
   }));
-  return { application, at, kind, choices: choicesData, refusal: null };
+  return { ...subject, choices: choicesData, refusal: null };
 }
 
 const listPlanStepData = (plan: Plan, app: ApplicationConfig, facts: PlanChoice['facts']): readonly PlanStepData[] =>

@@ -1,9 +1,10 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
+import { mayMove } from '../../base/mode.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
-import { ANSWER_TEXTS } from '../../engine/verdict/format.ts';
+import { ANSWER_TEXTS, STANDBY_ANSWER_TEXTS } from '../../engine/verdict/format.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { isOutage } from '../../plan/users.ts';
 import type { ApplicationStatus, PromoteStatus } from './data.ts';
@@ -55,6 +56,7 @@ export function formatStatusSentence(status: StatusFacts): string {
     mainClause,
     isPromoteDueDuringOperation(status) ? formatReadyOrAway(status) : undefined,
     formatRouting(status),
+    mayMove(status) ? undefined : `Muster cannot move it (mode: ${status.mode})`,
   ]
     .filter((part) => part !== undefined)
     .join('; ');
@@ -96,9 +98,10 @@ const formatOperationClause = (
 function formatReadyOrAway(status: StatusFacts): string {
   const { application, awaySince, dispute, followUps, home, promote, shortServices = [], standby, verdict } = status;
   const [reason] = isPromoted(status) ? [] : verdict.reasons;
-  if (reason !== undefined) return `${ANSWER_TEXTS[verdict.answer]}: ${reason.what}`;
+  const answerText = (mayMove(status) ? ANSWER_TEXTS : STANDBY_ANSWER_TEXTS)[verdict.answer];
+  if (reason !== undefined) return `${answerText}: ${reason.what}`;
   if (promote.ready && !isPromoted(status))
-    return `ready to promote to ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMethodAndLoss(promote)})`}`;
+    return `${answerText} ${mayMove(status) ? 'to' : 'in'} ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMethodAndLoss(promote)})`}`;
   const formatSince = (at: string | null): string => (at === null ? '' : ` since ${formatUtc(at)}`);
   const [rebuildNote = ''] = followUps.flatMap((entry) =>
     entry.kind === 'standby' && entry.reprotectCommand !== undefined

@@ -1,4 +1,5 @@
 import { formatDay } from '../../base/calendar.ts';
+import { mayDrill } from '../../base/mode.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime } from '../../engine/format/text.ts';
 import type { Verdict } from '../../engine/verdict/reasons.ts';
@@ -10,6 +11,7 @@ export const formatLedgerStatusLines = ({
   application,
   awaySince,
   drills,
+  mode = 'move',
   readiness,
   standby,
   verdict,
@@ -19,7 +21,7 @@ export const formatLedgerStatusLines = ({
   ...(readiness === null || (awaySince !== null && standby.follows === false)
     ? []
     : [formatReadinessLine(application, readiness, standby.follows)]),
-  ...(drills === null ? [] : [formatDrills(application, drills)]),
+  ...(drills === null || !mayDrill({ mode }) ? [] : [formatDrills(application, drills)]),
   ...(awaySince === null ? formatRestOfVerdict(verdict) : []),
 ];
 

@@ -1,3 +1,5 @@
+import { MANUAL_MOVE_LINE } from '../../base/manual-advice.ts';
+import { mayMove } from '../../base/mode.ts';
 import { formatCount } from '../../base/units.ts';
 import { SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime } from '../../engine/format/text.ts';
@@ -30,6 +32,7 @@ export function formatStatusList(
   return [
     `*${formatSummary(worstFirst)}*`,
     ...lines,
+    ...(worstFirst.every(mayMove) ? [] : [MANUAL_MOVE_LINE]),
     `${pages.length > 1 ? `Page ${page} of ${pages.length}, worst first.${nextPageHint} ` : ''}\`/dr status ${worstStatus?.application ?? '<application>'}\` shows one of them.${worstStatus === undefined ? '' : ` Checked ${formatSlackDateTime(worstStatus.at)}.`}`,
   ].join('\n');
 }
@@ -38,10 +41,12 @@ function formatSummary(statuses: readonly ApplicationStatus[]): string {
   const countInStates = (states: readonly ApplicationState[]): number =>
     statuses.filter(({ state }) => states.includes(state)).length;
   const attentionCount = statuses.length - countInStates(NO_ACTION_STATES);
-  const readyCount = countInStates(['ready']);
+  const readyCount = statuses.filter((status) => status.state === 'ready' && mayMove(status)).length;
+  const readyStandbyCount = countInStates(['ready']) - readyCount;
   const movedCount = countInStates(['moving', 'away']);
   const noActionParts = [
     ...(readyCount === 0 ? [] : [`${readyCount} ready to promote`]),
+    ...(readyStandbyCount === 0 ? [] : [`${readyStandbyCount} with a ready standby`]),
     ...(movedCount === 0 ? [] : [`${movedCount} moved or moving`]),
   ];
   const attentionText =
@@ -52,7 +57,7 @@ function formatSummary(statuses: readonly ApplicationStatus[]): string {
 function formatLine(status: ApplicationStatus): string {
   const { application, armed, armedHold, state, users } = status;
   if (state === 'ready' && users.canWrite === 'all' && users.regions.length > 0)
-    return `• ${application} ${users.isNameClosed ? 'looks healthy in' : 'serves users from'} ${users.regions.join(' and ')}: ready${armed ? ', armed' : ''}${armedHold === undefined ? '' : ' but on hold'}`;
+    return `• ${application} ${users.isNameClosed ? 'looks healthy in' : 'serves users from'} ${users.regions.join(' and ')}: ${mayMove(status) ? 'ready' : `its standby is ready (\`mode: ${status.mode}\`)`}${armed ? ', armed' : ''}${armedHold === undefined ? '' : ' but on hold'}`;
   const text = `${formatUsersLine(status)} ${formatSituation(status, false)}`.trim();
   return `• ${NO_ACTION_STATES.includes(state) ? '' : ':warning: '}${truncateMrkdwn(text, MAX_LINE_LENGTH)}${state === 'not-ready' && armedHold !== undefined ? ' It is armed, but on hold.' : ''}`;
 }

@@ -1,4 +1,6 @@
 import { groupBy } from '../../base/group-by.ts';
+import { withManualAdvice } from '../../base/manual-advice.ts';
+import { mayMove } from '../../base/mode.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { quoteNotice } from '../../engine/format/notice.ts';
@@ -38,7 +40,7 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
     ...formatSwitches(status),
     ...formatLedgerStatusLines(status),
   ];
-  return truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text);
+  return truncateMrkdwn(withManualAdvice(lines.join('\n'), status.application, status), SLACK_LIMITS.text);
 }
 
 /** Returns the second answer, after further checks of home. */
@@ -101,6 +103,7 @@ function formatFence(fence: FenceStatus, { application, followUps, home }: Appli
 }
 
 function formatPromoteLines({
+  mode = 'move',
   home,
   measured: measuredMoves,
   operation,
@@ -112,7 +115,7 @@ function formatPromoteLines({
   const [minDowntime_s, maxDowntime_s] = downtime_s;
   return [
     ...formatStayAdvice(whyNotToMove),
-    `• *If you promote now:* ${escapeEntities(formatMethodAndLoss(promote))}. ${quoteText(methodWhy)} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
+    `• *If you ${mayMove({ mode }) ? 'promote' : 'move it'} now:* ${escapeEntities(formatMethodAndLoss(promote))}. ${quoteText(methodWhy)} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
     ...notices.slice(0, 6).map((notice) => `• ${quoteNotice(notice)}`),
   ];
 }

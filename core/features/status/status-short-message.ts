@@ -1,5 +1,7 @@
 import { formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
+import { withManualAdvice } from '../../base/manual-advice.ts';
+import { mayMove } from '../../base/mode.ts';
 import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
 import { formatDuration, formatExpectedDowntime } from '../../engine/format/text.ts';
@@ -19,7 +21,11 @@ import { formatArmedStatus, isAwayFromHome, isPromoteDueDuringOperation } from '
 export function formatShortStatus(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): string {
   const { followUps, home, standby } = status;
   const isAway = isAwayFromHome(status);
-  const { doNow, avoid, later } = formatLeftToDo(sortFollowUps(followUps), isAway);
+  const { doNow, avoid, later } = withManualAdvice(
+    formatLeftToDo(sortFollowUps(followUps), isAway),
+    status.application,
+    status,
+  );
   // Without access to the account everything is unknown, and of a lost home that users have left, nothing matters.
   const hasRegionLines = home.verdict !== null && !(isAway && home.verdict === 'lost');
   const lines = [
@@ -76,7 +82,7 @@ function formatPromoteLines(status: ApplicationStatus): readonly string[] {
   const warning = objection === undefined ? '' : ` :warning: ${quoteText(objection.says, 160)}.`;
   const advice = whyNotToMove === null ? warning : ' *Muster proposes not to move.*';
   return [
-    `*If you promote now:* ${lossText}, ${formatExpectedDowntime({ ...promote, expectedDowntime_s: downtime_s })} of downtime.${advice}`,
+    `*If you ${mayMove(status) ? 'promote' : 'move it'} now:* ${lossText}, ${formatExpectedDowntime({ ...promote, expectedDowntime_s: downtime_s })} of downtime.${advice}`,
   ];
 }
 
@@ -123,7 +129,7 @@ function listToDos(status: ApplicationStatus, selfTest: SelfTestStatus): readonl
   return [
     ...(isAway && operation === null && home.verdict === 'healthy' && !status.dispute
       ? [
-          `move it home with \`/dr failback ${application}\`${status.users.canWrite === 'all' ? ' when it suits you. There is no hurry' : ''}`,
+          `move it home ${mayMove(status) ? `with \`/dr failback ${application}\`` : 'by hand'}${status.users.canWrite === 'all' ? ' when it suits you. There is no hurry' : ''}`,
         ]
       : []),
     ...(!isAway && operation === null && standby.follows === false && status.database?.writer !== standby.region

@@ -18,5 +18,5 @@ export function hasPersonReacted(
   return [...reactions.filter(({ identity }) => identity !== MUSTER_IDENTITY), ...locks].some(({ at }) => at >= since);
 }
 
-export const formatRepeatedPageLine = (name: string): string =>
-  `No one has reacted, so this page repeats every ${PAGE_REPEAT_MINUTES} minutes. To stay and stop it: /dr lock ${name} REASON in Slack, or npx muster lock ${name} REASON in a terminal.`;
+export const formatRepeatedPageLine = (name: string, canRequestMove: boolean): string =>
+  `${canRequestMove ? 'No one has reacted' : 'Muster does not see work by hand'}, so this page repeats every ${PAGE_REPEAT_MINUTES} minutes. To ${canRequestMove ? 'stay and ' : ''}stop it: /dr lock ${name} REASON in Slack, or npx muster lock ${name} REASON in a terminal.`;

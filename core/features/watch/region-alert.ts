@@ -1,6 +1,8 @@
 import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { mayMove } from '../../base/mode.ts';
 import { listApprovers } from '../../base/people.ts';
+import { countMovableMembers } from '../../config/groups.ts';
 import { withClaims } from '../../engine/claims.ts';
 import {
   actions,
@@ -85,6 +87,7 @@ const isFailing = ({ event, newerAlert, progress }: AlertMember): boolean =>
 const canPromote = (member: AlertMember): boolean => {
   const { move, to } = chooseHelpfulMove(member.event, member.app);
   return (
+    mayMove(member.app) &&
     isFailing(member) &&
     !isUnderway(member.progress) &&
     ['promote', 'take-out'].includes(move) &&
@@ -165,14 +168,14 @@ function renderRow(row: Row): readonly Block[] {
 }
 
 /** Returns the approvals, then the groups, the largest first, and then single applications if they are few. */
-function listButtons({ groups = {} }: Config, members: Row): readonly Button[] {
+function listButtons(config: Config, members: Row): readonly Button[] {
   const current = members.filter(({ newerAlert }) => newerAlert === undefined);
   const toButtons = (some: Row): readonly Button[] => some.flatMap((member) => listAlertButtons(member, true));
   const requested = current.filter(({ progress }) => isUnderway(progress));
   const approvals = new Map(toButtons(requested).map((button) => [button.value, button]));
   const promotable = listNames(current.filter((member) => canPromote(member) && isOutageUpdate(member.event)));
-  const offeredGroups = Object.entries(groups)
-    .map(([name, waves]) => ({ name, applications: waves.flat(), size: waves.flat().length }))
+  const offeredGroups = Object.entries(config.groups ?? {})
+    .map(([name, waves]) => ({ name, applications: waves.flat(), size: countMovableMembers(config, name) }))
     .filter(({ name }) => !requested.some(({ progress }) => progress?.group === name && progress.stage !== 'ended'))
     .filter(({ applications }) => applications.some((name) => promotable.includes(name)))
     .toSorted((a, b) => b.size - a.size);

@@ -1,3 +1,4 @@
+import { formatModeLine } from '../../base/mode.ts';
 import { formatRefusal, type Refusal } from '../../base/refusals.ts';
 import { createStreamNames } from '../../base/streams.ts';
 import { createNextEvent } from '../../engine/chain.ts';
@@ -14,9 +15,19 @@ import { renderPlanSections } from './plan-lines.ts';
 export function formatPlanPreview(choices: readonly [PlanChoice, ...PlanChoice[]], at: string, terms: Terms): string {
   const draft = createPreviewDraft(choices, at, terms);
   const { application, plan, planHash } = draft;
+  const sections = [...renderPlanSections(draft), ...renderAlternatives(draft, '*Other methods*')].flatMap(
+    listSectionTexts,
+  );
+  const modeLine = formatModeLine(application, terms.app);
+  if (modeLine !== undefined)
+    return [
+      modeLine,
+      `*With \`mode: move\`, this would be the ${plan.kind} from ${plan.from} to ${plan.to}.* Nothing has started.`,
+      ...sections,
+    ].join('\n');
   return [
     `*${formatPlanTitle(plan)}, if you requested it now.* Nothing has started, and no one was asked.`,
-    ...[...renderPlanSections(draft), ...renderAlternatives(draft, '*Other methods*')].flatMap(listSectionTexts),
+    ...sections,
     `Plan \`${planHash.slice(0, 12)}\`. To ask for approval: \`${formatRequestCommand(plan.kind, application)}\`.`,
   ].join('\n');
 }

@@ -1,6 +1,7 @@
+import { formatModeLine } from '../../../core/base/mode.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { err } from '../../../core/base/result.ts';
-import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
+import { countMovableMembers, findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import type { LeftOutMember } from '../../../core/engine/group-request.ts';
 import { formatGroupText, type GroupView } from '../../../core/features/groups/group-message.ts';
@@ -39,7 +40,9 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
   const results = entries.map((entry, index) => {
     const timeoutDetails = { why: 'it could not be planned in time', application: entry.application };
     const choices = previews[index] ?? err(refuse('not-started', timeoutDetails));
-    const why = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
+    const why =
+      formatModeLine(entry.application, context.config.applications[entry.application]) ??
+      (choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence);
     return {
       ...entry,
       choices,
@@ -68,7 +71,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
     `*Plan of the group ${name}.* Nothing has started.`,
     ...lines.formatGroupSummary(group, plans),
     ...lines.formatMemberLines(group, plans),
-    `\`/dr plan ${entries[0]?.application}\` shows the steps of one. \`/dr promote ${name}\` asks for approval.`,
+    `\`/dr plan ${entries[0]?.application}\` shows the steps of one.${countMovableMembers(context.config, name) === 0 ? '' : ` \`/dr promote ${name}\` asks for approval.`}`,
   ];
   yield { data: { group: name, at, applications }, text: text.join('\n') };
 };

@@ -1,3 +1,4 @@
+import { formatModeLine } from '../../../core/base/mode.ts';
 import { checkRole, findIdentity } from '../../../core/base/people.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
@@ -103,7 +104,11 @@ async function loadGroupDraft(
       const draft = drafts[index];
       const [firstEvent] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
       const refusal = firstEvent?.type === 'operation-refused' ? firstEvent.data : undefined;
-      const why = draft ? findLeftOutReason(draft) : (refusal?.why ?? 'Muster could not plan it in time.');
+      const why = draft
+        ? findLeftOutReason(draft)
+        : (formatModeLine(application, config.applications[application]) ??
+          refusal?.why ??
+          'Muster could not plan it in time.');
       const isAwaited = refusal !== undefined && isBusyRefusal(refusal);
       if (why !== undefined && refusal?.code === 'already-promoted')
         return { application, wave, why, isInStandby: true };

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { mayMove } from '../../../core/base/mode.ts';
 import type { Stream } from '../../../core/base/streams.ts';
 import { areRightsDue } from '../../../core/checks/own-rights.ts';
 import { findIntentHolder, getIntent, isBackHomeWithoutFailback } from '../../../core/engine/intent.ts';
@@ -21,6 +22,7 @@ import { readBotToken } from '../../base/secrets.ts';
 import { describeMeans } from '../../checks/means.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import type { Ledger } from '../../engine/ledger.ts';
+import { readRegionChosenByHand } from '../../engine/placement-history.ts';
 import {
   getLatestReadiness,
   READINESS_HISTORY_LENGTH,
@@ -74,10 +76,13 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
         observeEndpointAnswers(app),
       ]);
       const intentHolder = findIntentHolder(operations);
+      const chosenRegion = await readRegionChosenByHand(ledger, appName, app);
       const isIntendedInStandby =
-        intentHolder !== undefined &&
-        getIntent(intentHolder).users === app.standby &&
-        !isBackHomeWithoutFailback(intentHolder);
+        chosenRegion !== undefined
+          ? chosenRegion === app.standby
+          : intentHolder !== undefined &&
+            getIntent(intentHolder).users === app.standby &&
+            !isBackHomeWithoutFailback(intentHolder);
       const { applications: fleet, deployment } = config;
       const previousState = getLatestReadiness(history);
       const result = await runReadinessChecks({
@@ -86,7 +91,8 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
         app,
         fleet,
         deployment,
-        isIntendedInStandby,
+        // If nothing shows where people want it, the checks judge as they do for doctor.
+        ...((mayMove(app) || chosenRegion !== undefined || isIntendedInStandby) && { isIntendedInStandby }),
         isScaleInPending: intentHolder?.plan.from === app.standby && intentHolder.home.scaledIn === undefined,
         readMusterAccount: (await accountReaders.getReader({})).read,
         paging: config.paging,

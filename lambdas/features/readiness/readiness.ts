@@ -47,6 +47,7 @@ export const queryReadiness: Query<'readiness'> = async function* (context, { ap
       age_s: checkedAt === undefined ? null : Math.round((Date.parse(now) - Date.parse(checkedAt)) / 1000),
       applications: applications.map(({ name, app, state, verdict }) => ({
         application: name,
+        ...(app.mode && { mode: app.mode }),
         answer: formatReadinessVerdict({ state, verdict }),
         verdict,
         counts: countFindingsByVerdict(state),

@@ -1,6 +1,7 @@
 import type { Day } from '../../../core/base/calendar.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
+import { withManualAdvice } from '../../../core/base/manual-advice.ts';
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { areUsersPromoted } from '../../../core/engine/rotation.ts';
@@ -17,7 +18,7 @@ import {
 } from '../../../core/features/reminders/open-issues.ts';
 import type { ApplicationReminders } from '../../../core/features/reminders/round.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { readCurrentPlacement } from '../../engine/placement-history.ts';
+import { readCurrentPlacement, readRegionChosenByHand } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import { loadBackToPassedDrill } from './passed-drill.ts';
@@ -44,8 +45,11 @@ export async function loadRehearsalHistory(
     servesBoth(app) ? readCurrentPlacement(ledger, application) : undefined,
   ]);
   const events = toEvents(records);
+  const chosenRegion = app && (await readRegionChosenByHand(ledger, application, app));
   const lastMoveIssue =
-    app === undefined ? undefined : findLastMoveIssue(application, app, moveHistory.operations, timeZone, today);
+    app === undefined || chosenRegion === app.home
+      ? undefined
+      : findLastMoveIssue(application, app, moveHistory.operations, timeZone, today);
   const isBusy = operations[0] !== undefined && operations[0].ended === undefined;
   const outIssue =
     findTakeOutIssue(moveHistory.operations, timeZone) ??
@@ -57,12 +61,12 @@ export async function loadRehearsalHistory(
     lastPassedDrill: findLastPassedDrill(operations, config),
     reminders: foldReminders(events),
     openIssues: [
-      ...[lastMoveIssue, outIssue].filter((issue) => issue !== undefined),
+      ...withManualAdvice([lastMoveIssue, outIssue], application, app).filter((issue) => issue !== undefined),
       ...listLockIssues(config, application, locks, timeZone),
       ...listFindingIssues(config, events, today),
     ],
     // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
-    isRehearsalOnHold: lastMoveIssue !== undefined || isBusy,
+    isRehearsalOnHold: lastMoveIssue !== undefined || isBusy || (app !== undefined && chosenRegion === app.standby),
     lastRecoveryText: formatLastRecovery(moveHistory.operations, app, timeZone, today),
     openFindingCount: filterOpenFindings(foldFindings(events)).length,
   };

@@ -1,4 +1,5 @@
 import type { Config } from '../../../core/base/config/schema.ts';
+import { mayDrill } from '../../../core/base/mode.ts';
 import { compareByTime } from '../../../core/base/order.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
@@ -19,7 +20,9 @@ export const queryHistory: Query<'history'> = async function* (context, { applic
       ? await loadFleetHistory(context)
       : await loadApplicationHistory(context, application, page);
   if (data.page <= data.pages) {
-    yield { data, text: formatHistory(data) };
+    const { applications } = context.config;
+    const apps = application === undefined ? Object.values(applications) : [applications[application]];
+    yield { data, text: formatHistory(data, apps.some(mayDrill)) };
     return;
   }
   const refusal = refuse('no-such-page', {

@@ -1,3 +1,4 @@
+import { mayDrill } from '../../../core/base/mode.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { formatMessageUrl } from '../../../core/engine/format/link.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
@@ -23,9 +24,13 @@ export const queryReport: Query<'report'> = async function* (
     };
     return;
   }
+  const [application = ''] = applications;
   const refusal =
     id === undefined
-      ? refuse('nothing-to-report', { application: applications[0] ?? '' })
+      ? {
+          ...refuse('nothing-to-report', { application }),
+          ...(!mayDrill(config.applications[application]) && { next: 'A drill needs `mode: drill`.' }),
+        }
       : refuse('unknown-operation', { word: id });
   yield { data: { refused: refusal.code }, text: formatRefusal(refusal) };
 };

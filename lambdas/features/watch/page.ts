@@ -1,3 +1,4 @@
+import { mayMove } from '../../../core/base/mode.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { findLargestGroup } from '../../../core/config/groups.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
@@ -45,7 +46,7 @@ export async function pageOutage(target: WatchTarget, history: readonly LedgerEv
   const { since } = changeToPage.data;
   const isRepeat = lastPage?.event.type === 'outage-paged' && lastPage.event.data.changeSeq >= changeToPage.seq;
   if (isRepeat && !(await isRepeatDue(target, since, lastPage.event.at))) return;
-  const lastLines = isRepeat ? [formatRepeatedPageLine(name)] : [];
+  const lastLines = isRepeat ? [formatRepeatedPageLine(name, mayMove(target.app))] : [];
   await sendOutagePage(target, config.paging.topicArn, { ...newestChange.data, since }, lastLines);
   const event = { type: 'outage-paged', by: 'muster', data: { changeSeq: changeToPage.seq } } as const;
   await ledger.append(stream, () => event, 'newest-only');
@@ -78,12 +79,13 @@ async function sendOutagePage(
   const subject = `Muster: users of ${name} are not served`;
   const group = findLargestGroup(config, name)?.name;
   if (group === undefined) return send(subject);
+  const memberApps = (config.groups?.[group] ?? []).flat().map((member) => config.applications[member]);
   const pageGroup = async (): Promise<void> => {
     const stream = ledger.watch(`${group}/pages`);
     // A second page is better than none.
     const [lastPage] = await ledger.readNewest(stream, 1).catch(() => []);
     if (lastPage !== undefined && Date.now() - Date.parse(lastPage.event.at) < GROUP_PAGE_WINDOW_MS) return;
-    await send(`${subject} (group ${group})`, formatGroupPagerLine(group, change, app));
+    await send(`${subject} (group ${group})`, formatGroupPagerLine(group, change, app, memberApps));
     const event = { type: 'group-paged', by: 'muster', data: { application: name } } as const;
     await ledger.append(stream, () => event, 'newest-only');
   };

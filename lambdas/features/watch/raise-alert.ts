@@ -1,3 +1,4 @@
+import { withManualAdvice } from '../../../core/base/manual-advice.ts';
 import { listApprovers } from '../../../core/base/people.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { escapeEntities, type Message, section } from '../../../core/engine/format/block-kit.ts';
@@ -26,11 +27,12 @@ export interface AlertText {
 /** Posts an alert and pages for it, as far as an earlier run has not. Then records how far it got. */
 export async function raiseAlert<Progress extends AlertProgress>(
   target: WatchTarget,
-  alert: AlertText,
+  alertText: AlertText,
   progress: Progress,
   record: (progress: Progress) => Promise<unknown>,
 ): Promise<void> {
-  const { config, ledger, name } = target;
+  const { app, config, ledger, name } = target;
+  const alert = withManualAdvice(alertText, name, app);
   const mentions = listApprovers(config, name).map(({ id }) => formatMention(config, id));
   const text = `${formatOnCallMention(config)}${mentions.join(' ')} *${alert.headline}.* ${escapeEntities(alert.body)}`;
   const [post, page] = await Promise.allSettled([

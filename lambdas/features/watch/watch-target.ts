@@ -14,6 +14,7 @@ import {
 } from '../../../core/plan/placement.ts';
 import { isDatabaseEndpointVerified } from '../../../core/steps/verify/detached-database.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
+import { readRegionChosenByHand } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { addTestWriteEvenIfLost } from '../../engine/test-write.ts';
 import type { ObservationClients } from '../../plan/fleet.ts';
@@ -37,7 +38,12 @@ export async function loadWatchContext({
   app,
 }: WatchTarget): Promise<WatchContext & { readonly newestOperation: Operation | undefined }> {
   const { operations } = await loadOperationsBackTo(ledger, name);
-  return { ...getWatchContext(operations, app), newestOperation: operations[0] };
+  const intendedRegion = await readRegionChosenByHand(ledger, name, app);
+  return {
+    ...getWatchContext(operations, app),
+    ...(intendedRegion && { intendedRegion }),
+    newestOperation: operations[0],
+  };
 }
 
 /** For so long after a failed check, the watch counts its checks. */

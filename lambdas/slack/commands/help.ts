@@ -1,3 +1,5 @@
+import { mayDrill, mayMove } from '../../../core/base/mode.ts';
+import { countMovableMembers } from '../../../core/config/groups.ts';
 import { escapeEntities, section } from '../../../core/engine/format/block-kit.ts';
 import { formatHelp } from '../../../core/slack/help.ts';
 import { renderModalView } from '../../../core/slack/messages/view.ts';
@@ -6,7 +8,11 @@ import { respondPrivately } from './respond.ts';
 
 export const handleHelp: CommandHandler<'help'> = async (context, { topic }, request) => {
   const { applications, groups = {} } = context.config;
-  const text = escapeEntities(formatHelp(topic, Object.keys(applications)[0], Object.keys(groups)[0]));
+  const entries = Object.entries(applications);
+  const [name, app] =
+    entries.find(([, one]) => mayMove(one)) ?? entries.find(([, one]) => mayDrill(one)) ?? entries[0] ?? [];
+  const group = Object.keys(groups).find((one) => countMovableMembers(context.config, one) > 0);
+  const text = escapeEntities(formatHelp(topic, name, group, app));
   const { viewId } = request;
   // After `/dr promote help`, the receiver has already opened a dialog.
   if (viewId !== undefined && context.terminal === undefined) {

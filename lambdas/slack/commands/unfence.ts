@@ -1,3 +1,4 @@
+import { mayMove } from '../../../core/base/mode.ts';
 import { refuse } from '../../../core/base/refusals.ts';
 import { findFenceHolder } from '../../../core/engine/intent.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
@@ -10,6 +11,8 @@ import { showPlan } from './show-plan.ts';
 /** `/dr unfence`: shows what it means to use home again while Muster fences it. Ends nothing. */
 export const handleUnfence: CommandHandler<'unfence'> = async (context, command, request) => {
   const { application } = command;
+  // The draft refuses with the mode.
+  if (!mayMove(context.config.applications[application])) return showPlan(context, command, request);
   const isOperationRunning = (await findLockHolder(context, application)) !== undefined;
   const { operations } = await loadOperationsBackTo(context.ledger, application);
   const fenceHolder = findFenceHolder(operations);

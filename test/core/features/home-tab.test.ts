@@ -167,3 +167,13 @@ test('in a group’s failback, a later wave waits only for members that are not 
     'is in us-west-2. Wait until orders is home.',
   ]);
 });
+
+test('with mode: observe, a row names the runbook, and offers neither a move nor a drill', () => {
+  const scenes: Scene[] = [{}, { home: 'lost' }];
+  for (const scene of scenes) {
+    const overview = overviewOf('shop', scene);
+    const [row] = listRows({ ...overview, app: { ...overview.app, mode: 'observe' } });
+    expect(row?.button.text.text).toBe('Details');
+    expect(row?.text).toMatch(/its standby is.*npx muster runbook shop`.$/s);
+  }
+});

@@ -8,6 +8,7 @@ export type Word =
   | ('stop' | 'record' | 'arc' | 'accelerator' | 'cdn')
   | ('both' | 'weighted' | 'geolocation' | 'failover')
   | ('armed' | 'name' | 'switch' | 'worker' | 'cold' | 'fence' | 'table' | 'no-write-url')
+  | ('observe' | 'drill')
   | `${'home' | 'standby'}=${string}`;
 
 const ACCOUNT = '111122223333';
@@ -130,6 +131,7 @@ function buildStrategy(shape: Shape): object {
       healthCheckId: buildId(5),
       interval_s: 10,
       threshold: 3,
+      ...((has('observe') || has('drill')) && { recordsInStack: true }),
       ...(has('armed') && { homeCheckId: buildId(6) }),
     };
   }
@@ -152,6 +154,7 @@ function buildApplication(shape: Shape): object {
     standby,
     ...(has('both') && { serves: 'both' }),
     ...(has('armed') && { armed: { veto_s: 60, maxLoss_s: 300 } }),
+    mode: (['observe', 'drill'] as const).find(has),
     bake_minutes: 10,
     prewarmKept_minutes: 10,
     database: buildDatabase(shape),

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { mayDrill } from '../../../base/mode.ts';
 import { SIDES } from '../../../base/side.ts';
 import {
   type CheckOutcome,
@@ -34,9 +35,9 @@ export const smokeTestsCheck: ReadinessCheck = {
   title: 'The functions of `drill.smokeTests`',
   why: 'A drill fails if it cannot call one.',
   unreadInDoctor: 'warn',
-  run: ({ app: { drill, standby: region }, read }) =>
+  run: ({ app, app: { drill, standby: region }, read }) =>
     checkEach(
-      (drill?.smokeTests ?? []).filter((test) => test.kind === 'lambda'),
+      (mayDrill(app) ? (drill?.smokeTests ?? []) : []).filter((test) => test.kind === 'lambda'),
       (test) =>
         warnIfAbsent(
           read,

@@ -67,7 +67,11 @@ run_own_served
 print_outcome
 log "$APP runs in $TO, and there is NO STANDBY. Write down the time."
 [ -z "$\{AFTER_WAKE_ADVICE-}" ] || log "When $FROM wakes up, $AFTER_WAKE_ADVICE"
-log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
+if [ -n "$\{MANUAL_ADVICE-}" ]; then
+  log "When $FROM wakes up, stop what runs there: bash $SCRIPT fence. Then: bash failback.sh"
+else
+  log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
+fi
 log "If a promote was running, it pauses then: do not press Retry. If it still runs now, stop its execution in Step Functions."
 require_workers_moved
 `;

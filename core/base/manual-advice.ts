@@ -1,0 +1,38 @@
+import { type HasMode, mayMove } from './mode.ts';
+import { mapStrings } from './slash-command.ts';
+
+const MOVE_COMMAND = '/dr (promote|failback|reprotect|take-out|put-back|unfence)\\b';
+
+/**
+ * Returns advice about one application, or data with such advice, in which the runbook replaces each command that the
+ * mode refuses. Plans and checks thus need not know the mode. Do not pass text that people have written.
+ */
+export function withManualAdvice<T>(advice: T, application: string, app: HasMode | undefined): T {
+  if (mayMove(app)) return advice;
+  const pattern = new RegExp(
+    `(\\b(?:type|run) )?(?:\`${MOVE_COMMAND}[^\`]*\`|${MOVE_COMMAND}(?: ${application}\\b)?)`,
+    'gi',
+  );
+  return mapStrings(advice, (text) =>
+    text.replace(
+      pattern,
+      (match, verb: string | undefined, quotedKind: string | undefined, plainKind: string, offset: number) => {
+        const kind = quotedKind ?? plainKind;
+        const quote = quotedKind === undefined ? '' : '`';
+        const isSentenceStart = /^[A-Z]/.test(match) || text.slice(0, offset).endsWith('. ');
+        const phrase = `${verb === undefined ? '' : 'do '}${/^[aeiou]/.test(kind) ? 'an' : 'a'} ${kind} by hand (${quote}npx muster runbook ${application}${quote})`;
+        return isSentenceStart ? phrase.replace(/^./, (letter) => letter.toUpperCase()) : phrase;
+      },
+    ),
+  );
+}
+
+/** For a view of several applications. */
+export const MANUAL_MOVE_LINE =
+  'Muster cannot move an application with `mode: observe` or `drill`. To move one by hand: `npx muster runbook NAME`.';
+
+/** Begins the runbook's section about a stale database. */
+export const formatCanWait = (application: string, app: HasMode): string =>
+  mayMove(app)
+    ? `**This can wait for daylight, and for Muster:**\n\`/dr failback ${application}\` does all of it.`
+    : '**This can wait for daylight.**';

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import { withManualAdvice } from '../../../core/base/manual-advice.ts';
+import { getRehearsalInterval } from '../../../core/features/reminders/round.ts';
+import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
+import { renderNextButtons } from '../../../core/features/status/buttons.ts';
+import { findRegionChosenByHand } from '../../../core/plan/moved-by-hand.ts';
+import { sendWriteRequest } from '../../../lambdas/aws/write-request.ts';
+import { shop } from '../fixture.ts';
+import { config } from '../messages-world.ts';
+import { HOME, placementOf, STANDBY } from '../placements.ts';
+import { statusOf } from '../status-world.ts';
+
+const withMode = (mode: 'observe' | 'drill') => ({
+  ...config,
+  applications: { shop: { ...(config.applications['shop'] ?? shop()), mode } },
+});
+
+test.each([
+  ['Type `/dr failback shop`.', 'Do a failback by hand (`npx muster runbook shop`).'],
+  ['when it is healthy: /dr put-back shop', 'when it is healthy: a put-back by hand (npx muster runbook shop)'],
+  ['It fails. `/dr take-out shop us-west-2` helps.', 'It fails. A take-out by hand (`npx muster runbook shop`) helps.'],
+  ['Run `/dr status shop`.', 'Run `/dr status shop`.'],
+])('advice names the runbook in place of a refused command: %s', (advice, expected) => {
+  expect(withManualAdvice({ advice }, 'shop', { mode: 'drill' })).toEqual({ advice: expected });
+  expect(withManualAdvice(advice, 'shop', {})).toBe(advice);
+});
+
+test.each(['observe', 'drill'] as const)(
+  'with mode: %s, Muster sends no test write and offers no move',
+  async (mode) => {
+    const verify = { ...shop().verify, writeUrl: 'https://localhost/write', resolvers: ['127.0.0.1'] };
+    expect(await sendWriteRequest({ ...shop(), mode, verify }, 1)).toEqual({
+      isSent: false,
+      why: `Muster sends no test write with mode: ${mode}`,
+    });
+    const status = statusOf({}, withMode(mode));
+    expect(status).toMatchObject({ mode, says: expect.stringContaining('Muster cannot move it') });
+    expect(renderNextButtons(status)).toEqual([]);
+    expect(renderRunbook(withMode(mode), 'shop')[0]?.text).not.toMatch(/\/dr (promote|failback)/);
+  },
+);
+
+test('a drill is due only if the mode allows one', () => {
+  expect(getRehearsalInterval(withMode('observe'), 'shop').every_days).toBe(0);
+  expect(getRehearsalInterval(withMode('drill'), 'shop').every_days).toBe(90);
+});
+
+test('a move by hand counts only below move, and once both users and the writer have moved', () => {
+  const app = { ...shop(), mode: 'observe' } as const;
+  const moved = placementOf({ writer: STANDBY, dns: [STANDBY] });
+  expect(findRegionChosenByHand(app, moved)).toBe(STANDBY);
+  expect(findRegionChosenByHand(shop(), moved)).toBeUndefined();
+  expect(findRegionChosenByHand(app, placementOf({ writer: HOME, dns: [STANDBY] }))).toBeUndefined();
+  expect(findRegionChosenByHand(app, placementOf({ writer: STANDBY, dns: [HOME] }))).toBeUndefined();
+});
