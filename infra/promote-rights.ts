@@ -1,6 +1,7 @@
 import { splitIntoChunks } from '../core/base/chunks.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { groupBy } from '../core/base/group-by.ts';
+import { mayMove } from '../core/base/mode.ts';
 import { PLACEHOLDERS } from '../core/base/placeholders.ts';
 import type { NeededRight } from '../core/checks/needed-right.ts';
 import { listEksClusters } from '../core/compute/eks/clusters.ts';
@@ -84,6 +85,7 @@ function expandEksPattern(arn: string, config: Config): readonly string[] {
 export function listPromoteRights(config: Config): readonly NeededRight[] {
   const { resourcePrefix: _, ...settings } = config.deployment;
   const needs = Object.entries(config.applications).flatMap(([appName, app]) => {
+    if (!mayMove(app)) return [];
     const alone = { ...config, deployment: settings, applications: { [appName]: app } };
     const roles = listRoleGrants(createDeploymentTarget(alone, PLACEHOLDERS.prefix), app.account?.id ?? null);
     return roles.flatMap(({ grants, ...holder }) =>

@@ -9,6 +9,7 @@ import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import type { Grant } from '../infra/grants/grant.ts';
 import { ARN_STAND_INS } from '../infra/grants/muster-resources.ts';
 import { getFunctionGrants } from '../infra/grants.ts';
+import { formatChangingRights } from './changing-rights.ts';
 
 const file = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const RIGHTS_PAGE = file('docs/reference/rights.md');
@@ -78,7 +79,13 @@ export function rightsPage(): string {
   return [
     '# Rights',
     '',
-    'For a security review: what the functions of the stack `Muster` may do, with the example `muster.yaml`. Each function has',
+    'For a security review: first the rights that change an application, then every statement of every function.',
+    '',
+    ...formatChangingRights(),
+    '',
+    '## All rights',
+    '',
+    'What the functions of the stack `Muster` may do, with the example `muster.yaml`. Each function has',
     'its own role. Statements whose names begin with `See`, `Look` or `List` only read. Tests compare the roles with the calls of',
     'simulated operations. To change a right, edit `infra/grants.ts` or the definition of the',
     'step (`core/steps/<id>/definition.ts`), then run `npm run rights`, which writes this page.',

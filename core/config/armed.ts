@@ -1,11 +1,13 @@
 import type { Config, KeyProblem } from '../base/config/schema.ts';
+import { mayMove } from '../base/mode.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findGroupWhereAppWaits } from './groups.ts';
 
 /** An armed application needs the watch, Route 53 as a second witness, and a way to wake people. */
 export const checkArmedPrerequisites = (config: Config): KeyProblem[] =>
   Object.entries(config.applications).flatMap(([name, { armed, traffic, watch }]) => {
-    if (armed === undefined) return [];
+    // Below `mode: move`, the key itself is the error (mode.ts).
+    if (armed === undefined || !mayMove(config.applications[name])) return [];
     const group = findGroupWhereAppWaits(config, name);
     const fixes = [
       group !== undefined &&

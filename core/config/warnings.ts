@@ -4,6 +4,7 @@ import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schem
 import { findTargetZoneId, findZoneRegion } from '../base/config/target-zones.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
 import { normalizeHostName } from '../base/host-names.ts';
+import { mayDeleteDatabase } from '../base/mode.ts';
 import { SIDES } from '../base/side.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
@@ -11,6 +12,7 @@ import { formatLostApiWarning } from '../drivers/route53-name.ts';
 import { listSwitchesOfKind } from '../drivers/switches.ts';
 import { findFenceAccountWarnings } from './accounts.ts';
 import { findOwnApproverWarnings, findOwnRequesterWarnings } from './approvers.ts';
+import { findModeWarnings } from './mode-warnings.ts';
 import { findSharingWarnings } from './shared-warnings.ts';
 
 /** Settings that are valid but surprise people during a move. Every command that reads `muster.yaml` shows them. */
@@ -31,6 +33,7 @@ export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
       path: ['applications', name, ...warning.path],
     })),
   ),
+  ...findModeWarnings(config),
   ...findSharingWarnings(config),
   ...findDeleteQuorumWarnings(config),
   ...findResourcePrefixWarnings(config),
@@ -40,7 +43,9 @@ export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
 function findDeleteQuorumWarnings({ people, approvals, applications }: Config): KeyProblem[] {
   const rule = approvals.delete;
   const approverCount = Object.values(people).filter(({ approver }) => approver).length;
-  const canFailbackDelete = Object.values(applications).some((app) => getDatabaseRules(app).recreate !== null);
+  const canFailbackDelete = Object.values(applications).some(
+    (app) => mayDeleteDatabase(app) && getDatabaseRules(app).recreate !== null,
+  );
   if (!canFailbackDelete || rule.requesterCounts || rule.people < approverCount) return [];
   const fix = `the request of an approver does not count here, and ${approverCount} of the people listed may approve. So no approver can ask for a failback that deletes home's stale database: name one more, or write \`approvals: { delete: { people: ${rule.people}, requesterCounts: true } }\``;
   return [{ path: ['approvals', 'delete', 'people'], value: rule.people, fix }];

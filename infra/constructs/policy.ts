@@ -33,7 +33,8 @@ export function createRole(
   const stack = Stack.of(scope);
   const measureLength = (grant: Grant): number => {
     const resources = grant.resources.map((resource) => flattenIntrinsic(stack.resolve(resource)));
-    return JSON.stringify({ ...grant, wildcardReason: undefined, effect: 'Allow', resources }).length;
+    return JSON.stringify({ ...grant, wildcardReason: undefined, isReadOnly: undefined, effect: 'Allow', resources })
+      .length;
   };
   const splitGrants = joinGrants(grants).flatMap((grant) => splitGrant(grant, measureLength));
   const [inlineGrants = [], ...managedGrantLists] = packIntoPolicies(splitGrants, measureLength);
@@ -105,7 +106,7 @@ export const createManagedPolicy = (
 function toStatement(grant: Grant): PolicyStatement {
   return new PolicyStatement({
     sid: grant.sid,
-    effect: Effect.ALLOW,
+    effect: grant.isDeny ? Effect.DENY : Effect.ALLOW,
     actions: [...grant.actions],
     resources: [...grant.resources],
     ...(grant.conditions === undefined ? {} : { conditions: grant.conditions }),

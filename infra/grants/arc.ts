@@ -1,6 +1,6 @@
 import type { ArcTraffic } from '../../core/traffic/arc/rules.ts';
 import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
-import { type Grant, grantIfAnyResource, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, markReadOnly, unique } from './grant.ts';
 import type { TrafficGrants } from './traffic.ts';
 
 const READ_CONTROL_ACTION = 'route53-recovery-cluster:GetRoutingControlState';
@@ -28,11 +28,13 @@ function allowReadSafetyRules(configs: readonly ArcTraffic[]): readonly Grant[] 
     ...grantIfAnyResource({
       sid: 'SeeSafetyRules',
       actions: ['route53-recovery-control-config:ListSafetyRules'],
+      isReadOnly: true,
       resources: panelArns,
     }),
     ...grantIfAnyResource({
       sid: 'SeePanelControls',
       actions: [READ_CONTROL_ACTION],
+      isReadOnly: true,
       resources: panelArns.map((panel) => `${panel}/routingcontrol/*`),
       wildcardReason: 'a safety rule may depend on any control of its panel',
     }),
@@ -43,7 +45,7 @@ export const ARC_GRANTS: TrafficGrants<ArcTraffic> = {
   readSwitch: null,
   readPin: null,
   readStatus: null,
-  check: allowOnControls('SeeRoutingControls', [READ_CONTROL_ACTION]),
+  check: (configs) => markReadOnly(allowOnControls('SeeRoutingControls', [READ_CONTROL_ACTION])(configs)),
   checkAhead: allowReadSafetyRules,
   routeAway: allowSetControls,
   routeHome: allowSetControls,

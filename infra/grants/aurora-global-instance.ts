@@ -58,12 +58,14 @@ export const allowCheckInstanceSettings = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeOffer',
     actions: ['rds:DescribeOrderableDBInstanceOptions'],
+    isReadOnly: true,
     resources: listAppsAddingInstance(apps).length === 0 ? [] : ['*'],
     wildcardReason: 'it has no resource-level permissions',
   }),
   ...grantIfAnyResource({
     sid: 'SeeAddedGroup',
     actions: ['rds:DescribeDBParameterGroups'],
+    isReadOnly: true,
     resources: listAddedInstanceArns(apps, 'pg'),
   }),
 ];

@@ -22,6 +22,7 @@ export const allowReadGlobalClusters = (apps: Apps): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'SeeGlobal',
     actions: ['rds:DescribeGlobalClusters'],
+    isReadOnly: true,
     resources: listGlobalClusterArns(apps),
   });
 
@@ -29,6 +30,7 @@ export const allowReadClusters = (apps: Apps, sides: readonly Side[]): readonly 
   ...grantIfAnyResource({
     sid: 'SeeClusters',
     actions: ['rds:DescribeDBClusters'],
+    isReadOnly: true,
     resources: listClusterArns(apps, sides),
   }),
   ...allowReadInstances(apps, sides),
@@ -38,6 +40,7 @@ export const allowReadInstances = (apps: Apps, sides: readonly Side[]): readonly
   grantIfAnyResource({
     sid: 'SeeInstances',
     actions: ['rds:DescribeDBInstances'],
+    isReadOnly: true,
     resources: listWildcardArns(apps, sides, 'db'),
     wildcardReason: 'instances are asked for by their cluster: a filter, which IAM does not see',
   });
@@ -55,6 +58,7 @@ export function allowCopyRescueSnapshots(apps: Apps, sides: readonly Side[]): re
     ...grantIfAnyResource({
       sid: 'SeeSnapshots',
       actions: ['rds:DescribeDBClusterSnapshots'],
+      isReadOnly: true,
       resources: [...listClusterArns(apps, sides), ...listWildcardArns(apps, sides, 'cluster-snapshot')],
       wildcardReason: 'snapshots are asked for by their cluster: a filter, which IAM does not see',
     }),
@@ -74,12 +78,14 @@ export function allowListClusters(apps: Apps): readonly Grant[] {
     {
       sid: 'ListGlobal',
       actions: ['rds:DescribeGlobalClusters'],
+      isReadOnly: true,
       resources: [buildArn('rds', '', 'global-cluster:*')],
       wildcardReason,
     },
     {
       sid: 'ListClusters',
       actions: ['rds:DescribeDBClusters'],
+      isReadOnly: true,
       resources: listWildcardArns(apps, SIDES, 'cluster'),
       wildcardReason,
     },
@@ -105,6 +111,7 @@ export const allowFindGlobalClusters = (): readonly Grant[] => [
   {
     sid: 'FindGlobal',
     actions: ['rds:DescribeGlobalClusters'],
+    isReadOnly: true,
     resources: [buildArn('rds', '', 'global-cluster:*')],
     wildcardReason: 'it only reads, and the policy must not grow with each application',
   },

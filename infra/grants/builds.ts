@@ -19,6 +19,7 @@ export function allowRunBuilds(projects: readonly CodeBuildProject[]): readonly 
     ...grantIfAnyResource({
       sid: 'BuildLogs',
       actions: ['logs:GetLogEvents'],
+      isReadOnly: true,
       resources: toArns('logs', (project) => `log-group:/aws/codebuild/${project}:log-stream:*`),
       wildcardReason: 'CodeBuild names the log stream of each build',
     }),

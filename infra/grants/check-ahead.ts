@@ -2,7 +2,7 @@ import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
-import { type Grant, grantIfAnyResource, grantOnAllResources, listApplications } from './grant.ts';
+import { type Grant, grantIfAnyResource, grantReadOnAllResources, listApplications } from './grant.ts';
 import { allowTrafficAccess } from './traffic-kinds.ts';
 
 /** What `preflight` reads to learn whether a later step would keep users waiting (lambdas/steps/blockers.ts). */
@@ -10,13 +10,14 @@ export const allowReadStepBlockers = (deployment: DeploymentTarget, sides: reado
   ...grantIfAnyResource({
     sid: 'SeeRecordChecks',
     actions: ['route53:GetHealthCheck'],
+    isReadOnly: true,
     resources: listApplications(deployment).some(({ traffic }) => hasZone(traffic))
       ? [buildGlobalArn('route53', 'healthcheck/*')]
       : [],
     wildcardReason: 'muster.yaml does not name the health checks of record sets',
   }),
   ...allowTrafficAccess(['checkAhead'])(deployment),
-  ...grantOnAllResources(
+  ...grantReadOnAllResources(
     'SeeDrains',
     ['elasticloadbalancing:DescribeTargetGroupAttributes'],
     listApplications(deployment).some(

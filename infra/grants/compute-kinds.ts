@@ -4,7 +4,7 @@ import { EC2_GRANTS } from './ec2.ts';
 import { ECS_GRANTS } from './ecs.ts';
 import { EKS_GRANTS } from './eks.ts';
 import { FUNCTION_SERVICE_GRANTS } from './function-services.ts';
-import { grantOnAllResources, listApplications } from './grant.ts';
+import { grantReadOnAllResources, listApplications } from './grant.ts';
 
 const COMPUTE_GRANTS: Readonly<Record<ServiceConfig['kind'], ComputeGrants>> = {
   ecs: ECS_GRANTS,
@@ -28,7 +28,12 @@ const withTargetHealth =
     const wildcardReason = 'the Describe actions of Elastic Load Balancing have no resource-level permissions';
     return [
       ...buildGrants(deployment, sides),
-      ...grantOnAllResources('SeeTargets', ['elasticloadbalancing:DescribeTargetHealth'], hasTargets, wildcardReason),
+      ...grantReadOnAllResources(
+        'SeeTargets',
+        ['elasticloadbalancing:DescribeTargetHealth'],
+        hasTargets,
+        wildcardReason,
+      ),
     ];
   };
 

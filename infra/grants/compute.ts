@@ -1,6 +1,6 @@
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import { type Grant, grantOnAllResources } from './grant.ts';
+import { type Grant, grantReadOnAllResources } from './grant.ts';
 
 export type ComputeGrantBuilder = (deployment: DeploymentTarget, sides: readonly Side[]) => readonly Grant[];
 
@@ -26,7 +26,7 @@ export interface ComputeGrants {
   readonly check: ComputeGrantBuilder | null;
 }
 
-/** Grants an action that has no resource type, if `listServices` finds a service. */
+/** Grants a read that has no resource type, if `listServices` finds a service. */
 export const allowOnAllIfAnyService =
   (
     sid: string,
@@ -34,7 +34,7 @@ export const allowOnAllIfAnyService =
     listServices: (...args: Parameters<ComputeGrantBuilder>) => readonly string[],
   ): ComputeGrantBuilder =>
   (deployment) =>
-    grantOnAllResources(
+    grantReadOnAllResources(
       sid,
       [action],
       listServices(deployment, SIDES).length > 0,

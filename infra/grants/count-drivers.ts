@@ -13,11 +13,12 @@ export function createCountDriverGrants(
   wildcard: { readonly wildcardReason?: string } = {},
 ): ComputeGrants {
   const allow =
-    (sidVerb: string, action: string, verb: 'observe' | 'set'): ComputeGrantBuilder =>
+    (sidVerb: 'See' | 'Find' | 'Set', action: string, verb: 'observe' | 'set'): ComputeGrantBuilder =>
     (deployment, sides) =>
       grantIfAnyResource({
         sid: `${sidVerb}${sidNoun}`,
         actions: [action],
+        isReadOnly: sidVerb !== 'Set',
         resources: collectFromSides(deployment, sides, (app, side: Side) =>
           listFunctionNames(app, verb).map((name) => buildArn('lambda', app[side], `function:${name}`)),
         ),

@@ -50,12 +50,14 @@ export const EC2_GRANTS: ComputeGrants = {
       {
         sid: 'ReadLaunches',
         actions: SCALING_GROUP_READ_ACTIONS,
+        isReadOnly: true,
         resources: ['*'],
         wildcardReason: 'these have no resource-level permissions',
       },
       {
         sid: 'ReadInstanceQuotas',
         actions: ['servicequotas:GetServiceQuota'],
+        isReadOnly: true,
         resources: [quotasArn],
         wildcardReason: 'each family of instances has its quota',
       },

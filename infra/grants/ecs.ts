@@ -4,7 +4,7 @@ import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowOnAllIfAnyService, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
 import { listDependentActions } from './dependent-actions.ts';
-import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources, unique } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource, grantReadOnAllResources, unique } from './grant.ts';
 
 const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
@@ -17,6 +17,7 @@ const allowDescribeServices: ComputeGrantBuilder = (deployment, sides) =>
   grantIfAnyResource({
     sid: 'SeeServices',
     actions: ['ecs:DescribeServices'],
+    isReadOnly: true,
     resources: listServiceArns(deployment, sides),
   });
 
@@ -65,6 +66,7 @@ export const ECS_GRANTS: ComputeGrants = {
       actions: listDependentActions('application-autoscaling:RegisterScalableTarget').filter(
         (action) => action !== 'ecs:UpdateService',
       ),
+      isReadOnly: true,
       resources: listServiceArns(deployment, sides),
     }),
   suspendScaling: null,
@@ -79,7 +81,7 @@ const widenIfMany = (arns: readonly string[]): readonly string[] =>
   arns.length <= MAX_NAMED_CLUSTERS ? arns : unique(arns.map((arn) => arn.replace(/\/.*/, '/*')));
 
 const allowListTasks = (clusterArns: readonly string[]): readonly Grant[] =>
-  grantOnAllResources(
+  grantReadOnAllResources(
     'ListTasks',
     ['ecs:ListTasks'],
     clusterArns.length > 0,
@@ -96,6 +98,7 @@ function allowReadTasks(deployment: DeploymentTarget, sides: readonly Side[]): r
     ...grantIfAnyResource({
       sid: 'SeeTasks',
       actions: ['ecs:DescribeTasks'],
+      isReadOnly: true,
       resources: widenIfMany(collectArns((cluster) => `task/${cluster}/*`)),
       wildcardReason: 'tasks get their ids when they start',
     }),

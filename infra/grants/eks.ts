@@ -1,9 +1,10 @@
-import type { EksCluster } from '../../core/compute/eks/clusters.ts';
+import { mayMove } from '../../core/base/mode.ts';
+import { type EksCluster, listEksClusters } from '../../core/compute/eks/clusters.ts';
 import { DRIVER_VERBS, getEksFunctionSuffix, getEksFunctions } from '../../core/compute/eks/names.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
 import { buildArn, type DeploymentTarget, getLogGroupName } from '../deployment-target.ts';
 import { createCountDriverGrants } from './count-drivers.ts';
-import { type Grant, grantOnAllResources } from './grant.ts';
+import type { Grant } from './grant.ts';
 
 export const EKS_GRANTS = createCountDriverGrants(
   'Pods',
@@ -36,12 +37,26 @@ export const getEksDriverGrants = (deployment: DeploymentTarget, clusters: reado
   {
     sid: 'FindClusters',
     actions: ['eks:DescribeCluster'],
+    isReadOnly: true,
     resources: clusters.map(({ region, cluster }) => buildArn('eks', region, `cluster/${cluster}`)),
   },
-  ...grantOnAllResources(
-    'JoinVpc',
-    VPC_ACTIONS,
-    clusters.some(({ vpc }) => vpc !== undefined),
-    'Lambda demands these on all resources for a function in a VPC',
-  ),
+  ...(clusters.some(({ vpc }) => vpc !== undefined) ? allowJoinVpc(deployment) : []),
 ];
+
+/**
+ * These rights reach the network interfaces of every application. So if one is below `mode: move`, they are denied to the
+ * driver's code. Lambda's own calls for the VPC do not carry `lambda:SourceFunctionArn`.
+ */
+function allowJoinVpc({ allAccountsConfig }: DeploymentTarget): readonly Grant[] {
+  const wildcardReason = 'Lambda demands these on all resources for a function in a VPC';
+  const grant: Grant = { sid: 'JoinVpc', actions: VPC_ACTIONS, resources: ['*'], wildcardReason };
+  if (Object.values(allAccountsConfig.applications).every(mayMove)) return [grant];
+  const conditions = { ArnLike: { 'lambda:SourceFunctionArn': buildArn('lambda', '*', 'function:*') } };
+  return [grant, { ...grant, sid: 'WithholdVpcFromCode', isDeny: true, conditions }];
+}
+
+/** Returns the `set` function of each cluster in which the modes let Muster scale nothing. */
+export const listWithheldEksFunctionArns = ({ scopedConfig }: DeploymentTarget): readonly string[] =>
+  listEksClusters(scopedConfig)
+    .filter(({ deployments }) => deployments.every(({ mayScale }) => !mayScale))
+    .map(({ region, cluster }) => buildArn('lambda', region, `function:${getEksFunctions(cluster).set}`));

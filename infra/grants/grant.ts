@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { getMode, type Mode } from '../../core/base/mode.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 
@@ -10,6 +11,10 @@ export interface Grant {
   /** Unique within a role; letters and digits (IAM reference, "Sid"). */
   readonly sid: string;
   readonly actions: readonly string[];
+  /** Every mode keeps such a right to an application. Any other counts as a change (mode.ts). */
+  readonly isReadOnly?: boolean;
+  /** The statement denies its actions, whatever the role's other statements allow. */
+  readonly isDeny?: true;
   /**
    * Each by its own name, if the action has a resource type in the Service Authorization Reference
    * (https://docs.aws.amazon.com/service-authorization/latest/reference/).
@@ -36,10 +41,44 @@ export const collectFromSides = (
   listValues: (app: ApplicationConfig, side: Side) => readonly string[],
 ) => unique(listApplications(deployment).flatMap((app) => sides.flatMap((side) => listValues(app, side))));
 
-/** Returns a grant on `*`, where AWS offers nothing finer. It is none if the configuration has no such thing. */
-export const grantOnAllResources = (
+/** Returns a right to read `*`, where AWS offers nothing finer. It is none if the configuration has no such thing. */
+export const grantReadOnAllResources = (
   sid: string,
   actions: readonly string[],
   isNeeded: boolean,
   wildcardReason: string,
-): readonly Grant[] => (isNeeded ? [{ sid, actions, resources: ['*'], wildcardReason }] : []);
+): readonly Grant[] => (isNeeded ? [{ sid, actions, isReadOnly: true, resources: ['*'], wildcardReason }] : []);
+
+export const markReadOnly = (grants: readonly Grant[]): readonly Grant[] =>
+  grants.map((grant) => ({ ...grant, isReadOnly: true }));
+
+/** A statement that changes something may also have the reads that belong to the change. */
+export const listChangingActions = ({ actions, isReadOnly, isDeny }: Grant): readonly string[] =>
+  isReadOnly || isDeny ? [] : actions.filter((action) => !/:(Describe|Get|List|BatchGet)/.test(action));
+
+/** The only statement of a role that the modes leave no right. The role stays, so a new mode changes only policies. */
+export const DENY_ALL_GRANT: Grant = {
+  sid: 'WithheldByMode',
+  actions: ['*'],
+  isDeny: true,
+  resources: ['*'],
+  wildcardReason: 'it only denies',
+};
+
+/** Returns the deployment with each application as `mapApp` returns it, and without those for which it returns undefined. */
+export function mapApplications(
+  deployment: DeploymentTarget,
+  mapApp: (app: ApplicationConfig) => ApplicationConfig | undefined,
+): DeploymentTarget {
+  const entries = Object.entries(deployment.scopedConfig.applications).flatMap(([name, app]) => {
+    const mappedApp = mapApp(app);
+    return mappedApp === undefined ? [] : [[name, mappedApp] as const];
+  });
+  return {
+    ...deployment,
+    scopedConfig: { ...deployment.scopedConfig, applications: Object.fromEntries(entries) },
+  };
+}
+
+export const scopeToModes = (deployment: DeploymentTarget, ...modes: readonly Mode[]): DeploymentTarget =>
+  mapApplications(deployment, (app) => (modes.includes(getMode(app)) ? app : undefined));

@@ -1,6 +1,6 @@
 import { ROUTES_PER_TABLE_QUOTA } from '../../core/features/readiness/checks/isolation.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
-import { type Grant, listApplications, unique } from './grant.ts';
+import { DENY_ALL_GRANT, type Grant, listApplications, scopeToModes, unique } from './grant.ts';
 import type { MusterResourceArns } from './muster-resources.ts';
 import { allowReadAlarms } from './traffic.ts';
 
@@ -42,10 +42,11 @@ export function allowCheckIsolation(deployment: DeploymentTarget): readonly Gran
     {
       sid: 'SeeRouteTables',
       actions: ['ec2:DescribeRouteTables'],
+      isReadOnly: true,
       resources: ['*'],
       wildcardReason: 'it takes no resource',
     },
-    { sid: 'SeeRoutesQuota', actions: ['servicequotas:GetServiceQuota'], resources: [quotaArn] },
+    { sid: 'SeeRoutesQuota', actions: ['servicequotas:GetServiceQuota'], isReadOnly: true, resources: [quotaArn] },
   ];
 }
 
@@ -75,7 +76,8 @@ export function getExperimentGrants(deployment: DeploymentTarget): readonly Gran
   const describedTypes =
     'NetworkInterfaces Vpcs VpcPeeringConnections ManagedPrefixLists Subnets RouteTables VpcEndpoints';
   const fisTagCondition = { 'aws:RequestTag/managedByFIS': 'true' };
-  const subnets = listIsolatedSubnets(deployment).map((id) => `subnet/${id}`);
+  const subnets = listIsolatedSubnets(scopeToModes(deployment, 'move')).map((id) => `subnet/${id}`);
+  if (subnets.length === 0) return [DENY_ALL_GRANT];
   return [
     allow('Create', createActions, createdResources, fisTagCondition),
     allow('Tag', 'CreateTags', createdResources, { ...fisTagCondition, 'ec2:CreateAction': createActions.split(' ') }),

@@ -11,7 +11,7 @@ export const joinGrants = (grants: readonly Grant[]): readonly Grant[] => joinLo
 function mergeSameStatements(grants: readonly Grant[]): readonly Grant[] {
   const merged = new Map<string, Grant>();
   for (const grant of grants) {
-    const key = JSON.stringify({ ...grant, resources: undefined, wildcardReason: undefined });
+    const key = JSON.stringify({ ...grant, resources: undefined, wildcardReason: undefined, isReadOnly: undefined });
     const earlier = merged.get(key);
     merged.set(key, { ...earlier, ...grant, resources: unique([...(earlier?.resources ?? []), ...grant.resources]) });
   }
@@ -24,7 +24,8 @@ function joinLongLists(grants: readonly Grant[]): readonly Grant[] {
   return grants.flatMap((grant) => {
     if (!longGrants.includes(grant)) return [grant];
     const peers = longGrants.filter(
-      ({ conditions }) => JSON.stringify(conditions) === JSON.stringify(grant.conditions),
+      ({ conditions, isDeny }) =>
+        isDeny === grant.isDeny && JSON.stringify(conditions) === JSON.stringify(grant.conditions),
     );
     const listGrantsOn = (resource: string): readonly Grant[] =>
       peers.filter((peer) => peer.resources.includes(resource));

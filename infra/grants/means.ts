@@ -1,12 +1,13 @@
 import { OPERATION_KINDS } from '../../core/base/kinds.ts';
 import { buildArn, type DeploymentTarget, getFunctionArn, getMachineArn } from '../deployment-target.ts';
-import { type Grant, listApplications } from './grant.ts';
+import { type Grant, listApplications, scopeToModes } from './grant.ts';
 import { allowInvoke } from './muster-resources.ts';
 import { allowTrafficAccess } from './traffic-kinds.ts';
 
 const SIMULATE_GRANT: Grant = {
   sid: 'SeeRights',
   actions: ['iam:SimulatePrincipalPolicy'],
+  isReadOnly: true,
   resources: [buildArn('iam', '', 'role/*')],
   wildcardReason: 'CloudFormation names the roles of the state machines',
 };
@@ -17,9 +18,12 @@ export const allowCheckRights = (deployment: DeploymentTarget, machineKinds: rea
   {
     sid: 'SeeMachines',
     actions: ['states:DescribeStateMachine'],
+    isReadOnly: true,
     resources: machineKinds.map((kind) => getMachineArn(deployment, kind)),
   },
-  ...(allowTrafficAccess(['tryWrite'])(deployment).length > 0 ? allowInvoke(deployment, 'step-switch-traffic') : []),
+  ...(allowTrafficAccess(['tryWrite'])(scopeToModes(deployment, 'move')).length > 0
+    ? allowInvoke(deployment, 'step-switch-traffic')
+    : []),
 ];
 
 export const allowCheckRightsInOtherAccount = (deployment: DeploymentTarget): readonly Grant[] =>
@@ -30,6 +34,7 @@ export const allowCheckRightsAndParts = (deployment: DeploymentTarget): readonly
   {
     sid: 'SeeOwnParts',
     actions: ['lambda:GetFunctionConcurrency'],
+    isReadOnly: true,
     resources: [getFunctionArn(deployment, '*')],
     wildcardReason: 'naming each of Muster’s functions would make the template too long',
   },

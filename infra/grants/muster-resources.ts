@@ -29,7 +29,7 @@ export interface MusterResourceArns {
   readonly deadLetterQueueArn: string;
   /** Missing without a webhook. */
   readonly webhookSecretArn?: string;
-  /** Missing without `drill.isolate`. */
+  /** Missing unless an application with `mode: move` has `drill.isolate`. */
   readonly experimentTemplateArns?: readonly string[];
 }
 

@@ -1,5 +1,5 @@
 import { SIDES } from '../../core/base/side.ts';
-import { listBuildProjects } from '../../core/plan/build-projects.ts';
+import { listBuildProjects } from '../../core/config/build-projects.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowRunSmokeTests } from './drill.ts';
 import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
@@ -15,10 +15,12 @@ export const allowFindNamedParts = (deployment: DeploymentTarget): readonly Gran
     ...grant,
     sid: 'FindSmokeTests',
     actions: ['lambda:GetFunctionConcurrency'],
+    isReadOnly: true,
   })),
   ...grantIfAnyResource({
     sid: 'FindProjects',
     actions: ['codebuild:ListBuildsForProject'],
+    isReadOnly: true,
     resources: unique(
       listApplications(deployment)
         .flatMap(listBuildProjects)
@@ -37,6 +39,7 @@ export function allowFindAlertParts(deployment: DeploymentTarget): readonly Gran
       ...grant,
       sid: 'FindPagingTopic',
       actions: ['sns:GetTopicAttributes'],
+      isReadOnly: true,
     })),
     ...(mayReadAlarmsAlready || apps.every(({ alarms }) => alarms.length === 0) ? [] : allowReadAllAlarms(deployment)),
   ];

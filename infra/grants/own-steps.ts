@@ -26,6 +26,7 @@ export const allowCheckOwnStepFunctions = (deployment: DeploymentTarget): readon
   grantIfAnyResource({
     sid: 'FindOwnFunctions',
     actions: ['lambda:GetFunctionConcurrency'],
+    isReadOnly: true,
     resources: unique(
       listApplications(deployment).flatMap((app) =>
         OWN_STEP_POINTS.flatMap((point) => listOwnStepFunctionArns(app, point)),

@@ -34,7 +34,12 @@ const SNAPSHOTS_WILDCARD_REASON = 'the names of Muster’s snapshots end in the 
 
 /** An instance names its source and its replicas, so one call tells all. */
 export const allowReadInstances = (apps: Apps): readonly Grant[] => [
-  { sid: 'SeeReplicas', actions: ['rds:DescribeDBInstances'], resources: listInstanceArns(apps, SIDES) },
+  {
+    sid: 'SeeReplicas',
+    actions: ['rds:DescribeDBInstances'],
+    isReadOnly: true,
+    resources: listInstanceArns(apps, SIDES),
+  },
 ];
 
 export const allowListInstances = (apps: Apps): readonly Grant[] =>
@@ -44,6 +49,7 @@ export const allowListInstances = (apps: Apps): readonly Grant[] =>
         {
           sid: 'ListReplicas',
           actions: ['rds:DescribeDBInstances'],
+          isReadOnly: true,
           resources: unique(apps.flatMap((app) => SIDES.map((side) => buildArn('rds', app[side], 'db:*')))),
           wildcardReason: 'many instances are read as a list: a filter, which IAM does not see',
         },
@@ -64,12 +70,14 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   {
     sid: 'SeeInstanceSnapshots',
     actions: ['rds:DescribeDBSnapshots'],
+    isReadOnly: true,
     resources: listSnapshotArns(apps),
     wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   },
   {
     sid: 'SeeKeys',
     actions: ['kms:DescribeKey'],
+    isReadOnly: true,
     resources: listHomeRegionArns(apps, ['key/*'], 'kms'),
     wildcardReason: 'muster.yaml does not name the database’s key, and its state is all that can be seen',
   },
@@ -80,12 +88,14 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
       'rds:DescribeDBEngineVersions',
       'rds:DescribeOrderableDBInstanceOptions',
     ],
+    isReadOnly: true,
     resources: ['*'],
     wildcardReason: 'these have no resource-level permissions',
   },
   {
     sid: 'SeeInstanceGroups',
     actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBParameterGroups', 'rds:DescribeOptionGroups'],
+    isReadOnly: true,
     resources: listHomeRegionArns(apps, ['subgrp:*', 'pg:*', 'og:*']),
     wildcardReason: GROUPS_WILDCARD_REASON,
   },

@@ -96,6 +96,7 @@ export function allowCheckReadiness(deployment: DeploymentTarget): readonly Gran
   return [...actionsByResources].map(([resourcesKey, actions]) => ({
     sid: toSid(actions[0] ?? ''),
     actions,
+    isReadOnly: true,
     resources: resourcesKey.split(' '),
     wildcardReason:
       resourcesKey === '*'

@@ -2,7 +2,7 @@ import { hasDatabase } from '../../core/data/kinds.ts';
 import { hasSwitches } from '../../core/drivers/switches.ts';
 import type { ComputeGrantBuilder } from './compute.ts';
 import { allowReadCapacity, allowReadStartFailures, allowSetCapacity, allowSuspendScaling } from './compute-kinds.ts';
-import { mapApplications } from './workers.ts';
+import { mapApplications } from './grant.ts';
 
 /** Stops and starts the services that may reach an old database through a switch. */
 export const allowRestartBehindSwitches: ComputeGrantBuilder = (deployment, sides) => {

@@ -4,7 +4,7 @@ import type { DeploymentTarget } from '../deployment-target.ts';
 import { buildGlobalArn } from '../deployment-target.ts';
 import { allowDatabaseAccess } from './database-kinds.ts';
 import type { Grant } from './grant.ts';
-import { grantIfAnyResource, listApplications } from './grant.ts';
+import { grantIfAnyResource, listApplications, markReadOnly } from './grant.ts';
 import { allowTurnDials } from './switches.ts';
 
 const allowOnStandbyChecks = (deployment: DeploymentTarget, sid: string, action: string): readonly Grant[] =>
@@ -18,7 +18,7 @@ const allowOnStandbyChecks = (deployment: DeploymentTarget, sid: string, action:
 
 /** The right to see whether the standby of an application with `serves: both` is out. */
 export const allowReadRotation = (deployment: DeploymentTarget): readonly Grant[] =>
-  allowOnStandbyChecks(deployment, 'SeeStandbyChecks', 'route53:GetHealthCheck');
+  markReadOnly(allowOnStandbyChecks(deployment, 'SeeStandbyChecks', 'route53:GetHealthCheck'));
 
 /** The rights of `set-rotation`. It has none to applications that serve from one region. */
 export function allowSetRotation(deployment: DeploymentTarget): readonly Grant[] {

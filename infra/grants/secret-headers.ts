@@ -39,6 +39,7 @@ export function allowReadSecretHeaders(functionName: string, deployment: Deploym
   return grantIfAnyResource({
     sid: SECRET_HEADERS_SID,
     actions: ['secretsmanager:GetSecretValue'],
+    isReadOnly: true,
     resources: names.map((name) => buildArn('secretsmanager', deployment.region, `secret:${name}-??????`)),
   });
 }

@@ -1,7 +1,7 @@
 import { SPARE_FLAG_KEY } from '../../core/aws/flag-path.ts';
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import { buildGlobalArn } from '../deployment-target.ts';
-import { type Grant, grantIfAnyResource, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, markReadOnly, unique } from './grant.ts';
 import type { TrafficGrants } from './traffic.ts';
 
 type StopConfigs = readonly StopTraffic[];
@@ -18,6 +18,7 @@ const allowListFlagBuckets = (configs: StopConfigs, sid: string): readonly Grant
   grantIfAnyResource({
     sid,
     actions: ['s3:ListBucket'],
+    isReadOnly: true,
     resources: unique(configs.map(({ flag }) => buildGlobalArn('s3', flag.bucket))),
   });
 
@@ -30,11 +31,11 @@ const allowOnHealthChecks = (configs: StopConfigs, sid: string, action: string):
 
 export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
   readSwitch: (configs) => [
-    ...allowOnFlags(configs, 'SeeFlags', ['s3:GetObject']),
+    ...markReadOnly(allowOnFlags(configs, 'SeeFlags', ['s3:GetObject'])),
     ...allowListFlagBuckets(configs, 'SeeFlagsAbsent'),
   ],
-  readPin: (configs) => allowOnHealthChecks(configs, 'SeeHealthChecks', 'route53:GetHealthCheck'),
-  readStatus: (configs) => allowOnHealthChecks(configs, 'SeeCheckers', 'route53:GetHealthCheckStatus'),
+  readPin: (configs) => markReadOnly(allowOnHealthChecks(configs, 'SeeHealthChecks', 'route53:GetHealthCheck')),
+  readStatus: (configs) => markReadOnly(allowOnHealthChecks(configs, 'SeeCheckers', 'route53:GetHealthCheckStatus')),
   check: (configs) =>
     allowListFlagBuckets(configs, 'LookFlagBuckets').map((grant) => ({
       ...grant,
@@ -44,6 +45,7 @@ export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
     grantIfAnyResource({
       sid: 'SeeFlagCheckers',
       actions: ['route53:GetHealthCheck', 'route53:GetHealthCheckStatus'],
+      isReadOnly: true,
       resources: configs.length === 0 ? [] : [buildGlobalArn('route53', 'healthcheck/*')],
       wildcardReason: 'naming each health check would make the template too long',
     }),
@@ -67,14 +69,15 @@ export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
  * missing only to a caller that may list the bucket.
  */
 export const allowReadFlag = ({ bucket, key }: { readonly bucket: string; readonly key: string }): readonly Grant[] => [
-  { sid: 'Flag', actions: ['s3:GetObject'], resources: [buildGlobalArn('s3', `${bucket}/${key}`)] },
-  { sid: 'FlagAbsent', actions: ['s3:ListBucket'], resources: [buildGlobalArn('s3', bucket)] },
+  { sid: 'Flag', actions: ['s3:GetObject'], isReadOnly: true, resources: [buildGlobalArn('s3', `${bucket}/${key}`)] },
+  { sid: 'FlagAbsent', actions: ['s3:ListBucket'], isReadOnly: true, resources: [buildGlobalArn('s3', bucket)] },
 ];
 
 export const allowAwaitHealthChecks = (): readonly Grant[] => [
   {
     sid: 'AwaitHealthChecks',
     actions: ['route53:GetHealthCheck', 'route53:GetHealthCheckStatus'],
+    isReadOnly: true,
     resources: [buildGlobalArn('route53', 'healthcheck/*')],
     wildcardReason: 'the same deployment creates the health check, and a change of the role would take effect too late',
   },

@@ -1,7 +1,13 @@
 import type { Side } from '../../core/base/side.ts';
 import { listStores, listStoresOfKind } from '../../core/data/stores.ts';
 import { buildArn, buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
-import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources, listApplications } from './grant.ts';
+import {
+  collectFromSides,
+  type Grant,
+  grantIfAnyResource,
+  grantReadOnAllResources,
+  listApplications,
+} from './grant.ts';
 
 /**
  * The rights to see whether a side follows the other one in each store. No item or object is read or written. `replicaSides`
@@ -18,6 +24,7 @@ export const allowReadTables = (deployment: DeploymentTarget, replicaSides: read
   grantIfAnyResource({
     sid: 'SeeTables',
     actions: ['dynamodb:DescribeTable'],
+    isReadOnly: true,
     resources: listTableArns(deployment, replicaSides),
   });
 
@@ -37,9 +44,10 @@ export const allowReadBucketReplication = (
   ...grantIfAnyResource({
     sid: 'SeeReplication',
     actions: ['s3:GetReplicationConfiguration', 's3:GetEncryptionConfiguration'],
+    isReadOnly: true,
     resources: listSourceBucketArns(deployment, replicaSides),
   }),
-  ...grantOnAllResources(
+  ...grantReadOnAllResources(
     'SeeCopyJobs',
     ['s3:ListJobs'],
     listSourceBucketArns(deployment, replicaSides).length > 0,
@@ -52,6 +60,7 @@ export const allowReadBucketEncryption = (deployment: DeploymentTarget, sides: r
   grantIfAnyResource({
     sid: 'SeeBucketKeys',
     actions: ['s3:GetEncryptionConfiguration'],
+    isReadOnly: true,
     resources: collectFromSides(deployment, sides, (app, side) =>
       listStoresOfKind(app, 's3-bucket').map((bucket) => buildGlobalArn('s3', bucket[side])),
     ),
@@ -59,7 +68,7 @@ export const allowReadBucketEncryption = (deployment: DeploymentTarget, sides: r
 
 /** How far tables and buckets are behind, for a function that reads nothing of databases. */
 export const allowReadStoreLags = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantOnAllResources(
+  grantReadOnAllResources(
     'SeeStoreLags',
     ['cloudwatch:GetMetricData'],
     listApplications(deployment).some((app) => listStores(app).length > 0),

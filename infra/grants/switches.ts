@@ -7,7 +7,14 @@ import type { AcceleratorTraffic } from '../../core/traffic/accelerator/rules.ts
 import type { FunctionTraffic } from '../../core/traffic/function/rules.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { buildArn } from '../deployment-target.ts';
-import { type Grant, grantIfAnyResource, grantOnAllResources, listApplications, unique } from './grant.ts';
+import {
+  type Grant,
+  grantIfAnyResource,
+  grantReadOnAllResources,
+  listApplications,
+  markReadOnly,
+  unique,
+} from './grant.ts';
 import { allowChangeRecordNames } from './record-names.ts';
 import type { TrafficGrants } from './traffic.ts';
 import { getZoneArn } from './traffic.ts';
@@ -21,6 +28,7 @@ const allowInvoke =
     grantIfAnyResource({
       sid,
       actions: ['lambda:InvokeFunction'],
+      isReadOnly: !verbs.includes('set'),
       resources: unique(
         switches.flatMap(({ function: names }) =>
           verbs.map((verb) => buildArn('lambda', names.regions[1], `function:${names[verb]}`)),
@@ -32,6 +40,7 @@ const allowFindFunctions = (sid: string, switches: readonly HasFunctions[]): rea
   grantIfAnyResource({
     sid,
     actions: ['lambda:GetFunctionConcurrency'],
+    isReadOnly: true,
     resources: unique(
       switches.flatMap(
         ({
@@ -72,12 +81,14 @@ const allowOnEndpointGroups =
     });
 
 const READ_DIAL_ACTION = 'globalaccelerator:DescribeEndpointGroup';
-const allowReadDials = allowOnEndpointGroups('SeeDials', [READ_DIAL_ACTION]);
+const allowReadDials = (configs: readonly AcceleratorTraffic[]): readonly Grant[] =>
+  markReadOnly(allowOnEndpointGroups('SeeDials', [READ_DIAL_ACTION])(configs));
 
 const allowListGroups = (configs: readonly AcceleratorTraffic[]): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'ListEndpointGroups',
     actions: ['globalaccelerator:ListEndpointGroups'],
+    isReadOnly: true,
     resources: unique(configs.map(({ endpointGroups }) => toListenerArn(endpointGroups.standby))),
   });
 
@@ -87,7 +98,7 @@ export const allowTurnDials = allowOnEndpointGroups('TurnDials', [
 ]);
 /** To name the target group that makes an endpoint unhealthy. */
 const allowReadEndpointTargets = (configs: readonly AcceleratorTraffic[]): readonly Grant[] =>
-  grantOnAllResources(
+  grantReadOnAllResources(
     'SeeEndpointTargets',
     ['elasticloadbalancing:DescribeTargetGroups', 'elasticloadbalancing:DescribeTargetHealth'],
     configs.length > 0,
@@ -111,6 +122,7 @@ const allowReadNames = (apps: readonly ApplicationConfig[]): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'SeeNames',
     actions: ['route53:ListResourceRecordSets'],
+    isReadOnly: true,
     resources: unique(listNameSwitches(apps).map(getZoneArn)),
   });
 

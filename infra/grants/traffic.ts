@@ -7,7 +7,7 @@ import {
   collectFromSides,
   type Grant,
   grantIfAnyResource,
-  grantOnAllResources,
+  grantReadOnAllResources,
   listApplications,
   unique,
 } from './grant.ts';
@@ -49,6 +49,7 @@ export const allowReadAllAlarms = (deployment: DeploymentTarget): readonly Grant
   grantIfAnyResource({
     sid: 'SeeAlarms',
     actions: ['cloudwatch:DescribeAlarms'],
+    isReadOnly: true,
     resources: ['*'],
     conditions: { StringEquals: { 'aws:RequestedRegion': deployment.region } },
     wildcardReason:
@@ -77,7 +78,12 @@ export const allowReadMovedRecords = (deployment: DeploymentTarget): readonly Gr
 export const getZoneArn = ({ hostedZoneId }: { readonly hostedZoneId: string }): string =>
   buildGlobalArn('route53', `hostedzone/${hostedZoneId}`);
 export const allowReadZones = (zoneArns: readonly string[]): readonly Grant[] =>
-  grantIfAnyResource({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources: zoneArns });
+  grantIfAnyResource({
+    sid: 'SeeRecords',
+    actions: ['route53:ListResourceRecordSets'],
+    isReadOnly: true,
+    resources: zoneArns,
+  });
 
 /** The names of rehearsals, and no name that users resolve. CREATE replaces nothing, and DELETE takes only what is given exactly. */
 const createTestRecordGrantBuilder =
@@ -103,6 +109,7 @@ export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Gra
     resources: listListenerArns(deployment),
   }),
   // A listener keeps its sign-in, and the load balancer reads its client with the caller's rights (dependent-actions.ts).
+  // The answer has the client's secret, so a mode withholds this read together with the change.
   ...grantIfAnyResource({
     sid: 'SignInClients',
     actions: ['cognito-idp:DescribeUserPoolClient'],
@@ -132,7 +139,7 @@ const listListenerArns = (deployment: DeploymentTarget): readonly string[] =>
   listApplications(deployment).flatMap(({ listener }) => (listener === undefined ? [] : [listener.arn]));
 
 export const allowReadListeners = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantOnAllResources(
+  grantReadOnAllResources(
     'SeeListeners',
     ['elasticloadbalancing:DescribeListeners'],
     listListenerArns(deployment).length > 0,
@@ -144,7 +151,7 @@ const listFenceListenerArns = (deployment: DeploymentTarget, sides: readonly Sid
   collectFromSides(deployment, sides, (app, side) => (side === 'home' ? (app.fence?.listeners ?? []) : []));
 
 export const allowReadBlockRules = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
-  grantOnAllResources(
+  grantReadOnAllResources(
     'SeeRules',
     ['elasticloadbalancing:DescribeRules'],
     listFenceListenerArns(deployment, sides).length > 0,

@@ -5,7 +5,7 @@ import { listSingleWriterTables } from '../../core/data/stores.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowReadCapacity, allowSetCapacity } from './compute-kinds.ts';
-import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource, mapApplications } from './grant.ts';
 
 const listScheduleRoleArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
@@ -26,12 +26,19 @@ export function allowReadWorkers(deployment: DeploymentTarget, sides: readonly S
     ...grantIfAnyResource({
       sid: 'Rules',
       actions: ['events:DescribeRule'],
+      isReadOnly: true,
       resources: listArns('eventbridge-rule'),
     }),
-    ...grantIfAnyResource({ sid: 'Schedules', actions: ['scheduler:GetSchedule'], resources: listArns('schedule') }),
+    ...grantIfAnyResource({
+      sid: 'Schedules',
+      actions: ['scheduler:GetSchedule'],
+      isReadOnly: true,
+      resources: listArns('schedule'),
+    }),
     ...grantIfAnyResource({
       sid: 'Mappings',
       actions: ['lambda:GetEventSourceMapping'],
+      isReadOnly: true,
       resources: listArns('event-source-mapping'),
     }),
   ];
@@ -72,21 +79,6 @@ const allowSwitchWorkers = (
 };
 export const allowStopWorkers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   allowSwitchWorkers(deployment, sides, 'Off');
-
-/** Returns the deployment with each application as `mapApp` returns it, and without those for which it returns undefined. */
-export function mapApplications(
-  deployment: DeploymentTarget,
-  mapApp: (app: ApplicationConfig) => ApplicationConfig | undefined,
-): DeploymentTarget {
-  const entries = Object.entries(deployment.scopedConfig.applications).flatMap(([name, app]) => {
-    const mappedApp = mapApp(app);
-    return mappedApp === undefined ? [] : [[name, mappedApp] as const];
-  });
-  return {
-    ...deployment,
-    scopedConfig: { ...deployment.scopedConfig, applications: Object.fromEntries(entries) },
-  };
-}
 
 const keepIfFenceStopsEverything = (app: ApplicationConfig) =>
   getDatabaseRules(app).plannedFenceScope === 'everything' ? app : undefined;

@@ -11,6 +11,7 @@ import type { Construct } from 'constructs';
 import { isOptInRegion } from '../../core/base/config/regions.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, type OperationKind, SELF_TEST } from '../../core/base/kinds.ts';
+import { mayMove } from '../../core/base/mode.ts';
 import { getLeaseTableName } from '../../core/base/names.ts';
 import { formatReceiverUserIds } from '../../core/base/people.ts';
 import { getSecretName, type SecretKind } from '../../core/base/secrets.ts';
@@ -81,7 +82,9 @@ export class MusterStack extends MusterBaseStack {
     );
     const streamArn = ledgerStore.table.tableStreamArn;
     if (streamArn === undefined) throw new Error('the ledger’s table has no stream');
-    const templateIdEntries = addExperimentTemplates(this, deployment);
+    const templateIdEntries = addExperimentTemplates(this, deployment).filter(([name]) =>
+      mayMove(deployment.scopedConfig.applications[name]),
+    );
     const experimentTemplateArns = templateIdEntries.map(([, id]) =>
       bindToStack(buildArn('fis', deployment.region, `experiment-template/${id}`)),
     );

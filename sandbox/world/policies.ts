@@ -43,8 +43,8 @@ export function deployPolicies(config: Config, { own, others }: Accounts): void 
           partition: 'aws',
           account: id,
         }).map(
-          ({ actions, resources, conditions = {} }): Statement => ({
-            Effect: 'Allow',
+          ({ actions, resources, conditions = {}, isDeny }): Statement => ({
+            Effect: isDeny ? 'Deny' : 'Allow',
             Action: actions,
             Resource: resources,
             Condition: conditions,

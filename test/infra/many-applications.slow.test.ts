@@ -37,6 +37,11 @@ test.each([
 test.each([
   ['Aurora', {}],
   ['a read replica', { changeApplication: useReadReplica }],
+  // At half, the lists of exact names and of exceptions from a pattern are longest.
+  [
+    'mode: observe for every second one',
+    { changeApplication: (name: string) => (/[02468]$/.test(name) ? { mode: 'observe' } : {}) },
+  ],
 ])(
   '100 applications with %s and a resource prefix are within AWS’s limits',
   (_, options) => expectWithinLimits(buildFleet(100, options)),

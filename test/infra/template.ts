@@ -28,6 +28,8 @@ export interface Template {
   roleNameOf(functionName: string): string | undefined;
   /** A role by its name: what it says, and whom it trusts. */
   role(name: string): Role | undefined;
+  /** The statements of every role, by its logical id. */
+  listRoles(): readonly (readonly [id: string, statements: readonly Statement[]])[];
   /** Every role that has a name. */
   readonly roleNames: readonly string[];
   /** An attribute of the only resource of a type, or of the one whose logical id starts so. */
@@ -210,6 +212,8 @@ function template({ raw, account }: Made): Template {
       if (found === undefined) return undefined;
       return { grants: getGrants(found), trust: found.Properties.AssumeRolePolicyDocument.Statement };
     },
+    listRoles: () =>
+      all.flatMap(([id, resource]) => (roles.includes(resource) ? [[id, getGrants(resource)] as const] : [])),
     roleNames: roles.flatMap(({ Properties }) => Properties.RoleName ?? []),
     arn: (type, startsWith = '') => {
       const ids = all.filter(([id, resource]) => resource.Type === type && id.startsWith(startsWith)).map(([id]) => id);

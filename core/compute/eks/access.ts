@@ -12,10 +12,18 @@ const ROLE_RULES = [
   { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
 ];
 
+/** examples/drivers/eks-role-read-only.yaml has the same. */
+const READ_ONLY_RULES = ROLE_RULES.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => verb !== 'patch') }));
+
 /** Returns the commands that let Muster into a namespace: the access entry, the Role and its binding. */
-export function formatAccessCommands(region: string, cluster: string, namespace: string): string {
+export function formatAccessCommands(region: string, cluster: string, namespace: string, mayScale: boolean): string {
   const roleArn = `"$(aws iam get-role --role-name ${getEksRoleName(region)} --query Role.Arn --output text)"`;
-  const role = { apiVersion: `${RBAC_GROUP}/v1`, kind: 'Role', metadata: { name: NAME }, rules: ROLE_RULES };
+  const role = {
+    apiVersion: `${RBAC_GROUP}/v1`,
+    kind: 'Role',
+    metadata: { name: NAME },
+    rules: mayScale ? ROLE_RULES : READ_ONLY_RULES,
+  };
   return [
     `aws eks create-access-entry --region ${region} --cluster-name ${cluster} --principal-arn ${roleArn} --kubernetes-groups ${NAME}`,
     `echo '${JSON.stringify(role)}' | kubectl -n ${namespace} apply -f -`,

@@ -3,14 +3,24 @@ import type { Side } from '../../base/side.ts';
 import { type CheckContext, markNotChecked, type ReadinessCheck } from '../../checks/check.ts';
 import { formatMissingServiceFix } from '../checks.ts';
 import type { ServiceContainers } from '../containers.ts';
-import { type CheckedDriver, createCountDriversCheck, createDriverLoadReader } from '../driver-checks.ts';
+import {
+  type CheckedDriver,
+  COUNT_DRIVERS_CHECK,
+  createCountDriversCheck,
+  createDriverLoadReader,
+} from '../driver-checks.ts';
 import { readDriverContainers } from '../driver-containers.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../rules.ts';
 import { formatAccessCommands } from './access.ts';
 import { CONFIG_MAP_HINT, formatConfigMapFix } from './authentication-mode.ts';
+import { type EksConfig, listEksClusters, mayScaleSide } from './clusters.ts';
 import { getEksFunctions, getEksStackId } from './names.ts';
 
-const listDrivers = (app: ApplicationConfig, side: Side): readonly CheckedDriver[] =>
+const listDrivers = (
+  app: ApplicationConfig,
+  side: Side,
+  fleet: EksConfig['applications'] = {},
+): readonly CheckedDriver[] =>
   listServicesOfKind(app, 'eks').map((service) => {
     const [region, { cluster, namespace }] = [app[side], service[side]];
     const deployCommand = `npx cdk deploy ${getEksStackId(region, app.account?.id)}`;
@@ -20,9 +30,15 @@ const listDrivers = (app: ApplicationConfig, side: Side): readonly CheckedDriver
       deployFix: `deploy the stack muster-eks in ${region}: ${deployCommand}`,
       findingFix: 'docs/guides/eks.md, "What readiness finds", says what to change',
       formatFailureFix: ({ kind, code, detail }) => {
-        if (detail.includes(CONFIG_MAP_HINT))
-          return formatConfigMapFix(region, cluster, formatAccessCommands(region, cluster, namespace));
-        if (code === 'AccessDenied') return formatAccessCommands(region, cluster, namespace);
+        // A namespace has one Role, so a read-only one would take the right to scale from a neighbour.
+        const mayScale =
+          mayScaleSide(app, side) ||
+          listEksClusters({ applications: fleet })
+            .filter((one) => one.account === app.account?.id && one.region === region && one.cluster === cluster)
+            .some(({ deployments }) => deployments.some((one) => one.namespace === namespace && one.mayScale));
+        const accessCommands = formatAccessCommands(region, cluster, namespace, mayScale);
+        if (detail.includes(CONFIG_MAP_HINT)) return formatConfigMapFix(region, cluster, accessCommands);
+        if (code === 'AccessDenied') return accessCommands;
         if (code === 'NotFound') return formatMissingServiceFix(service, side);
         if (kind === 'refused') return `correct that, then: ${deployCommand}`;
         return `look at the cluster ${cluster}. If its endpoint is private or limited to some addresses, set ${side}.vpc of ${service.name} in muster.yaml`;
@@ -30,15 +46,13 @@ const listDrivers = (app: ApplicationConfig, side: Side): readonly CheckedDriver
     };
   });
 
-const driversCheck = createCountDriversCheck(listDrivers);
-
 export const EKS_CHECKS: readonly ReadinessCheck[] = [
   {
-    ...driversCheck,
+    ...COUNT_DRIVERS_CHECK,
     run: async (context) =>
       context.isBeforeDeploy === true
         ? [markNotChecked('the Deployments on EKS, because only the deployed stack muster-eks can see them')]
-        : driversCheck.run(context),
+        : createCountDriversCheck((app, side) => listDrivers(app, side, context.fleet)).run(context),
   },
 ];
 export const EKS_LOAD_READER = createDriverLoadReader(listDrivers);

@@ -1,12 +1,13 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { SIDES } from '../../base/side.ts';
+import { type HasMode, mayDrill, mayMove } from '../../base/mode.ts';
+import { SIDES, type Side } from '../../base/side.ts';
 import type { ServiceOfKind } from '../rules.ts';
 import { hashName } from './names.ts';
 
 type EksTarget = ServiceOfKind<'eks'>['home'];
 
-type EksApplication = Pick<ApplicationConfig, 'home' | 'standby' | 'services'> & {
+type EksApplication = Pick<ApplicationConfig, 'home' | 'standby' | 'services' | 'mode'> & {
   readonly account?: { readonly id: string } | undefined;
 };
 
@@ -22,6 +23,7 @@ export interface EksDeployment extends EksTarget {
   /** Undefined for Muster's own. */
   readonly account: string | undefined;
   readonly region: string;
+  readonly mayScale: boolean;
   /** Of its side in muster.yaml. */
   readonly path: readonly PropertyKey[];
 }
@@ -29,6 +31,8 @@ export interface EksDeployment extends EksTarget {
 export interface EksCluster extends Pick<EksDeployment, 'account' | 'region' | 'cluster' | 'vpc'> {
   readonly deployments: readonly EksDeployment[];
 }
+
+export const mayScaleSide = (app: HasMode, side: Side): boolean => (side === 'home' ? mayMove(app) : mayDrill(app));
 
 const listEksDeployments = ({ applications }: EksConfig): readonly EksDeployment[] =>
   Object.entries(applications).flatMap(([application, app]) =>
@@ -40,6 +44,7 @@ const listEksDeployments = ({ applications }: EksConfig): readonly EksDeployment
             service,
             account: app.account?.id,
             region: app[side],
+            mayScale: mayScaleSide(app, side),
             path: ['applications', application, 'services', index, side],
           }))
         : [],
@@ -62,9 +67,15 @@ export const listEksClusters = (config: EksConfig): readonly EksCluster[] =>
 
 /** Returns all that a cluster's functions contain of muster.yaml. The owners of another account can read their code. */
 export function pickClusterConfig({ applications }: EksConfig, { account, deployments }: EksCluster): EksConfig {
-  const entries = Object.entries(applications).flatMap(([name, { home, standby }]) => {
+  const entries = Object.entries(applications).flatMap(([name, { home, standby, mode }]) => {
     const services = deployments.filter(({ application }) => application === name).map(({ service }) => service);
-    const app: EksApplication = { home, standby, services, ...(account !== undefined && { account: { id: account } }) };
+    const app: EksApplication = {
+      home,
+      standby,
+      services,
+      ...(mode !== undefined && { mode }),
+      ...(account !== undefined && { account: { id: account } }),
+    };
     return services.length === 0 ? [] : [[name, app] as const];
   });
   return { applications: Object.fromEntries(entries) };
@@ -84,11 +95,12 @@ export const getEksVariables = (
     JSON.stringify([
       DRIVER_REVISION,
       vpc,
-      deployments.map(({ application, service, namespace, deployment }) => [
+      deployments.map(({ application, service, namespace, deployment, mayScale }) => [
         application,
         service.name,
         namespace,
         deployment,
+        ...(mayScale ? [] : ['read-only']),
       ]),
     ]),
   ),

@@ -47,10 +47,10 @@ const listAutoscalers = async (call: CallKubernetes, target: Target): Promise<re
     isAutoscalerOf(target.deployment, autoscaler),
   );
 
-/** With `isCheck`, it also fails if a `set` would be refused. */
+/** With `isCheck`, it also fails if the cluster would refuse a `set` that the mode allows. */
 export async function observeDeployment(
   call: CallKubernetes,
-  target: Target,
+  target: Target & Pick<EksDeployment, 'mayScale'>,
   isCheck: boolean,
   namedDeployments: readonly string[] = [],
 ): Promise<CountObservation> {
@@ -70,7 +70,7 @@ export async function observeDeployment(
   ]);
   const autoscalers = allAutoscalers.filter((autoscaler) => isAutoscalerOf(target.deployment, autoscaler));
   const hasRolloutAutoscaler = allAutoscalers.some((one) => isAutoscalerOf(target.deployment, one, 'Rollout'));
-  if (isCheck) await requireRightsToSet(call, target, autoscalers);
+  if (isCheck && target.mayScale) await requireRightsToSet(call, target, autoscalers);
   const observation = describeWorkload({
     ...scaleAndPods,
     deployment,

@@ -61,9 +61,12 @@ test('the functions of long cluster names fit Lambda’s limit, and differ', () 
   expect([one?.length, one === other]).toEqual([64, false]);
 });
 
-test('readiness prints the documented Role', () => {
-  const [role] = parseAllDocuments(readFileSync('examples/drivers/eks-role.yaml', 'utf8'));
-  expect(formatAccessCommands('eu-west-1', 'main', 'pay')).toContain(JSON.stringify(role?.toJS()));
+test.each([
+  ['eks-role.yaml', true],
+  ['eks-role-read-only.yaml', false],
+])('readiness prints the Role of %s', (file, mayScale) => {
+  const [role] = parseAllDocuments(readFileSync(`examples/drivers/${file}`, 'utf8'));
+  expect(formatAccessCommands('eu-west-1', 'main', 'pay', mayScale)).toContain(JSON.stringify(role?.toJS()));
 });
 
 test('before a deployment, a missing driver is no failure', async () => {

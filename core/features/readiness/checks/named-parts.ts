@@ -16,7 +16,7 @@ import {
   warn,
 } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
-import { listBuildProjects } from '../../../plan/build-projects.ts';
+import { listBuildProjects } from '../../../config/build-projects.ts';
 
 /** Checks that a resource exists which a promote can do without. */
 export async function warnIfAbsent(

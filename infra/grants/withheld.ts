@@ -1,0 +1,75 @@
+import { mayDeleteDatabase } from '../../core/base/mode.ts';
+import { SIDES } from '../../core/base/side.ts';
+import { createWildcardMatcher } from '../../core/base/wildcards.ts';
+import type { DeploymentTarget } from '../deployment-target.ts';
+import { allowReplaceTasks, allowSetCapacity } from './compute-kinds.ts';
+import { allowDatabaseAccess } from './database-kinds.ts';
+import { listWithheldEksFunctionArns } from './eks.ts';
+import {
+  type Grant,
+  hasWildcardResource,
+  listChangingActions,
+  mapApplications,
+  scopeToModes,
+  unique,
+} from './grant.ts';
+import { withFullRights } from './mode.ts';
+import { applyResourcePrefix } from './resource-prefix.ts';
+import { allowStopWorkers } from './workers.ts';
+
+/**
+ * Applies `deployment.resourcePrefix` to a role's rights, and keeps all their patterns off the resources that `mode` or
+ * `database.mayDelete` protects. A right keeps its exact names if these are fewer than the exceptions from its pattern.
+ */
+export function applyPatterns(grants: readonly Grant[], deployment: DeploymentTarget): readonly Grant[] {
+  const { resourcePrefix } = deployment.scopedConfig.deployment;
+  return grants.flatMap((exact) => {
+    const wide = resourcePrefix === undefined ? exact : applyResourcePrefix(exact, resourcePrefix);
+    const actions = listChangingActions(exact);
+    if (actions.length === 0 || !hasWildcardResource(wide)) return [wide];
+    // A Deny holds for the whole role, so it must spare what any of the role's statements needs.
+    const neededArns = grants.flatMap((other) =>
+      other.actions.some((action) => actions.includes(action)) ? other.resources : [],
+    );
+    const canDeny = (arn: string): boolean => !neededArns.some(createWildcardMatcher(arn));
+    const protectedArns = listProtectedArns(deployment, actions).filter((arn) => !neededArns.includes(arn));
+    const exceptions = listCoveredArns(wide, protectedArns);
+    if (exceptions.length === 0) return [wide];
+    const isPatternShorter = wide.resources.length + exceptions.length < exact.resources.length;
+    const grant = isPatternShorter && exceptions.every(canDeny) ? wide : exact;
+    return [...denyActions(actions, listCoveredArns(grant, exceptions).filter(canDeny)), grant];
+  });
+}
+
+function listCoveredArns({ resources }: Grant, arns: readonly string[]): readonly string[] {
+  if (arns.length === 0) return [];
+  const matchers = resources.map(createWildcardMatcher);
+  return arns.filter((arn) => matchers.some((matches) => matches(arn)));
+}
+
+/** Returns the protected resources of every type that a pattern can cover. */
+function listProtectedArns(deployment: DeploymentTarget, actions: readonly string[]): readonly string[] {
+  const belowMove = withFullRights(scopeToModes(deployment, 'observe', 'drill'));
+  const undeletable = withFullRights(mapApplications(deployment, (app) => (mayDeleteDatabase(app) ? undefined : app)));
+  const withheldGrants = [
+    ...allowSetCapacity(belowMove, SIDES),
+    ...allowReplaceTasks(
+      mapApplications(belowMove, (app) => ({ ...app, restartTasks: true })),
+      SIDES,
+    ),
+    ...allowStopWorkers(belowMove, SIDES),
+    ...allowDatabaseAccess('move', 'rescue', 'snapshot', 'delete')(belowMove),
+    ...(actions.some((action) => action.includes(':Delete')) ? allowDatabaseAccess('delete')(undeletable) : []),
+  ];
+  return unique([
+    ...withheldGrants.flatMap(({ isReadOnly, resources }) => (isReadOnly ? [] : resources)),
+    ...listWithheldEksFunctionArns(deployment),
+  ]);
+}
+
+/** Returns a statement for each action, so that `joinGrants` merges those of a role. */
+const denyActions = (actions: readonly string[], resources: readonly string[]): readonly Grant[] =>
+  (resources.length === 0 ? [] : actions).map((action) => {
+    const grant: Grant = { sid: `Withhold${action.split(':')[1]}`, actions: [action], isDeny: true, resources };
+    return hasWildcardResource(grant) ? { ...grant, wildcardReason: 'it only denies' } : grant;
+  });

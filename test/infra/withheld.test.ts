@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { buildFleet } from '../../bench/fleet.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { listPromoteRights } from '../../infra/promote-rights.ts';
+import { like } from '../../simulator/aws/policy-evaluator.ts';
+import { listRoleGrants } from './fleet-grants.ts';
+
+const buildWith = (...changes: readonly object[]): Config =>
+  buildFleet(changes.length, { changeApplication: (name) => changes[Number(name.slice(-3)) - 1] ?? {} });
+const aurora = (home: string, more: object = {}): object => ({
+  database: { kind: 'aurora-global', globalCluster: home, home, standby: `${home}-west`, maxLoss_s: 60, ...more },
+});
+
+const mayAnyRole = (config: Config, action: string, resource: string): boolean =>
+  listRoleGrants(config).some((grants) => {
+    const matches = grants.filter(
+      ({ actions, resources }) =>
+        actions.includes(action) && resources.some((arn) => like(arn.split(':').slice(5).join(':'), resource)),
+    );
+    return matches.length > 0 && matches.every(({ isDeny }) => !isDeny);
+  });
+
+test.each([
+  ['mode: drill', { ...aurora('shop-eu'), mode: 'drill' }],
+  ['mayDelete: false', aurora('shop-eu', { mayDelete: false })],
+  [
+    'a read replica and mayDelete: false',
+    { database: { kind: 'rds-replica', home: 'Shop-EU-1', standby: 'west', maxLoss_s: 60, mayDelete: false } },
+  ],
+])('the pattern for a cluster’s instances spares a neighbour with %s', (_, neighbour) => {
+  const config = buildWith(aurora('shop'), neighbour);
+  expect(['db:shop-1', 'db:shop-eu-1'].map((name) => mayAnyRole(config, 'rds:DeleteDBInstance', name))).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test('a right keeps its exact names if a Deny would also cover an application with move', () => {
+  const config = buildWith({ ...aurora('prod-a'), mode: 'observe' }, aurora('prod-a-eu'), {}, {}, {}, {});
+  const mayTag = (name: string): boolean =>
+    mayAnyRole(config, 'rds:AddTagsToResource', `cluster-snapshot:muster-stale-${name}-1`);
+  expect(['prod-a', 'prod-a-eu'].map(mayTag)).toEqual([false, true]);
+});
+
+test('the pattern for tasks spares an observed application that has no restartTasks', () => {
+  const config = buildWith({ mode: 'observe' }, ...Array.from({ length: 3 }, () => ({ restartTasks: true })));
+  expect([1, 2].map((nth) => mayAnyRole(config, 'ecs:StopTask', `task/prod-billing-00${nth}/1`))).toEqual([
+    false,
+    true,
+  ]);
+});
+
+test('a file that spells out the defaults has the rights of one without the keys', () => {
+  expect(listRoleGrants(buildWith({ ...aurora('shop', { mayDelete: true }), mode: 'move' }))).toEqual(
+    listRoleGrants(buildWith(aurora('shop'))),
+  );
+});
+
+test('IAM’s simulation is asked only about applications with move', () => {
+  const names = listPromoteRights(buildWith({ mode: 'drill' }, {})).flatMap(({ appNamesByArn }) =>
+    Object.values(appNamesByArn).flat(),
+  );
+  expect(new Set(names)).toEqual(new Set(['billing-002']));
+});
