@@ -1,18 +1,22 @@
-import { buildFleet, FLEET_HOME } from '../bench/fleet.ts';
+import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
 import type { Config } from '../core/base/config/schema.ts';
 import type { Mode } from '../core/base/mode.ts';
+import { parseConfig } from '../core/config/parse.ts';
+import { requireValidConfig } from '../infra/config-file.ts';
 
 export interface Limits {
   readonly mode?: Mode;
   readonly mayDelete?: boolean;
 }
 
+const HOME = 'us-east-2';
 const STANDBY = 'us-west-2';
 const ARC_REGIONS = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-southeast-2'];
 const CAPACITY = { active: { min: 1, desired: 2, max: 4 }, idle: { min: 0, desired: 0, max: 2 } };
 
 const onBothSides = (build: (region: string) => unknown): object => ({
-  home: build(FLEET_HOME),
+  home: build(HOME),
   standby: build(STANDBY),
 });
 const nameDriver = (name: string): object => ({ observe: `${name}-observe`, set: `${name}-set` });
@@ -21,8 +25,17 @@ const nameDriver = (name: string): object => ({ observe: `${name}-observe`, set:
  * Returns seven applications that together need every right that changes an application. `billing-006` is in a second account.
  * The name or id of each resource contains its application's number, as in `-004` or `aaa004`.
  */
-export const buildEveryKind = (getLimits: (number: number) => Limits, deployment: object = {}): Config =>
-  buildFleet(7, { deployment, changeApplication: (name) => buildApplication(name, getLimits(Number(name.slice(-3)))) });
+export function buildEveryKind(getLimits: (number: number) => Limits, deployment: object = {}): Config {
+  const { version, slack, people } = parse(readFileSync(new URL('../muster.yaml', import.meta.url), 'utf8'));
+  const applications = Object.fromEntries(
+    [1, 2, 3, 4, 5, 6, 7].map((number) => [
+      `billing-00${number}`,
+      buildApplication(`billing-00${number}`, getLimits(number)),
+    ]),
+  );
+  const file = { version, account: '111122223333', deployment, slack, people, applications };
+  return requireValidConfig(parseConfig(JSON.stringify(file)), 'muster.yaml');
+}
 
 function buildApplication(appName: string, { mode, mayDelete }: Limits): object {
   const [name, digits] = [`prod-${appName}`, appName.slice(-3)];
@@ -65,6 +78,8 @@ function buildApplication(appName: string, { mode, mayDelete }: Limits): object 
       : { kind: 'rds-replica', ...onBothSides((region) => `${name}-${region}`), replaceStandby: mayDelete !== false };
   const vpc = { subnets: ['subnet-0a1b2c3d'], securityGroups: ['sg-0a1b2c3d'] };
   return {
+    home: HOME,
+    standby: STANDBY,
     mode,
     ...(number === 6 && { account: { id: account, externalId: 'muster-billing' } }),
     database: {
@@ -118,7 +133,7 @@ function buildApplication(appName: string, { mode, mayDelete }: Limits): object 
       arn: toElbArn(STANDBY, `listener/app/${name}/1/2`),
       activeTargetGroupArn: toElbArn(STANDBY, `targetgroup/${name}/1`),
     },
-    fence: { listeners: [toElbArn(FLEET_HOME, `listener/app/${name}/1/2`)] },
+    fence: { listeners: [toElbArn(HOME, `listener/app/${name}/1/2`)] },
     steps: {
       capacity: { title: 'Add nodes', function: `${name}-nodes`, undo: true },
       ready: { title: 'Warm the cache', function: `${name}-warm` },
