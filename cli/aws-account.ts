@@ -56,7 +56,7 @@ export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
     const clockSkew_ms = dateHeader === undefined ? undefined : Math.round(Date.parse(dateHeader) + 500 - midpoint_ms);
     return { account: Account, arn: Arn, clockSkew_ms };
   } catch (error) {
-    throw toEndpointError(error) ?? toCredentialsError(error) ?? error;
+    throw toEndpointError(error) ?? toCredentialsError(error, region) ?? error;
   }
 }
 
@@ -87,7 +87,7 @@ const EXPIRED_PATTERN = /^(ExpiredToken\w*|RequestExpired)$/;
 const UNKNOWN_KEY_PATTERN =
   /^(InvalidClientTokenId|UnrecognizedClientException|InvalidAccessKeyId|SignatureDoesNotMatch)$/;
 
-function toCredentialsError(error: unknown): NoCredentials | undefined {
+function toCredentialsError(error: unknown, region: string): NoCredentials | undefined {
   const { name = '' } = (error ?? {}) as { name?: string };
   const profile = process.env['AWS_PROFILE'];
   const profileNote = profile === undefined ? 'AWS_PROFILE is not set' : `the profile '${profile}' (AWS_PROFILE)`;
@@ -103,7 +103,8 @@ function toCredentialsError(error: unknown): NoCredentials | undefined {
     return new NoCredentials(`the AWS credentials have expired (${name}; ${profileNote})`, todo, error);
   }
   if (UNKNOWN_KEY_PATTERN.test(name)) {
-    const todo = 'check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, or the profile they come from';
+    // An opt-in region that is not enabled gives the same answer to valid credentials.
+    const todo = `check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, or the profile they come from, and that the account has enabled ${region}`;
     return new NoCredentials(`AWS does not know these credentials (${name}; ${profileNote})`, todo, error);
   }
   return undefined;

@@ -27,7 +27,6 @@ export const AUDIT_ACTIONS: ReadonlySet<string> = new Set([
   'route53:ListHealthChecks',
   's3:GetBucketVersioning',
   's3:ListAllMyBuckets',
-  's3:ListBucket',
   's3:ListJobs',
   'scheduler:GetSchedule',
   'scheduler:ListSchedules',
@@ -55,7 +54,6 @@ export const SIGN_IN_ACTIONS: ReadonlySet<string> = new Set([
 const IAM_NAMES: Readonly<Record<string, string>> = {
   's3:GetBucketEncryption': 's3:GetEncryptionConfiguration',
   's3:GetBucketReplication': 's3:GetReplicationConfiguration',
-  's3:HeadBucket': 's3:ListBucket',
   's3:ListBuckets': 's3:ListAllMyBuckets',
 };
 

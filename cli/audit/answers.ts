@@ -36,7 +36,6 @@ export const ACTIONS_WITH_EMPTY_ANSWER: readonly string[] = [
   'cognito-idp:ListUserPoolReplicas',
   'lambda:GetFunctionConcurrency',
   's3:GetBucketVersioning',
-  's3:ListBucket',
   's3:ListJobs',
   'sqs:GetQueueAttributes',
   'wafv2:GetWebACLForResource',

@@ -39,7 +39,7 @@ export async function askHealthEndpoint(
   const coldGaps = findServicesWithoutTask(app, placement, standby).map((service) => ({
     ...reportGap(
       `${service.name} has no task in ${standby}, so it was not seen to serve`,
-      'start one task there, or deploy Muster and run a drill',
+      'start one task there, or deploy with mode: drill',
     ),
     part: `service ${service.name}`,
   }));

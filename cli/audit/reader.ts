@@ -8,13 +8,13 @@ import { AUDIT_ACTIONS } from './actions.ts';
 import type { FailedCall, Guard } from './guard.ts';
 import type { Finding } from './result.ts';
 
-export const DEPLOY_FIX = 'deploy Muster: its readiness checks see that (docs/start/install.md)';
+export const DEPLOY_FIX = 'deploy with mode: observe, whose readiness checks see that (docs/start/install.md)';
 /** The subject of a question that the audit may not ask, such as one to a driver. */
 export const NOT_ASKED_ID = 'not-asked';
 const MAX_ERROR_LENGTH = 200;
 
 const suggestPermissionFix = (action: string): string =>
-  `allow ${action} to your identity. npx muster audit --policy prints all that an audit needs`;
+  `allow ${action} to your identity, and check that no service control policy denies it. npx muster audit --policy prints all that an audit needs`;
 const suggestRetry = (): string => "run the audit again. If that stays, check this machine's network and status.aws";
 
 export function describeFailedRead({ action, region, isDenied, errorText }: FailedRead): Pick<Finding, 'what' | 'fix'> {
@@ -36,7 +36,10 @@ export function toFailedRead({ action, region, error }: FailedCall): FailedRead 
 export function createAuditReader(guard: Guard): ReadAws {
   const send = createSdkReader(createCliClientConfig);
   return createCachedReader({
-    send: async (call) => {
+    send: async (asked) => {
+      // Both tell whether a bucket is in a region, but s3:ListBucket would let the policy list every object.
+      const call: typeof asked =
+        asked.action === 's3:ListBucket' ? { ...asked, action: 's3:GetBucketVersioning' } : asked;
       const { endpoint: _, ...regionalCall } = call;
       const { action, region } = call;
       if (!AUDIT_ACTIONS.has(action))

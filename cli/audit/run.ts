@@ -1,4 +1,5 @@
 import { checkCredentials, readDiscovery } from '../discover/discover.ts';
+import { listPossiblyHiddenBalancers } from '../discover/unread.ts';
 import { formatNameList } from '../discover/yaml.ts';
 import { type RegionPair, UsageError } from '../usage.ts';
 import { examine } from './examine.ts';
@@ -20,6 +21,7 @@ export interface AuditOptions extends GuardOptions {
 
 interface Scope extends Pick<Audit, 'account' | 'notChecked'> {
   readonly subjects: readonly Subject[];
+  readonly mayLackApplication?: boolean;
 }
 
 /** Enough to keep each API at its rate while some applications wait for a silent one. */
@@ -51,9 +53,8 @@ export async function runAudit(source: AuditSource, options: AuditOptions = {}):
     }
   };
   await Promise.all(Array.from({ length: APPLICATIONS_AT_ONCE }, examineQueued));
-  const verdict =
-    (['not-ready', 'unknown', 'ready'] as const).find((answer) => applications.some((app) => app.verdict === answer)) ??
-    'unknown';
+  const answers = [...applications.map((app) => app.verdict), ...(scope.mayLackApplication ? ['unknown'] : [])];
+  const verdict = (['not-ready', 'unknown', 'ready'] as const).find((answer) => answers.includes(answer)) ?? 'unknown';
   const calls = Object.fromEntries(Object.entries(guard.calls).toSorted());
   return { version: 1, at: new Date().toISOString(), account, verdict, applications, notChecked, calls };
 }
@@ -69,7 +70,11 @@ async function readScope(source: AuditSource, namesWithUrl: readonly string[]): 
   if (typeof discovery === 'number') return discovery;
   const subjects = discovery.drafts.map((draft) => toDiscoveredSubject(draft, discovery));
   if (discovery.failedReadCount === 0 && subjects.length > 0) requireSubjects(namesWithUrl, subjects);
-  return { account: discovery.account ?? '', subjects, notChecked: listUncovered(discovery) };
+  const hidden = listPossiblyHiddenBalancers(discovery.failedReads, discovery);
+  const mayLackApplication = hidden.length > 0;
+  const note = `a failed call may hide an application behind ${formatNameList(hidden)}, so the account is not known to be ready`;
+  const notChecked = [...listUncovered(discovery), ...(mayLackApplication ? [note] : [])];
+  return { account: discovery.account ?? '', subjects, notChecked, mayLackApplication };
 }
 
 function requireSubjects(namesWithUrl: readonly string[], subjects: readonly Subject[]): void {

@@ -3,12 +3,12 @@ import { decodeConfigFile } from '../../core/base/config/decode.ts';
 import { type ConfigProblem, formatConfigProblem } from '../../core/base/config/problem.ts';
 import { TO_FILL_IN_TEXT } from '../../core/config/parse.ts';
 import { checkConfig } from '../config-file.ts';
-import { findDatabasesNamedAfter } from '../discover/database.ts';
 import type { readDiscovery } from '../discover/discover.ts';
 import type { ApplicationDraft } from '../discover/draft.ts';
-import { listWordRuns, toNameStem } from '../discover/names.ts';
+import { findDatabaseWithoutStandby } from '../discover/home-only.ts';
 import type { FailedRead } from '../discover/reader.ts';
 import { toCompleteListing } from '../discover/search-result.ts';
+import { mayChangeDraft } from '../discover/unread.ts';
 import { NO_ANSWERS, renderApplication, renderNewRegions } from '../discover/write.ts';
 import { listUnmovedAndUnclaimedNotes, renderUnclaimedFooter } from '../discover/write-unmoved.ts';
 import { UsageError } from '../usage.ts';
@@ -47,7 +47,8 @@ export const listUncovered = ({ drafts, inventory, failedReads }: Discovery): re
 
 /** Each draft is parsed alone, so that an odd one leaves the others valid. */
 export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discovery): Subject {
-  const { pair, failedReads } = discovery;
+  const { pair } = discovery;
+  const failedReads = discovery.failedReads.filter((read) => mayChangeDraft(read, draft, discovery));
   const fix = `run npx muster discover --home ${pair.home} --standby ${pair.standby}, complete its file, and audit with --config muster.yaml`;
   const lines = ['version: 1', ...renderNewRegions(pair), 'applications:'];
   // What runs it, as far as that is unseen, is one finding and not one for each open key.
@@ -67,7 +68,6 @@ export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discover
     parts: parts.map((part) => (isAbsent(part.id) ? { ...part, standby: { state: 'absent', name: null } } : part)),
     gaps: [
       ...absences,
-      // What a failed read has hidden may belong to any application.
       ...failedReads.map(describeFailedRead).map(toGap),
       ...computeGaps,
       ...subject.gaps.filter(({ part }) => !isAbsent(part)),
@@ -77,7 +77,7 @@ export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discover
     ],
     skippedChecks: [...subject.skippedChecks, ...(absences.length + computeGaps.length > 0 ? (['plan'] as const) : [])],
     notes: draft.notes,
-    doubts: [...subject.doubts, ...failedReads.flatMap(toDoubts)],
+    doubts: [...subject.doubts, ...failedReads.flatMap(toDoubts), ...discovery.failedReads.flatMap(toSwitchDoubts)],
   };
 }
 
@@ -113,13 +113,16 @@ const createEmptySubject = ({ name }: ApplicationDraft, { pair }: Discovery): Su
   ...{ parts: [], gaps: [], skippedChecks: [], assumed: [], doubts: [] },
 });
 
-/** Without these lists, a draft may have another strategy than the application, or lack a switch, a store or a cache. */
+/** Without these lists, a draft may have another strategy than the application, or lack a store or a cache. */
 function toDoubts({ action }: FailedRead): readonly Doubt[] {
   const cause = `a guess, because ${action} failed`;
-  if (/^(route53|globalaccelerator|cloudfront):/.test(action))
-    return [{ cause, checks: [...ROUTING_CHECKS, 'database-names', 'plan'] }];
+  if (/^(route53|globalaccelerator|cloudfront):/.test(action)) return [{ cause, checks: [...ROUTING_CHECKS, 'plan'] }];
   return action.startsWith('elasticache:') ? [{ cause, checks: ['caches'] }] : [];
 }
+
+/** Any zone may have a name for the database, which the draft would have moved with a switch. */
+const toSwitchDoubts = ({ action }: FailedRead): readonly Doubt[] =>
+  action.startsWith('route53:') ? [{ cause: `a guess, because ${action} failed`, checks: ['database-names'] }] : [];
 
 /** Returns the parts whose standby a complete listing lacks. */
 function listAbsences(draft: ApplicationDraft, discovery: Discovery): readonly Problem[] {
@@ -141,23 +144,4 @@ function listAbsences(draft: ApplicationDraft, discovery: Discovery): readonly P
     }),
     ...(database === undefined ? [] : [report('database', `the database ${database}`)]),
   ];
-}
-
-/** Returns a database at home that has the application's name, if no replicated one has it. */
-function findDatabaseWithoutStandby(
-  { name, database }: ApplicationDraft,
-  { inventory, failedReads }: Discovery,
-): string | undefined {
-  if (database.kind === 'known')
-    return database.value.standby.kind === 'absent' ? database.value.globalCluster : undefined;
-  if (failedReads.some(({ action }) => action.startsWith('rds:'))) return undefined;
-  if (findDatabasesNamedAfter([name], inventory).length > 0) return undefined;
-  const { databaseClusters, unmovedResources } = inventory.home;
-  const replicatedIds = new Set(
-    inventory.standby.databaseClusters.items.flatMap(({ globalCluster }) => globalCluster ?? []),
-  );
-  return [
-    ...databaseClusters.items.filter(({ globalCluster = '' }) => !replicatedIds.has(globalCluster)).map(({ id }) => id),
-    ...unmovedResources.items.filter(({ kind }) => kind === 'aws_db_instance').map((instance) => instance.name),
-  ].find((id) => listWordRuns(id).includes(toNameStem(name, [])));
 }

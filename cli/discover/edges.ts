@@ -20,6 +20,10 @@ const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
   return [...listedEdges, ...inferredEdges];
 });
 
+/** Returns whether a distribution or an accelerator is known to exist, but not where it leads. */
+export const hasUnreadEdge = (inventory: Inventory, kind: EdgeService['kind']): boolean =>
+  listEdges(inventory).some((edge) => edge.kind === kind && edge.origins.length === 0 && !edge.endpointGroups);
+
 const listNamesOfEdge = (inventory: Inventory, { host, aliases }: EdgeService): readonly string[] =>
   dedupeNonEmpty([...[host, ...aliases].flatMap((name) => listNamesLeadingTo(inventory, name)), ...aliases]);
 

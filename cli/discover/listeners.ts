@@ -5,6 +5,7 @@ import {
   paginateDescribeRules,
   type Rule,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
+import { getBalancerArn } from './attributes.ts';
 import { findBalancersForGroups, findHttpOnlyPort } from './balancers.ts';
 import type { AliasOrCname, LoadBalancer, RegionInventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
@@ -16,11 +17,15 @@ export async function readListeners(
   reader: AccountReader,
 ): Promise<readonly Listener[]> {
   const elb = reader.getClient(ElasticLoadBalancingV2Client, region);
-  const { items } = await reader.list(region, 'elasticloadbalancing:DescribeListeners', () =>
-    readAllPages(
-      paginateDescribeListeners({ client: elb }, { LoadBalancerArn: balancerArn }),
-      (page) => page.Listeners,
-    ),
+  const { items } = await reader.list(
+    region,
+    'elasticloadbalancing:DescribeListeners',
+    () =>
+      readAllPages(
+        paginateDescribeListeners({ client: elb }, { LoadBalancerArn: balancerArn }),
+        (page) => page.Listeners,
+      ),
+    balancerArn,
   );
   return items;
 }
@@ -85,8 +90,11 @@ export async function addHttpOnlyPorts(
 
 async function readRules(ListenerArn: string, region: string, reader: AccountReader): Promise<readonly Rule[]> {
   const elb = reader.getClient(ElasticLoadBalancingV2Client, region);
-  const { items } = await reader.list(region, 'elasticloadbalancing:DescribeRules', () =>
-    readAllPages(paginateDescribeRules({ client: elb }, { ListenerArn }), (page) => page.Rules),
+  const { items } = await reader.list(
+    region,
+    'elasticloadbalancing:DescribeRules',
+    () => readAllPages(paginateDescribeRules({ client: elb }, { ListenerArn }), (page) => page.Rules),
+    getBalancerArn(ListenerArn),
   );
   return items;
 }

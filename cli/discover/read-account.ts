@@ -10,6 +10,7 @@ import {
 } from '@aws-sdk/client-route-53';
 import { paginateListBuckets, S3Client } from '@aws-sdk/client-s3';
 import { formatRoutingPolicy } from '../../core/aws/record-sets.ts';
+import { getRegionPartition } from '../../core/base/config/regions.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
 import { readGlobalDatastores } from './caches.ts';
@@ -54,7 +55,8 @@ export async function readAccount(
       reader.list('global', 'route53:ListHealthChecks', () => readHealthChecks(route53)),
       reader.list('global', 's3:ListAllMyBuckets', () => readBuckets(new S3Client(createCliClientConfig(standby)))),
       readGlobalDatastores({ home, standby }, reader),
-      readEdges(reader),
+      // Credentials of GovCloud or China do not work at the endpoints of these two services.
+      getRegionPartition(home) === 'aws' ? readEdges(reader) : [],
     ]);
   const [homeWithRoles, standbyWithRoles] = await addPairedScheduleRoles(homeInventory, standbyInventory, reader);
   const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
@@ -63,8 +65,11 @@ export async function readAccount(
   let areRecordsComplete = zones.isComplete;
   // One zone after the other: Route 53 takes five requests a second from an account (Developer Guide, "Quotas").
   for (const zone of zones.items) {
-    const recordSets = await reader.list('global', 'route53:ListResourceRecordSets', () =>
-      readRecordSets(route53, zone),
+    const recordSets = await reader.list(
+      'global',
+      'route53:ListResourceRecordSets',
+      () => readRecordSets(route53, zone),
+      zone.name,
     );
     records.push(...toAliasesAndCnames(recordSets.items, zone));
     const testRecordNames = recordSets.items

@@ -19,18 +19,26 @@ export async function readStores(
   const listings: Listing<unknown>[] = [home.tableNames, standby.tableNames, buckets];
   const commonTables = home.tableNames.items.filter((name) => standby.tableNames.items.includes(name));
   const globalTables = await flatMapInBatches(commonTables, async (name) => {
-    const replicas = await reader.list(home.region, 'dynamodb:DescribeTable', async () => {
-      const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName: name }));
-      return (Table?.Replicas ?? []).flatMap((replica) => replica.RegionName ?? []);
-    });
+    const replicas = await reader.list(
+      home.region,
+      'dynamodb:DescribeTable',
+      async () => {
+        const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName: name }));
+        return (Table?.Replicas ?? []).flatMap((replica) => replica.RegionName ?? []);
+      },
+      name,
+    );
     listings.push(replicas);
     return replicas.items.includes(standby.region) ? [{ kind: 'dynamodb-table' as const, name }] : [];
   });
   const regionByBucket = new Map(buckets.items.map((item) => [item.name, item.region]));
   const regionBuckets = buckets.items.filter(({ region }) => region === home.region || region === standby.region);
   const replications = await flatMapInBatches(regionBuckets, async ({ name: from, region: sourceRegion = '' }) => {
-    const destinations = await reader.list(sourceRegion, 's3:GetReplicationConfiguration', () =>
-      readReplicationDestinations(from, reader.getClient(S3Client, sourceRegion)),
+    const destinations = await reader.list(
+      sourceRegion,
+      's3:GetReplicationConfiguration',
+      () => readReplicationDestinations(from, reader.getClient(S3Client, sourceRegion)),
+      from,
     );
     listings.push(destinations);
     return destinations.items.map((to) => ({ from, sourceRegion, to }));

@@ -9,6 +9,8 @@ export interface FailedRead {
   readonly region: string;
   readonly isDenied: boolean;
   readonly errorText: string;
+  /** The resources for which this call has failed so far. Left out if any may be unread. */
+  readonly resources?: readonly string[];
 }
 
 /** Below AWS's rates, which the account's other tools share. */
@@ -40,7 +42,12 @@ export class AccountReader {
   }
 
   /** Returns the whole list. If `read` fails or returns a nameless item, it returns a partial one, and adds to `failedReads`. */
-  async list<T>(region: string, action: string, read: () => Promise<readonly T[]>): Promise<Listing<T>> {
+  async list<T>(
+    region: string,
+    action: string,
+    read: () => Promise<readonly T[]>,
+    resource?: string,
+  ): Promise<Listing<T>> {
     const key = `${action} ${region}`;
     const countFailures = (): number => this.#failuresInARow.get(key) ?? 0;
     if (countFailures() >= MAX_FAILURES_IN_A_ROW) return toPartialListing([]);
@@ -56,7 +63,15 @@ export class AccountReader {
       // A refusal is quick, and may concern one resource only.
       if (toCallFailure(error).kind !== 'refused') this.#failuresInARow.set(key, countFailures() + 1);
       const isMalformed = error instanceof TypeError || error instanceof SyntaxError;
-      this.failedReads.push({ action, region, isDenied, errorText: isMalformed ? MALFORMED_ANSWER : text });
+      const last = this.failedReads.findLast((failed) => failed.action === action && failed.region === region);
+      const earlier = last === undefined ? [] : last.resources;
+      this.failedReads.push({
+        action,
+        region,
+        isDenied,
+        errorText: isMalformed ? MALFORMED_ANSWER : text,
+        ...(resource && earlier && countFailures() < MAX_FAILURES_IN_A_ROW && { resources: [...earlier, resource] }),
+      });
       return toPartialListing([]);
     }
   }

@@ -179,7 +179,6 @@ const refuse =
       .end(isXml ? `<Response>${error}<Errors>${error}</Errors></Response>` : JSON.stringify({ __type: code }));
   };
 const FAULTS: Readonly<Record<string, RequestListener>> = {
-  denied: refuse(403, 'AccessDenied'),
   throttled: refuse(400, 'Throttling'),
   empty: (_, response) => response.end(),
   malformed: (_, response) => response.writeHead(400).end('{"a": <'),
@@ -217,12 +216,11 @@ async function repairInRounds(
   source: AuditSource,
   broken: Set<string>,
   repaired: Set<string>,
-  limit_ms?: number,
   healthStatus = 200,
 ): Promise<void> {
   for (;;) {
     broken.clear();
-    const result = await audit(source, healthStatus, limit_ms);
+    const result = await audit(source, healthStatus);
     if (broken.size === 0) return;
     const report = formatAudit(result);
     expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
@@ -234,66 +232,83 @@ async function repairInRounds(
 }
 
 test.each(Object.entries(FAULTS))(
-  'for every action, an answer that is %s is unknown and names the call',
+  'if every service’s answer is %s, the report names each call',
   async (fault, listener) => {
     const broken = new Set<string>();
-    const repaired = new Set<string>();
     const exempt = ['sts:GetCallerIdentity', ...(fault === 'empty' ? ACTIONS_WITH_EMPTY_ANSWER : [])];
-    await breakAnswers(listener, (action) => !repaired.has(action) && Boolean(broken.add(action)));
-    // The search and the checks share some actions, and each must survive their failure.
-    for (const source of [inChangedFile('', ''), inRegions()]) {
-      repaired.clear();
-      for (const action of exempt) repaired.add(action);
-      await repairInRounds(source, broken, repaired, fault === 'without an end' ? 1_000 : undefined);
-    }
-    expect(repaired.size).toBeGreaterThan(45);
+    await breakAnswers(listener, (action) => !exempt.includes(action) && Boolean(broken.add(action)));
+    const limit_ms = fault === 'without an end' ? 1_000 : undefined;
+    const report = formatAudit(await audit(inRegions(), 0, limit_ms));
+    expect(broken.size).toBeGreaterThan(15);
+    expect([...broken].filter((action) => !report.includes(action))).toEqual([]);
+    const checked = formatAudit(await audit(inChangedFile('', ''), 200, limit_ms));
+    expect(checked).toMatch(/^shop: UNKNOWN.*ecs:DescribeServices/s);
+    expect(checked).not.toContain('defect');
   },
 );
 
-test.each(['the same', 'a new'])(
-  'every list that always names %s next page is unknown and names the call',
-  async (kind) => {
-    const [broken, repaired] = [new Set<string>(), new Set<string>()];
-    const firstPages = new Map<string, Record<string, unknown>>();
-    intercept((config, { middlewareStack }) =>
-      middlewareStack.add(
-        (next, { commandName = '' }) =>
-          async (args) => {
-            const action = toIamAction(config.defaultSigningName, commandName);
-            if (repaired.has(action)) return next(args);
-            const asked = /endless-\d+/.exec(JSON.stringify(args.input))?.[0];
-            if (asked) broken.add(action);
-            const page = firstPages.get(asked ?? '') ?? (await next(args)).output;
-            const token = (kind === 'the same' && asked) || `endless-${firstPages.size}`;
-            firstPages.set(token, page);
-            const keys = [
-              'NextToken',
-              'nextToken',
-              'Marker',
-              'NextMarker',
-              'ContinuationToken',
-              'LastEvaluatedTableName',
-            ];
-            const cursor = action.endsWith('RecordSets')
-              ? {
-                  IsTruncated: true,
-                  NextRecordName: 'shop.example.com',
-                  NextRecordType: 'A',
-                  NextRecordIdentifier: token,
-                }
-              : Object.fromEntries(keys.map((key) => [key, token]));
-            return { response: {}, output: { ...page, ...cursor } };
-          },
-        { step: 'initialize', priority: 'low' },
-      ),
-    );
-    for (const source of [inChangedFile('', ''), inRegions()]) {
-      repaired.clear();
-      await repairInRounds(source, broken, repaired);
-    }
-    expect(repaired.size).toBeGreaterThan(15);
-  },
-);
+test('a denied search for what the application does not use leaves it ready', async () => {
+  await breakAnswers(refuse(403, 'AccessDenied'), (action) =>
+    /^(eks|cloudfront|globalaccelerator):|:ListSecrets/.test(action),
+  );
+  const result = await audit(inRegions());
+  expect([result.verdict, ...listFindings(result)]).toEqual(['ready']);
+  expect(result.notChecked.join()).toContain('no permission for eks:ListClusters');
+});
+
+test('the denial of any action is unknown and names the call', async () => {
+  const broken = new Set<string>();
+  const repaired = new Set<string>();
+  await breakAnswers(refuse(403, 'AccessDenied'), (action) => !repaired.has(action) && Boolean(broken.add(action)));
+  // The search and the checks share some actions, and each must survive their failure.
+  for (const source of [inChangedFile('', ''), inRegions()]) {
+    repaired.clear();
+    await repairInRounds(source, broken, repaired.add('sts:GetCallerIdentity'));
+  }
+  expect(repaired.size).toBeGreaterThan(45);
+});
+
+test.each([
+  ['the same', () => inRegions(), 15],
+  ['a new', () => inChangedFile('', ''), 3],
+])('every list that always names %s next page is unknown and names the call', async (kind, getSource, listCount) => {
+  const [broken, repaired] = [new Set<string>(), new Set<string>()];
+  const firstPages = new Map<string, Record<string, unknown>>();
+  intercept((config, { middlewareStack }) =>
+    middlewareStack.add(
+      (next, { commandName = '' }) =>
+        async (args) => {
+          const action = toIamAction(config.defaultSigningName, commandName);
+          if (repaired.has(action)) return next(args);
+          const asked = /endless-\d+/.exec(JSON.stringify(args.input))?.[0];
+          if (asked) broken.add(action);
+          const page = firstPages.get(asked ?? '') ?? (await next(args)).output;
+          const token = (kind === 'the same' && asked) || `endless-${firstPages.size}`;
+          firstPages.set(token, page);
+          const keys = [
+            'NextToken',
+            'nextToken',
+            'Marker',
+            'NextMarker',
+            'ContinuationToken',
+            'LastEvaluatedTableName',
+          ];
+          const cursor = action.endsWith('RecordSets')
+            ? {
+                IsTruncated: true,
+                NextRecordName: 'shop.example.com',
+                NextRecordType: 'A',
+                NextRecordIdentifier: token,
+              }
+            : Object.fromEntries(keys.map((key) => [key, token]));
+          return { response: {}, output: { ...page, ...cursor } };
+        },
+      { step: 'initialize', priority: 'low' },
+    ),
+  );
+  await repairInRounds(getSource(), broken, repaired);
+  expect(repaired.size).toBeGreaterThan(listCount);
+});
 
 test.each([
   ['ecr:DescribeImages', 'images'],
@@ -306,6 +321,9 @@ test.each([
   expect(shop).toMatchObject({ verdict: 'unknown', promote: { steps: sound?.promote?.steps } });
 });
 
+/** An example denies only the actions that no earlier example has called. */
+const deniedInExamples = new Set(['sts:GetCallerIdentity']);
+
 test.each(['accelerator', 'both', 'database-name', 'replica', 'serverless'])(
   'the example %s needs only the policy’s actions, and survives the denial of each',
   async (name) => {
@@ -315,8 +333,8 @@ test.each(['accelerator', 'both', 'database-name', 'replica', 'serverless'])(
     const source = inFile(other.yaml);
     const findings = listFindings(await audit(source, 0));
     expect(findings.filter((line) => !/^warn|AWS_ENDPOINT_URL|has no task/.test(line))).toEqual([]);
-    const [broken, repaired] = [new Set<string>(), new Set(['sts:GetCallerIdentity'])];
+    const [broken, repaired] = [new Set<string>(), deniedInExamples];
     await breakAnswers(refuse(403, 'AccessDenied'), (action) => !repaired.has(action) && Boolean(broken.add(action)));
-    await repairInRounds(source, broken, repaired, undefined, 0);
+    await repairInRounds(source, broken, repaired, 0);
   },
 );

@@ -3,7 +3,7 @@ import { type RecordSetSummary, ROUTE_53_REGION as region, summarizeRecordSet } 
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { normalizeHostName } from '../../base/host-names.ts';
-import { type CheckContext, ignoreAbsent, type ReadAws } from '../../checks/check.ts';
+import { type CheckContext, ignoreAbsent, type ReadAws, ReadError } from '../../checks/check.ts';
 import { readPagedList } from '../../checks/read-list.ts';
 import { RecordSetsPage } from '../../traffic/read-records.ts';
 
@@ -49,13 +49,23 @@ export async function readHostedZones(
     (Config.PrivateZone ? 2 : 0) +
     (hasZone(app.traffic) && Id === app.traffic.hostedZoneId ? 1 : 0);
   const zones: HostedZone[] = [];
+  const isUnrelated = (zone: ListedZone): boolean =>
+    rank(zone) === 0 &&
+    zones.length > 0 &&
+    !hosts
+      .flatMap((host) => listTargets(zones, host, { region: app.standby, vpcIds: [] }))
+      .some((host) => isInZone(host, zone.Name));
   let callsLeft = MAX_CALLS;
   // One after the other: Route 53 accepts few calls a second for the whole account.
   for (const listedZone of listed.toSorted((a, b) => rank(b) - rank(a))) {
     const calls = countPages(listedZone) + (listedZone.Config.PrivateZone ? 1 : 0);
     if (calls > callsLeft) continue;
     callsLeft -= calls;
-    const zone = await ignoreAbsent(readZone(read, listedZone));
+    const zone = await ignoreAbsent(readZone(read, listedZone)).catch((error: unknown) => {
+      // Another team may keep its public zone to itself.
+      if (error instanceof ReadError && error.why === 'denied' && isUnrelated(listedZone)) return undefined;
+      throw error;
+    });
     if (zone !== undefined) zones.push(zone);
   }
   return { zones, isComplete: zones.length === listed.length };

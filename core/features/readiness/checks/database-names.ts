@@ -121,7 +121,9 @@ export const databaseNamesCheck: ReadinessCheck = {
     });
     return [
       ...outcomes,
-      isComplete ? PASS : markNotChecked('the names in some hosted zones, because the account has too many records'),
+      isComplete
+        ? PASS
+        : markNotChecked('the names in some hosted zones, because the account has too many records or denies them'),
     ];
   },
 };

@@ -1,0 +1,82 @@
+import { SIDES } from '../../core/base/side.ts';
+import { findBalancerBehind, findRecordSetsByExactName } from './chains.ts';
+import type { ApplicationDraft } from './draft.ts';
+import { hasUnreadEdge } from './edges.ts';
+import type { Inventory } from './inventory.ts';
+import { listWordRuns, toNameStem } from './names.ts';
+import type { FailedRead } from './reader.ts';
+
+interface Search {
+  readonly drafts: readonly ApplicationDraft[];
+  readonly inventory: Inventory;
+}
+
+/** Returns whether a draft might have other parts or values if the read had worked. */
+export function mayChangeDraft(
+  { action, resources }: FailedRead,
+  draft: ApplicationDraft,
+  { drafts, inventory }: Search,
+): boolean {
+  const { name, traffic, services, workers } = draft;
+  const names = traffic.record.kind === 'known' ? [traffic.record.value, ...traffic.additionalNames] : [];
+  const sets = names.flatMap((each) => findRecordSetsByExactName(inventory, each));
+  const hasAccelerator = traffic.accelerator !== undefined;
+  const isEntranceUnseen = sets.length === 0 && !hasAccelerator;
+  const concerns = (isOwn: (resource: string) => boolean): boolean => resources?.some(isOwn) ?? true;
+  switch (action) {
+    // These only add notes.
+    case 'application-autoscaling:DescribeScheduledActions':
+    case 'autoscaling:DescribeScheduledActions':
+    case 'secretsmanager:ListSecrets':
+      return false;
+    case 'acm:DescribeCertificate':
+      return isEntranceUnseen;
+    case 'cloudfront:ListDistributions':
+      // A simple record may be one region's origin, which must not move.
+      return isEntranceUnseen || (hasUnreadEdge(inventory, 'cloudfront') && sets.some((set) => !set.setIdentifier));
+    case 'globalaccelerator:ListAccelerators':
+    case 'globalaccelerator:ListListeners':
+    case 'globalaccelerator:ListEndpointGroups':
+      return isEntranceUnseen || (!hasAccelerator && hasUnreadEdge(inventory, 'accelerator'));
+    case 'route53:ListHealthChecks':
+      return sets.some(({ healthCheckId }) => healthCheckId !== undefined);
+    case 'route53:ListResourceRecordSets': {
+      const hosts = [...names, ...sets.map(({ target }) => target)];
+      return sets.length === 0 || concerns((zone) => hosts.some((host) => `.${host}`.endsWith(`.${zone}`)));
+    }
+    case 'elasticloadbalancing:DescribeListeners':
+    case 'elasticloadbalancing:DescribeRules':
+      return concerns((arn) =>
+        SIDES.some((side) => (findBalancerBehind(inventory, side, traffic[side])?.arn ?? arn) === arn),
+      );
+    case 'eks:ListClusters':
+    case 'elasticloadbalancing:DescribeTags':
+      return !services.isComplete;
+    case 'application-autoscaling:DescribeScalableTargets':
+      return services.items.some(({ kind }) => kind === 'ecs');
+    case 'scheduler:GetSchedule':
+      return workers.length > 0;
+    case 'dynamodb:DescribeTable':
+    case 's3:GetReplicationConfiguration':
+      // The only application gets all stores. One of several gets those with its name.
+      return drafts.length === 1 || concerns((store) => listWordRuns(store).includes(toNameStem(name, [])));
+    default:
+      return true;
+  }
+}
+
+/** These calls show that users reach a load balancer. */
+const ENTRANCE_ACTION_PATTERN =
+  /^(route53:List(HostedZones|ResourceRecordSets)|cloudfront:|globalaccelerator:)|:DescribeTags$/;
+
+/** Returns the names of home's public load balancers whose application a failed read may have hidden. */
+export function listPossiblyHiddenBalancers(
+  failedReads: readonly FailedRead[],
+  { drafts, inventory }: Search,
+): readonly string[] {
+  if (!failedReads.some(({ action }) => ENTRANCE_ACTION_PATTERN.test(action))) return [];
+  const drafted = new Set(drafts.map(({ traffic }) => findBalancerBehind(inventory, 'home', traffic.home)));
+  return inventory.home.loadBalancers.items
+    .filter((each) => !each.isInternal && !drafted.has(each))
+    .map(({ name }) => name);
+}

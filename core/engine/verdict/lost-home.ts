@@ -1,0 +1,40 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getReplicationLag, MAX_METRIC_AGE_S } from '../../plan/loss.ts';
+import type { Topology } from '../../plan/topology.ts';
+import { getTrafficRules, needsTrafficApiIn } from '../../traffic/kinds.ts';
+import type { Reason } from './reasons.ts';
+
+/** What counts against an application only if home is lost. While home answers, a promote works in spite of it. */
+interface Judgement extends Pick<Reason, 'what' | 'fix'> {
+  readonly verdict: Reason['verdict'] | 'warn';
+}
+
+export function findRecentLag_s({ database }: Topology): number | null {
+  const lag = getReplicationLag(database);
+  return lag.known && lag.value.age_s <= MAX_METRIC_AGE_S && lag.value.lag_ms >= 0 ? lag.value.lag_ms / 1000 : null;
+}
+
+export function judgeLag({ database, standby }: ApplicationConfig, topology: Topology): readonly Judgement[] {
+  if (!('maxLoss_s' in database)) return [];
+  const [lag, lag_s] = [getReplicationLag(topology.database), findRecentLag_s(topology)];
+  const fix = `look at the replication to ${standby} in RDS`;
+  if (lag_s === null) {
+    const source = topology.database?.known ? ' from cloudwatch:GetMetricData' : '';
+    const what = `the replication lag is not known${source}: ${lag.known ? 'there is no recent value' : lag.why}`;
+    return [{ verdict: 'unknown', what, fix }];
+  }
+  const what = `the standby is ${Math.ceil(lag_s)} s behind, and maxLoss_s is ${database.maxLoss_s}`;
+  return lag_s > database.maxLoss_s ? [{ verdict: 'warn', what, fix }] : [];
+}
+
+/** Route 53's API is lost with its region. Users then leave only if a health check moves them. */
+export function judgeWayOutOfHome(
+  { home, traffic }: ApplicationConfig,
+  { recordSets }: Topology,
+): readonly Judgement[] {
+  if (recordSets?.known !== true || !needsTrafficApiIn(home, traffic)) return [];
+  const rules = getTrafficRules(traffic);
+  if (!rules.isRoutedHome?.(recordSets.value) || rules.canFailOverWhenHomeStops(recordSets.value)) return [];
+  const what = `users move by a change of ${traffic.record}, and Route 53 takes changes only in ${home}`;
+  return [{ verdict: 'fail', what, fix: 'use the strategy stop (docs/start/traffic.md)' }];
+}
