@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
 import { listStateFiles } from '../discover/discover.ts';
 import { requireWritableOutput, writeWholeFile } from '../files.ts';
 import { createProgressLine } from '../progress-line.ts';
@@ -64,10 +65,17 @@ async function audit(args: readonly string[]): Promise<number> {
       : { configFile: values.config };
   const standbyUrls = parseStandbyUrls(values['standby-url'] ?? []);
   if (values.html !== undefined) await requireWritableOutput('--html', values.html, true);
+  limitHeapGrowth();
   const result = await runWithProgress(source, { standbyUrls });
   if (typeof result === 'number') return result;
   await writeResult(result, values);
   return toExitStatus(result, values['allow-unknown'] === true);
+}
+
+/** V8 lets garbage grow to several times the live data, to save time. An audit waits for AWS's rates anyway. */
+function limitHeapGrowth(): void {
+  setFlagsFromString('--heap-growing-percent=30');
+  setFlagsFromString('--semi-space-growth-factor=1');
 }
 
 interface OutputFlags {

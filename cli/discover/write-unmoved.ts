@@ -1,4 +1,5 @@
 import { getStoreName } from '../../core/base/config/data-rules.ts';
+import { DEFAULT_PREFIX, getRunbookBucketName } from '../../core/base/names.ts';
 import { findBalancersForGroups, getQualifiedServiceName } from './balancers.ts';
 import { findSingleRegionChainEnd, isUnlistedBalancer, listPublicRecords, listRegionalNames } from './chains.ts';
 import { listDataNameNotes } from './data-names.ts';
@@ -115,8 +116,9 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
       : `in ${home.region}, not seen in ${standby.region}`;
     return missingNames.length === 0 ? [] : [`#   ${label} ${locationText}: ${formatNameList(missingNames)}`];
   };
+  const runbookBucket = getRunbookBucketName(DEFAULT_PREFIX, inventory.account ?? '', home.region);
   const bucketNames = buckets.items
-    .filter((item) => item.region === home.region && !isReplicated(item.name))
+    .filter((item) => item.region === home.region && !isReplicated(item.name) && item.name !== runbookBucket)
     .map((item) => item.name);
   const standbyTableNames = new Set(standby.tableNames.items);
   const unreplicatedTables = home.tableNames.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));

@@ -14,6 +14,9 @@ const ADAPTERS = [
   'lambdas/slack',
 ];
 
+/** An audit plans a promote without a deployment, so it reads the data as the planning function does. */
+const OBSERVERS = ['lambdas/data/stores.ts', 'lambdas/plan/observe.ts'];
+
 /**
  * Who may import whom. A folder may always import itself. Packages and node's modules are free but in `core`.
  */
@@ -27,7 +30,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sandbox: ['core', 'simulator', 'client', 'infra/grants', 'infra/grants.ts', 'infra/deployment-target.ts'],
   scripts: ['core', 'statemachines', 'infra', 'simulator/lambda/direct/plugin.ts'],
   bench: ['core', 'infra', 'simulator', 'sandbox', 'scripts', 'cli'],
-  cli: ['core', 'client', 'simulator', 'sandbox', ...ADAPTERS, 'infra', 'scripts'],
+  cli: ['core', 'client', 'simulator', 'sandbox', ...ADAPTERS, ...OBSERVERS, 'infra', 'scripts'],
   test: ['core', 'client', 'lambdas', 'statemachines', 'infra', 'simulator', 'sandbox', 'scripts', 'bench', 'cli'],
 };
 
