@@ -47,6 +47,22 @@ export const DeploymentSchema = v.strictObject({
       "the beginning of your resources' names, such as 'prod-', without a wildcard: up to 63 letters, digits or any of '_.-'",
     ),
   ),
+  /** Not an ARN, because each account has a policy of its own. */
+  permissionsBoundary: v.optional(
+    patternSchema(
+      /^(?=.{1,640}$)([\w+=,.@-]+\/)*[\w+=,.@-]{1,128}$/,
+      "the policy's name, such as 'corp-boundary', or 'corp/boundary' if it has a path: what follows 'policy/' in its ARN",
+    ),
+  ),
+  /** In the characters that a policy's path may have too. Step Functions takes a role's ARN of 256 characters at most. */
+  rolePath: v.optional(
+    patternSchema(
+      /^(?=.{1,128}$)\/(?!aws-service-role\/|aws-reserved\/)([\w+=,.@-]+\/)*$/,
+      "a path that begins and ends with '/', such as '/apps/', and that AWS does not reserve: up to 128 letters, digits or any of '/_+=,.@-'",
+    ),
+  ),
+  /** Left out, it is `function-url`. */
+  entrance: v.optional(v.picklist(['function-url', 'api-gateway'], "write 'function-url' or 'api-gateway'")),
   /** On every resource that can have them. */
   tags: v.optional(
     v.pipe(
