@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import * as v from 'valibot';
 import { DeploymentSchema } from '../core/base/config/deployment.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
+import { shellQuote } from '../core/base/shell.ts';
 import { writeCdkFileIfMissing } from './cdk-file.ts';
 import {
   checkCredentials,
@@ -19,6 +20,7 @@ import { hasAuroraDatabase } from './discover/write-application.ts';
 import { writeDraftConfigFile } from './discover/write-draft.ts';
 import { findIdentityProblem } from './discover/write-for-init.ts';
 import { exists, requireWritableOutput } from './files.ts';
+import { promptForMode, requireMode } from './init-mode.ts';
 import { InitQuestions } from './init-questions.ts';
 import { formatPersonPlaceholder, isPlaceholderSlackId, SLACK_ID_PLACEHOLDERS } from './placeholders.ts';
 import { CANCELLED_EXIT_STATUS, isYes, PromptCancelled, promptUntilValid, readLine } from './prompt.ts';
@@ -27,13 +29,15 @@ import { type RegionPair, requireKnownRegion, requireRegionPair, runWithUsageErr
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]
-                   [--writes-through cluster|global] [--replace-standby] [--runbook-url URL]
+                   [--writes-through cluster|global] [--replace-standby] [--runbook-url URL] [--mode MODE]
 
   Asks a few questions, reads the rest from AWS (as muster discover does) and writes muster.yaml,
   and cdk.json if there is none. It writes a placeholder for each Slack id that you leave out: muster setup fills them in.
   A flag answers its question in advance. Without a terminal, the regions and two approvers must be flags.
   --approver  a person who may approve: the name in Slack. You may add ':' and that person's user ids, separated by ','
   --me        the approver who is signed in to AWS here, and may then approve while Slack is down
+  --mode      what Muster may do to all applications: observe, drill or move. The question proposes observe.
+              Without a terminal or this flag, the file has no mode, which means move
   --email     the address that gets pages and alarms
   --runbook-url  where your people can read Muster's page operate.md. Alarms and messages link to its sections
   --writes-through  the endpoint of Aurora that all applications write to: their own region's cluster, or the global one
@@ -61,6 +65,7 @@ function parseInitArgs(args: readonly string[]) {
       channel: { type: 'string' },
       app: { type: 'string' },
       approver: { type: 'string', multiple: true },
+      mode: { type: 'string' },
       me: { type: 'string' },
       email: { type: 'string' },
       'runbook-url': { type: 'string' },
@@ -107,6 +112,7 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
     return 0;
   }
   if (values['writes-through'] !== undefined) requireWriteEndpoint(values['writes-through']);
+  if (values.mode !== undefined) requireMode(values.mode);
   if (terminal !== undefined && values.offline !== true) {
     const standby = values.standby && requireKnownRegion('standby', values.standby, values['any-region']);
     const identity = await checkCredentials(standby || process.env['AWS_REGION'] || 'us-east-1');
@@ -127,10 +133,14 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
     return written;
   }
   const { answers, result } = written;
-  console.log(formatDiscoverySummary(result, outFile, 'setup'));
+  console.log(formatDiscoverySummary(result, outFile, null));
   const cdkFileNote = await writeCdkFileIfMissing(outFile);
   if (cdkFileNote !== undefined) console.log(cdkFileNote);
   for (const note of listRemainingSetupNotes(answers, result)) console.log(note);
+  const configFlag = outFile === 'muster.yaml' ? '' : ` --config ${shellQuote(outFile)}`;
+  console.log(
+    `Next: npx muster doctor --before-deploy${configFlag}, which only reads. Then npx muster setup${configFlag} deploys.`,
+  );
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
 
@@ -154,7 +164,8 @@ async function draftAndWrite(
     values['replace-standby'],
     questions.terminal,
   );
-  const result = renderDiscovery(discovery, { ...answers, writesThrough, replacedStandbys });
+  const mode = await promptForMode(values.mode, questions);
+  const result = renderDiscovery(discovery, { ...answers, writesThrough, replacedStandbys, mode });
   await write(result.text);
   return { answers, result };
 }

@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
+import { hasLoweredApplication, LOWERING_ORDER_NOTE } from '../infra/lowering-order.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 import { listConflictingPaths, writeDeploymentPackage } from '../infra/terraform/package.ts';
 import { ensureBuilt } from './built.ts';
@@ -13,7 +14,7 @@ const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deplo
   --out DIR         the folder to write to (default package); an earlier package there is replaced
   --config FILE     another muster.yaml
   --deploy-during-operation OPERATION
-                    deploys although this operation is running
+                    deploys although this operation is running, or although a lower mode abandons its fence or its changes
 
 exit status: 0 written, 2 wrong usage or too many applications for one deployment`;
 
@@ -47,6 +48,8 @@ export function packageCommand(args: readonly string[]): Promise<number> {
     for (const { name, region, account, template } of stacks) {
       console.log(`${name} in ${region}${account === null ? '' : ` of ${account}`}: ${values.out}/${template}`);
     }
+    if (hasLoweredApplication(config) && stacks.some(({ name }) => /-(eks|access)$/.test(name)))
+      console.log(LOWERING_ORDER_NOTE);
     const deployDocPath = relative('.', resolvePackagePath('docs/reference/deployment.md'));
     console.log(`How to deploy it with Terraform: ${deployDocPath} (module "${relative('.', values.out)}")`);
     return 0;

@@ -8,6 +8,7 @@ import { getEksStackId } from '../core/compute/eks/names.ts';
 import { listStopStrategyApplications } from '../core/traffic/stop/rules.ts';
 import { applyContextFlags, getContextFlag } from './context-flags.ts';
 import { createDeploymentTarget, type DeploymentTarget, listHomeRegions, scopeToAccount } from './deployment-target.ts';
+import { hasLoweredApplication, orderAfterDeployCheck } from './lowering-order.ts';
 import { AccessStack } from './stacks/access-stack.ts';
 import { EksStack } from './stacks/eks-stack.ts';
 import { HomeStack } from './stacks/home-stack.ts';
@@ -128,6 +129,8 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
         }),
     ),
   );
+  if (hasLoweredApplication(config))
+    for (const stack of [...eks, ...otherAccounts.map(({ access }) => access)]) orderAfterDeployCheck(stack, muster);
   const stacks: MusterStacks = { muster, stop, homes, eks, otherAccounts };
   const allTags = { application: 'muster', 'muster-prefix': deployment.prefix, ...tags };
   for (const stack of listMusterStacks(stacks))

@@ -143,12 +143,12 @@ function dedupeFailedReads({ failedReads }: AccountReader): AccountReader['faile
 export function formatDiscoverySummary(
   { problems, warnings, noteCount, failedReadCount }: DiscoveryResult,
   outPath: string,
-  nextCommand = 'doctor',
+  nextCommand: string | null = 'doctor',
 ): string {
   const file = outPath === '-' ? 'The text' : outPath;
   const lines = [
     problems.length === 0
-      ? `${file} is complete. Read it, then: npx muster ${nextCommand}`
+      ? `${file} is complete. Read it${nextCommand === null ? '.' : `, then: npx muster ${nextCommand}`}`
       : `${file} is written; ${problems.length} ${problems.length === 1 ? 'key is' : 'keys are'} left to fill in:`,
     ...problems.map(({ key, fix }) => `  ${key}: ${fix}`),
     ...warnings.map(({ key, value, fix }) => `warning: ${key} is ${value}: ${fix}`),

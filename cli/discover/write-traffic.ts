@@ -1,6 +1,7 @@
 import { hasSharedAddresses } from '../../core/aws/alias.ts';
 import { parseFlagPath } from '../../core/aws/flag-path.ts';
 import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
+import type { Mode } from '../../core/base/mode.ts';
 import type { RegionPair } from '../usage.ts';
 import { renderAcceleratorTraffic } from './accelerators.ts';
 import { listRegionalNames } from './chains.ts';
@@ -19,10 +20,23 @@ import {
 
 const listZoneIds = memoize(({ zones }: Inventory) => new Set(zones.items.map((item) => item.id)));
 
-export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory: Inventory): string[] {
+export function renderTraffic(
+  traffic: TrafficDraft,
+  pair: RegionPair,
+  inventory: Inventory,
+  mode: Mode = 'move',
+): string[] {
   if (traffic.accelerator !== undefined) return renderAcceleratorTraffic(traffic, traffic.accelerator, pair);
   const { dependentNames = [], strategyDraft } = traffic;
-  const strategyLines = dispatchByKind(STRATEGY_LINE_RENDERERS, 'strategy', strategyDraft, traffic, pair, inventory);
+  const strategyLines = dispatchByKind(
+    STRATEGY_LINE_RENDERERS,
+    'strategy',
+    strategyDraft,
+    traffic,
+    pair,
+    inventory,
+    mode,
+  );
   const isHomeApiGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
   const targetDescription = isHomeApiGateway
     ? "the custom domain's execute-api name and its hosted zone id"
@@ -77,7 +91,7 @@ const STRATEGY_LINE_RENDERERS: HandlersByKind<
   StrategyDraft,
   'strategy',
   StrategyLines,
-  [TrafficDraft, RegionPair, Inventory]
+  [TrafficDraft, RegionPair, Inventory, Mode]
 > = {
   record: (_, { routing = 'simple' }, pair) => ({
     first: [
@@ -90,10 +104,15 @@ const STRATEGY_LINE_RENDERERS: HandlersByKind<
         : [`      routing: ${routing} # the shape of your record sets, which \`muster rehearse --config\` simulates`],
     last: [],
   }),
-  stop: (strategyDraft, _traffic, _pair, inventory) => ({
+  stop: (strategyDraft, _traffic, _pair, inventory, mode) => ({
     first: ['      strategy: stop # the failover pair and the inverted health check are there'],
     afterNames: [],
-    last: renderStopSettings(strategyDraft, inventory),
+    last: [
+      ...renderStopSettings(strategyDraft, inventory),
+      ...(mode === 'move'
+        ? []
+        : ["      recordsInStack: false # CHECK: write true if Muster's stack Stop has created the pair"]),
+    ],
   }),
   arc: (strategyDraft, _traffic, _pair, inventory) => ({
     first: ['      strategy: arc # a routing control decides about the record set of home'],

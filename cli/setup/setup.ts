@@ -10,6 +10,7 @@ import { readConfig } from '../config-file.ts';
 import { evaluateFunctions } from '../doctor/deployment.ts';
 import { listDeployedFunctions } from '../doctor/deployment-target.ts';
 import { runDoctor, toDeploymentTarget } from '../doctor/doctor.ts';
+import { formatRaisingNote } from '../doctor/mode.ts';
 import { formatDoctorReport } from '../doctor/report.ts';
 import { SlackUnavailableError } from '../doctor/slack-api.ts';
 import { writeWholeFile } from '../files.ts';
@@ -113,6 +114,10 @@ If Slack reports a failure, run npx muster setup --secrets.
 Then open Muster's Home tab. If it stays empty, Slack has not verified the request URL yet: do that at api.slack.com/apps,
 "Event Subscriptions".`;
   console.log(withSlashCommand(closingText, context.config.slack.command));
+  for (const [name, app] of Object.entries(context.config.applications)) {
+    const raisingNote = formatRaisingNote(name, app);
+    if (raisingNote !== undefined) console.log(`\n${raisingNote}.`);
+  }
 }
 
 /** Returns Muster's account. Without the key, a first deployment belongs beside the applications' target groups. */

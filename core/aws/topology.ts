@@ -58,6 +58,10 @@ export interface ClusterObserved {
   readonly status: string;
   readonly engine?: string | undefined;
   readonly engineVersion: string;
+  /** Read only of Aurora. */
+  readonly hasDeletionProtection?: true | undefined;
+  /** RDS keeps its master password in a secret. Read only of Aurora. */
+  readonly hasManagedPassword?: true | undefined;
   /** The maximum of its serverless instances. */
   readonly maxAcu?: number | undefined;
   /** The cluster's own writer endpoint. */

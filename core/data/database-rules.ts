@@ -64,6 +64,8 @@ export interface DatabaseRules {
   planFailback(facts: Planning.FailbackFacts): Result<Planning.FailbackDecision, Refusal>;
   /** Plans a reprotect. Null if there is nothing to rebuild. */
   readonly planRebuild: ((facts: Planning.RebuildFacts) => Result<Planning.RebuildPlan, Refusal>) | null;
+  /** Returns what people must delete before home's part is created again, or undefined if nothing. `staleHome` is home's own view. */
+  planManualDeletion(active: DatabaseObserved, staleHome: DatabaseObserved | undefined): ManualDeletion | undefined;
   describeTask(task: DatabaseTask): TaskDescription;
   /** Returns why users must not move before the writer, if no page stands between them and the database. */
   findEarlyTrafficObstacle(isForced: boolean): string | undefined;
@@ -71,6 +73,14 @@ export interface DatabaseRules {
   findEarlyTrafficRemedy(staticPageAdvice: string, mustSwitchListener: boolean): string | undefined;
   /** The checks of a rehearsal. */
   checkStandby(observed: DatabaseObserved): readonly DrillStepCheck[];
+}
+
+export interface ManualDeletion {
+  /** `stale database shop-use1 in us-east-1`. */
+  readonly subject: string;
+  /** What must change before the commands are safe, with the next action. */
+  readonly blocker: string | undefined;
+  readonly commands: readonly string[];
 }
 
 export interface SyncRules {

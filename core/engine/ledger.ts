@@ -1,6 +1,7 @@
 import type { Act } from '../aws/acts.ts';
 import type { Adjustments, Change } from '../aws/changes.ts';
 import type { OperationKind } from '../base/kinds.ts';
+import type { Mode } from '../base/mode.ts';
 import type { Stream } from '../base/streams.ts';
 import type { MethodChoice } from '../data/database-plan.ts';
 import type { WriterMovement } from '../data/database-state.ts';
@@ -207,6 +208,8 @@ export interface EventData {
   'operation-revived': { readonly why: string };
   /** A person deployed Muster while the operation ran. `stack` is CloudFormation's ARN of the deployed stack. */
   'deploy-forced': { readonly stack: string };
+  /** A deployment passed its check with a mode that abandons this operation's open work, or that takes it up again. */
+  'mode-deployed': { readonly stack: string; readonly mode: Mode; readonly isAbandoned: boolean };
   /** Rollback of an operation that ended without a move. `left` are the changes that could not be rolled back. */
   'operation-undone': Adjustments;
   /** Written before the reconciler stops something, with what was there before. `runsTwice`: a worker in the wrong region. */

@@ -1,4 +1,6 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
+import { mayDeleteDatabase, mayMove } from '../base/mode.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
 import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
 import { formatList } from '../engine/format/block-kit.ts';
@@ -53,6 +55,10 @@ export type FollowUp =
       readonly hasOldWriter?: boolean;
       /** With `fence`: Muster lets the region serve its last users. */
       readonly isOpenForUsers?: true;
+      /** With `fence` and `pin`: the deployed mode lets Muster do nothing about it. */
+      readonly isAbandoned?: true;
+      /** With `standby`: `database.mayDelete` is false. */
+      readonly isDeletedByPeople?: true;
       /** With `skipped`: what is still open. */
       readonly says?: string;
     } & SkippedWork)
@@ -67,11 +73,12 @@ declare module '../engine/ledger.ts' {
 
 /**
  * Returns what is left to do after an application's ended operations. An entry ends with the reconciler's observation
- * that it is done, or with its dismissal in `lockEvents`. Pure.
+ * that it is done, or with its dismissal in `lockEvents`. `deployedApp` limits what it says that Muster will do. Pure.
  */
 export function listFollowUps(
   newestFirst: readonly Operation[],
   lockEvents: readonly LedgerEvent[] = [],
+  deployedApp?: ApplicationConfig,
 ): readonly FollowUp[] {
   const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
   const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
@@ -95,7 +102,7 @@ export function listFollowUps(
     ...listFollowUpIfOpen(
       'fence',
       fenceHolder,
-      (move) => isLeftToPeople || (lacksConfirmedFence(move) && !hasNothingToFence(app)),
+      (move) => isLeftToPeople || ((lacksConfirmedFence(move) || !mayMove(deployedApp)) && !hasNothingToFence(app)),
     ).map((entry) => ({
       ...entry,
       ...(stoppedAt !== undefined && { stoppedAt }),
@@ -126,9 +133,16 @@ export function listFollowUps(
     })),
   ];
   const dismissals = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));
-  return followUps.filter(
-    ({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation),
-  );
+  return followUps
+    .filter(({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation))
+    .map((followUp) => (deployedApp === undefined ? followUp : limitToRights(followUp, deployedApp)));
+}
+
+function limitToRights(followUp: FollowUp, app: ApplicationConfig): FollowUp {
+  if (followUp.kind === 'standby') return mayDeleteDatabase(app) ? followUp : { ...followUp, isDeletedByPeople: true };
+  if (mayMove(app)) return followUp;
+  if (followUp.kind === 'snapshot') return { ...followUp, isAtRisk: true };
+  return followUp.kind === 'fence' || followUp.kind === 'pin' ? { ...followUp, isAbandoned: true } : followUp;
 }
 
 function listManualStops(move: Operation): readonly string[] {

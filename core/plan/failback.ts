@@ -8,6 +8,7 @@ import type { FailbackDecision } from '../data/database-plan.ts';
 import { listChoiceWarnings, settleDispute, withChoice } from '../data/dispute.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules, hasDatabase } from '../data/kinds.ts';
+import { checkMayDelete } from '../data/manual-deletion.ts';
 import { NO_MOVE_RULES } from '../data/none/rules.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
@@ -59,6 +60,8 @@ export function planFailback(
   if (mayBeNeedless && isEverythingHome(app, topology, decisionResult.value)) {
     return err(refuse('already-home', { application: appName, region: app.home }));
   }
+  const deletionRefusal = checkMayDelete(app, topology, decisionResult.value.plan.rebuild, 'failback');
+  if (deletionRefusal !== undefined) return err(deletionRefusal);
   const load =
     topology.draftLoad ??
     planLoad(app, topology.loadSamples, { region: app.standby, services: topology.standbyServices });

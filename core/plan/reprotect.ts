@@ -7,6 +7,7 @@ import { getOtherSide, type Side } from '../base/side.ts';
 import type { RebuildPlan } from '../data/database-plan.ts';
 import { findDispute } from '../data/dispute.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { checkMayDelete } from '../data/manual-deletion.ts';
 import { toHomeFacts } from './home.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
 import type { Topology } from './topology.ts';
@@ -50,6 +51,8 @@ export function planReprotect(
     const next = `Type \`/dr status ${application}\`, and try again when users are there.`;
     return err(refuse('cannot-reprotect', { application, why, next }));
   }
+  const deletionRefusal = checkMayDelete(app, topology, rebuildResult.value.rebuild, 'reprotect');
+  if (deletionRefusal !== undefined) return err(deletionRefusal);
   const plan: Plan = {
     version: 1,
     kind: 'reprotect',

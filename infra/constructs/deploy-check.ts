@@ -64,6 +64,6 @@ function formatOverrideWarning(override: string): string {
   if (override === SKIP_DEPLOY_CHECK)
     return 'THIS DEPLOYMENT IS NOT CHECKED: it changes functions and rights even under an operation that is running.';
   return override.includes(FORGET_PREFIX)
-    ? `THIS DEPLOYMENT MAY END A FENCE (${override}): Muster no longer stops the services that muster.yaml has dropped.`
-    : `THIS DEPLOYMENT GOES ON WHILE ${override} IS RUNNING: its functions and rights change in the middle. Its thread says so.`;
+    ? `THIS DEPLOYMENT MAY END A FENCE (${override}): Muster no longer stops the services that muster.yaml has dropped, or whose mode it lowers.`
+    : `THIS DEPLOYMENT GOES ON WHILE ${override} IS RUNNING: its functions and rights change in the middle. If it has ended, a lower mode ends its fence. Its thread says so.`;
 }

@@ -1,5 +1,7 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
+import { mayDeleteDatabase } from '../../core/base/mode.ts';
 import { isApplicationDue } from '../../core/base/turns.ts';
+import { findIntendedRegion } from '../../core/engine/intent.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { getRebuildClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -23,8 +25,12 @@ export async function recordDatabaseSetup(
   // A cluster that is being created or deleted does not have home's normal setup.
   if (cluster?.status !== 'available' || cluster.instances.length === 0) return;
   const { shape } = cluster;
+  // People take its protection and its instances away one by one, and the new database must have them all.
+  const mayBeHalfDeleted =
+    !mayDeleteDatabase(app) && cluster.memberOf === undefined && findIntendedRegion(operations) === app.standby;
   await ledger.append(ledger.shape(name), (records) => {
     const lastEvent = records.at(-1)?.event;
+    if (mayBeHalfDeleted && lastEvent !== undefined) return undefined;
     const isShapeUnchanged =
       lastEvent?.type === 'database-shaped' && toCanonicalJson(lastEvent.data.shape) === toCanonicalJson(shape);
     return isShapeUnchanged ? undefined : { type: 'database-shaped', by: 'muster:reconciler', data: { shape } };

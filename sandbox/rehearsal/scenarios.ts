@@ -133,6 +133,7 @@ import { SWITCH_SCENARIOS } from './scenarios/switches.ts';
 import { TEAM_SCENARIOS } from './scenarios/teams.ts';
 import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead, standbyFails } from './scenarios/verdict.ts';
 import { noticedByTheWatch, observeRegionLost } from './scenarios/watched.ts';
+import { deletedByPeople, loweredWhileAway } from './scenarios/withheld-rights.ts';
 import { withoutSlack, withoutSlackHome } from './scenarios/without-slack.ts';
 import { workers, workersHome, workersPlanned } from './scenarios/workers.ts';
 
@@ -150,6 +151,7 @@ export const FAILBACK_SCENARIOS: readonly Scenario[] = [
   ownStepsHome,
   standbyGrew,
   headlessHome,
+  deletedByPeople,
 ];
 
 /** Every rehearsal of the standby. These move no users. */
@@ -283,6 +285,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   ...MACHINE_SCENARIOS,
   deployMidOperation,
   deployBeforeDecision,
+  loweredWhileAway,
   deployAfterApproval,
   lockedByPeople,
   picked,

@@ -26,12 +26,23 @@ const written = async (file: string) => {
 };
 
 describe('with flags, for scripts', () => {
+  test('writes the mode of --mode, and names the doctor that says when to raise it', async () => {
+    const args = ['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'drill.yaml', '--mode'];
+    expect(await cli.muster([...args, 'watch'])).toMatchObject({ status: 2 });
+    const said = await cli.muster([...args, 'drill']);
+    expect(said.out.trim().split('\n').at(-1)).toMatch(/doctor --before-deploy --config '?drill.yaml/);
+    expect((await written('drill.yaml')).applications['shop']?.mode).toBe('drill');
+    const doctor = await cli.muster(['doctor', '--before-deploy', '--config', 'drill.yaml']);
+    expect(doctor).toMatchObject({ status: 0, out: expect.stringContaining('cannot wait for an outage') });
+  });
+
   test('writes a configuration that is complete, and doctor finds it right but for the app', async () => {
     const said = await cli.muster(['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'muster.yaml']);
     expect(said).toMatchObject({ status: 0 });
     expect(said.out).toContain('npx muster setup fills them in');
     expect(said.out).toContain('No one is paged yet');
     const config = await written('muster.yaml');
+    expect(config.applications['shop']).not.toHaveProperty('mode');
     expect(config.account).toBe('111122223333');
     expect(config.people).toEqual({
       ana: { name: 'Ana Souza', slack: ['U0ANA', 'U0ANA2'], approver: true },
@@ -202,10 +213,12 @@ describe('with a person', () => {
     const answers = [
       ...['us-esat-1', 'us-east-1', 'us-east-1', 'us-west-2', 'T0MUSTER1', '#incident', 'C0INCIDENT', ''],
       ...['Ana Souza:U0ANA', '', 'Bo:U0ANA', 'Bo Larsen:https://muster.slack.com/team/U0BO', '', ''],
-      ...['ops', 'ops@example.com', 'wiki', 'https://wiki.example.com/operate', 'both', 'global'],
+      ...['ops', 'ops@example.com', 'wiki', 'https://wiki.example.com/operate', 'both', 'global', 'watch', ''],
     ];
     const { status, asked } = await answered(['--out', out], answers);
     expect(status).toBe(0);
+    expect(asked.match(/Mode \(empty/g)).toHaveLength(2);
+    expect((await written('asked.yaml')).applications['shop']?.mode).toBe('observe');
     expect(asked.match(/Home region/g)).toHaveLength(2);
     expect(asked.match(/Standby region/g)).toHaveLength(2);
     expect(asked.match(/Slack channel id/g)).toHaveLength(2);
@@ -223,7 +236,7 @@ describe('with a person', () => {
     vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'any');
     const { status, asked } = await answered(
       [...REGIONS, '--out', out],
-      ['', 'Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza', '', '', ''],
+      ['', 'Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza', '', '', '', ''],
     ).finally(() => vi.unstubAllEnvs());
     expect(status).toBe(0);
     expect(asked).not.toMatch(/Slack (channel|app) id/);
@@ -254,7 +267,7 @@ describe('with a person', () => {
     await writeFile(out, 'kept\n');
     await expect(answered(args, [''])).rejects.toThrow('stays as it is');
     expect(await readFile(out, 'utf8')).toBe('kept\n');
-    expect(await answered(args, ['y', '', '', '', ''])).toMatchObject({ status: 0 });
+    expect(await answered(args, ['y', '', '', '', '', ''])).toMatchObject({ status: 0 });
     expect((await written('kept.yaml')).slack.app_id).toBe('A0MUSTER1');
   });
 });

@@ -270,6 +270,8 @@ export const ELSEWHERE: readonly string[] = [
   'armed-declined',
   'armed-home-returns',
   'armed-short-cut',
+  // withheld-rights.test.ts
+  'lowered-while-away',
   // replica.test.ts
   'replica',
   'replica-planned',

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { FAILBACK_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import {
+  DELETED_BY_PEOPLE_WAY,
   INSTANCE_WAY,
   LOAD_WAYS,
   MADE_AGAIN_WAYS,
@@ -24,6 +25,7 @@ test('each scenario of the way home has its row', () => {
     OWN_WAY,
     ...LOAD_WAYS,
     INSTANCE_WAY,
+    DELETED_BY_PEOPLE_WAY,
   ];
   expect(rows.map(({ scenario }) => scenario)).toEqual(FAILBACK_SCENARIOS.map(({ name }) => name));
 });

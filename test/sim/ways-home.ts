@@ -90,6 +90,8 @@ export const OWN_WAY: Way = { scenario: 'own-steps-home', ...home };
 /** The standby runs more than muster.yaml says: `load.test.ts`. */
 export const INSTANCE_WAY: Way = { scenario: 'headless-home', ...home };
 
+export const DELETED_BY_PEOPLE_WAY: Way = { scenario: 'deleted-by-people', ...home };
+
 export const LOAD_WAYS: readonly Way[] = [{ scenario: 'standby-grew', ...home }];
 
 /** The states that the messages of the operations showed one after another. */

@@ -8,6 +8,7 @@ import { checkClusterNames } from './cluster-names.ts';
 import type { AuroraConfig } from './config.ts';
 import { planAuroraFailback } from './failback.ts';
 import { checkAddedInstanceName } from './instances.ts';
+import { planAuroraDeletion } from './manual-deletion.ts';
 import { planAuroraPromote } from './plan.ts';
 import { checkAuroraStandby } from './rehearsal.ts';
 import { planAuroraRebuild } from './reprotect.ts';
@@ -49,6 +50,7 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     findNameMismatch: (application, observed) => checkClusterNames(application, app, SIDES, observed),
     planFailback: (facts) => planAuroraFailback(app, facts),
     planRebuild: (facts) => planAuroraRebuild(app, facts),
+    planManualDeletion: (active, staleHome) => planAuroraDeletion(app, active, staleHome),
     describeTask: (task) => describeTasks(database)[task],
     // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
     findEarlyTrafficObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
@@ -110,6 +112,7 @@ const createSyncRules = (
 const describeWork = (note: string, ...calls: readonly string[]): TaskDescription => ({ calls, note });
 
 function describeTasks({
+  mayDelete,
   recreate,
   syncedBelow_ms,
   syncedFor_minutes,
@@ -131,7 +134,10 @@ function describeTasks({
     sync: describeWork(`connected, and ${syncGoalText}`),
     keep: 'home’s database is there',
     snapshot: describeWork('a manual one, which stays until people delete it', 'rds:CreateDBClusterSnapshot'),
-    'clean-up': describeWork('the old global cluster, where it is empty', 'rds:DeleteGlobalCluster'),
+    'clean-up':
+      mayDelete === false
+        ? 'people have deleted the old database'
+        : describeWork('the old global cluster, where it is empty', 'rds:DeleteGlobalCluster'),
     delete: describeWork('for good; people are asked about it once more, when the snapshot is there', ...deleteCalls),
     create:
       typeof recreate === 'object'

@@ -32,6 +32,7 @@ export const NO_DATABASE_RULES: DatabaseRules = {
   findNameMismatch: () => undefined,
   planFailback: () => ok({ ...EMPTY_DECISION, warnings: [], isWriterHome: true, loss_s: undefined }),
   planRebuild: null,
+  planManualDeletion: () => undefined,
   describeTask: () => NO_DATABASE_REASON,
   findEarlyTrafficObstacle: () => undefined,
   findEarlyTrafficRemedy: () => undefined,

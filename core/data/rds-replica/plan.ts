@@ -196,6 +196,6 @@ function refuseStaleStandby(
   );
   return refuse('database-not-ready', {
     why,
-    next: `Replace it (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}. With \`database.replaceStandby\` in muster.yaml, ${reprotectCommand} does that.`,
+    next: `Replace it (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}.${database.mayDelete === false ? '' : ` With \`database.replaceStandby\` in muster.yaml, ${reprotectCommand} does that.`}`,
   });
 }

@@ -57,7 +57,9 @@ export function planReplicaRebuild(configuredApp: ReplicaApp, facts: RebuildFact
     const commands = old && isStandbyDisposable(configuredApp, facts) ? listCommands(old, writer) : '';
     return refuseWith(
       `muster.yaml does not let Muster replace ${app.database.home}`,
-      `Write \`replaceStandby: true\` under \`database\`, deploy, and ${again}. Or do it yourself (${STALE_STANDBY_DOC})${commands}.`,
+      app.database.mayDelete === false
+        ? `\`database.mayDelete\` is false, so replace it yourself (${STALE_STANDBY_DOC})${commands}.`
+        : `Write \`replaceStandby: true\` under \`database\`, deploy, and ${again}. Or do it yourself (${STALE_STANDBY_DOC})${commands}.`,
     );
   }
   if (old?.DBInstanceStatus === 'deleting')

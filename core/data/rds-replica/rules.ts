@@ -13,6 +13,7 @@ import type { ReplicaApp, ReplicaConfig } from './config.ts';
 import { planReplicaFailback } from './failback.ts';
 import { findReplicationSourceArn, findUnsupportedReplicaSetup } from './instance.ts';
 import { findReplicationProblem, toLossBoundingLag } from './lag.ts';
+import { planReplicaDeletion } from './manual-deletion.ts';
 import { checkReplicaInstances, planReplicaPromote } from './plan.ts';
 import { planReplicaRebuild } from './reprotect.ts';
 
@@ -47,6 +48,7 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
     findNameMismatch: (_, observed) => checkReplicaInstances(app, observed),
     planFailback: (facts) => planReplicaFailback(app, facts),
     planRebuild: (facts) => planReplicaRebuild(app, facts),
+    planManualDeletion: (active, staleHome) => planReplicaDeletion(app, active, staleHome),
     describeTask: (task) => describeTasks(database)[task],
     findEarlyTrafficObstacle: () => 'RDS reboots the replica, and does not fence the old database',
     findEarlyTrafficRemedy: (staticPageAdvice) => staticPageAdvice,

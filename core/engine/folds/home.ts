@@ -20,6 +20,8 @@ export interface HomeHistory {
   readonly fenceActs: readonly TimestampedEventData<'fence-acting'>[];
   /** Undefined while the fence stands. */
   readonly fenceLifted: (TimestampedEventData<'fence-lifted'> & { readonly by: string }) | undefined;
+  /** People have accepted a mode under which Muster cannot keep this operation's fence or undo its changes. */
+  readonly isAbandoned?: boolean;
   /** When the fence was raised again after a lift. Left out unless it was, and stands. */
   readonly fencedSince?: string;
   /** The last verdict on home during this operation. Undefined if it is still the plan's. */
@@ -92,6 +94,8 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
       const openedFields = event.data.restores ? { openedAt: at, ...appendState('open') } : {};
       return { ...home, fenceLifted, restoration: undefined, ...openedFields };
     }
+    case 'mode-deployed':
+      return { ...home, isAbandoned: event.data.isAbandoned };
     case 'home-restored':
       return { ...home, restoration: { ...event.data, at } };
     case 'intent-blocked':

@@ -1,6 +1,8 @@
 import { formatNoReturnCause } from '../../engine/format/acts.ts';
+import { isFencing } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { DroppedOperation } from './dropped.ts';
+import type { AbandonedOperation } from './lowered.ts';
 
 /** The value of `-c deployDuringOperation=` that leaves out the check (infra/constructs/deploy-check.ts). */
 export const SKIP_DEPLOY_CHECK = 'unchecked';
@@ -21,9 +23,12 @@ export type DeployDecision =
 export function decideDeploy(
   running: readonly Operation[],
   dropped: readonly DroppedOperation[],
+  abandoned: readonly AbandonedOperation[],
   overriddenIdsText: string,
 ): DeployDecision {
   const overriddenIds = overriddenIdsText.split(',').flatMap((word) => word.trim() || []);
+  const loweringRefusal = formatLoweringRefusal(abandoned, overriddenIds);
+  if (loweringRefusal !== undefined) return { isAllowed: false, why: loweringRefusal };
   if (running.some(({ id }) => !overriddenIds.includes(id)))
     return { isAllowed: false, why: formatDeployBlocked(running) };
   // A person who names a running operation accepts new code under it, and has not read that it would lose its fence.
@@ -35,6 +40,24 @@ export function decideDeploy(
     isAllowed: false,
     why: `Nothing was deployed: ${refused.why} If you have shut the old services down for good: cdk deploy -c deployDuringOperation=${override}`,
   };
+}
+
+/** Returns undefined if people have named each operation. A running one needs `forget:` too, because its id only accepts new code. */
+function formatLoweringRefusal(
+  abandoned: readonly AbandonedOperation[],
+  overriddenIds: readonly string[],
+): string | undefined {
+  const listOverrides = ({ operation: { id, ended } }: AbandonedOperation): readonly string[] =>
+    ended === undefined ? [id, `${FORGET_PREFIX}${id}`] : [id];
+  const refused = abandoned.filter((entry) => listOverrides(entry).some((word) => !overriddenIds.includes(word)));
+  // People must read of a fence before they read of a newer pre-warm.
+  const [first, ...others] = refused.toSorted(
+    (a, b) => Number(isFencing(b.operation)) - Number(isFencing(a.operation)),
+  );
+  if (first === undefined) return undefined;
+  const othersText = others.length === 0 ? '' : ' The other operations below have a fence or open work too.';
+  const override = [...new Set([...overriddenIds, ...refused.flatMap(listOverrides)])].join(',');
+  return `Nothing was deployed: ${first.why}${othersText} To take that over yourself, pass this value to muster package --deploy-during-operation, or run: cdk deploy Muster -c deployDuringOperation=${override}`;
 }
 
 function formatDeployBlocked(running: readonly Operation[]): string {

@@ -92,9 +92,9 @@ export function buildOverview(
     awaySince: isAway ? getAwayFromHomeSince(holder) : null,
     runningOperation: operations[0]?.ended === undefined ? operations[0] : undefined,
     messageUrl,
-    followUps: listFollowUps(operations, lockEvents).map((followUp) =>
-      mayRebuild ? followUp : withoutRebuildAdvice(followUp),
-    ),
+    followUps: listFollowUps(operations, lockEvents, app)
+      .filter(({ kind, region }) => kind !== 'fence' || region !== chosenRegion)
+      .map((followUp) => (mayRebuild ? followUp : withoutRebuildAdvice(followUp))),
     locks: listActiveLocks(lockEvents),
     verdict: judgeReadiness(app, {
       now,

@@ -3,6 +3,7 @@ import type { ScheduledActionObserved, ServiceObserved } from '../../aws/topolog
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { withManualAdvice } from '../../base/manual-advice.ts';
+import { mayMove } from '../../base/mode.ts';
 import type { Observed } from '../../base/observed.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
@@ -14,7 +15,6 @@ import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { areUsersPromoted } from '../../engine/rotation.ts';
 import { listControllers } from '../../engine/set-back.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import { judgeReadiness, type VerdictRecords } from '../../engine/verdict/verdict.ts';
 import { listAllDrillLeftovers } from '../../operations/drill-checks.ts';
 import { type FollowUp, listFollowUps, withoutRebuildAdvice } from '../../operations/follow-ups.ts';
@@ -29,12 +29,9 @@ import { isMovedToStandby } from '../../plan/promoted.ts';
 import { toPlacement } from '../../plan/to-placement.ts';
 import type { Topology } from '../../plan/topology.ts';
 import { isOutage, summarizeUsers } from '../../plan/users.ts';
-import { hasNothingToFence, lacksServices, staysRunningWhenLeft } from '../../plan/without-services.ts';
 import { getMoveDuration_s } from '../../slack/messages/measured.ts';
 import { getPhase } from '../../slack/messages/state.ts';
 import { diagnoseUsers } from '../../steps/diagnosis/doubts.ts';
-import { isOpenForUsers } from '../../steps/fence/stranded-users.ts';
-import { getLatestFenceVerdict, isStopLeftToPeople, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
 import { findLastWriter } from '../../steps/promote-database/last-writer.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
@@ -44,7 +41,6 @@ import type {
   ApplicationState,
   ApplicationStatus,
   DnsAnswer,
-  FenceStatus,
   HealthCheckStatus,
   HomeStatus,
   OperationStatus,
@@ -54,6 +50,7 @@ import type {
   TrafficStatus,
 } from './data.ts';
 import { buildDatabaseStatus, isReplicating } from './database.ts';
+import { buildFenceStatus, limitFenceToMode } from './fence.ts';
 import {
   buildDrillsStatus,
   buildReadinessStatus,
@@ -125,7 +122,17 @@ export function buildApplicationStatus(
     runningOperation === undefined
       ? describeTwoWriters(placement, app, topology, listControllers(decidingOperation))
       : undefined;
-  const followUps = input.followUps ?? listFollowUps(recentOperations);
+  const recordedFenceHolder = findFenceHolder(recentOperations);
+  const fencedRegion = recordedFenceHolder?.plan.from;
+  // Below `move`, the reconciler lifts no fence. People must not be told to stop a region that they have put back to use.
+  const isFenceOutdated =
+    !mayMove(app) &&
+    !twoWriters &&
+    (findRegionChosenByHand(app, placement) === fencedRegion ||
+      (fencedRegion === app.standby && isReplicating(topology, app) === true));
+  const followUps = (input.followUps ?? listFollowUps(recentOperations, [], app)).filter(
+    ({ kind }) => kind !== 'fence' || !isFenceOutdated,
+  );
   const promote = withManualAdvice(planPromote(topology.application, app, topology), topology.application, app);
   const isServedAfterPromote =
     canWrite === 'all' &&
@@ -187,7 +194,7 @@ export function buildApplicationStatus(
     ],
     healthCheck: details?.healthCheck ?? null,
     ...(placement.switches && { switches: toSwitchStatuses(placement.switches) }),
-    fence: buildFenceStatus(findFenceHolder(recentOperations), followUps),
+    fence: isFenceOutdated ? null : limitFenceToMode(buildFenceStatus(recordedFenceHolder, followUps), app),
     awaySince: findAwaySince(topology, app, decidingOperation),
     ...(shortServices.length > 0 && { shortServices }),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
@@ -357,29 +364,6 @@ const listUnobservedSchedules = (
   observed: Observed<unknown> | undefined,
 ): ApplicationStatus['schedulesUnseen'] =>
   observed === undefined || observed.known ? [] : [{ region, why: observed.why }];
-
-function buildFenceStatus(fenceHolder: Operation | undefined, followUps: readonly FollowUp[]): FenceStatus | null {
-  const app = fenceHolder && getApprovedApp(fenceHolder);
-  if (fenceHolder === undefined || hasNothingToFence(app)) return null;
-  const isLeftToPeople = lacksServices(app) && !staysRunningWhenLeft(app);
-  const verdict = getLatestFenceVerdict(fenceHolder);
-  return {
-    operation: fenceHolder.id,
-    region: fenceHolder.plan.from,
-    seen: verdict?.fence ?? null,
-    seenAt: verdict?.at ?? null,
-    detail: verdict?.detail ?? '',
-    // People say that they have stopped it by dismissing the entry.
-    isConfirmed:
-      isLeftToPeople && isStopLeftToPeople(fenceHolder)
-        ? fenceHolder.ended !== undefined && followUps.every(({ kind }) => kind !== 'fence')
-        : !lacksConfirmedFence(fenceHolder),
-    ...(isLeftToPeople && { isLeftToPeople }),
-    // Refused while it runs: it decides what works at home.
-    ...(isOpenForUsers(fenceHolder) && { isOpenForUsers: true }),
-    canEnd: fenceHolder.ended !== undefined,
-  };
-}
 
 /** Returns how long moves into a region took, from the last approval until they were verified. Pure. */
 function summarizeMoveDurations(operations: readonly Operation[], region: string): ApplicationStatus['measured'] {

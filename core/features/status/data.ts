@@ -278,6 +278,8 @@ export interface FenceStatus {
   readonly isLeftToPeople?: true;
   /** Muster lets the region serve the users who have not left it. */
   readonly isOpenForUsers?: true;
+  /** No one holds it, because the mode was lowered. */
+  readonly isAbandoned?: true;
   /** `/dr unfence` can end it, because the operation is over. */
   readonly canEnd: boolean;
 }

@@ -73,7 +73,9 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
       ? escapeEntities(`*${status.dispute.why}* ${status.dispute.next}`)
       : undefined,
     isAwayFromHome(status) && standby.follows === false && !isListed('standby') ? 'There is no standby.' : undefined,
-    isUnfenced ? `${fence.region} is not confirmed to be stopped.` : undefined,
+    isUnfenced
+      ? `${fence.region} is not confirmed to be stopped${fence.isAbandoned ? ', and no one holds its fence' : ''}.`
+      : undefined,
     formatRouting(status),
     isAwayFromHome(status) && !mayMove(status) && fence === null
       ? `Muster stops nothing in ${status.home.region}: see that its workers stay off.`

@@ -1,6 +1,6 @@
 import { groupBy } from '../../base/group-by.ts';
 import { withManualAdvice } from '../../base/manual-advice.ts';
-import { mayMove } from '../../base/mode.ts';
+import { mayDrill, mayMove } from '../../base/mode.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { quoteNotice } from '../../engine/format/notice.ts';
@@ -69,7 +69,7 @@ function formatSummaryLines(status: ApplicationStatus): readonly string[] {
     ...(fence === null ? [] : [formatFence(fence, status)]),
     ...leftovers.map(
       (leftover) =>
-        `• :warning: *Left by a drill:* ${quoteText(leftover, 300)}. Muster tries every minute to take it away.`,
+        `• :warning: *Left by a drill:* ${quoteText(leftover, 300)}. ${mayDrill(status) ? 'Muster tries every minute to take it away' : 'Remove it yourself'}.`,
     ),
   ];
 }
@@ -86,6 +86,8 @@ function formatFence(fence: FenceStatus, { application, followUps, home }: Appli
     : '';
   const [side, fenceEndHint] =
     region === home.region ? ['Home', unfenceHint] : ['Standby', ' The fence ends when its database follows again.'];
+  if (fence.isAbandoned)
+    return `• *${side} ${region} is not fenced:* no one holds the fence. With \`mode: move\`, Muster holds it again.`;
   if (fence.isOpenForUsers)
     return `• *${side} ${region} is open to users.* Leave it running. Muster stops its services when its last users have left.`;
   if (fence.isLeftToPeople) {

@@ -1,7 +1,7 @@
 import { formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { withManualAdvice } from '../../base/manual-advice.ts';
-import { mayMove } from '../../base/mode.ts';
+import { mayDrill, mayMove } from '../../base/mode.ts';
 import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
 import { formatDuration, formatExpectedDowntime } from '../../engine/format/text.ts';
@@ -144,7 +144,10 @@ function listToDos(status: ApplicationStatus, selfTest: SelfTestStatus): readonl
           `Muster may not work: its daily self-test ${selfTest.state === 'failed' ? 'failed' : 'did not run'}. See ${SELF_TEST_DOCS_SECTION}`,
         ]
       : []),
-    ...leftovers.map((leftover) => `a drill left ${quoteText(leftover, 100)}. Muster tries every minute to remove it`),
+    ...leftovers.map(
+      (leftover) =>
+        `a drill left ${quoteText(leftover, 100)}. ${mayDrill(status) ? 'Muster tries every minute to remove it' : 'Remove it yourself'}`,
+    ),
     ...(!isQuiet || drills?.due == null || !isDrillDue(drills)
       ? []
       : [

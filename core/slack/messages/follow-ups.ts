@@ -13,6 +13,7 @@ function formatEntry(followUp: FollowUp, runbookUrl: string | undefined): string
   const { region } = followUp;
   switch (followUp.kind) {
     case 'fence':
+      if (followUp.isAbandoned) return formatAbandonedFence(region, followUp.workers);
       if (followUp.isLeftToPeople)
         return `*Stop what writes in ${region}* as soon as you can. ${STOPS_NO_SERVICE_TEXT}`;
       if (followUp.workers !== undefined)
@@ -37,15 +38,21 @@ function formatEntry(followUp: FollowUp, runbookUrl: string | undefined): string
         : `Muster keeps lost rows in a snapshot \`muster-rescue-*\` if Aurora saves them in ${region}${link}.`;
     }
     case 'pin':
+      if (followUp.isAbandoned) return 'The health check is not pinned. Leave the flag in S3 while users are away.';
       return 'The health check is not pinned yet. Leave the flag in S3. Muster tries every minute.';
     case 'standby': {
-      const { commands = [], hasOldWriter, isStandbyStale, reprotectCommand } = followUp;
+      const { commands = [], hasOldWriter, isDeletedByPeople = false, isStandbyStale, reprotectCommand } = followUp;
       if (isStandbyStale && reprotectCommand !== undefined)
-        return formatStaleStandby(region, reprotectCommand, commands);
+        return formatStaleStandby(region, reprotectCommand, commands, isDeletedByPeople);
       return [
         '*There is no standby now.*',
         ...(hasOldWriter ? [`The old database in ${region} still takes writes, and has any lost rows.`] : []),
         ...(reprotectCommand === undefined ? [] : [`To stay, and get one there: \`${reprotectCommand}\`.`]),
+        ...(isDeletedByPeople && reprotectCommand !== undefined
+          ? [
+              'You must delete the old database yourself (`database.mayDelete`). That command, or a failback, prints how.',
+            ]
+          : []),
       ].join(' ');
     }
     default:
@@ -54,10 +61,19 @@ function formatEntry(followUp: FollowUp, runbookUrl: string | undefined): string
 }
 
 /** Returns what people do about a stale standby. There are `commands` if only they may replace it. */
-const formatStaleStandby = (region: string, reprotectCommand: string, commands: readonly string[]): string =>
+const formatStaleStandby = (
+  region: string,
+  reprotectCommand: string,
+  commands: readonly string[],
+  isDeletedByPeople: boolean,
+): string =>
   commands.length === 0
     ? `*NO STANDBY:* the database in ${region} is stale. Rebuild it: \`${reprotectCommand}\`.`
-    : `*NO STANDBY:* the database in ${region} is stale. With \`database.replaceStandby\` in muster.yaml, \`${reprotectCommand}\` rebuilds it. Or do it yourself. Only while home is healthy, lift its deletion protection if it has one, and replace it: ${commands.map((command) => `\`${command}\``).join(', then ')}. A wait gives up after 30 minutes: repeat that command.`;
+    : `*NO STANDBY:* the database in ${region} is stale. ${isDeletedByPeople ? 'Muster may not delete it.' : `With \`database.replaceStandby\` in muster.yaml, \`${reprotectCommand}\` rebuilds it. Or do it yourself.`} Only while home is healthy, lift its deletion protection if it has one, and replace it: ${commands.map((command) => `\`${command}\``).join(', then ')}. A wait gives up after 30 minutes: repeat that command.`;
 
 export const formatDoubleRunRisk = (workers: readonly string[]): string =>
   `The ${workers.length === 1 ? 'worker' : 'workers'} ${quoteText(workers.join(', '), 100)} may run twice, once in each region.`;
+
+/** With `workers`, the rest of the application may run in both regions. */
+export const formatAbandonedFence = (region: string, workers: readonly string[] | undefined): string =>
+  `Keep ${workers === undefined ? '' : 'the workers in '}${region} stopped yourself. No one holds the fence since the mode was lowered.`;

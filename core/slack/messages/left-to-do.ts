@@ -3,7 +3,7 @@ import { BOLD_PATTERN, quoteText } from '../../engine/format/block-kit.ts';
 import { capitalize } from '../../engine/format/text.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
-import { formatDoubleRunRisk } from './follow-ups.ts';
+import { formatAbandonedFence, formatDoubleRunRisk } from './follow-ups.ts';
 
 /** One thing that a move leaves, in the words of a short message. Details has the explanation (follow-ups.ts). */
 export interface LeftItem {
@@ -47,6 +47,7 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
   const { region } = followUp;
   switch (followUp.kind) {
     case 'fence': {
+      if (followUp.isAbandoned) return [toInstruction(formatAbandonedFence(region, followUp.workers))];
       if (followUp.isLeftToPeople) {
         const why = all.some((other) => other.kind === 'standby' && other.hasOldWriter)
           ? 'Its database still takes writes, and they would be lost.'
@@ -105,6 +106,7 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
         ? [{ sort: 'do', text: `Copy Aurora’s snapshot of the lost rows in ${region} before it expires.` }]
         : [{ sort: 'goes-on', text: 'save lost rows' }];
     case 'pin':
+      if (followUp.isAbandoned) return [{ sort: 'avoid', text: 'delete the flag in S3' }];
       return [{ sort: 'goes-on', text: 'secure the DNS switch' }];
     case 'standby': {
       if (followUp.isStandbyStale)

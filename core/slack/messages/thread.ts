@@ -159,6 +159,10 @@ function formatEvent(
       ].join('\n');
     case 'application-locked':
       return `:lock: *${formatPersonName(config, event.by)} has locked ${operation.application}* since this was asked for: ${quoteText(event.data.reason, 400)}. This operation continues. To stop it, use the button in its message`;
+    case 'mode-deployed':
+      return event.data.isAbandoned
+        ? `${formatMentionsIfEnded(operation, config)}*A deployment lowers ${operation.application} to \`mode: ${event.data.mode}\`.* Muster then keeps no fence, and undoes no change of this operation. See what is left to you: \`/dr status ${operation.application}\``
+        : `*A deployment raises ${operation.application} to \`mode: ${event.data.mode}\`.* Muster then takes up what is still due of this operation, such as a fence.`;
     case 'deploy-forced': {
       const deployCount = history.events.filter(({ type, seq }) => type === event.type && seq <= event.seq).length;
       return `*Muster was deployed ${deployCount === 1 ? '' : `${deployCount} times `}during this operation* (\`deployDuringOperation\`). The plan and its approvals stay valid. If a step fails with \`AccessDenied\` now, deploy the version from before.`;

@@ -4,7 +4,7 @@ import type { Observed } from '../../base/observed.ts';
 import { getWriterKind, isHeadless, isUnpromotable } from '../../data/database-state.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { isReplacedSince } from '../../data/newest-data.ts';
-import { type DatabaseDeletion, getRebuild, parseRdsResourceName } from '../../data/rebuild.ts';
+import { type DatabaseDeletion, getRebuild, isFailedStatus, parseRdsResourceName } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
 import { formatDuration } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -101,7 +101,7 @@ function findActiveClusterProblem(
   if (isReplacedSince(cluster.value, { at: request.draftedAt }))
     return `the active database ${parseRdsResourceName(arn)} was created again, and may lack the newest data`;
   if (getWriterKind(activeDatabase.value, arn) === undefined) return `${arn} is not the writer`;
-  if (isUnpromotable(status) || isHeadless(cluster.value))
+  if (isUnpromotable(status) || isFailedStatus(status) || isHeadless(cluster.value))
     return `the active database ${parseRdsResourceName(arn)} is not well`;
   return undefined;
 }

@@ -110,6 +110,8 @@ export function toClusterObservation(
       isWriter: (writer !== undefined && instance.DBInstanceIdentifier === writer) || undefined,
       createdBy: instance.TagList?.find(({ Key }) => Key === OPERATION_TAG)?.Value,
     })),
+    ...(cluster.DeletionProtection && { hasDeletionProtection: true }),
+    ...(cluster.MasterUserSecret && { hasManagedPassword: true }),
     endpoint: cluster.Endpoint ?? '',
     memberOf: cluster.GlobalClusterIdentifier || undefined,
     source: cluster.ReplicationSourceIdentifier || undefined,

@@ -1,5 +1,8 @@
 import { listHolds } from '../../../core/engine/holds.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
+import { isAskingAboutStall } from '../../../core/engine/stall.ts';
+import { findWithheldReason } from '../../../core/engine/withheld.ts';
+import { getRunMode } from '../../../core/plan/live-drill.ts';
 import type { Attempt } from './attempt.ts';
 import { withdrawNoReturn } from './no-return.ts';
 import { replanAndAsk } from './round.ts';
@@ -15,6 +18,18 @@ export async function applyHold(
   pendingStart?: Promise<void>,
 ): Promise<StepResult | undefined> {
   const { id, runsWithoutApproval } = step.definition;
+  const withheldReason = findWithheldReason(operation, deps.config);
+  if (withheldReason !== undefined) {
+    await pendingStart;
+    // A drill and a pre-warm end without a question. A move must not pass over any of its other steps.
+    if (getRunMode(operation.plan) === 'rehearsal' || (runsWithoutApproval && step.definition.isRolledBack))
+      return finishStep(deps, operation, id, 'unconfirmed', withheldReason);
+    if (context.state?.pause !== undefined && !isAskingAboutStall(context.state)) return HOLD_WAIT_RESULT;
+    const byHand =
+      operation.noReturn === undefined ? 'press Abort' : `finish by hand: npx muster runbook ${operation.application}`;
+    const why = `${withheldReason}, so Muster changes nothing more. Deploy the former mode and press Retry, or ${byHand}`;
+    return pauseStep(deps, operation, id, why, now_ms);
+  }
   const needsOldRegion = step.needsOldRegion?.(operation) === true;
   const mustFinish = step.needsDecisionAtLimit?.(operation) === true;
   const heldStep = { id, runsWithoutApproval, needsOldRegion, mustFinish, state: context.state };

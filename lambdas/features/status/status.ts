@@ -155,7 +155,7 @@ async function observeStatus(
     recentOperations,
     messageUrl,
     locks: listActiveLocks(lockEvents),
-    followUps: listFollowUps(recentOperations, lockEvents),
+    followUps: listFollowUps(recentOperations, lockEvents, app),
     ledgerError: ledgerResult.ok ? undefined : ledgerResult.failure.text,
     records: recordsResult?.ok === true ? recordsResult.value : undefined,
     verdictRecords: toObserved(await pendingVerdictResult),

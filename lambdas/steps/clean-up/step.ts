@@ -3,6 +3,8 @@ import type { EventData } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
+import { planRollback } from '../../../core/engine/undo.ts';
+import { findWithheldRollback } from '../../../core/engine/withheld.ts';
 import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
@@ -31,7 +33,11 @@ export async function cleanUp(
   const newestOperationId = (await readNewestOperationId(ledger, drill.application)) ?? drill.id;
   const blockingOperationId = newestOperationId === drill.id ? undefined : newestOperationId;
   const guard = app && createGuard(deps, { name: drill.application, app, operations: [drill] }, drill.id);
-  const adjustments = app && guard && (await rollBackDrill(drill, app, blockingOperationId, guard, deps.getNow_ms()));
+  const adjustments =
+    app &&
+    guard &&
+    (findWithheldRollback(drill, deps.config, planRollback(drill, app)) ??
+      (await rollBackDrill(drill, app, blockingOperationId, guard, deps.getNow_ms())));
   // If the function dies between the two events, it checks once more, and reports once.
   if (adjustments !== undefined) {
     await ledger.append(ledger.op(drill.id), (records) =>

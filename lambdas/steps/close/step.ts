@@ -9,6 +9,7 @@ import { getCurrentRound, type Operation } from '../../../core/engine/operation.
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { type DesiredSetting, planRollback } from '../../../core/engine/undo.ts';
+import { findWithheldRollback } from '../../../core/engine/withheld.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
@@ -55,6 +56,8 @@ async function rollBack(
   }
   const settings = planRollback(operation, app);
   if (settings.length === 0) return undefined;
+  const withheldRollback = findWithheldRollback(operation, deps.config, settings);
+  if (withheldRollback !== undefined) return { type: 'operation-undone', by, data: withheldRollback };
   // Tasks that were stopped at home are started again at once, even if the pre-warmed capacity is kept.
   const isStandbyOnly = settings.every(({ side }) => side === 'standby');
   if (outcome === 'expired' && isStandbyOnly && app.prewarmKept_minutes > 0) {

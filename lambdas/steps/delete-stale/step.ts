@@ -1,5 +1,6 @@
 import type { SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { mayDeleteDatabase } from '../../../core/base/mode.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import {
   type DatabaseDeletion,
@@ -101,12 +102,25 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
     ]);
     return { homeCluster, activeDatabase, snapshot, kmsKeyState, connectionSamples, rebuildBlocker };
   },
-  decide: decideDeletion,
+  decide: (observation, context) => withholdDeletion(decideDeletion(observation, context), context),
   perform: async ({ apply }) => void (await apply()),
   handleRefusal: handleDeletionRefusal,
   replan: ({ operation, now_ms }) =>
     Promise.resolve({ ok: true, value: { plan: operation.plan, facts: withObservedAt(operation, now_ms) } }),
 };
+
+/** A deployment may have set `database.mayDelete: false` since the plan was approved. */
+function withholdDeletion(decision: Decision<RebuildCall>, { config, operation }: StepContext): Decision<RebuildCall> {
+  const deployedApp = config.applications[operation.application];
+  if (
+    (decision.do !== 'change' && decision.do !== 'ask') ||
+    deployedApp === undefined ||
+    mayDeleteDatabase(deployedApp)
+  )
+    return decision;
+  const why = `Muster deletes nothing, because database.mayDelete is false now. Abort, and type ${formatRepeatCommand(operation.plan)} for the commands`;
+  return { do: 'pause', why };
+}
 
 function decideDeletion(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
   const { operation } = context;

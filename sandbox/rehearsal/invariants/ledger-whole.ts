@@ -14,6 +14,7 @@ const KIND_OF: Readonly<Record<EventType, StreamKind>> = {
   'operation-revived': 'op',
   'operation-undone': 'op',
   'deploy-forced': 'op',
+  'mode-deployed': 'op',
   'side-scaled-in': 'op',
   'rescue-observed': 'op',
   'approval-asked': 'op',

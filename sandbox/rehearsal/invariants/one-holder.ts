@@ -24,6 +24,8 @@ const AFTER_END = [
   'operation-undone',
   'side-scaled-in',
   'rescue-observed',
+  // A deployment abandons that work, or takes it up again.
+  'mode-deployed',
 ];
 
 /** Functions besides the steps that may change applications: the reconciler, and the clean-up after a dead execution. */

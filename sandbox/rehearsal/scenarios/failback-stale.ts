@@ -67,7 +67,7 @@ export const inRds = (world: World, action: string, input: object): Promise<void
   byHand(world, 'chen', HOME, world.services.rds.service, action, input);
 
 /** As the runbook says, with everything that belongs to it. */
-async function deleteByHand(world: World, script: Script, snapshot: object): Promise<void> {
+export async function deleteByHand(world: World, script: Script, snapshot: object): Promise<void> {
   const DbClusterIdentifier = `arn:aws:rds:${HOME}:111122223333:cluster:${CLUSTER}`;
   await inRds(world, 'RemoveFromGlobalCluster', { GlobalClusterIdentifier: 'shop', DbClusterIdentifier });
   await script.pause(60, 90);

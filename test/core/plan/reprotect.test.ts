@@ -11,10 +11,12 @@ import { FORCED_HOME_TAG, toClusterObserved, toMembership } from '../../../core/
 import { leaveLaterSettings, toReplicaShape } from '../../../core/data/rds-replica/shape.ts';
 import { checkDeletionQuorum } from '../../../core/engine/deletion-quorum.ts';
 import { orientAppForRebuild } from '../../../core/plan/direction.ts';
+import { planFailback } from '../../../core/plan/failback.ts';
 import type { Plan, PlanResult } from '../../../core/plan/plan.ts';
 import { planReprotect } from '../../../core/plan/reprotect.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { withReplaceableReplica, withReplica } from '../../../sandbox/world/databases.ts';
+import { withoutDeletion } from '../../../sandbox/world/modes.ts';
 import { database, HOME, STANDBY, service, shop, termsWith, topology } from '../fixture.ts';
 import { seenForHome } from '../way-home.ts';
 
@@ -134,4 +136,44 @@ test('people get the settings that only a modification could give the new standb
   const shape = leaveLaterSettings(old, toReplicaShape(created));
   expect(shape.left).toEqual(['a reboot with the parameter group tuned']);
   expect(JSON.stringify([shape.cluster, shape.instances])).not.toMatch(/tuned|03:00/);
+});
+
+describe('with mayDelete: false', () => {
+  const app = withoutDeletion(withReplica(shop()));
+  const PROVEN: Seen = { ...AWAY, app, lastWriter: { side: 'standby', at: '2026-11-20T20:00:00Z' } };
+
+  test('the refusal has the deletion of home’s instance, and the plan comes when it is gone', () => {
+    expect(readRefusal(plan(UNTAGGED, PROVEN))).toMatch(
+      /grep db-H && aws rds delete-db-instance --region us-east-1 .*--final-db-snapshot.*\/dr reprotect shop/s,
+    );
+    const withoutHome = plan(UNTAGGED, { ...PROVEN, homeDatabase: known(see(undefined)) });
+    expect(requirePlan(withoutHome).database.rebuild).toEqual({ stale: null });
+  });
+
+  test('no deletion is printed without proof of the newest data', () => {
+    const refusal = readRefusal(plan(UNTAGGED, { ...AWAY, app }));
+    expect(refusal).toContain('no proof');
+    expect(refusal).not.toContain('aws rds');
+  });
+
+  test.each<[string, RdsInstance, Partial<Topology>]>([
+    ['is not available', { ...UNTAGGED, DBInstanceStatus: 'failed' }, {}],
+    ['no automated backups', { ...UNTAGGED, BackupRetentionPeriod: 0 }, {}],
+    ['all users are sent', UNTAGGED, { traffic: unknown('silent') }],
+  ])('a failback prints no deletion, and says "%s"', (words, writer, more) => {
+    const homeDatabase = known(see(AT_HOME, reverseReplicaApp(APP as ReplicaApp)));
+    const seen = topology('healthy', {
+      ...PROVEN,
+      database: known(see({ ...writer, Engine: 'postgres' })),
+      homeDatabase,
+      ...more,
+    });
+    const refusal = readRefusal(planFailback('shop', app, seen));
+    expect(refusal).toMatch(new RegExp(`Delete nothing yet.*${words}`));
+    expect(refusal).not.toContain('delete-db');
+  });
+
+  test('a stale standby gets its commands, and no advice that the file would refuse', () => {
+    expect(readRefusal(plan(STALE, { app }))).toMatch(/^(?!.*replaceStandby).*mayDelete.*delete-db-instance/);
+  });
 });

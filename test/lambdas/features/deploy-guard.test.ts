@@ -2,8 +2,12 @@ import type { CloudFormationCustomResourceEvent } from 'aws-lambda';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { parseOperationKind } from '../../../core/base/kinds.ts';
+import type { Mode } from '../../../core/base/mode.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { findDroppedOperation } from '../../../core/features/deploy-check/dropped.ts';
+import { listAbandonedOperations } from '../../../core/features/deploy-check/lowered.ts';
+import type { Plan } from '../../../core/plan/plan.ts';
 import { checkDeploy } from '../../../lambdas/features/deploy-check/check-deploy.ts';
 import { recordDeployedNames } from '../../../lambdas/features/deploy-check/deployed-names.ts';
 import { FAILOVER } from '../../core/acts.ts';
@@ -224,5 +228,89 @@ describe('a deployment that renames an application', () => {
     expect(
       findDroppedOperation([{ ...failback, plan: { ...failback.plan, forced: false } }, promote], undefined),
     ).toBeUndefined();
+  });
+});
+
+describe('a deployment that lowers the mode', () => {
+  const inMode = (mode: Mode): Config => ({ ...CONFIG, applications: { shop: { ...shop(), mode } } });
+  const succeeded: NewEvent = { type: 'operation-ended', by: 'step:close', data: { outcome: 'succeeded', why: '' } };
+  const [PASSED, REFUSED] = [{ Status: 'SUCCESS' }, { Status: 'FAILED' }];
+
+  test('needs the override once, and again after the mode was raised', async () => {
+    locked();
+    begun(succeeded);
+    expect(await asked({ config: inMode('drill') })).toMatchObject({
+      Reason: expect.stringMatching(`shop is away.*mode: drill.*deployDuringOperation=${ID}$`),
+    });
+    expect(eventsOf()).not.toContain('mode-deployed');
+    expect(await asked({ config: inMode('drill'), override: ID })).toMatchObject(PASSED);
+    expect(await asked({ config: inMode('observe') })).toMatchObject(PASSED);
+    expect(await asked()).toMatchObject(PASSED);
+    expect(await asked({ config: inMode('observe') })).toMatchObject(REFUSED);
+  });
+
+  test('is not forced by the override that accepts new code under a running operation', async () => {
+    locked();
+    begun();
+    expect(await asked({ config: inMode('observe'), override: ID })).toMatchObject({
+      Reason: expect.stringMatching(`running promote.*=${ID},forget:${ID}$`),
+    });
+    expect(await asked({ config: inMode('observe'), override: `${ID},forget:${ID}` })).toMatchObject(PASSED);
+  });
+
+  test('passes in every mode without an operation, wherever people have moved the application', async () => {
+    for (const mode of ['observe', 'drill', 'move'] as const)
+      expect(await asked({ config: inMode(mode) })).toMatchObject(PASSED);
+  });
+
+  const moved = [acted('promote-database', FAILOVER, 100, undefined, true), timed(succeeded, 200)];
+  const promote = approvedOperation(moved);
+  const replan = (operation: Operation, change: Partial<Plan>): Operation => ({
+    ...operation,
+    plan: { ...plan, ...change },
+  });
+  const HOMEWARD = { kind: 'failback', from: STANDBY, to: HOME } as const;
+  const rotation = { region: STANDBY, healthCheckId: 'check', isOut: true };
+  const change = {
+    resource: { kind: 'ecs', name: 'web' },
+    region: STANDBY,
+    before: { desired: 1 },
+    after: { desired: 4 },
+  } as const;
+  const prewarmed = [
+    acted('prewarm', FAILOVER, 100, change),
+    timed({ type: 'operation-ended', by: 'step:close', data: { outcome: 'expired', why: '' } }, 200),
+  ];
+  const drill = replan(approvedOperation(prewarmed), { kind: 'drill' });
+  const undone = timed({ type: 'operation-undone', by: 'muster', data: { done: [], left: [] } }, 250);
+  const lifted = timed(
+    { type: 'fence-lifted', by: 'muster', data: { cause: 'home-writes', why: '', restores: true } },
+    250,
+  );
+  const verified = timed(
+    { type: 'step-done', by: 'muster', data: { step: 'verify', outcome: 'done', detail: '' } },
+    150,
+  );
+  const baking = replan(approvedOperation(moved.toSpliced(1, 0, verified)), { ...HOMEWARD, forced: false });
+  const explain = (operation: Operation, mode: Mode = 'observe', at_s = 300) =>
+    listAbandonedOperations([operation], { ...shop(), mode }, Date.parse(later(at_s)))[0]?.why;
+
+  test.each([
+    ['a fence of home', promote, 'keep us-east-1 stopped'],
+    ['a fence of the standby', replan(promote, HOMEWARD), '/dr reprotect shop'],
+    ['a take-out', replan(promote, { kind: 'take-out', to: HOME, forced: false, rotation }), '/dr put-back shop'],
+    ['a kept pre-warm', approvedOperation(prewarmed), 'left to undo'],
+    ['the clean-up of a drill', drill, 'its drill left to undo'],
+    ['the restart of home', approvedOperation([...moved, lifted]), 'left to undo'],
+    ['a bake', baking, 'idle capacity'],
+  ])('would abandon %s', (_, operation, why) => {
+    expect(explain(operation)).toContain(why);
+    expect(explain(operation, 'move')).toBeUndefined();
+  });
+
+  test('abandons no work that is done, given up, or still allowed', () => {
+    expect(explain(approvedOperation([...prewarmed, undone]))).toBeUndefined();
+    expect(explain(baking, 'observe', 3 * 86_400)).toBeUndefined();
+    expect(explain(drill, 'drill')).toBeUndefined();
   });
 });

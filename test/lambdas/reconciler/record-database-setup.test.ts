@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { recordDatabaseSetup } from '../../../lambdas/reconciler/record-database-setup.ts';
+import { withoutDeletion } from '../../../sandbox/world/modes.ts';
 import { type Answer, fakeAws, silence } from '../aws.ts';
 import { found, type Timed } from './found.ts';
 import { end } from './operations.ts';
@@ -19,12 +20,19 @@ const INSTANCES = {
 /** What the ledger has of home's database after one look a database. */
 async function recorded(
   databases: readonly (readonly [cluster: Answer, instances: object])[],
-  { events = [end('declined', 400)], now_ms = AT_MINUTE }: { events?: readonly Timed[]; now_ms?: number } = {},
+  {
+    events = [end('declined', 400)],
+    now_ms = AT_MINUTE,
+    mayDelete = true,
+  }: { events?: readonly Timed[]; now_ms?: number; mayDelete?: boolean } = {},
 ) {
   const { world, watch, ledger } = await found(events, 500, []);
   for (const [DescribeDBClusters, DescribeDBInstances] of databases) {
     fakeAws({ DescribeDBClusters, DescribeDBInstances });
-    await recordDatabaseSetup(watch, { ...world, now_ms });
+    await recordDatabaseSetup(
+      { ...watch, app: mayDelete ? watch.app : withoutDeletion(watch.app) },
+      { ...world, now_ms },
+    );
     vi.restoreAllMocks();
   }
   return ledger.streams.get(ledger.shape('shop')) ?? [];
@@ -47,4 +55,13 @@ test.each<[string, Answer, object]>([
 
 test('a database is not recorded while an operation changes it', async () => {
   expect(await recorded([[cluster('available'), INSTANCES]], { events: [] })).toEqual([]);
+});
+
+test('the record keeps the deletion protection that people lift to delete a stale database', async () => {
+  const looks = [true, false].map(
+    (DeletionProtection) => [cluster('available', { DeletionProtection }), INSTANCES] as const,
+  );
+  const events = [end('succeeded', 400)];
+  expect(await recorded(looks, { events })).toHaveLength(2);
+  expect(await recorded(looks, { events, mayDelete: false })).toHaveLength(1);
 });

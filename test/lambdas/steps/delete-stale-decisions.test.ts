@@ -3,6 +3,7 @@ import type { Act } from '../../../core/aws/acts.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { formatUtc } from '../../../core/engine/format/text.ts';
 import { type DeleteStaleObservation, deleteStale } from '../../../lambdas/steps/delete-stale/step.ts';
+import { withoutDeletion } from '../../../sandbox/world/modes.ts';
 import { database, HOME, HOME_CLUSTER, ID, later, members, STANDBY_CLUSTER } from '../../core/fixture.ts';
 import { type Call, inputsOf, no, silence } from '../aws.ts';
 import { acted, actsIn, changesOf } from './fixture.ts';
@@ -277,4 +278,14 @@ describe('the step observes', () => {
     const observation = await deleteStale.observe(createFailbackContext('delete-stale'));
     expect(observation).toMatchObject({ snapshot: undefined, rebuildBlocker: undefined });
   });
+});
+
+test('a deployment of mayDelete: false stops the question, and a deletion that is approved', () => {
+  for (const context of [createContext(), createContext(APPROVED)]) {
+    const config = { ...context.config, applications: { shop: withoutDeletion(context.configuredApp) } };
+    expect(deleteStale.decide(IDLE, { ...context, config })).toEqual({
+      do: 'pause',
+      why: expect.stringContaining('mayDelete'),
+    });
+  }
 });

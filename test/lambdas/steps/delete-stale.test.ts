@@ -268,3 +268,13 @@ describe('a client that was connected after the snapshot began', () => {
     expect(questions).toMatchObject([{ why: expect.stringMatching(/Writes after .*UTC are LOST/) }]);
   });
 });
+
+test('nothing is deleted while the writer has failed', async () => {
+  const active = database({ members: members('standby') });
+  const writer = active.standbyCluster.known ? active.standbyCluster.value : expect.unreachable();
+  const activeDatabase = known({ ...active, standbyCluster: known({ ...writer, status: 'failed' }) });
+  expect(await asked({ votes: both, seen: look({ activeDatabase }) })).toMatchObject({
+    called: [],
+    said: expect.stringContaining('is not well'),
+  });
+});

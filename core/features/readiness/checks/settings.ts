@@ -2,7 +2,7 @@ import { hasSharedAddresses } from '../../../aws/alias.ts';
 import { parseLoadBalancerRegion } from '../../../base/config/regions.ts';
 import { hasZone } from '../../../base/config/traffic-zone.ts';
 import { normalizeHostName } from '../../../base/host-names.ts';
-import { mayMove } from '../../../base/mode.ts';
+import { mayDeleteDatabase, mayMove } from '../../../base/mode.ts';
 import { SIDES } from '../../../base/side.ts';
 import { checkEach, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { checkHasLoadBalancer } from '../../../checks/listeners.ts';
@@ -76,6 +76,8 @@ export const reprotectCheck: ReadinessCheck = {
   run: async ({ app }) => {
     const { irreplaceableStandby: standby } = getDatabaseRules(app);
     const fix = 'set database.replaceStandby: true in muster.yaml, so that /dr reprotect does it';
-    return !mayMove(app) || standby === null ? [] : [warn('irreplaceable', `Muster may not replace ${standby}`, fix)];
+    return !mayMove(app) || !mayDeleteDatabase(app) || standby === null
+      ? []
+      : [warn('irreplaceable', `Muster may not replace ${standby}`, fix)];
   },
 };

@@ -131,7 +131,7 @@ function remove(state: RdsState, input: DeleteDBInstanceMessage, call: Call): Fo
   const found = find(state, call.region, required(input.DBInstanceIdentifier, 'DBInstanceIdentifier'));
   const { cluster, instance } = found;
   if (cluster.plain !== undefined) {
-    deletePlainInstance(state, cluster, input.SkipFinalSnapshot === true);
+    deletePlainInstance(state, cluster, input);
     return found;
   }
   if (input.FinalDBSnapshotIdentifier !== undefined) {

@@ -1,4 +1,9 @@
-import type { CreateDBInstanceReadReplicaMessage, DBInstance, PromoteReadReplicaMessage } from '@aws-sdk/client-rds';
+import type {
+  CreateDBInstanceReadReplicaMessage,
+  DBInstance,
+  DeleteDBInstanceMessage,
+  PromoteReadReplicaMessage,
+} from '@aws-sdk/client-rds';
 import { AwsError, type Call } from '../../service.ts';
 import { parseArn, refuseUnsimulated, required } from '../regional/input.ts';
 import { requireGroup } from './groups.ts';
@@ -7,6 +12,7 @@ import { type NewCluster, type NewInstance, newCluster, newGlobal, newInstance }
 import type { ClusterState, GlobalState, InstanceState } from './model.ts';
 import { requireClass } from './offers.ts';
 import { REPLICA_SETTINGS, toReplicaSettings } from './replica-settings.ts';
+import { addSnapshot, requireFreshId } from './snapshots.ts';
 import type { RdsState } from './state.ts';
 import { statusOf } from './statuses.ts';
 import { showInstance, toTags } from './views.ts';
@@ -280,8 +286,13 @@ export function createReplica(state: RdsState, input: CreateDBInstanceReadReplic
   return cluster;
 }
 
-export function deletePlainInstance(state: RdsState, cluster: ClusterState, skipsSnapshot: boolean): void {
-  if (!skipsSnapshot) throw new AwsError('NotImplemented', 'A final snapshot of a DB instance is not simulated');
+export function deletePlainInstance(state: RdsState, cluster: ClusterState, input: DeleteDBInstanceMessage): void {
+  const finalId = input.FinalDBSnapshotIdentifier?.toLowerCase();
+  // RDS API reference, DeleteDBInstance: it takes exactly one of the two, and no final snapshot of a read replica.
+  if ((input.SkipFinalSnapshot === true) === (finalId !== undefined) || (finalId !== undefined && isReplica(cluster))) {
+    const message = 'Specify either SkipFinalSnapshot or, except for a read replica, FinalDBSnapshotIdentifier.';
+    throw new AwsError('InvalidParameterCombination', message);
+  }
   if (cluster.deletionProtection) {
     throw new AwsError(
       'InvalidParameterCombination',
@@ -290,8 +301,13 @@ export function deletePlainInstance(state: RdsState, cluster: ClusterState, skip
   }
   if (cluster.status === 'deleting')
     throw new AwsError('InvalidDBInstanceStateFault', `Instance ${cluster.id} is already being deleted.`);
+  const duration_ms = finalId === undefined ? 0 : state.duration('snapshot', 60, 300);
+  if (finalId !== undefined) {
+    requireFreshId(state, cluster.region, finalId);
+    addSnapshot(state, cluster, { id: finalId, type: 'manual', duration_ms, tags: toTags([]) });
+  }
   setStatus(state, cluster, 'deleting');
-  state.work.after([cluster.region], state.duration('delete-instance', 60, 300), () => {
+  state.work.after([cluster.region], duration_ms + state.duration('delete-instance', 60, 300), () => {
     const pair = state.findGlobal(cluster.globalClusterId ?? '');
     if (pair !== undefined) pair.members = pair.members.filter(({ clusterArn }) => clusterArn !== cluster.arn);
     state.clusters.delete(cluster.arn);

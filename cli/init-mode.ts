@@ -1,0 +1,23 @@
+import type { Mode } from '../core/base/mode.ts';
+import type { InitQuestions } from './init-questions.ts';
+import { UsageError } from './usage.ts';
+
+export function requireMode(text: string): Mode {
+  if (text === 'observe' || text === 'drill' || text === 'move') return text;
+  throw new UsageError(`--mode '${text}': write 'observe', 'drill' or 'move'`);
+}
+
+const QUESTION = `What may Muster do? A higher mode needs a deployment, which may fail during an outage.
+  observe  watch, alert and plan
+  drill    also test the standby
+  move     also promote and fail back
+Mode (empty: observe)`;
+
+/** Returns undefined for a script that names no mode. */
+export async function promptForMode(
+  flagValue: string | undefined,
+  { prompt, terminal }: InitQuestions,
+): Promise<Mode | undefined> {
+  if (flagValue === undefined && terminal === undefined) return undefined;
+  return requireMode(await prompt('--mode', flagValue, QUESTION, (text) => requireMode(text || 'observe')));
+}

@@ -1,0 +1,42 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { mayMove } from '../../base/mode.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import type { FollowUp } from '../../operations/follow-ups.ts';
+import { hasNothingToFence, lacksServices, staysRunningWhenLeft } from '../../plan/without-services.ts';
+import { isOpenForUsers } from '../../steps/fence/stranded-users.ts';
+import { getLatestFenceVerdict, isStopLeftToPeople, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
+import type { FenceStatus } from './data.ts';
+
+export function buildFenceStatus(
+  fenceHolder: Operation | undefined,
+  followUps: readonly FollowUp[],
+): FenceStatus | null {
+  const app = fenceHolder && getApprovedApp(fenceHolder);
+  if (fenceHolder === undefined || hasNothingToFence(app)) return null;
+  const isLeftToPeople = lacksServices(app) && !staysRunningWhenLeft(app);
+  const verdict = getLatestFenceVerdict(fenceHolder);
+  return {
+    operation: fenceHolder.id,
+    region: fenceHolder.plan.from,
+    seen: verdict?.fence ?? null,
+    seenAt: verdict?.at ?? null,
+    detail: verdict?.detail ?? '',
+    // People say that they have stopped it by dismissing the entry.
+    isConfirmed:
+      isLeftToPeople && isStopLeftToPeople(fenceHolder)
+        ? fenceHolder.ended !== undefined && followUps.every(({ kind }) => kind !== 'fence')
+        : !lacksConfirmedFence(fenceHolder),
+    ...(isLeftToPeople && { isLeftToPeople }),
+    // Refused while it runs: it decides what works at home.
+    ...(isOpenForUsers(fenceHolder) && { isOpenForUsers: true }),
+    canEnd: fenceHolder.ended !== undefined,
+  };
+}
+
+/** The last check is as old as the deployment that lowered the mode, so it confirms nothing. */
+export function limitFenceToMode(fence: FenceStatus | null, app: ApplicationConfig): FenceStatus | null {
+  if (fence === null || mayMove(app) || fence.isLeftToPeople) return fence;
+  const { isOpenForUsers: _, ...rest } = fence;
+  return { ...rest, isAbandoned: true, isConfirmed: false, canEnd: false };
+}
