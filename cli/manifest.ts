@@ -17,7 +17,7 @@ const USAGE = `usage: muster manifest --url URL [--command /dr] [--name Muster] 
 
   Prints the Slack app's manifest: paste it at api.slack.com/apps, "Create New App", "From a manifest".
   To update an app, paste it under "App Manifest", and install the app again.
-  --url URL       where Slack sends requests: the function URL that the deployment printed
+  --url URL       where Slack sends requests: the RequestUrl that the deployment printed
   --command /dr   the slash command (default: slack.command in muster.yaml, else ${DEFAULT_SLASH_COMMAND})
   --name Muster   the app's name, as people see it
   --config FILE   the configuration (default muster.yaml, if it is there)
@@ -122,7 +122,7 @@ function parseRequestUrl(text: string): string {
     url = new URL(text);
   } catch {
     throw new UsageError(
-      `--url '${text}' is not a URL: give the function URL, https://...lambda-url.us-west-2.on.aws/`,
+      `--url '${text}' is not a URL: give the RequestUrl, such as https://...lambda-url.us-west-2.on.aws/`,
     );
   }
   if (url.protocol !== 'https:') throw new UsageError(`--url '${text}': Slack sends commands to https addresses only`);
@@ -154,8 +154,7 @@ export function manifestCommand(args: readonly string[]): Promise<number> {
       console.log(USAGE);
       return 0;
     }
-    if (values.url === undefined)
-      throw new UsageError('--url is missing: the function URL that the deployment printed');
+    if (values.url === undefined) throw new UsageError('--url is missing: the RequestUrl that the deployment printed');
     const command = values.command ?? (await readConfiguredSlashCommand(values.config)) ?? DEFAULT_SLASH_COMMAND;
     const manifest = buildManifest({ url: values.url, command, name: values.name ?? 'Muster' });
     process.stdout.write(values.json === true ? `${JSON.stringify(manifest, undefined, 2)}\n` : stringify(manifest));

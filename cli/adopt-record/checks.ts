@@ -1,6 +1,7 @@
 import { paginateListHealthChecks, type Route53Client } from '@aws-sdk/client-route-53';
 import type { Terminal } from '../../client/terminal.ts';
 import { is404ForMostCheckers, isEndpointPassing } from '../../core/aws/checkers.ts';
+import { type AskFlag, findFlagRouteProblem } from '../../core/aws/flag-answer.ts';
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import {
   type Clock,
@@ -15,6 +16,8 @@ export interface AdoptDependencies {
   readonly route53: Route53Client;
   readonly timer: Clock;
   readonly terminal: Terminal;
+  /** Only for Muster's own endpoint behind API Gateway. */
+  readonly askFlag?: AskFlag | undefined;
 }
 
 /** The reason why the command changes no record, with the next action. */
@@ -37,7 +40,7 @@ export async function requireHealthyFlagCheck(
   { healthCheckId: id, flag }: StopTraffic,
   { shouldWait }: { readonly shouldWait: boolean },
 ): Promise<void> {
-  const { route53, timer, terminal } = dependencies;
+  const { route53, timer, terminal, askFlag } = dependencies;
   const config = await readHealthCheckIfExists(dependencies, id);
   if (config === undefined) {
     throw new AdoptRecordError(
@@ -65,6 +68,8 @@ export async function requireHealthyFlagCheck(
       `the flag's endpoint does not answer 404, so a promote could not move users ("${status}"). Repair the endpoint`,
     );
   }
+  const routeProblem = askFlag && (await findFlagRouteProblem(config, askFlag));
+  if (routeProblem !== undefined) throw new AdoptRecordError(routeProblem);
 }
 
 /** Types whose checkers report. The others follow other checks, an alarm or a routing control. */

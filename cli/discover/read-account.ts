@@ -9,8 +9,10 @@ import {
   Route53Client,
 } from '@aws-sdk/client-route-53';
 import { paginateListBuckets, S3Client } from '@aws-sdk/client-s3';
+import { stripFlagRoute } from '../../core/aws/flag-path.ts';
 import { formatRoutingPolicy } from '../../core/aws/record-sets.ts';
 import { getRegionPartition } from '../../core/base/config/regions.ts';
+import { isGatewayHost } from '../../core/base/entrance.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
 import { readGlobalDatastores } from './caches.ts';
@@ -181,7 +183,10 @@ async function readHealthChecks(route53: Route53Client): Promise<readonly Health
   return healthChecks.map(({ Id = '', HealthCheckConfig: config }) => ({
     id: Id,
     host: config?.FullyQualifiedDomainName,
-    path: config?.ResourcePath,
+    path:
+      config?.Inverted === true && isGatewayHost(config.FullyQualifiedDomainName ?? '')
+        ? stripFlagRoute(config.ResourcePath ?? '')
+        : config?.ResourcePath,
     interval_s: config?.RequestInterval ?? 30,
     failureThreshold: config?.FailureThreshold ?? 3,
     isInverted: config?.Inverted ?? false,

@@ -4,6 +4,7 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { listChangedSections } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, type OperationKind } from '../../core/base/kinds.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { readGatewayUrl } from '../../lambdas/aws/gateway-url.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages } from '../discover/reader.ts';
 import {
@@ -179,6 +180,8 @@ async function readReceiverUrlConfig(prefix: string, region: string) {
   try {
     return await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName }));
   } catch (error) {
+    const gatewayUrl = await readGatewayUrl(lambda, FunctionName).catch(() => undefined);
+    if (gatewayUrl !== undefined) return { FunctionUrl: gatewayUrl, AuthType: 'NONE' };
     // Kept warm, the receiver has its URL at an alias (infra/constructs/receiver-url.ts).
     return lambda.send(new GetFunctionUrlConfigCommand({ FunctionName, Qualifier: 'warm' })).catch(() => {
       throw error;
@@ -189,7 +192,7 @@ async function readReceiverUrlConfig(prefix: string, region: string) {
 function checkReceiverUrl({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   return runAwsCheck({
     area: AREA,
-    resource: 'function URL of the receiver',
+    resource: 'URL of the receiver',
     region,
     action: 'lambda:GetFunctionUrlConfig',
     read: () => readReceiverUrlConfig(prefix, region),

@@ -3,6 +3,7 @@ import { listChangedSections } from '../../core/base/config/stamp.ts';
 import { getDeployedFunctionName } from '../../core/base/names.ts';
 import type { Means } from '../../core/checks/check.ts';
 import { listPromoteRights } from '../../infra/promote-rights.ts';
+import { chooseFlagAsker } from '../ask-flag.ts';
 import { listDeployedFunctions } from './deployment-target.ts';
 
 /** The roles of another muster.yaml lack rights for that reason alone, and the check of the deployment says so. */
@@ -21,6 +22,7 @@ export async function findMeans(config: Config, callerAccount: string, prefix: s
   const partition = ['aws', ...(/^(cn|us-gov)(?=-)/.exec(region)?.slice(1) ?? [])].join('-');
   return {
     askedBy: 'doctor',
+    askFlag: chooseFlagAsker(),
     partition,
     account,
     prefix,

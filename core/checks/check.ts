@@ -1,4 +1,5 @@
 import type { GenericSchema } from 'valibot';
+import type { AskFlag } from '../aws/flag-answer.ts';
 import type { ApplicationLoad } from '../aws/load.ts';
 import type { ApplicationConfig, Config } from '../base/config/schema.ts';
 import type { Controller } from '../base/controllers.ts';
@@ -55,6 +56,8 @@ export interface Means {
   readonly partition: string;
   readonly account: string;
   readonly prefix: string;
+  /** Left out if the caller cannot reach the flag's endpoint. */
+  readonly askFlag?: AskFlag | undefined;
   /** The rights to check now, or why there are none. */
   readonly rights: readonly NeededRight[] | 'passed-today' | 'not-due';
 }

@@ -13,7 +13,7 @@ import { getFunctionGrants } from '../grants.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 import { type Alarms, createLambdaMetric } from './alarms.ts';
 import { MusterFunction } from './muster-function.ts';
-import { addPublicUrl } from './receiver-url.ts';
+import { addEntrance } from './receiver-url.ts';
 
 /** An event pattern has at most 2,048 characters (EventBridge user guide, "Amazon EventBridge quotas"). */
 const MAX_ALARM_NAMES_LENGTH = 1_800;
@@ -86,7 +86,7 @@ export function addWebhook(scope: Construct, { deployment, musterArns, environme
     threshold: 1,
   });
   new CfnOutput(scope, 'WebhookUrl', {
-    value: addPublicUrl(scope, 'IncidentTools', lambda),
+    value: addEntrance(scope, 'IncidentTools', { deployment, alarms, name: WEBHOOK_FUNCTION.name, lambda }),
     description: 'For incident tools, with the application behind it, such as https://.../shop',
   });
   new CfnOutput(scope, 'WebhookSecretsName', { value: secretName, description: 'Takes the secrets of these tools' });

@@ -3,13 +3,14 @@ import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import { CfnHealthCheck, CfnRecordSet } from 'aws-cdk-lib/aws-route53';
 import { BlockPublicAccess, Bucket, BucketEncryption, type IBucket } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
-import { formatFlagPath } from '../../core/aws/flag-path.ts';
+import { formatFlagPath, formatGatewayFlagPath } from '../../core/aws/flag-path.ts';
 import type { RecordSet } from '../../core/aws/record-sets.ts';
 import { AWAIT_HEALTH_CHECK_FUNCTION, FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
 import { buildFailoverPairSets, type StopTraffic } from '../../core/traffic/stop/pair.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { getFlagEndpointGrants } from '../grants.ts';
 import { acknowledgeNag } from './acknowledge.ts';
+import type { Gateway } from './gateway.ts';
 import { MusterFunction } from './muster-function.ts';
 import { addPublicUrl } from './receiver-url.ts';
 
@@ -20,6 +21,8 @@ interface StopSwitchProps {
   readonly flagBucket: IBucket;
   /** The function that waits until a health check has data. */
   readonly awaitHealthCheckFunction: IFunction;
+  /** Undefined if the endpoint gets a function URL. */
+  readonly gateway: Gateway | undefined;
 }
 
 /** The flags of every application; versioned, so that it stays known who set and who removed one. */
@@ -53,7 +56,7 @@ export class StopSwitch extends Construct {
 
   constructor(scope: Construct, id: string, props: StopSwitchProps) {
     super(scope, id);
-    const { deployment, application, traffic } = props;
+    const { deployment, application, traffic, gateway } = props;
     const spec = { ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${application}` };
     const { lambda } = new MusterFunction(this, 'Endpoint', {
       deployment,
@@ -64,15 +67,22 @@ export class StopSwitch extends Construct {
     });
     lambda.node.addDependency(props.flagBucket);
     this.endpointFunctionName = spec.name;
-    // https://<id>.lambda-url.<region>.on.aws/
-    const host = Fn.select(2, Fn.split('/', addPublicUrl(this, 'Flag', lambda)));
+    // The route takes the function URL's id on purpose. CloudFormation refuses a template that changes the type of a resource,
+    // so this stack, which has no deploy check, cannot change its entrance under a flag that holds users.
+    const route = gateway?.addRoute(this, 'FlagUrl', {
+      routeKey: `GET /${application}/{key+}`,
+      lambda,
+      authorizationType: 'NONE',
+    });
+    const host = Fn.select(2, Fn.split('/', gateway?.url ?? addPublicUrl(this, 'Flag', lambda)));
     // It names no regions, so it asks from all eight. The checkers of one region are then too few to decide.
     const flagCheck = new CfnHealthCheck(this, 'Check', {
       healthCheckConfig: {
         type: 'HTTPS',
         fullyQualifiedDomainName: host,
         port: 443,
-        resourcePath: formatFlagPath(traffic.flag.key),
+        resourcePath:
+          route === undefined ? formatFlagPath(traffic.flag.key) : formatGatewayFlagPath(application, traffic.flag.key),
         requestInterval: traffic.interval_s,
         failureThreshold: traffic.threshold,
         // Healthy while the flag is absent, and while its state is unknown: in doubt home keeps its users.
@@ -81,6 +91,7 @@ export class StopSwitch extends Construct {
       },
       healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${application}: unhealthy while the flag exists` }],
     });
+    if (route !== undefined) flagCheck.addResourceDependency(route);
     this.healthCheckId = flagCheck.attrHealthCheckId;
     // A new inverted check is unhealthy until it has data. A change of its interval also makes a new one.
     const healthCheckWaiter = new CfnResource(this, 'CheckHasData', {

@@ -153,7 +153,11 @@ export class MusterStack extends MusterBaseStack {
       addWebhook(this, { deployment, musterArns, environment: commonVariables, alarms });
     if (deployment.scopedConfig.deployment.dashboard)
       addDashboard(this, { deployment, alarms: alarms.alarms, machines, deadLetterQueue, runbookUrl });
-    const receiverUrl = addSlackReceiverUrl(this, getFunction('slack'), props.isReceiverWarm);
+    const receiverUrl = addSlackReceiverUrl(
+      this,
+      { deployment, alarms, name: 'slack', lambda: getFunction('slack') },
+      props.isReceiverWarm,
+    );
     getFunction(SELF_TEST).addEnvironment('MUSTER_RECEIVER_URL', receiverUrl);
     const addOutput = (id: string, value: string, description: string) =>
       new CfnOutput(this, id, { value, description });

@@ -3,10 +3,12 @@ import { MathExpression, type Metric } from 'aws-cdk-lib/aws-cloudwatch';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
+import { usesApiGateway } from '../../core/base/entrance.ts';
 import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
 import { listStopStrategyApplications } from '../../core/traffic/stop/rules.ts';
 import { Alarms, createLambdaMetric } from '../constructs/alarms.ts';
 import { bindToStack } from '../constructs/bind.ts';
+import { addFlagGateway, createGatewayFlagMetric } from '../constructs/flag-gateway.ts';
 import { MusterFunction } from '../constructs/muster-function.ts';
 import { createFlagBucket, StopSwitch } from '../constructs/stop-switch.ts';
 import { AlarmTopic } from '../constructs/topic.ts';
@@ -43,6 +45,7 @@ export class StopStack extends MusterBaseStack {
       grants: getAwaitHealthCheckGrants(deployment),
       environment: {},
     });
+    const gateway = usesApiGateway(deployment.scopedConfig) ? addFlagGateway(this, deployment, alarms) : undefined;
     for (const [application, traffic] of stopApps) {
       const bucket = buckets.get(traffic.flag.bucket);
       if (bucket === undefined) throw new Error(`the flag bucket of ${application} is not in the stack`);
@@ -52,12 +55,16 @@ export class StopStack extends MusterBaseStack {
         traffic,
         flagBucket: bucket as IBucket,
         awaitHealthCheckFunction,
+        gateway,
       });
       alarms.add({
         kind: 'flag',
         subject: application,
         description: `The endpoint that the health check of ${application} asks fails, is throttled, or is not asked.`,
-        metric: createEndpointErrorMetric(deployment, stopSwitch.endpointFunctionName),
+        metric:
+          gateway === undefined
+            ? createEndpointErrorMetric(deployment, stopSwitch.endpointFunctionName)
+            : createGatewayFlagMetric(deployment, stopSwitch.endpointFunctionName, traffic.interval_s),
         threshold: 1,
         isMissingDataBreaching: true,
       });

@@ -3,6 +3,7 @@ import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { GetHealthCheckCommand, GetHealthCheckStatusCommand, Route53Client } from '@aws-sdk/client-route-53';
 import { DescribeStateMachineCommand, SFNClient } from '@aws-sdk/client-sfn';
 import type { Means } from '../../core/checks/check.ts';
+import { askFlag } from '../aws/ask-flag.ts';
 import type { Environment } from '../base/environment.ts';
 import { toSdkCall } from './sender.ts';
 
@@ -21,5 +22,5 @@ export const MEANS_CALLS = {
 /** Describes the deployment that this function belongs to. */
 export function describeMeans({ prefix, stateMachineArnPrefix }: Environment, askedBy: Means['askedBy']): Means {
   const [, partition = '', , , account = ''] = stateMachineArnPrefix.split(':');
-  return { askedBy, partition, account, prefix, rights: JSON.parse(MUSTER_RIGHTS) };
+  return { askedBy, partition, account, prefix, askFlag, rights: JSON.parse(MUSTER_RIGHTS) };
 }

@@ -1,7 +1,9 @@
 import { Route53Client } from '@aws-sdk/client-route-53';
 import type { CloudFormationCustomResourceEvent } from 'aws-lambda';
 import { findFlagEndpointFault } from '../../core/aws/checkers.ts';
+import { findFlagRouteProblem } from '../../core/aws/flag-answer.ts';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
+import { askFlag } from '../aws/ask-flag.ts';
 import { respondToCloudFormation } from '../aws/custom-resource.ts';
 import {
   HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES,
@@ -53,5 +55,7 @@ async function waitForHealthCheckData(id: string): Promise<boolean> {
     throw new Error(
       `the flag's endpoint does not answer 404, so a promote could not move users ("${fault}"). Repair the endpoint`,
     );
+  const routeProblem = await findFlagRouteProblem(healthCheck, askFlag);
+  if (routeProblem !== undefined) throw new Error(routeProblem);
   return reports !== undefined;
 }

@@ -1,5 +1,6 @@
 import { HeadObjectCommand, S3Client } from '@aws-sdk/client-s3';
-import { parseFlagPath } from '../../core/aws/flag-path.ts';
+import { FLAG_BODIES, parseFlagPath, stripFlagRoute } from '../../core/aws/flag-path.ts';
+import { GATEWAY_URL_VARIABLE } from '../../core/base/entrance.ts';
 import { createAgentsWithTimeout } from '../base/connections.ts';
 import { logError } from '../base/log.ts';
 
@@ -38,19 +39,21 @@ let flagAssumedUntil_ms = 0;
  */
 export async function handler({ rawPath }: FlagRequest): Promise<FlagResponse> {
   const key = requireEnvVariable('FLAG_KEY');
-  if (rawPath !== `/${key}` && parseFlagPath(rawPath) !== key) return toFlagResponse(404, 'not asked for the flag');
+  const paths = GATEWAY_URL_VARIABLE in process.env ? [rawPath, stripFlagRoute(rawPath)] : [rawPath];
+  if (!paths.some((path) => path === `/${key}` || parseFlagPath(path) === key))
+    return toFlagResponse(404, 'not asked for the flag');
   try {
     await s3.send(new HeadObjectCommand({ Bucket: requireEnvVariable('FLAG_BUCKET'), Key: key }));
   } catch (error) {
     if (isNotFound(error)) {
       flagAssumedUntil_ms = 0;
-      return toFlagResponse(404, 'home is active');
+      return toFlagResponse(404, FLAG_BODIES[404]);
     }
     logError(`in doubt: ${String(error)}`);
     if (Date.now() > flagAssumedUntil_ms) return toFlagResponse(503, 'in doubt');
   }
   flagAssumedUntil_ms = Date.now() + ASSUME_FLAG_FOR_MS;
-  return toFlagResponse(200, 'the standby is active');
+  return toFlagResponse(200, FLAG_BODIES[200]);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
+import { GATEWAY_URL_VARIABLE, usesApiGateway } from '../../core/base/entrance.ts';
 import { OPERATION_KINDS, SELF_TEST } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
@@ -140,6 +141,10 @@ export function deployMuster(
     const spec = applyConcurrencySetting(row, of, DEFAULT_PREFIX);
     const source = bundles[spec.bundle];
     if (source === undefined) throw new Error(`the bundle ${spec.bundle} is not built: run npm run build`);
+    // Neither Slack nor an incident tool signs AWS requests: these URLs are public, and check the callers' own signatures.
+    const isPublic = spec.name === 'slack' || row === WEBHOOK_FUNCTION;
+    const gatewayHost = `${spec.name}000.execute-api.${region}.amazonaws.com`;
+    const gatewayVariables = isPublic && usesApiGateway(of) && { [GATEWAY_URL_VARIABLE]: `https://${gatewayHost}/` };
     lambda.define(region, {
       name: names.getDeployedFunctionName(DEFAULT_PREFIX, spec.name),
       source,
@@ -153,9 +158,8 @@ export function deployMuster(
       ...(spec.onFailureFunction === undefined
         ? {}
         : { onFailure: names.getDeployedFunctionName(DEFAULT_PREFIX, spec.onFailureFunction) }),
-      environment: { ...common, ...special[spec.name]?.(of), ...spec.environment },
-      // Neither Slack nor an incident tool signs AWS requests: these URLs are public, and check the callers' own signatures.
-      ...(spec.name === 'slack' || row === WEBHOOK_FUNCTION ? { url: 'NONE' as const } : {}),
+      environment: { ...common, ...special[spec.name]?.(of), ...spec.environment, ...gatewayVariables },
+      ...(isPublic && (usesApiGateway(of) ? { gatewayHost } : { url: 'NONE' as const })),
       ...(spec.name === 'api' ? { url: 'AWS_IAM' as const } : {}),
     });
   };

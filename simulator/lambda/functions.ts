@@ -198,12 +198,16 @@ class Functions implements Lambda {
   }
 
   urlHost(region: string, name: string): string {
-    return `${this.#need(region, name).urlId}.lambda-url.${region}.on.aws`;
+    const { spec, urlId } = this.#need(region, name);
+    return spec.gatewayHost ?? `${urlId}.lambda-url.${region}.on.aws`;
   }
 
   serveUrl(request: WireRequest, signer = (): IamIdentity | string => FORBIDDEN): Promise<WireResponse> | undefined {
-    const [id, , region = ''] = request.url.hostname.split('.');
-    const target = this.#inRegion(region).find((deployed) => deployed.urlId === id);
+    const { hostname } = request.url;
+    const [id, , region = ''] = hostname.split('.');
+    const target = this.#inRegion(region).find(({ spec, urlId }) =>
+      spec.gatewayHost === undefined ? urlId === id : spec.gatewayHost === hostname,
+    );
     if (target === undefined) return undefined;
     const iam = target.spec.url === 'AWS_IAM' ? signer() : undefined;
     if (typeof iam === 'string') return Promise.resolve(failed(403, { Message: iam }));

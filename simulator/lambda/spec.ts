@@ -20,6 +20,8 @@ export interface FunctionOptions {
   readonly policy?: object;
   /** The callers that its URL allows, as `GetFunctionUrlConfig` shows it, or undefined if it has no URL. */
   readonly url?: 'NONE' | 'AWS_IAM';
+  /** The host of an HTTP API whose default route leads to it. */
+  readonly gatewayHost?: string;
 }
 
 /**

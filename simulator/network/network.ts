@@ -59,7 +59,8 @@ interface Parcel<T> {
   readonly route: () => Destination<T>;
 }
 
-const FUNCTION_URL = /^[a-z0-9]+\.lambda-url\.([a-z0-9-]+)\.on\.aws$/;
+/** A function's own URL, or that of an HTTP API in front of it. */
+const FUNCTION_URL = /^[a-z0-9]+\.(?:lambda-url|execute-api)\.([a-z0-9-]+)\.(?:on\.aws|amazonaws\.com)$/;
 const ADDRESS = /^(\d+\.\d+\.\d+\.\d+|\[[0-9a-f:]+\])$/;
 
 /** Slack's API and the hosts of its response URLs and webhooks. */

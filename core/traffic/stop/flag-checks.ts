@@ -1,8 +1,10 @@
 import * as v from 'valibot';
 import { findFlagEndpointFault } from '../../aws/checkers.ts';
+import { describeWrongAnswer, findGatewayFlagUrl, isFlagAnswer } from '../../aws/flag-answer.ts';
 import { SPARE_FLAG_KEY } from '../../aws/flag-path.ts';
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
 import { getFunctionRoleName } from '../../base/access.ts';
+import { usesApiGateway } from '../../base/entrance.ts';
 import { mayMove } from '../../base/mode.ts';
 import { getDeployedFunctionName } from '../../base/names.ts';
 import {
@@ -18,15 +20,35 @@ import { keepLastResult, OWN_RIGHTS_CHECK, RESTORE_FIX } from '../../checks/own-
 import { listSchema } from '../../checks/response-schemas.ts';
 import { readHealthCheck } from '../record-health.ts';
 
+const HealthCheckSchema = v.object({
+  Disabled: v.optional(v.boolean()),
+  FullyQualifiedDomainName: v.optional(v.string()),
+  ResourcePath: v.optional(v.string()),
+});
+
+const GATEWAY_ADVICE =
+  'After a 404, restore its route in API Gateway. After a 429, look for a flood, and at the limits of the stage and of the account';
+
 export const flagEndpointCheck: ReadinessCheck = {
   id: 'flag-endpoint',
   title: 'The endpoint of the flag',
   why: 'Route 53 takes any error for a missing flag. So the writer would move, and users would stay in the lost region.',
-  run: async ({ app: { traffic }, read }) => {
+  run: async ({ app: { traffic }, read, means, deployment }) => {
     if (traffic.strategy !== 'stop') return [];
     const id = traffic.healthCheckId;
-    const { Disabled } = await readHealthCheck(read, id, v.object({ Disabled: v.optional(v.boolean()) }));
+    const { Disabled, ...address } = await readHealthCheck(read, id, HealthCheckSchema);
     if (Disabled === true) return [];
+    // A team's own endpoint may have any body.
+    const url = usesApiGateway({ deployment }) ? findGatewayFlagUrl(address) : undefined;
+    const advice =
+      url === undefined
+        ? 'After a 403, see whether a security tool has removed its public permission, and ask for an exception'
+        : GATEWAY_ADVICE;
+    const fix = `repair the endpoint that the health check ${id} asks. ${advice}`;
+    const answer = url === undefined ? undefined : await means?.askFlag?.(url);
+    // The checkers see every other status too, and judge it better than one caller does.
+    if ((answer?.status === 200 || answer?.status === 404) && !isFlagAnswer(answer))
+      return [fail(`flag-endpoint ${id}`, `${describeWrongAnswer(answer)}, so the flag would move no user`, fix)];
     const observations = await read({
       action: 'route53:GetHealthCheckStatus',
       region: ROUTE_53_REGION,
@@ -35,12 +57,20 @@ export const flagEndpointCheck: ReadinessCheck = {
     });
     if (observations.length === 0) return [markNotChecked('the flag’s endpoint, which Route 53 has not asked yet')];
     const fault = findFlagEndpointFault(observations.map(({ StatusReport }) => ({ status: StatusReport.Status })));
+    if (fault === undefined && url !== undefined && !isFlagAnswer(answer))
+      return [
+        {
+          verdict: 'pass',
+          notChecked: 'the route of the flag’s endpoint, whose body could not be read',
+          skippedIdPrefix: `flag-endpoint ${id}`,
+        },
+      ];
     if (fault === undefined) return [pass('the flag’s endpoint answers Route 53’s checkers')];
     return [
       fail(
         `flag-endpoint ${id}`,
         `the flag’s endpoint does not answer 404, so the flag would move no user. Route 53 reports "${fault}"`,
-        `repair the endpoint that the health check ${id} asks. After a 403, see whether a security tool has removed its public permission, and ask for an exception`,
+        fix,
       ),
     ];
   },

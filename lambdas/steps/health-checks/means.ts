@@ -55,6 +55,7 @@ export async function checkMeansInDrill({
     appName,
     app,
     fleet: config.applications,
+    deployment: config.deployment,
     means: describeMeans(environment, 'drill'),
     readMusterAccount: createReader({}),
     read: createReader(app),

@@ -35,7 +35,7 @@ test('requests reach AWS, Slack, function URLs, the flag endpoint and the applic
   expect(await send(world, 'https://slack.com/api/chat.postMessage')).toBe('200 slack');
   expect(await send(world, 'https://hooks.slack.com/x')).toBe('200 slack');
   expect(await send(world, 'https://abc.lambda-url.us-west-2.on.aws/')).toBe('200 function');
-  expect(await send(world, `${world.flag.url('shop')}`)).toBe('404 not promoted');
+  expect(await send(world, `${world.flag.url('shop')}`)).toBe('404 home is active');
   expect(await send(world, 'https://shop.example.com/healthz')).toContain('"region":"us-east-1"');
   expect(await send(world, `https://${STANDBY.address}/healthz`)).toContain('"region":"us-west-2"');
   expect(await send(world, 'https://shop-usw2.elb.us-west-2.amazonaws.com/healthz')).toContain('"region":"us-west-2"');

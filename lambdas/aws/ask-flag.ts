@@ -1,0 +1,19 @@
+import { type AskFlag, isFlagAnswer } from '../../core/aws/flag-answer.ts';
+import { fetchAndClose } from '../base/connections.ts';
+
+const TIMEOUT_MS = 3_000;
+
+const askOnce: AskFlag = async (url) => {
+  try {
+    const response = await fetchAndClose(url, { redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_MS) });
+    return { status: response.status, body: await response.text() };
+  } catch {
+    return undefined;
+  }
+};
+
+/** Asks the flag's endpoint as Route 53 does. It asks again after a wrong answer, because a single one moves no user. */
+export const askFlag: AskFlag = async (url) => {
+  const answer = await askOnce(url);
+  return isFlagAnswer(answer) ? answer : ((await askOnce(url)) ?? answer);
+};
