@@ -43,15 +43,9 @@ export async function recordedNeeds(scenario: Scenario): Promise<Recording> {
 /** The seed whose runs are kept. */
 export const SEED = '1';
 
-/** Keeps what a run needed that has just been played. */
-export function keepNeeds(
-  scenario: Scenario,
-  config: Config,
-  artifacts: Artifacts,
-  world: Pick<World, 'calls'>,
-): readonly Needed[] {
+export function listNeeds(calls: World['calls']): readonly Needed[] {
   const found = new Map<string, Needed>();
-  for (const call of world.calls) {
+  for (const call of calls) {
     if (!call.caller.name.startsWith(PREFIX)) continue;
     const { name, role } = call.caller;
     for (const asked of rightsFor(call, STAND_INS)) {
@@ -60,7 +54,17 @@ export function keepNeeds(
       found.set(JSON.stringify(one), one);
     }
   }
-  const needed = [...found.values()];
+  return [...found.values()];
+}
+
+/** Keeps what a run needed that has just been played. */
+export function keepNeeds(
+  scenario: Scenario,
+  config: Config,
+  artifacts: Artifacts,
+  world: Pick<World, 'calls'>,
+): readonly Needed[] {
+  const needed = listNeeds(world.calls);
   mkdirSync(KEPT, { recursive: true });
   // Renamed, so that another worker never reads half of it.
   const file = fileOf(scenario);

@@ -135,7 +135,7 @@ const regionHangs: Scenario = {
   },
 };
 
-const drillCrashes: Scenario = {
+export const drillCrashes: Scenario = {
   name: 'drill-crashes',
   says: 'with mode: drill, the state machine is stopped half way: Muster removes the test record and lowers the standby all the same',
   application: 'shop',
