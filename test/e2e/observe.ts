@@ -9,8 +9,8 @@ import { REGIONS, STANDBY } from './shop.ts';
 import { narrate, waitFor } from './support.ts';
 import type { World } from './world.ts';
 
-/** The application has nothing in these services. */
-const MUSTER_SERVICES: readonly string[] = ['dynamodb', 'kms', 'sns', 'sqs'];
+/** They hold Muster's ledger, heartbeat and pages, and nothing that the application runs on. */
+const MUSTER_SERVICES: readonly string[] = ['dynamodb', 'kms', 'monitoring', 'sns', 'sqs'];
 const READS = /^(Describe|List|Get|BatchGet|Simulate|GET |HEAD )/;
 
 /** Returns the changes that Muster's functions have asked for. moto enforces no policy, so unanswered calls count too. */
