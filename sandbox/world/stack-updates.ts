@@ -14,6 +14,8 @@ export interface StackUpdates extends Host {
   deploy(override?: string): Promise<Deployed>;
   /** The outcomes of all deployments so far. */
   readonly deployed: readonly Deployed[];
+  /** When each deployment that passed its check replaced the functions. */
+  readonly replacedAt_ms: readonly number[];
 }
 
 interface StackUpdateLinks {
@@ -39,6 +41,7 @@ export function createStackUpdates(links: () => StackUpdateLinks, region: string
   const host = `cloudformation-custom-resource-response-${region.replaceAll('-', '')}.s3.${region}.amazonaws.com`;
   const waiting = new Map<string, (answer: Answer) => void>();
   const deployed: Deployed[] = [];
+  const replacedAt_ms: number[] = [];
   const asks = createAsking(links, region, host, waiting);
   const update = async (override: string | undefined): Promise<Deployed> => {
     const { clock, artifacts, config, deployment } = links();
@@ -55,6 +58,7 @@ export function createStackUpdates(links: () => StackUpdateLinks, region: string
     }
     await clock.sleep(UPDATE_MS);
     deployment.define(next.config, next.artifacts, (name) => name !== GUARD);
+    replacedAt_ms.push(clock.now_ms());
     await asks('Delete', 'DeployCheck0');
     return { ok: true };
   };
@@ -62,6 +66,7 @@ export function createStackUpdates(links: () => StackUpdateLinks, region: string
     host,
     region,
     deployed,
+    replacedAt_ms,
     deploy: async (override) => {
       const outcome = await update(override);
       deployed.push(outcome);

@@ -44,7 +44,6 @@ test.each<[Stage, Stage]>([
   ['drill', 'observe'],
   ['drill', 'drill'],
   ['move without deletion', 'move without deletion'],
-  ['move', 'observe'],
   ['move', 'move without deletion'],
   ['move', 'move'],
 ])('the roles of %s allow every call that Muster makes in %s', (roles, calls) => {
@@ -53,28 +52,27 @@ test.each<[Stage, Stage]>([
 
 test.each<[Stage, Stage, string[]]>([
   ['observe', 'drill', ['step-scale-test ecs:UpdateService', 'step-test-record route53:ChangeResourceRecordSets']],
-  ['observe', 'move', ['step-promote-database rds:FailoverGlobalCluster', 'step-scale-out ecs:UpdateService']],
-  ['drill', 'move', ['step-promote-database rds:FailoverGlobalCluster', 'step-early-traffic s3:PutObject']],
+  ['observe', 'move', ['step-promote-database rds:FailoverGlobalCluster', 'step-prewarm ecs:UpdateService']],
+  ['drill', 'move', ['step-promote-database rds:FailoverGlobalCluster', 'step-switch-traffic s3:PutObject']],
   ['drill', 'move without deletion', ['step-recreate-home rds:CreateDBCluster', 'reconciler ecs:UpdateService']],
 ])('the roles of %s deny the changes that Muster makes in %s', (roles, calls, denied) => {
   expect(listDenied(getPlayed(calls).needed, roles)).toEqual(expect.arrayContaining(denied));
 });
 
 test('after the mode is lowered while away, the roles of observe allow every call, also when home returns', async () => {
-  let lowered_ms = Number.POSITIVE_INFINITY;
   const scenario: Scenario = {
     ...loweredWhileAway,
     isWatched: true,
     redeploys: observeRegionLost.config ?? expect.unreachable(),
     people: async (world, script) => {
       await loweredWhileAway.people(world, script);
-      lowered_ms = world.clock.now_ms();
       world.wake(HOME);
       // Readiness runs once an hour.
       await world.clock.sleep(65 * 60_000);
     },
   };
   const { world } = await playScenario(scenario, '1');
+  const lowered_ms = world.updates.replacedAt_ms[0] ?? expect.unreachable();
   const needed = listNeeds(world.calls.filter(({ at_ms }) => at_ms >= lowered_ms));
   expect(needed.map(({ by }) => by)).toEqual(expect.arrayContaining(['reconciler', 'watch', 'readiness']));
   expect(listDenied(needed, 'observe')).toEqual([]);

@@ -5,6 +5,7 @@ import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts
 import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import type { Artifacts } from '../../sandbox/world/deployment.ts';
+import { listLowered } from '../../sandbox/world/modes.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import type { Asked } from '../../simulator/aws/policy-evaluator.ts';
 import type { AssumedRole } from '../../simulator/wire.ts';
@@ -62,9 +63,12 @@ export function keepNeeds(
   scenario: Scenario,
   config: Config,
   artifacts: Artifacts,
-  world: Pick<World, 'calls'>,
+  world: Pick<World, 'calls' | 'updates'>,
 ): readonly Needed[] {
-  const needed = listNeeds(world.calls);
+  // A lower mode brings other roles. mode-calls.slow.test.ts judges the calls after its deployment.
+  const isLowered = artifacts.next !== undefined && listLowered(artifacts.next.config).length > 0;
+  const [until_ms = Number.POSITIVE_INFINITY] = isLowered ? world.updates.replacedAt_ms : [];
+  const needed = listNeeds(world.calls.filter(({ at_ms }) => at_ms < until_ms));
   mkdirSync(KEPT, { recursive: true });
   // Renamed, so that another worker never reads half of it.
   const file = fileOf(scenario);

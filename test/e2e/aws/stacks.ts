@@ -69,6 +69,9 @@ export async function deployStacks(
       'Parameters.member.1.ParameterKey': 'CodeBucket',
       'Parameters.member.1.ParameterValue': 'code',
       'Capabilities.member.1': 'CAPABILITY_NAMED_IAM',
+    }).catch((error: Error) => {
+      // CloudFormation answers so for a stack that has not changed.
+      if (!error.message.includes('No updates are to be performed')) throw error;
     });
   }
   const described = await callCloudFormation({ Action: 'DescribeStacks' });
