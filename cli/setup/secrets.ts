@@ -65,7 +65,7 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<Install
     await secretsManager.send(new PutSecretValueCommand({ SecretId, SecretString: newValues[secret] }));
     console.log(`Stored ${SecretId}.`);
   }
-  if (changedSecrets.length > 0) console.log('Running functions keep an old secret for up to 5 minutes.');
+  if (changedSecrets.length > 0) console.log('Running functions keep an old secret for up to 30 seconds.');
   return slack;
 }
 

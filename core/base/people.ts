@@ -52,6 +52,14 @@ export function checkRole(
   return role === 'listed' || person.approver ? ok(person) : err(refuse('not-an-approver', { approvers }));
 }
 
+/** Returns a refusal unless the person is one of this application's approvers. */
+export function checkOwnApprover(config: Config, application: string, person: Identity): Refusal | undefined {
+  const approvers = listApprovers(config, application);
+  return approvers.some(({ id }) => id === person.id)
+    ? undefined
+    : refuse('not-own-approver', { application, approvers: formatPeopleNames(approvers) });
+}
+
 export const formatApproverNames = (config: Config): string =>
   listIdentities(config)
     .filter((person) => person.approver)

@@ -33,6 +33,7 @@ import { toFieldError } from '../slack/commands/modals.ts';
 import {
   checkAccountWithSlack,
   checkApproverGroup,
+  checkListedReader,
   type RequestContext,
   refuseFailedLookup,
   type VerifiedRequest,
@@ -64,6 +65,9 @@ async function dispatch(
   if (selfTest === undefined && findIdentity(context.config, payload.user) === undefined) {
     return sendRefusal(refuse('not-listed', { approvers: formatApproverNames(context.config) }));
   }
+  // A submission has only Slack's 3 s, and its dialog was opened after this check.
+  const readerRefusal = payload.kind === 'submission' ? undefined : await checkListedReader(context, payload.user);
+  if (readerRefusal !== undefined) return sendRefusal(readerRefusal);
   const overlongField = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
   if (overlongField !== undefined) return toFieldError(overlongField.blockId, overlongField.refusal);
   const parsed = payload.kind === 'command' ? await parseVoteCommand(context, payload) : ok(payload);

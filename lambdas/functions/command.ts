@@ -1,7 +1,13 @@
-import { checkRole, findIdentity, formatApproverNames, type Identity } from '../../core/base/people.ts';
+import {
+  checkOwnApprover,
+  checkRole,
+  findIdentity,
+  formatApproverNames,
+  type Identity,
+} from '../../core/base/people.ts';
 import { findOverlongField } from '../../core/base/reason-length.ts';
 import { assertNever, formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
-import { ok, type Result } from '../../core/base/result.ts';
+import { err, ok, type Result } from '../../core/base/result.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
 import { checkCanStop } from '../../core/engine/approvals.ts';
@@ -21,7 +27,13 @@ import { OPEN_TAKE_OUT_ACTION } from '../../core/features/watch/both-regions.ts'
 import { getRunMode } from '../../core/plan/live-drill.ts';
 import { hasMovePlan } from '../../core/plan/plan.ts';
 import { formatRepeatCommand, formatRequestCommand, formatReverseCommand } from '../../core/plan/requests.ts';
-import { type CommandSpec, findCommandByModal, parseCommand } from '../../core/slack/commands.ts';
+import {
+  type CommandName,
+  type CommandOf,
+  type CommandSpec,
+  findCommandByModal,
+  parseCommand,
+} from '../../core/slack/commands.ts';
 import {
   type CliResponse,
   type InboundRequest,
@@ -51,7 +63,14 @@ import type { CommandRequest } from '../slack/commands/handler.ts';
 import { toFieldError } from '../slack/commands/modals.ts';
 import { showRefusal } from '../slack/commands/respond.ts';
 import { submitPlan } from '../slack/commands/submit-plan.ts';
-import { identifyPerson, type RequestContext, type VerifiedRequest, verifyRequest } from '../slack/context.ts';
+import {
+  checkApproverGroup,
+  checkListedReader,
+  identifyPerson,
+  type RequestContext,
+  type VerifiedRequest,
+  verifyRequest,
+} from '../slack/context.ts';
 import { invokeApprove } from '../slack/functions.ts';
 import { recordCommandArrival } from '../slack/last-command.ts';
 import type { ActionPayload, CommandPayload, SubmissionPayload } from '../slack/slack-payloads.ts';
@@ -148,13 +167,18 @@ async function handleCommand(context: RequestContext, payload: CommandPayload, i
   const isUnlisted = context.terminal === undefined && findIdentity(context.config, payload.user) === undefined;
   if (isUnlisted && !parsed.ok && parsed.failure.code !== 'unknown-command')
     return showRefusal(context, request, refuse('not-listed', { approvers: formatApproverNames(context.config) }));
+  const spec = parsed.ok ? parsed.value.spec : undefined;
+  // `approve` checks the sender of a vote, so that an abort waits for Slack only once.
+  const readerRefusal = spec?.vote === undefined ? await checkListedReader(context, payload.user) : undefined;
+  if (readerRefusal !== undefined && spec?.role !== 'anyone') return showRefusal(context, request, readerRefusal);
   if (!parsed.ok)
     return (await tryShowApplicationPicker(context, request))
       ? undefined
       : showRefusal(context, request, parsed.failure);
-  const person = await authorizeCommand(context, parsed.value.spec, payload.user);
+  const person = await authorizeCommand(context, parsed.value, payload.user);
   if (!person.ok) return showRefusal(context, request, person.failure);
-  const shownContext = isUnlisted && parsed.value.spec.role === 'anyone' ? withoutApplications(context) : context;
+  const isOutsider = isUnlisted || readerRefusal !== undefined;
+  const shownContext = isOutsider && spec?.role === 'anyone' ? withoutApplications(context) : context;
   await runCommandHandler(shownContext, parsed.value.command, { ...request, person: person.value });
 }
 
@@ -170,13 +194,19 @@ const withoutApplications = (context: RequestContext): RequestContext => ({
  */
 async function authorizeCommand(
   context: RequestContext,
-  spec: CommandSpec,
+  { spec, command }: { readonly spec: CommandSpec; readonly command: CommandOf<CommandName> },
   user: string,
 ): Promise<Result<Identity | undefined, Refusal>> {
   if (spec.role === 'anyone' || spec.vote !== undefined) return ok(undefined);
-  return spec.operationKind === undefined && spec.changesState === undefined
-    ? checkRole(context.config, spec.role, findIdentity(context.config, user))
-    : identifyPerson(context, user, spec.role);
+  if (spec.operationKind === undefined && spec.changesState === undefined)
+    return checkRole(context.config, spec.role, findIdentity(context.config, user));
+  const person = await identifyPerson(context, user, spec.role);
+  const application = 'application' in command ? command.application : undefined;
+  // A request still needs the votes of the application's own approvers. A direct change has no vote.
+  if (!person.ok || spec.role !== 'approver' || !spec.changesState || application === undefined) return person;
+  const refusal =
+    checkOwnApprover(context.config, application, person.value) ?? (await checkApproverGroup(context, user));
+  return refusal === undefined ? person : err(refusal);
 }
 
 /** The dialog of a plan or of a feature, or the words for a vote. */
@@ -262,9 +292,12 @@ function renderStopModal(kind: ReasonModalKind, operation: Operation, round: num
 async function handleAction(context: RequestContext, payload: ActionPayload, inbound: InboundRequest): Promise<void> {
   const viewId = getViewId(inbound);
   const { actionId, ids } = payload;
+  if (actionId === REFRESH_HOME_ACTION) return publishHomeTab(context, payload.user);
+  const readerRefusal = await checkListedReader(context, payload.user);
+  if (readerRefusal !== undefined)
+    return showModal(context, payload, viewId, renderRefusalModal(readerRefusal), readerRefusal);
   if (actionId === 'modal:move-back' && ids !== undefined)
     return handleMoveBack(context, payload, ids.operation, inbound);
-  if (actionId === REFRESH_HOME_ACTION) return publishHomeTab(context, payload.user);
   if (actionId === SHARE_STATUS_ACTION) return shareStatus(context, payload);
   if (actionId === STATUS_DETAILS_ACTION && payload.application !== undefined)
     return runAsCommand(context, payload, `/dr status ${payload.application} details`, inbound);

@@ -5,7 +5,6 @@ import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { withLease } from '../base/lease.ts';
-import { readBotToken } from '../base/secrets.ts';
 import { sleep } from '../base/wait-budget.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
@@ -13,10 +12,10 @@ import { pageIfArmedPromoteWaits } from '../features/armed/page.ts';
 import { redrawFindings } from '../features/findings/publish.ts';
 import { publishGroup } from '../features/groups/publish.ts';
 import { followMoves } from '../features/watch/draw-alert.ts';
+import { connectSlack } from '../slack/connect.ts';
 import { isUpdatePublished, publishOperation } from '../slack/notify/publish.ts';
 import type { PublishedState } from '../slack/notify/publish-context.ts';
 import { listOperationUpdates, type RedrawRequest } from '../slack/notify/stream-updates.ts';
-import { createSlack } from '../slack/slack.ts';
 import { FEATURE_MESSAGE_HOOKS } from './message-hooks.ts';
 
 /** What was drawn when. It lives as long as the execution environment. Losing it costs one needless update. */
@@ -42,7 +41,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     ledger: createLedger(env, streamCache),
     // No retries, because an older message could then follow a newer one. A message that Slack did not take is drawn
     // again from the ledger.
-    slack: createSlack(await readBotToken(env), config.slack.command, {
+    slack: await connectSlack(env, config.slack.command, {
       retries: 0,
       patientUntil_ms: Date.now() + PATIENCE_MS,
       keepsOrder: true,

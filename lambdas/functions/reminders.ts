@@ -4,12 +4,11 @@ import { findDueReminder, mayRemindOn, takeMostUrgentReminders } from '../../cor
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
-import { readBotToken } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { assignRemindersToActivePeople } from '../features/reminders/people.ts';
 import { loadRehearsalHistory, type RehearsalHistory } from '../features/reminders/rehearsal-history.ts';
 import { type ReminderDependencies, reserveReminder, sendReminders } from '../features/reminders/send.ts';
-import { createSlack } from '../slack/slack.ts';
+import { connectSlack } from '../slack/connect.ts';
 
 /**
  * Runs every hour and reminds people of due rehearsals, and of other matters that are open for longer. If one
@@ -30,7 +29,7 @@ export async function handler(): Promise<void> {
     .flatMap((history) => findDueReminder(config, history, today) ?? [])
     .filter((reminder) => mayRemindOn(reminder, today));
   if (dueReminders.length > 0) {
-    const slack = createSlack(await readBotToken(env), config.slack.command, { retries: 0 });
+    const slack = await connectSlack(env, config.slack.command, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };
     const now = new Date(now_ms).toISOString();
     const assignments = await assignRemindersToActivePeople(

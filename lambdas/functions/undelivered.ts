@@ -7,9 +7,9 @@ import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logInfo } from '../base/log.ts';
-import { readBotToken, readSigningSecret } from '../base/secrets.ts';
+import { readSigningSecret } from '../base/secrets.ts';
+import { connectSlack } from '../slack/connect.ts';
 import { isSignedWithKey } from '../slack/receiver/verify.ts';
-import { createSlack } from '../slack/slack.ts';
 import { parsePayload, type SlackPayload } from '../slack/slack-payloads.ts';
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-retain-records.html */
@@ -36,7 +36,7 @@ export async function handler(record: FailureRecord): Promise<void> {
     logInfo('not reported: it is not a recent request of our Slack app');
     return;
   }
-  const slack = createSlack(await readBotToken(env), config.slack.command);
+  const slack = await connectSlack(env, config.slack.command);
   if (inbound.kind !== 'submission' && inbound.viewId !== undefined) {
     const why = request.wasHandlerStarted ? 'Muster failed while it worked on it' : 'it waited too long';
     const view = renderRefusalModal(refuse('not-delivered', { why }));

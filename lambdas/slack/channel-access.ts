@@ -1,3 +1,4 @@
+import { TOKEN_ERROR_CODES } from '../../core/slack/platform-errors.ts';
 import type { Slack, SlackFailure } from './slack.ts';
 
 const TOKEN_FIX =
@@ -20,11 +21,7 @@ const FIX_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   restricted_action_thread_locked: NO_THREADS_FIX,
   ekm_access_denied: `its encryption key is revoked: ask a Slack administrator to restore it, or ${OTHER_CHANNEL_FIX}`,
   missing_scope: 'the bot token lacks a scope: `npx muster doctor` names it; add it and reinstall the app',
-  invalid_auth: TOKEN_FIX,
-  not_authed: TOKEN_FIX,
-  account_inactive: TOKEN_FIX,
-  token_revoked: TOKEN_FIX,
-  token_expired: TOKEN_FIX,
+  ...Object.fromEntries(TOKEN_ERROR_CODES.map((code) => [code, TOKEN_FIX])),
 };
 
 /** Refusals of one message. The channel may accept the next. */

@@ -13,11 +13,13 @@ import { parseSelfTestRequest, type SelfTestRequest } from '../../core/slack/sel
 import { matchesConfiguredApp } from '../../core/slack/slack-origin.ts';
 import type { Environment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
-import { readBotToken, readSelfTestKey, readSigningSecret } from '../base/secrets.ts';
+import { readSelfTestKey, readSigningSecret } from '../base/secrets.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { isSignedByAws, verifyCaller } from './caller.ts';
 import { CliResponder } from './cli-responder.ts';
+import { connectSlack } from './connect.ts';
+import { awaitLookup } from './guests.ts';
 import { isSignedWithKey } from './receiver/verify.ts';
 import { createSlack, type Responder, type SlackFailure } from './slack.ts';
 import { parsePayload, type SlackPayload } from './slack-payloads.ts';
@@ -50,9 +52,9 @@ export async function verifyRequest(
   if (isSignedByAws(signedRequest)) return verifyCliRequest(config, environment, signedRequest, now_s);
   // Without the token, Muster cannot ask Slack about people, so approvals are refused. A stop needs no such check, and
   // still counts.
-  const [signingSecret, botToken] = await Promise.all([
+  const [signingSecret, slack] = await Promise.all([
     readSigningSecret(environment),
-    readBotToken(environment).catch(logAndUseEmptyToken),
+    connectForRequest(config, environment),
   ]);
   const isFromSlack = isSignedWithKey(signedRequest, signingSecret, 1000 * now_s);
   if (!isFromSlack && !isSignedWithKey(signedRequest, await readSelfTestKey(environment), 1000 * now_s)) {
@@ -65,7 +67,6 @@ export async function verifyRequest(
   const selfTest = isFromSlack ? undefined : toSelfTestRequest(payload);
   if (!isFromSlack && selfTest === undefined)
     throw new Error('signed by the self-test, and no self-test: nothing was done');
-  const slack = createSlack(botToken, config.slack.command);
   return { context: { config, environment, ledger: createLedger(environment), slack }, payload, selfTest };
 }
 
@@ -76,17 +77,13 @@ async function verifyCliRequest(
   signedRequest: SignedRequest,
   now_s: number,
 ): Promise<VerifiedRequest> {
-  const [principal, botToken] = await Promise.all([
+  const [principal, slack] = await Promise.all([
     verifyCaller(signedRequest, environment.region, now_s),
-    readBotToken(environment).catch(logAndUseEmptyToken),
+    connectForRequest(config, environment),
   ]);
   const payload = parsePayload(signedRequest.body);
   if (payload === undefined) throw new Error('a request of a form that Muster does not know: nothing was done');
-  const terminal = new CliResponder(
-    createSlack(botToken, config.slack.command),
-    config,
-    findIdentity(config, principal),
-  );
+  const terminal = new CliResponder(slack, config, findIdentity(config, principal));
   const { app_id: appId, team_id: team } = config.slack;
   const sender = { user: principal, appId, team, isOrganisationWide: false };
   return {
@@ -96,9 +93,19 @@ async function verifyCliRequest(
   };
 }
 
-function logAndUseEmptyToken(error: unknown): string {
-  logError(`no bot token: ${String(error)}`);
-  return '';
+/** Returns a client that looks each account up once, however many checks of the request need it. */
+async function connectForRequest(config: Config, environment: Environment): Promise<Responder> {
+  const slack = await connectSlack(environment, config.slack.command).catch((error: unknown) => {
+    logError(`no bot token: ${String(error)}`);
+    return createSlack('', config.slack.command);
+  });
+  const lookups = new Map<string, ReturnType<Responder['readAccount']>>();
+  const readAccount: Responder['readAccount'] = (user) => {
+    const lookup = lookups.get(user) ?? slack.readAccount(user);
+    lookups.set(user, lookup);
+    return lookup;
+  };
+  return { ...slack, readAccount };
 }
 
 function toSelfTestRequest(payload: SlackPayload): SelfTestRequest | undefined {
@@ -147,6 +154,25 @@ export async function checkAccountWithSlack(context: RequestContext, user: strin
   if (!accountResult.ok) return refuseFailedLookup(accountResult.failure);
   const refusal = checkSlackAccount(context.config, accountResult.value);
   if (refusal === undefined) verifiedUntilByUser_ms.set(user, Date.now() + CACHE_TTL_MS);
+  return refusal;
+}
+
+const refusedReaders = new Map<string, { readonly refusal: Refusal; readonly expiresAt_ms: number }>();
+
+/**
+ * Returns why a listed person may see nothing, such as being a guest now. Fails open, because people need the status
+ * most when Slack fails too. A refusal then stands for a minute, so that using up Slack's rate limit gains nothing.
+ */
+export async function checkListedReader(context: RequestContext, user: string): Promise<Refusal | undefined> {
+  if (findIdentity(context.config, user) === undefined) return undefined;
+  const answer = await awaitLookup(checkAccountWithSlack(context, user).then((refusal) => ({ refusal })));
+  if (answer === undefined || answer.refusal?.code === 'person-unverified') {
+    const known = refusedReaders.get(user);
+    return known !== undefined && known.expiresAt_ms > Date.now() ? known.refusal : undefined;
+  }
+  const { refusal } = answer;
+  if (refusal === undefined) refusedReaders.delete(user);
+  else refusedReaders.set(user, { refusal, expiresAt_ms: Date.now() + CACHE_TTL_MS });
   return refusal;
 }
 

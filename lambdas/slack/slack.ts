@@ -14,7 +14,7 @@ import {
   splitLongSections,
 } from '../../core/engine/format/block-kit.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
-import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
+import { isTransientSlackError, TOKEN_ERROR_CODES } from '../../core/slack/platform-errors.ts';
 import { fetchAndClose } from '../base/connections.ts';
 
 export type SlackFailure =
@@ -83,7 +83,9 @@ const TIMEOUT_MS = 4_000;
 /** An outage of AWS slows Slack down too. A caller that gives up on each call never gets to its second one. */
 const PATIENT_TIMEOUT_MS = 25_000;
 
-interface SlackOptions {
+export interface SlackOptions {
+  /** Returns the stored token after Slack has refused one. If it is new, the call is repeated with it. */
+  readonly renewToken?: () => Promise<string>;
   readonly retries?: 0 | 1;
   /** Calls wait for a slow Slack if they end by then. */
   readonly patientUntil_ms?: number;
@@ -100,25 +102,37 @@ type SendRequest = (url: string, init: RequestInit) => Promise<BufferedResponse>
 export function createSlack(
   token: string,
   slashCommand: string | undefined,
-  { retries = 1, patientUntil_ms = 0, keepsOrder = false }: SlackOptions = {},
+  { retries = 1, patientUntil_ms = 0, keepsOrder = false, renewToken }: SlackOptions = {},
 ): Slack {
   const send: SendRequest = async (url, init) => {
     const isPatient = Date.now() + PATIENT_TIMEOUT_MS < patientUntil_ms;
     if (keepsOrder && !isPatient) throw new Error('no time is left to wait for Slack');
     return fetchWithTimeout(url, init, isPatient ? PATIENT_TIMEOUT_MS : TIMEOUT_MS);
   };
-  const client = new WebClient(token, {
-    retryConfig: { retries, minTimeout: 300, maxTimeout: 300 },
-    rejectRateLimitedCalls: true,
-    fetch: (url, init) => send(String(url), init ?? {}),
-    // The client's warnings repeat what is returned here, and its debug level would print whole requests.
-    logLevel: LogLevel.ERROR,
-  });
+  const createClient = (botToken: string): WebClient =>
+    new WebClient(botToken, {
+      retryConfig: { retries, minTimeout: 300, maxTimeout: 300 },
+      rejectRateLimitedCalls: true,
+      fetch: (url, init) => send(String(url), init ?? {}),
+      // The client's warnings repeat what is returned here, and its debug level would print whole requests.
+      logLevel: LogLevel.ERROR,
+    });
+  let client = createClient(token);
   // The team's own command and the manual's path make a text longer, and Slack refuses a section over its limit.
   const localize = <T extends object>(content: T): T =>
     splitLongSections(mapStrings(withSlashCommand(content, slashCommand), withInstalledManual));
-  const call = (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> =>
-    toSlackResult(client.apiCall(method, localize({ ...body })));
+  const call = async (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> => {
+    const attempt = (): Promise<SlackResult<JsonObject>> =>
+      toSlackResult(client.apiCall(method, localize({ ...body })));
+    const usedToken = client.token;
+    const result = await attempt();
+    if (result.ok || result.failure.kind !== 'rejected' || !TOKEN_ERROR_CODES.includes(result.failure.code))
+      return result;
+    const storedToken = await renewToken?.();
+    if (storedToken === undefined || storedToken === usedToken) return result;
+    client = createClient(storedToken);
+    return attempt();
+  };
   return {
     postMessage: async (channel, message, { threadTs, isBroadcast = false, dedupeKey } = {}) => {
       const body = {

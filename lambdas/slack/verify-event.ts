@@ -4,11 +4,11 @@ import { parseSlackEvent, type SlackEvent } from '../../core/slack/events.ts';
 import type { SignedRequest } from '../../core/slack/inbound.ts';
 import { matchesConfiguredApp, parseRequestOrigin, type RequestOrigin } from '../../core/slack/slack-origin.ts';
 import type { Environment } from '../base/environment.ts';
-import { readBotToken, readSigningSecret } from '../base/secrets.ts';
+import { readSigningSecret } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
+import { connectSlack } from './connect.ts';
 import type { RequestContext } from './context.ts';
 import { isSignedWithKey } from './receiver/verify.ts';
-import { createSlack } from './slack.ts';
 
 export interface VerifiedEvent {
   readonly context: RequestContext;
@@ -24,14 +24,16 @@ export async function verifyEvent(
   signedRequest: SignedRequest,
   now_ms: number,
 ): Promise<VerifiedEvent> {
-  const [signingSecret, botToken] = await Promise.all([readSigningSecret(environment), readBotToken(environment)]);
+  const [signingSecret, slack] = await Promise.all([
+    readSigningSecret(environment),
+    connectSlack(environment, config.slack.command),
+  ]);
   if (!isSignedWithKey(signedRequest, signingSecret, now_ms))
     throw new Error('the event’s signature is not Slack’s, or too old: nothing was done');
   const body = asObjectOrEmpty(JSON.parse(signedRequest.body));
   const origin = parseRequestOrigin(body);
   if (!matchesConfiguredApp(origin, config.slack))
     throw new Error(`a signed event of another app or team (${origin.appId}, ${origin.team})`);
-  const slack = createSlack(botToken, config.slack.command);
   const context = { config, environment, ledger: createLedger(environment), slack };
   return { context, origin, event: parseSlackEvent(body) };
 }

@@ -149,7 +149,7 @@ describe('no secret is stored', () => {
     expect(kept.said).toContain('SLACK_SIGNING_SECRET differs');
     expect(team.stored()).toEqual(['b'.repeat(32), slack.botToken]);
     const replaced = await team.setup(['--secrets'], { env });
-    expect(replaced.said).toContain('keep an old secret for up to 5 minutes');
+    expect(replaced.said).toContain('keep an old secret for up to 30 seconds');
     expect(team.stored()).toEqual(Object.values(env));
   });
 });

@@ -132,6 +132,8 @@ describe('at the buttons', () => {
     const { result } = await expectOnlyRefusals(pending, () => approveBy(pending, BO));
     change(pending.stage, BO, { deleted: false, isRestricted: false });
     expect(result.all).toMatch(refusalOf('guest-or-bot'));
+    // While Slack is silent, this refusal stands for a minute.
+    await pending.stage.pass(60);
   });
 
   test.each(['hang', '503'] as const)(

@@ -19,7 +19,9 @@ export const UNLISTED_HOME_VIEW: kit.HomeView = {
   type: 'home',
   blocks: [
     kit.section('Muster moves applications out of a lost AWS region, and back.'),
-    kit.section('Only the people in `muster.yaml` see applications here. Ask the team that runs Muster to add you.'),
+    kit.section(
+      'Only the people in `muster.yaml` see applications here. Slack guests see none. Ask the team that runs Muster to add you.',
+    ),
   ],
 };
 

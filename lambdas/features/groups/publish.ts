@@ -13,6 +13,7 @@ import { findHomeBackEvent } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { formatMentionPrefix } from '../../../core/slack/messages/state.ts';
 import { findChannelProblem } from '../../slack/channel-access.ts';
+import { dropGuests } from '../../slack/guests.ts';
 import { isMessageUneditable, SlackCallError } from '../../slack/notify/call-errors.ts';
 import { postToRequester, withChannelWarning } from '../../slack/notify/direct.ts';
 import { isFailbackOpenOrDone } from '../../slack/notify/failback.ts';
@@ -111,7 +112,8 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
       ({ id, slack: accounts }) => id !== firstSnapshot.operation.request.requester && accounts[0],
     );
     for (const { slack: accounts } of recipients)
-      throwIfRetryable(await slack.postMessage(accounts[0] ?? '', message, { dedupeKey }));
+      for (const account of await dropGuests(slack, accounts.slice(0, 1)))
+        throwIfRetryable(await slack.postMessage(account, message, { dedupeKey }));
   });
   const firstPost = notifications.find(({ data }) => data.keys.some((key) => status.notificationKeys.includes(key)));
   for (const { keys, lines } of listTeamNotices(view, firstPost?.data.keys ?? status.notificationKeys))

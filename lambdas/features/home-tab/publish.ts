@@ -1,13 +1,13 @@
 import { findIdentity } from '../../../core/base/people.ts';
 import { renderHomeView, UNLISTED_HOME_VIEW } from '../../../core/features/home-tab/home-view.ts';
 import { logError } from '../../base/log.ts';
-import type { RequestContext } from '../../slack/context.ts';
+import { checkListedReader, type RequestContext } from '../../slack/context.ts';
 import { loadOverviews } from './load-overviews.ts';
 
-/** Draws a person's Home tab. Slack keeps the last one, so a person who is no longer listed gets a new one too. */
+/** Draws a person's Home tab. Slack keeps the last one, so a guest or a person who is no longer listed gets a new one too. */
 export async function publishHomeTab(context: RequestContext, user: string): Promise<void> {
   const { config, slack } = context;
-  const reader = findIdentity(config, user);
+  const reader = (await checkListedReader(context, user)) === undefined ? findIdentity(config, user) : undefined;
   const overviews = reader && (await loadOverviews(context, Object.keys(config.applications)));
   const view =
     reader && overviews ? renderHomeView(overviews, reader, config, new Date().toISOString()) : UNLISTED_HOME_VIEW;

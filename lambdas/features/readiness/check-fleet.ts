@@ -18,7 +18,6 @@ import { renderReadinessChanges } from '../../../core/features/readiness/readine
 import { applyCheckResults, isSameReadiness, runReadinessChecks } from '../../../core/features/readiness/ready.ts';
 import { listServicesSuspendedByMuster } from '../../../core/features/readiness/suspended-services.ts';
 import { findLastWriter } from '../../../core/steps/promote-database/last-writer.ts';
-import { readBotToken } from '../../base/secrets.ts';
 import { describeMeans } from '../../checks/means.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import type { Ledger } from '../../engine/ledger.ts';
@@ -32,7 +31,7 @@ import {
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StreamCache } from '../../engine/stream-cache.ts';
 import { requireChannelAccess } from '../../slack/channel-access.ts';
-import { createSlack } from '../../slack/slack.ts';
+import { connectSlack } from '../../slack/connect.ts';
 import { AccountReaders, READINESS_RETRY } from './accounts.ts';
 import { observeEndpointAnswers } from './endpoint-answers.ts';
 import { observeTableLags } from './table-lags.ts';
@@ -127,7 +126,7 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
     ...(tableLags.length === 0 ? {} : { tables: tableLags }),
   };
   await recordReadinessEvent(ledger, READINESS_RUNS_KEY, { type: 'readiness-looked', by: ACTOR, data });
-  await requireChannelAccess(createSlack(await readBotToken(environment), config.slack.command), config.slack.channel);
+  await requireChannelAccess(await connectSlack(environment, config.slack.command), config.slack.channel);
 }
 
 const ACTOR = 'muster:readiness';
@@ -152,7 +151,7 @@ async function tryNotifyChanges(
     .map((update) => [update.application, update.changes] as const);
   if (changes.length === 0) return true;
   const { channel, selfTestChannel = channel } = config.slack;
-  const slack = createSlack(await readBotToken(environment), config.slack.command);
+  const slack = await connectSlack(environment, config.slack.command);
   const postResult = await slack.postMessage(selfTestChannel, renderReadinessChanges(new Map(changes)));
   if (!postResult.ok) console.error(`the news of readiness were not posted: ${JSON.stringify(postResult.failure)}`);
   return postResult.ok;

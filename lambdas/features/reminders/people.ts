@@ -31,11 +31,11 @@ export async function assignRemindersToActivePeople(
 }
 
 /**
- * Returns whether all accounts of the person are deactivated. If Slack does not say, the person counts as present,
+ * Returns whether all accounts of the person are deactivated or guests. If Slack does not say, the person counts as present,
  * because a needless mention does no harm.
  */
 async function hasLeftSlack({ people }: Config, slack: Slack, person: string): Promise<boolean> {
   const accounts = people[person]?.slack ?? [];
   const results = await Promise.all(accounts.map((account) => slack.readAccount(account)));
-  return results.every((result) => result.ok && result.value.isDeactivated);
+  return results.every((result) => result.ok && (result.value.isDeactivated || result.value.isGuest));
 }

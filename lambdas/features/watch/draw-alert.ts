@@ -28,7 +28,7 @@ import type { MessageRef, Slack, SlackResult } from '../../slack/slack.ts';
 export interface AlertDependencies {
   readonly config: Config;
   readonly ledger: Ledger;
-  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage'>;
+  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage' | 'readAccount'>;
 }
 
 /** A few drills may have followed the move. */

@@ -30,12 +30,13 @@ import {
   renderReplacedAlert,
 } from '../../../core/features/watch/watch-message.ts';
 import { logError } from '../../base/log.ts';
-import { readBotToken } from '../../base/secrets.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { findChannelProblem } from '../../slack/channel-access.ts';
+import { connectSlack } from '../../slack/connect.ts';
+import { dropGuests } from '../../slack/guests.ts';
 import { withChannelWarning } from '../../slack/notify/direct.ts';
 import { sendWithSimplerFallback } from '../../slack/notify/send-simplified.ts';
-import { createSlack, type MessageRef, type Slack, type SlackResult } from '../../slack/slack.ts';
+import type { MessageRef, Slack, SlackResult } from '../../slack/slack.ts';
 import { type Batcher, createBatcher } from './batches.ts';
 import { type AlertDependencies, loadAlert, loadNeighbours, redrawAlert } from './draw-alert.ts';
 
@@ -55,8 +56,11 @@ export async function connectToSlack(
   { config, environment, ledger }: Dependencies,
   patientUntil_ms = 0,
 ): Promise<AlertDependencies> {
-  const token = await readBotToken(environment);
-  return { config, ledger, slack: createSlack(token, config.slack.command, { retries: 0, patientUntil_ms }) };
+  return {
+    config,
+    ledger,
+    slack: await connectSlack(environment, config.slack.command, { retries: 0, patientUntil_ms }),
+  };
 }
 
 export const createAlertQueue = (deps: Dependencies, patientUntil_ms: number): AlertQueue =>
@@ -197,7 +201,7 @@ async function closeEarlierAlerts(
 /** Writes to each approver of the named applications if the channel accepts nothing. */
 export async function postToChannelOrApprovers(
   { config, name }: { readonly config: Config; readonly name: string | readonly string[] },
-  slack: Pick<Slack, 'postMessage'>,
+  slack: Pick<Slack, 'postMessage' | 'readAccount'>,
   message: Message,
   dedupeKey: string,
 ): Promise<SlackResult<MessageRef>> {
@@ -207,7 +211,9 @@ export async function postToChannelOrApprovers(
   const approvers = [name].flat().flatMap((application) => listApprovers(config, application));
   const slackIds = [...new Set(approvers.flatMap((person) => person.slack.slice(0, 1)))];
   const results = await Promise.all(
-    slackIds.map((id) => slack.postMessage(id, withChannelWarning(message, config, channelProblem), { dedupeKey })),
+    (await dropGuests(slack, slackIds)).map((id) =>
+      slack.postMessage(id, withChannelWarning(message, config, channelProblem), { dedupeKey }),
+    ),
   );
   return results.find(({ ok }) => ok) ?? postResult;
 }

@@ -6,8 +6,7 @@ import { formatMention } from '../../../core/features/reminders/reminder-message
 import { formatOnCallMention } from '../../../core/slack/messages/state.ts';
 import { publishPagerMessage } from '../../aws/pager.ts';
 import { logError } from '../../base/log.ts';
-import { readBotToken } from '../../base/secrets.ts';
-import { createSlack } from '../../slack/slack.ts';
+import { connectSlack } from '../../slack/connect.ts';
 import { postToChannelOrApprovers } from './notify.ts';
 import type { WatchTarget } from './watch-target.ts';
 
@@ -49,7 +48,7 @@ export async function raiseAlert<Progress extends AlertProgress>(
 
 export async function tryPost(target: WatchTarget, text: string, dedupeKey: string): Promise<boolean> {
   const { config, environment, name } = target;
-  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
+  const slack = await connectSlack(environment, config.slack.command, { retries: 0 });
   const message: Message = { text: text.replaceAll('*', ''), blocks: [section(text)] };
   const result = await postToChannelOrApprovers(target, slack, message, dedupeKey);
   if (!result.ok) logError('Slack did not take the alert', { application: name, failure: result.failure });

@@ -20,9 +20,8 @@ import {
 import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { logError } from '../../base/log.ts';
-import { readBotToken } from '../../base/secrets.ts';
+import { connectSlack } from '../../slack/connect.ts';
 import { isMessageUneditable } from '../../slack/notify/call-errors.ts';
-import { createSlack } from '../../slack/slack.ts';
 import { findFailedCopiesToHome, hasUnreadCopyFaults, recordCopyFaults } from './bucket-faults.ts';
 import { findDisconnectedDatabase, findLaggingReplicas } from './replication.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
@@ -95,7 +94,7 @@ async function recordAndPostUpdate(
   if (isLaggingListChanged)
     await ledger.append(stream, () => ({ type: 'copies-read', by: 'muster', data: { behind: laggingReplicas } }));
   if (notification === undefined) return;
-  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
+  const slack = await connectSlack(environment, config.slack.command, { retries: 0 });
   const message = renderMessage(name, app, notification.laggingReplicas);
   const { messageToEdit } = notification;
   const editResult = messageToEdit === undefined ? undefined : await slack.updateMessage(messageToEdit, message);

@@ -5,11 +5,10 @@ import { COUNTED_CHECKS, doChecksPass } from '../../../core/plan/checks.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { logError } from '../../base/log.ts';
-import { readBotToken } from '../../base/secrets.ts';
 import type { ObservationClients } from '../../plan/fleet.ts';
 import { observePlacement } from '../../plan/observe-placement.ts';
+import { connectSlack } from '../../slack/connect.ts';
 import { isMessageUneditable } from '../../slack/notify/call-errors.ts';
-import { createSlack } from '../../slack/slack.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 /** A deployment may take the standby's only task away for a minute or two. A share of failures may pass some checks. */
@@ -48,7 +47,7 @@ export async function watchStandby(
   const objection = assess(await observePlacement(app, clients, COUNTED_CHECKS)).objections[0]?.says;
   if (isFailing !== (objection !== undefined)) return;
 
-  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
+  const slack = await connectSlack(environment, config.slack.command, { retries: 0 });
   const message = renderStandbyMessage(name, objection, placement.isStandbyOut);
   const edit =
     openMessage && (await slack.updateMessage({ channel: openMessage.channel, ts: openMessage.ts }, message));

@@ -8,12 +8,13 @@ import { listPausedSteps, listPendingApprovers } from '../../../core/slack/messa
 import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { findChannelProblem } from '../channel-access.ts';
+import { dropGuests } from '../guests.ts';
 import type { MessageRef, Slack, SlackResult } from '../slack.ts';
 import { SlackCallError } from './call-errors.ts';
 
 interface DirectMessageDependencies {
   readonly ledger: Ledger;
-  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage'>;
+  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage' | 'readAccount'>;
   readonly config: Config;
 }
 
@@ -28,13 +29,15 @@ export async function postToRequester(
   failedPost: SlackResult<MessageRef> & { readonly ok: false },
 ): Promise<SlackResult<MessageRef>> {
   const operation = await loadOperation(ledger, id);
-  const slackUserId = [
+  const candidates = [
     operation?.request.requesterSlack,
     ...(config.people[operation?.request.requester ?? '']?.slack ?? []),
     ...(operation ? listEligibleApprovers(config, operation).flatMap(({ slack }) => slack) : []),
-  ].find((candidate) => candidate !== undefined && /^[UW][A-Z0-9]+$/.test(candidate));
+  ].filter((candidate): candidate is string => candidate !== undefined && /^[UW][A-Z0-9]+$/.test(candidate));
   const problemAndFix = findChannelProblem(failedPost.failure);
-  if (slackUserId === undefined || problemAndFix === undefined) return failedPost;
+  if (problemAndFix === undefined) return failedPost;
+  const [slackUserId] = await dropGuests(slack, [...new Set(candidates)]);
+  if (slackUserId === undefined) return failedPost;
   logError(`the channel cannot be reached: ${problemAndFix}`, { operation: id });
   return slack.postMessage(slackUserId, withChannelWarning(message, config, problemAndFix));
 }
@@ -84,8 +87,12 @@ export async function askApproversByDirectMessage(
         : listEligibleApprovers(config, operation);
     const approvers = candidates.filter(({ id }) => id !== operation.request.requester);
     const dedupeKey = `${operation.id}/round/${round.round}${pausedAt ?? ''}`;
+    const recipients = await dropGuests(
+      slack,
+      approvers.map(({ slack: [slackUserId = ''] }) => slackUserId),
+    );
     const postResults = await Promise.all(
-      approvers.map(({ slack: [slackUserId = ''] }) => slack.postMessage(slackUserId, message, { dedupeKey })),
+      recipients.map((slackUserId) => slack.postMessage(slackUserId, message, { dedupeKey })),
     );
     throwIfRetryable('ask every approver directly', postResults);
     const messageRefs = postResults.flatMap((result) => (result.ok ? [result.value] : []));

@@ -27,7 +27,7 @@ export interface FeatureHooks {
 
 export interface PublishDependencies {
   readonly ledger: Ledger;
-  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage' | 'attachFiles'>;
+  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage' | 'attachFiles' | 'readAccount'>;
   readonly config: Config;
   /** Unix milliseconds. */
   readonly getNow_ms: () => number;

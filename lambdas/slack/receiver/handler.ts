@@ -1,11 +1,12 @@
 import { isJsonBody } from '../../../core/slack/events.ts';
 import { logError } from '../../base/log.ts';
+import { createSecretCache } from '../../base/secret-cache.ts';
 import { startTimeBudget, type TimeBudget } from './calls.ts';
 import { type ReceiverEnvironment, readReceiverEnvironment } from './environment.ts';
 import type { ReceiverRequest } from './forward.ts';
 import { createBoltHandler } from './listeners.ts';
 import { type PayloadSummary, parseAndClassifyPayload } from './payload.ts';
-import { createSecretReader } from './secret.ts';
+import { readSecret } from './signed-aws.ts';
 import { CANNOT_VERIFY_TEXT, FOREIGN_APP_TEXT } from './texts.ts';
 import {
   createTextResponse,
@@ -67,7 +68,10 @@ interface ReceiverState {
 function createReceiverState(deps: ReceiverDependencies): ReceiverState {
   const env = readReceiverEnvironment(deps.variables);
   const { signing, botToken, selfTest } = env.secretIds;
-  const createReader = (id: string) => createSecretReader(env, id, deps.getNow_ms);
+  const createReader = (id: string) => {
+    const cache = createSecretCache(id, deps.getNow_ms);
+    return (budget: TimeBudget): Promise<string> => cache(() => readSecret(env, id, budget));
+  };
   const [readSigningSecret, readBotToken, readSelfTestKey] = [
     createReader(signing),
     createReader(botToken),
@@ -162,8 +166,8 @@ function explainBadSignature(request: ReceivedRequest, now_ms: number): string {
   if (!hasCurrentTimestamp(request, now_ms))
     return 'its timestamp is not current. It is probably a replay, and needs no action.';
   return request.claimsToBeSelfTest
-    ? 'its signature does not match the self-test’s key. If that key has just changed, run the self-test again in 5 minutes.'
-    : 'its signature does not match. If Slack shows "dispatch_failed", the stored signing secret is probably wrong. Run `npx muster setup --secrets`, and try again in 5 minutes.';
+    ? 'its signature does not match the self-test’s key. If that key has just changed, run the self-test again in 30 seconds.'
+    : 'its signature does not match. If Slack shows "dispatch_failed", the stored signing secret is probably wrong. Run `npx muster setup --secrets`, and try again in 30 seconds.';
 }
 
 function rejectForeignApp(payload: PayloadSummary): FunctionUrlResponse {

@@ -28,8 +28,10 @@ test('a hiccup of Secrets Manager serves the last value, however old, and the ne
   later(6);
   answer = () => Promise.reject(new Error('ServiceUnavailable'));
   expect(await read()).toBe('first');
+  later(0.25);
   answer = async () => ({ SecretString: '{"pasted": "wrongly"}' });
   expect(await read()).toBe('first');
+  later(0.25);
   answer = async () => ({ SecretString: 'second' });
   expect(await read()).toBe('second');
 });
@@ -37,4 +39,40 @@ test('a hiccup of Secrets Manager serves the last value, however old, and the ne
 test('without an earlier value the failure is thrown', async () => {
   answer = () => Promise.reject(new Error('ServiceUnavailable'));
   await expect(read()).rejects.toThrow('ServiceUnavailable');
+});
+
+test('a silent Secrets Manager is asked once, and the last value serves', async () => {
+  answer = async () => ({ SecretString: 'first' });
+  await read();
+  later(1);
+  answer = vi.fn(() => new Promise(() => undefined));
+  expect([await read(), await read()]).toEqual(['first', 'first']);
+  expect(answer).toHaveBeenCalledTimes(1);
+});
+
+test('a secret that was never readable is read once a second, however many requests arrive', async () => {
+  answer = vi.fn(() => Promise.reject(new Error('AccessDenied')));
+  for (let nth = 0; nth < 5; nth++) await expect(read()).rejects.toThrow('AccessDenied');
+  expect(answer).toHaveBeenCalledTimes(1);
+  later(1 / 60);
+  answer = async () => ({ SecretString: 'first' });
+  expect(await read()).toBe('first');
+});
+
+test('a bot token that Slack refuses is read again at once, then every 15 s, and the same client uses the new one', async () => {
+  vi.spyOn(globalThis, 'fetch').mockImplementation(async (_, init) =>
+    Response.json(
+      new Headers(init?.headers).get('authorization') === 'Bearer xoxb-new'
+        ? { ok: true }
+        : { ok: false, error: 'token_revoked' },
+    ),
+  );
+  answer = vi.fn(async () => ({ SecretString: 'xoxb-old' }));
+  const slack = await (await import('../../../lambdas/slack/connect.ts')).connectSlack(environment, undefined);
+  const post = async (): Promise<boolean> => (await slack.postEphemeral('C1', 'U1', 'text')).ok;
+  expect([await post(), await post(), await post()]).toEqual([false, false, false]);
+  expect(answer).toHaveBeenCalledTimes(2);
+  answer = async () => ({ SecretString: 'xoxb-new' });
+  later(0.25);
+  expect(await post()).toBe(true);
 });

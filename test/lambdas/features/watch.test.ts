@@ -200,7 +200,7 @@ test('each approver gets the alert if the channel is archived', async () => {
   net.ask = () => ({ status: 503 });
   slack.answer = { ok: false, error: 'is_archived' };
   await watched();
-  expect(slack.posted.map((one) => new URLSearchParams(one).get('channel'))).toEqual([
+  expect(slack.posted.flatMap((one) => new URLSearchParams(one).getAll('channel'))).toEqual([
     'C0INCIDENT',
     'U0ANA',
     'U0BO',

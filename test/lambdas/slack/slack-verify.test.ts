@@ -234,11 +234,12 @@ describe('the key of the self-test', () => {
 });
 
 describe('the two secrets', () => {
-  test('are read once for five minutes, then again', async () => {
+  test('are read once in 15 s, also under wrong signatures', async () => {
+    for (const secret of ['x', 'y', 'z']) await world.answer(signedEvent(command('a'), { secret }));
     await world.answer(signedEvent(command('a')));
     await world.answer(signedEvent(command('b')));
     expect(world.to('secretsmanager.')).toHaveLength(2);
-    world.now_ms += 5 * 60_000;
+    world.now_ms += 15_000;
     const timestamp_s = Math.floor(world.now_ms / 1000);
     await world.answer(signedEvent(command('c'), { timestamp_s }));
     expect(world.to('secretsmanager.')).toHaveLength(4);
@@ -247,7 +248,7 @@ describe('the two secrets', () => {
   test('rotated, is what signs from then on', async () => {
     await world.answer(signedEvent(command('a')));
     world.secrets = { signing: 'rotated-secret', token: 'xoxb-2' };
-    world.now_ms += 5 * 60_000;
+    world.now_ms += 15_000;
     const timestamp_s = Math.floor(world.now_ms / 1000);
     expect((await world.answer(signedEvent(command('b'), { timestamp_s }))).statusCode).toBe(401);
     const rotated = signedEvent(command('b'), { timestamp_s, secret: 'rotated-secret' });

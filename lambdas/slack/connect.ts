@@ -1,0 +1,29 @@
+import type { Environment } from '../base/environment.ts';
+import { SECRET_MAX_AGE_MS } from '../base/secret-cache.ts';
+import { readBotToken } from '../base/secrets.ts';
+import { createSlack, type Slack, type SlackOptions } from './slack.ts';
+
+/** Slack itself refuses a revoked token, so one that it accepts may be kept for long. */
+const ACCEPTED_TOKEN_MAX_AGE_MS = 5 * 60_000;
+
+/** Returns a client with the stored bot token, which follows a rotation. Throws if the token was never read. */
+export async function connectSlack(
+  environment: Environment,
+  slashCommand: string | undefined,
+  options: SlackOptions = {},
+): Promise<Slack> {
+  const renewToken = (): Promise<string> => renewBotToken(environment);
+  return createSlack(await readBotToken(environment, ACCEPTED_TOKEN_MAX_AGE_MS), slashCommand, {
+    ...options,
+    renewToken,
+  });
+}
+
+let renewedAt_ms = 0;
+
+/** The first refusal reads the token at once, so that a rotation loses no message. Further ones share that read for 15 s. */
+function renewBotToken(environment: Environment): Promise<string> {
+  const isDue = Date.now() - renewedAt_ms >= SECRET_MAX_AGE_MS;
+  if (isDue) renewedAt_ms = Date.now();
+  return readBotToken(environment, isDue ? 0 : SECRET_MAX_AGE_MS);
+}
