@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolvePackagePath } from '../infra/package-path.ts';
+import { renderSecurityPage } from '../scripts/changing-rights.ts';
 import { renderChecksPage } from '../scripts/checks-page.ts';
 import { configurationPage } from '../scripts/configuration.ts';
 import { rightsPage } from '../scripts/rights.ts';
@@ -13,6 +14,7 @@ export const GENERATED_PAGES: Readonly<Record<string, (page: string) => string |
   'docs/reference/configuration.md': (page) => configurationPage(page, JSON.parse(configSchema())),
   'docs/reference/readiness-checks.md': renderChecksPage,
   'docs/reference/rights.md': rightsPage,
+  'docs/reference/security.md': renderSecurityPage,
   'docs/reference/steps.md': stepsPage,
 };
 

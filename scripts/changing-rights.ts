@@ -6,6 +6,7 @@ import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import { listChangingActions, unique } from '../infra/grants/grant.ts';
 import { getApplicationGrants } from '../infra/grants.ts';
 import { buildEveryKind } from './every-kind.ts';
+import { replaceSection } from './markdown.ts';
 
 interface Change {
   readonly role: string;
@@ -24,8 +25,8 @@ const formatNames = (names: readonly string[]): string =>
     .map((name) => `\`${name}\``)
     .join(', ') || 'none';
 
-/** Returns the section of the page of rights that has only the changes to an application, by mode. */
-export function formatChangingRights(): readonly string[] {
+/** Returns the security page with its table of the rights that change an application, by mode. */
+export function renderSecurityPage(page: string): string {
   const modes: readonly Mode[] = ['observe', 'drill', 'move'];
   const changesByMode = modes.map((mode) => listChanges(buildEveryKind(() => ({ mode }))));
   const allChanges = changesByMode.flat();
@@ -41,11 +42,9 @@ export function formatChangingRights(): readonly string[] {
     unique(allChanges.map(({ action }) => action)).toSorted(),
     (action) => `${action.split(':')[0]} ${formatRoles(action)}`,
   );
-  return [
-    '## Rights that change an application',
-    '',
+  const lines = [
     "The functions whose roles have each right, by the application's `mode`. The table covers every kind of database, service and",
-    'traffic: a deployment gets only the rights that its `muster.yaml` needs. [Security](security.md#modes) says where IAM cannot tell two',
+    'traffic: a deployment gets only the rights that its `muster.yaml` needs. [Modes](#modes) says where IAM cannot tell two',
     'applications apart.',
     '',
     '| right | `observe` | `drill` | `move` |',
@@ -58,4 +57,5 @@ export function formatChangingRights(): readonly string[] {
     `- \`database.mayDelete: false\` takes these from ${formatNames(deletions.map(({ role }) => role))}: ${formatNames(deletions.map(({ action }) => action))}.`,
     '  `reconciler` may delete only the instance of `database.addInstance`.',
   ];
+  return replaceSection(page, 'Rights that change an application', lines.join('\n'));
 }

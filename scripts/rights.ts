@@ -9,7 +9,6 @@ import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import type { Grant } from '../infra/grants/grant.ts';
 import { ARN_STAND_INS } from '../infra/grants/muster-resources.ts';
 import { getFunctionGrants } from '../infra/grants.ts';
-import { formatChangingRights } from './changing-rights.ts';
 
 const file = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const RIGHTS_PAGE = file('docs/reference/rights.md');
@@ -79,11 +78,7 @@ export function rightsPage(): string {
   return [
     '# Rights',
     '',
-    'For a security review: first the rights that change an application, then every statement of every function.',
-    '',
-    ...formatChangingRights(),
-    '',
-    '## All rights',
+    'For a review, begin with [the rights that change an application](security.md#rights-that-change-an-application).',
     '',
     'What the functions of the stack `Muster` may do, with the example `muster.yaml`. Each function has',
     'its own role. Statements whose names begin with `See`, `Look` or `List` only read. Tests compare the roles with the calls of',

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
@@ -92,4 +93,49 @@ test.each<[string, string, (properties: Resource['Properties']) => object]>([
   const found = muster?.ofType(type) ?? [];
   const shown = found.filter((one) => said(one).text !== said({ ...one, Properties: change(one.Properties) }).text);
   expect(shown.length).toBeGreaterThan(0);
+});
+
+const readSecurityPage = (): string =>
+  readFileSync(new URL('../../docs/reference/security.md', import.meta.url), 'utf8');
+const listProperties = (type: string): readonly string[] =>
+  stacks
+    .flatMap(([, template]) => Object.values(template?.Resources ?? {}))
+    .filter(({ Type }) => Type === `AWS::${type}`)
+    .map(({ Properties }) => JSON.stringify(Properties));
+
+test.each([
+  ['CT.LAMBDA.PR.3', 'Lambda::Function', 'VpcConfig'],
+  ['CT.LAMBDA.PR.5', 'Lambda::Url', 'AWS_IAM'],
+  ['CT.CLOUDWATCH.PR.1', 'CloudWatch::Alarm', 'AlarmActions'],
+  ['CT.CLOUDWATCH.PR.3', 'Logs::LogGroup', 'KmsKeyId'],
+  ['CT.S3.PR.1', 'S3::Bucket', 'PublicAccessBlockConfiguration'],
+  ['CT.S3.PR.2', 'S3::Bucket', 'LoggingConfiguration'],
+  ['CT.S3.PR.4', 'S3::Bucket', 'NotificationConfiguration'],
+  ['CT.S3.PR.6', 'S3::Bucket', 'LifecycleConfiguration'],
+  ['CT.S3.PR.9', 'S3::Bucket', 'ObjectLockEnabled'],
+  ['CT.S3.PR.10', 'S3::Bucket', 'aws:kms'],
+  ['CT.S3.PR.11', 'S3::Bucket', 'VersioningConfiguration'],
+  ['CT.KMS.PR.3', 'KMS::Key', 'GrantIsForAWSResource'],
+  ['CT.SQS.PR.1', 'SQS::Queue', 'Redrive'],
+  ['CT.SQS.PR.2', 'SQS::Queue', 'SqsManagedSseEnabled'],
+  ['CT.STEPFUNCTIONS.PR.1', 'StepFunctions::StateMachine', 'LoggingConfiguration'],
+  ['CT.STEPFUNCTIONS.PR.2', 'StepFunctions::StateMachine', 'TracingConfiguration'],
+  ['CT.RDS.PR.12', 'RDS::EventSubscription', 'maintenance'],
+])('the security page names %s exactly if a %s lacks %s', (control, type, demanded) => {
+  const isNamed = new RegExp(`${control}\\b`).test(readSecurityPage());
+  expect(isNamed).toBe(listProperties(type).some((text) => !text.includes(demanded)));
+});
+
+test.each([
+  ['log groups', 'Logs::LogGroup', 'RetentionInDays', 1],
+  ['the queue', 'SQS::Queue', 'MessageRetentionPeriod', 86_400],
+  ['[the ledger]', 'DynamoDB::Table', 'RecoveryPeriodInDays', 1],
+])('the security page gives the retention of %s', (store, type, key, unitsPerDay) => {
+  const row = readSecurityPage()
+    .split('\n')
+    .find((line) => line.startsWith(`| ${store}`));
+  const periods = listProperties(type).map(
+    (text) => Number(new RegExp(`"${key}":(\\d+)`).exec(text)?.[1]) / unitsPerDay,
+  );
+  expect(row).toContain(` ${[...new Set(periods)].join(' or ')} days`);
 });
