@@ -35,7 +35,8 @@ const TRAFFIC_KINDS: { readonly [Strategy in TrafficConfig['strategy']]: Traffic
 /** A table of its own, so that only the bundles that export runbooks carry the scripts. */
 const RUNBOOK_FACTORIES: HandlersByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: ApplicationConfig, to: Side]> =
   {
-    stop: createStopRunbook,
+    stop: (traffic, app, to) =>
+      createStopRunbook(traffic, app, to, createRecordRunbook({ ...traffic, strategy: 'record' }, app, to)),
     record: createRecordRunbook,
     arc: createArcRunbook,
     accelerator: createAcceleratorRunbook,

@@ -43,6 +43,29 @@ test('lowered-while-away: one override lowers the mode, and people read that no 
   expect(readAll(run)).not.toContain('keeps trying to stop');
 });
 
+test('with mode: observe, the self-test passes, and the reconciler leaves a home that wakes up alone', async () => {
+  let callCount = 0;
+  const { world } = await playScenario(
+    {
+      ...loweredWhileAway,
+      people: async (world, script) => {
+        await loweredWhileAway.people(world, script);
+        callCount = world.calls.length;
+        world.wake(HOME);
+        await world.lambda.invoke(STANDBY, 'muster-self-test', {});
+        await script.pause(600, 610);
+      },
+    },
+    '1',
+  );
+  const calls = world.calls.slice(callCount).filter(({ service }) => /ecs|scaling|rds|route|balanc/.test(service));
+  expect(calls).not.toEqual([]);
+  expect(calls.filter(({ action }) => !/^(Describe|Get|List)/.test(action))).toEqual([]);
+  expect(world.lambda.logs.findLast(({ message }) => message.includes('SelfTestPassed'))?.message).toContain(
+    '"SelfTestPassed":1',
+  );
+});
+
 test('a promote that was requested before the mode was lowered pauses, and its abort changes nothing either', async () => {
   let callCount = 0;
   const run = await playScenario(
@@ -146,9 +169,10 @@ test.runIf(hasCli)('the printed commands delete a protected Aurora cluster, and 
     engineVersion: '',
     memberOf: 'shop',
     hasDeletionProtection: true as const,
-    instances: [1, 2].map((n) => ({ id: `shop-use1-${n}`, status: 'available' })),
+    instances: [1, 2].map((n) => ({ id: `shop-use1-${n}`, status: 'available', isWriter: n === 1 || undefined })),
   });
   const deletion = getDatabaseRules(app).planManualDeletion(database({ members: [] }), database({ standbyCluster }));
+  expect(deletion?.commands.join()).toMatch(/shop-use1-2 .*shop-use1-1 .*--no-delete-automated-backups/);
   await typeAll(terminal, deletion?.commands);
   expect(world.services.rds.rowsOf(HOME, 'shop-use1')).toBeUndefined();
   expect(await type(`aws rds describe-db-cluster-snapshots --region ${HOME}`)).toContain('stale-cluster-');
@@ -162,12 +186,14 @@ test.runIf(hasCli)('the printed commands delete a protected instance, and no oth
   const { DBInstance } = JSON.parse(
     await type(`aws rds modify-db-instance --region ${HOME} --db-instance-identifier shop-use1 --deletion-protection`),
   );
-  const listCommands = (instance: object) =>
+  const planDeletion = (instance: object) =>
     getDatabaseRules(app).planManualDeletion(
-      database(),
+      database({ replica: { instance: DBInstance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
       database({ replica: { instance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
-    )?.commands;
+    );
+  const listCommands = (instance: object) => planDeletion(instance)?.commands;
   await expect(typeAll(terminal, listCommands({ ...DBInstance, DbiResourceId: 'db-FORMER' }))).rejects.toThrow();
+  expect(planDeletion({ ...DBInstance, DBInstanceStatus: 'stopped' })?.blocker).toContain('is stopped');
   await typeAll(terminal, listCommands(DBInstance));
   expect(await type(`aws rds describe-db-snapshots --region ${HOME}`)).toContain('stale-db-');
 });

@@ -1,4 +1,6 @@
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../aws/aurora-instances.ts';
+import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
+import { isDeletable, mayMove } from '../../base/mode.ts';
 import { SIDES } from '../../base/side.ts';
 import { formatCount } from '../../base/units.ts';
 import { checkEach, fail, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
@@ -57,12 +59,31 @@ const clustersCheck: ReadinessCheck = {
     }),
 };
 
+/** A Deny protects only the instances that muster.yaml names. Returns a sentence for each neighbour whose pattern covers others. */
+function listExposures(
+  app: ApplicationConfig,
+  fleet: Config['applications'],
+  unnamedIds: readonly string[],
+): readonly string[] {
+  if (isDeletable(app)) return [];
+  const key = mayMove(app) ? 'mayDelete: false' : `mode: ${app.mode}`;
+  return Object.entries(fleet).flatMap(([name, other]) => {
+    const isNeighbour = other.home === app.home && other.account?.id === app.account?.id;
+    if (!isNeighbour || !isDeletable(other) || other.database.kind !== 'aurora-global') return [];
+    const safeIds = listUnpermittedInstances(other.database, unnamedIds);
+    const exposedIds = unnamedIds.filter((id) => !safeIds.includes(id));
+    return exposedIds.length === 0
+      ? []
+      : `Muster’s right to delete instances of ${name} also covers ${exposedIds.join(', ')}, despite ${key}`;
+  });
+}
+
 const homeInstanceNamesCheck: ReadinessCheck = {
   id: 'home-instances',
   unreadInDoctor: 'unknown',
   title: 'The names of home’s instances',
   why: 'Muster’s roles may not delete or create them: a failback after a forced promote pauses there.',
-  run: async ({ app, read }) => {
+  run: async ({ app, fleet, read }) => {
     const { database } = app;
     if (database.kind !== 'aurora-global') return [];
     const instances = (await readAuroraCluster(read, app, 'home'))?.DBClusterMembers ?? [];
@@ -70,15 +91,12 @@ const homeInstanceNamesCheck: ReadinessCheck = {
       database,
       instances.map((instance) => instance.DBInstanceIdentifier),
     );
-    if (unpermittedIds.length === 0) return [PASS];
+    const fix = `write "${formatHomeInstancesSetting(database, unpermittedIds)}" under database in muster.yaml, and deploy Muster`;
+    const exposures = listExposures(app, fleet, unpermittedIds);
+    if (exposures.length > 0) return [fail('exposed', exposures.join('; '), fix)];
+    if (unpermittedIds.length === 0 || !mayMove(app)) return [PASS];
     const what = `instances of ${database.home} have names that do not begin with ${database.home}-: ${unpermittedIds.join(', ')}`;
-    return [
-      warn(
-        'out-of-reach',
-        what,
-        `write "${formatHomeInstancesSetting(database, unpermittedIds)}" under database in muster.yaml, and deploy Muster`,
-      ),
-    ];
+    return [warn('out-of-reach', what, fix)];
   },
 };
 

@@ -44,8 +44,11 @@ function findPasswordBlocker(
   return formatManagedPasswordBlocker({ type: 'cluster', region: app[side], name: app.database[side] });
 }
 
+/** Readers come first: without its writer, Aurora would fail over to one of them. */
 const listLiveInstances = ({ instances }: ClusterObserved): readonly string[] =>
-  instances.flatMap(({ id, status }) => (status === 'deleting' ? [] : id));
+  instances
+    .toSorted((a, b) => Number(a.isWriter ?? false) - Number(b.isWriter ?? false))
+    .flatMap(({ id, status }) => (status === 'deleting' ? [] : id));
 
 function listClusterCommands(
   { database, home }: AuroraApp,
@@ -59,7 +62,7 @@ function listClusterCommands(
   // People may run a command again when the name belongs to a new cluster.
   const ifSameCluster = `aws rds describe-db-clusters ${clusterArgs} | grep ${id}`;
   const leave = `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${memberOf} --db-cluster-identifier ${arn}`;
-  const deleteCluster = `aws rds delete-db-cluster ${clusterArgs} --final-db-snapshot-identifier stale-${id.toLowerCase()}`;
+  const deleteCluster = `aws rds delete-db-cluster ${clusterArgs} --final-db-snapshot-identifier stale-${id.toLowerCase()} --no-delete-automated-backups`;
   return [
     ...(memberOf === undefined ? [] : [`${ifSameCluster} && ${leave} && sleep 60`]),
     [

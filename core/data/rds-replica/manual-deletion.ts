@@ -20,13 +20,19 @@ export function planReplicaDeletion(
   ];
   return {
     subject: `stale database ${app.database.home} in ${app.home}`,
-    blocker: findInstanceBlocker(app, active.replica?.instance ?? {}, {
-      otherReplicas: listOtherReplicas(app, stale),
-      hasManagedPassword: stale.MasterUserSecret !== undefined,
-    }),
+    blocker:
+      findInstanceBlocker(app, active.replica?.instance ?? {}, {
+        otherReplicas: listOtherReplicas(app, stale),
+        hasManagedPassword: stale.MasterUserSecret !== undefined,
+      }) ?? findSnapshotBlocker(app, stale.DBInstanceStatus),
     commands: [
       ...(stale.DBInstanceStatus === 'deleting' ? [] : [deletion.join(' && ')]),
       `aws rds wait db-instance-deleted ${instanceArgs}`,
     ],
   };
 }
+
+const findSnapshotBlocker = ({ database, home }: ReplicaApp, status = 'available'): string | undefined =>
+  ['available', 'deleting'].includes(status)
+    ? undefined
+    : `${database.home} in ${home} is ${status}, and RDS takes a final snapshot only of an available instance. Start it, repair it, or wait`;

@@ -1,4 +1,6 @@
 import type { CostFigures } from '../../base/config/cost-figures.ts';
+import type { Config } from '../../base/config/schema.ts';
+import { formatModeLine, type HasMode } from '../../base/mode.ts';
 import { SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
 import {
@@ -61,20 +63,24 @@ export function computeApplicationCost(
   };
 }
 
-export const formatCostReport = (costs: readonly ApplicationCost[], now: string): string =>
-  truncateMrkdwn(costs.map((cost) => formatApplicationCost(cost, now)).join('\n'), SLACK_LIMITS.text);
+export const formatCostReport = (costs: readonly ApplicationCost[], { applications }: Config, now: string): string =>
+  truncateMrkdwn(
+    costs.map((cost) => formatApplicationCost(cost, applications[cost.application], now)).join('\n'),
+    SLACK_LIMITS.text,
+  );
 
 export const formatMoney = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 0 });
 
 function formatApplicationCost(
   { application, outage, perHour, now: ongoingOutage, standby }: ApplicationCost,
+  app: HasMode | undefined,
   now: string,
 ): string {
   if (outage === null || perHour === null)
     return `*${application}:* what an outage costs is not known. Write \`cost\` into its part of muster.yaml, or reckon with \`npx muster cost --help\`.`;
   if (ongoingOutage !== null) {
     const lostSoFarText = `*${application}: about ${formatMoney(ongoingOutage.soFar)} lost so far*, in ${formatDuration(getElapsed_s(ongoingOutage.since, now))} since ${formatSlackDateTime(ongoingOutage.since)}; ${formatMoney(perHour)} with each further hour.`;
-    return `${lostSoFarText} ${formatPromoteOrWaitAdvice(ongoingOutage.move_s, perHour)}`;
+    return `${lostSoFarText} ${formatModeLine(application, app) ?? formatPromoteOrWaitAdvice(ongoingOutage.move_s, perHour)}`;
   }
   const summary = `*${application}:* Muster knows of no outage. One costs about ${formatMoney(outage.total)}, ${formatMoney(perHour)} an hour.`;
   return standby === null ? summary : `${summary} ${formatStandbyBusinessCase(standby)}`;

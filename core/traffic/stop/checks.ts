@@ -81,7 +81,7 @@ const recordSetsCheck: ReadinessCheck = {
       listSetProblems: (sets) => listFailoverPairProblems(traffic, sets),
       setupHint: mayMove(context.app)
         ? `npx muster adopt-record ${context.appName}, which makes the failover pair`
-        : `make the failover pair yourself (docs/start/traffic.md#the-traffic-strategy-stop), or set mode: move and run npx muster adopt-record ${context.appName}`,
+        : `use strategy: record for now, make the failover pair yourself (docs/start/traffic.md#the-traffic-strategy-stop), or set mode: move and run npx muster adopt-record ${context.appName}`,
       runStrategyChecks: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
     });
   },

@@ -1,11 +1,55 @@
+import { escapeRecordName } from '../../aws/alias.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { mayMove } from '../../base/mode.ts';
 import { bash, shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
 import type { TrafficRunbook } from '../rules.ts';
 import { getHealthCheckSettleTime_s, type StopTraffic } from './pair.ts';
 
+/** Below `mode: move`, the failover pair may not exist yet. The scripts then move the team's record sets, as `byRecords` does. */
+export function createStopRunbook(
+  traffic: StopTraffic,
+  app: ApplicationConfig,
+  to: Side,
+  byRecords: TrafficRunbook,
+): TrafficRunbook {
+  const byFlag = createFlagRunbook(traffic, app, to);
+  if (mayMove(app) || traffic.recordsInStack !== false) return byFlag;
+  const { healthCheckId, homeCheckId, record } = traffic;
+  const followsFlag =
+    homeCheckId === undefined
+      ? `HealthCheckId=='${healthCheckId}'`
+      : `Failover=='PRIMARY'&&HealthCheckId&&HealthCheckId!='${homeCheckId}'`;
+  return {
+    ...byFlag,
+    troubleshooting: `${byFlag.troubleshooting} Without the failover pair, the flag moves no one: use the script, which changes the record sets.`,
+    variables: {
+      ...byRecords.variables,
+      ...byFlag.variables,
+      PAIR_QUERY: `ResourceRecordSets[?Name=='${escapeRecordName(record)}.'&&${followsFlag}].Name`,
+    },
+    bashLoops: byRecords.bashLoops,
+    script: [byFlag.script, 'use_record_sets() {', byRecords.script, '}', CHECK_PAIR_BASH].join('\n'),
+  };
+}
+
+const CHECK_PAIR_BASH = bash`
+check_traffic() {
+  local pair
+  if ! pair=$(with_short_timeout aws route53 list-resource-record-sets --region us-east-1 --hosted-zone-id "$ZONE" --query "$PAIR_QUERY"); then
+    clear_denial
+    log "USERS MAY NOT FOLLOW: $RECORD could not be read, and the flag moves them only if it has the failover pair. If it has none, run this again once Route 53’s API in us-east-1 answers you"
+  elif [ -z "$pair" ]; then
+    log "$RECORD does not follow the flag, so this script changes its record sets"
+    # That replaces this function too.
+    use_record_sets
+    check_traffic
+  fi
+}
+`;
+
 /** Sets or removes the flag in the standby, and the pin of the health check that watches it. */
-export function createStopRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Side): TrafficRunbook {
+function createFlagRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Side): TrafficRunbook {
   const { flag, healthCheckId } = traffic;
   const objectArguments = `--region ${app.standby} --bucket ${shellQuote(flag.bucket)} --key ${shellQuote(flag.key)}`;
   const isToStandby = to === 'standby';

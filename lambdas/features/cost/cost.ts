@@ -26,7 +26,7 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
       return computeApplicationCost(name, figures, history, now);
     }),
   );
-  yield { data: { at: now, applications: costs }, text: formatCostReport(costs, now) };
+  yield { data: { at: now, applications: costs }, text: formatCostReport(costs, config, now) };
 };
 
 async function loadCostHistory(ledger: QueryContext['ledger'], application: string, now: string) {

@@ -1,3 +1,4 @@
+import { mayRun } from '../../../core/base/mode.ts';
 import { findIdentity } from '../../../core/base/people.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts';
@@ -35,8 +36,12 @@ export async function tryShowApplicationPicker(
   };
   const areDown = await Promise.all(names.map((name) => config.applications[name]?.watch && isReportedDown(name)));
   const downNames = names.filter((_, index) => areDown[index]);
-  const groups = findCommand(kind)?.takesGroup ? Object.keys(config.groups ?? {}) : [];
-  return (await slack.updateView(viewId, renderPickerModal(kind, payload.text, names, downNames, groups))).ok;
+  const withheldNames = names.filter((name) => !mayRun(config.applications[name], kind));
+  const groups = Object.entries(findCommand(kind)?.takesGroup ? (config.groups ?? {}) : {}).flatMap(([group, waves]) =>
+    waves.flat().every((name) => withheldNames.includes(name)) ? [] : group,
+  );
+  const view = renderPickerModal(kind, payload.text, names, downNames, groups, withheldNames);
+  return (await slack.updateView(viewId, view)).ok;
 }
 
 /** Returns the command that a submitted picker stands for, once its dialog can be replaced. */

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
 import { withManualAdvice } from '../../../core/base/manual-advice.ts';
+import type { ReadAws } from '../../../core/checks/check.ts';
+import { AURORA_CHECKS } from '../../../core/data/aurora-global/checks.ts';
+import type { OutageCost } from '../../../core/features/cost/cost.ts';
+import { formatCostReport } from '../../../core/features/cost/cost-message.ts';
 import { getRehearsalInterval } from '../../../core/features/reminders/round.ts';
 import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
 import { renderNextButtons } from '../../../core/features/status/buttons.ts';
@@ -52,4 +56,27 @@ test('a move by hand counts only below move, and once both users and the writer 
   expect(findRegionChosenByHand(shop(), moved)).toBeUndefined();
   expect(findRegionChosenByHand(app, placementOf({ writer: HOME, dns: [STANDBY] }))).toBeUndefined();
   expect(findRegionChosenByHand(app, placementOf({ writer: STANDBY, dns: [HOME] }))).toBeUndefined();
+});
+
+test('the cost of an outage advises a promote only if Muster may move the application', () => {
+  const now = { since: '2026-01-01T03:00:00Z', soFar: 100, move_s: null };
+  const costs = [{ application: 'shop', outage: { total: 1 } as OutageCost, perHour: 600, now, standby: null }];
+  expect(formatCostReport(costs, config, now.since)).toContain('Promote now');
+  expect(formatCostReport(costs, withMode('drill'), now.since)).toMatch(
+    /hour\. Muster cannot move shop.*runbook shop`\.$/,
+  );
+});
+
+test.each([
+  ['blog-old', 'move', 'fail'],
+  ['blog-old', 'drill', 'pass'],
+  ['writer', 'move', 'pass'],
+] as const)('the observed instance %s, beside the cluster blog with mode: %s, is a %s', async (id, mode, verdict) => {
+  const app = { ...shop(), mode: 'observe' } as const;
+  const fleet = { shop: app, blog: { ...shop(), mode, database: { ...shop().database, home: 'blog' } } };
+  const read = (async () => ({
+    DBClusterMembers: [{ DBInstanceIdentifier: id }],
+  })) as ReadAws;
+  const check = AURORA_CHECKS.find((candidate) => candidate.id === 'home-instances');
+  expect(await check?.run({ appName: 'shop', app, fleet, read, now: '' })).toMatchObject([{ verdict }]);
 });

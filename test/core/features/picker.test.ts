@@ -8,3 +8,13 @@ test('the picker keeps to Slack’s 100 options, and drops none that is down', (
   expect([options.length, options[0]?.value]).toEqual([100, 'app-119']);
   expect(JSON.stringify(top)).toContain('type its name');
 });
+
+test('the picker names the applications whose mode forbids the command, and does not offer them', () => {
+  const render = (...withheld: string[]) =>
+    renderPickerModal('promote', 'promote', ['shop', 'blog'], ['shop'], [], withheld);
+  const [top, input] = render('shop').blocks;
+  expect(JSON.stringify(top)).toMatch(/down:\* shop.*Not offered:\* shop.*npx muster runbook/);
+  expect(input).toMatchObject({ element: { options: [{ value: 'blog' }] } });
+  expect(render('shop', 'blog').blocks).toHaveLength(1);
+  expect(render('shop', 'blog')).not.toHaveProperty('submit');
+});

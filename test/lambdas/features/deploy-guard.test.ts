@@ -249,6 +249,17 @@ describe('a deployment that lowers the mode', () => {
     expect(await asked({ config: inMode('observe') })).toMatchObject(REFUSED);
   });
 
+  test.each([
+    ['keeps its override after the clean-up', 'observe', PASSED],
+    ['needs the override again after a rollback', 'move', REFUSED],
+  ] as const)('%s', async (_, modeAtCleanUp, answer) => {
+    locked();
+    begun(succeeded);
+    await asked({ config: inMode('observe'), override: ID });
+    expect(await asked({ config: inMode(modeAtCleanUp), type: 'Delete' })).toMatchObject(PASSED);
+    expect(await asked({ config: inMode('observe') })).toMatchObject(answer);
+  });
+
   test('is not forced by the override that accepts new code under a running operation', async () => {
     locked();
     begun();
