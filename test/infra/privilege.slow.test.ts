@@ -4,6 +4,7 @@ import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { TABLE_STREAM_READERS } from '../../infra/grants.ts';
 import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
+import { listLowered } from '../../sandbox/world/modes.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import {
   type Asked,
@@ -148,8 +149,9 @@ function heldRoles(): ReadonlyMap<string, readonly Held[]> {
     ]),
   );
   // A group has no grant of its own. Its members are copies of the shop, whose statements the shop's scenarios judge.
+  // A lower mode repeats statements of `move` for fewer resources. modes.slow.test.ts judges how far they reach.
   for (const recording of [...recordings.values()].filter(
-    ({ config }) => !hasGroups(config) && !hasCountDrivers(config),
+    ({ config }) => !hasGroups(config) && !hasCountDrivers(config) && listLowered(config).length === 0,
   )) {
     const found = templatesOf(recording);
     const known = knownOf(found.muster);
