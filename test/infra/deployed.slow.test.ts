@@ -99,7 +99,7 @@ const readSecurityPage = (): string =>
   readFileSync(new URL('../../docs/reference/security.md', import.meta.url), 'utf8');
 const listProperties = (type: string): readonly string[] =>
   stacks
-    .flatMap(([, template]) => Object.values(template?.Resources ?? {}))
+    .flatMap(([, template]) => Object.values(template?.resources ?? {}))
     .filter(({ Type }) => Type === `AWS::${type}`)
     .map(({ Properties }) => JSON.stringify(Properties));
 
