@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8';
+
 /** For a process that plays many runs on one core. */
 export const V8_FLAGS = [
   // Room for what a run leaves behind, and one thread to collect it.
@@ -12,3 +14,9 @@ export const V8_FLAGS = [
   // The next run needs the same code.
   '--no-flush-bytecode',
 ];
+
+/** V8 lets garbage grow to several times the live data, to save time. A command that waits for servers gains little. */
+export function limitHeapGrowth(): void {
+  setFlagsFromString('--heap-growing-percent=30');
+  setFlagsFromString('--semi-space-growth-factor=1');
+}

@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
-import { setFlagsFromString } from 'node:v8';
 import { listStateFiles } from '../discover/discover.ts';
 import { requireWritableOutput, writeWholeFile } from '../files.ts';
 import { createProgressLine } from '../progress-line.ts';
 import { requireRegionPair, requireWebUrl, runWithUsageErrors, UsageError } from '../usage.ts';
+import { limitHeapGrowth } from '../v8-flags.ts';
 import { AUDIT_POLICY } from './actions.ts';
 import { renderAuditPage } from './page/page.ts';
 import type { Audit } from './result.ts';
@@ -70,12 +70,6 @@ async function audit(args: readonly string[]): Promise<number> {
   if (typeof result === 'number') return result;
   await writeResult(result, values);
   return toExitStatus(result, values['allow-unknown'] === true);
-}
-
-/** V8 lets garbage grow to several times the live data, to save time. An audit waits for AWS's rates anyway. */
-function limitHeapGrowth(): void {
-  setFlagsFromString('--heap-growing-percent=30');
-  setFlagsFromString('--semi-space-growth-factor=1');
 }
 
 interface OutputFlags {

@@ -1,0 +1,171 @@
+import { findNearestWord } from '../../core/base/nearest.ts';
+import { UsageError } from '../usage.ts';
+import { readServer, readTables, type Server, type Table, type Tables } from './catalog.ts';
+import { findChanges, type State, type TableChanges } from './changes.ts';
+import { ComparisonError, QueryError } from './errors.ts';
+import { findLateTable } from './late-base.ts';
+import type { LostRow } from './list-file.ts';
+import { markReusedParents, markUnknownParents } from './parents.ts';
+import { askProduction } from './production.ts';
+import { awaitBoth, type Session, type Sessions } from './session.ts';
+
+interface Options {
+  /** Empty for all tables. */
+  readonly tableNames: readonly string[];
+  readonly maxRows: number;
+  showProgress(text: string): void;
+  save(rows: readonly LostRow[]): Promise<void>;
+}
+
+interface Remark {
+  readonly table: string;
+  readonly why: string;
+}
+
+export interface Comparison {
+  /** The compared tables, with the state of each row in the order of saving. */
+  readonly tables: readonly { readonly name: string; readonly states: readonly State[] }[];
+  readonly skipped: readonly Remark[];
+  readonly unchecked: readonly Remark[];
+}
+
+/** Production is asked for rows only after the copies have passed every check. Throws UsageError and ComparisonError. */
+export async function compareDatabases(sessions: Sessions, options: Options): Promise<Comparison> {
+  const next = await openDistinct(sessions, options);
+  const [oldTables, baseTables] = await awaitBoth(readTables(sessions.old), readTables(sessions.base));
+  const { compared, skipped } = await compareCopies(sessions, oldTables, baseTables, options);
+  const lateTable = findLateTable(compared, baseTables, next);
+  if (lateTable !== undefined)
+    throw new ComparisonError(
+      `--base is too late, or swapped with --old: in ${lateTable}, it has a write that --old never had`,
+      'Check both URLs. If they are right, restore the base to a time before the promote.',
+    );
+  const unchecked = await decideStates(sessions, compared, oldTables, options);
+  const tables = compared.map(({ old, changes }) => ({ name: old.name, states: changes.map(({ state }) => state) }));
+  return { tables, skipped, unchecked };
+}
+
+/** Returns the next transaction of each copy. */
+async function openDistinct(sessions: Sessions, { showProgress }: Options): Promise<Record<'old' | 'base', bigint>> {
+  const flags = new Map<string, string>();
+  async function open(session: Session): Promise<Server> {
+    showProgress(`Connecting to ${session.flag}`);
+    await session.open();
+    const server = await readServer(session);
+    const twin = flags.get(server.identity);
+    if (twin !== undefined)
+      throw new UsageError(
+        `${twin} and ${session.flag} are the same database`,
+        'Name three: the old writer (--old), the last state that both sides shared (--base), and production (--live).',
+      );
+    flags.set(server.identity, session.flag);
+    return server;
+  }
+  const [old, base] = [await open(sessions.old), await open(sessions.base)];
+  await open(sessions.live);
+  return { old: old.nextTransaction, base: base.nextTransaction };
+}
+
+async function compareCopies(
+  sessions: Sessions,
+  oldTables: Tables,
+  baseTables: Tables,
+  { tableNames, maxRows, showProgress }: Options,
+): Promise<{ compared: TableChanges[]; skipped: Remark[] }> {
+  const tables = selectTables([...new Map([...baseTables, ...oldTables]).values()], tableNames);
+  const compared: TableChanges[] = [];
+  const skipped: Remark[] = [];
+  let rowCount = 0;
+  for (const [place, table] of tables.entries()) {
+    showProgress(`Comparing table ${place + 1} of ${tables.length}, ${rowCount} lost so far: ${table.name}`);
+    const base = baseTables.get(table.id);
+    const why = oldTables.has(table.id) ? findSkipReason(table, base) : 'it was dropped in --old';
+    if (why !== undefined) {
+      skipped.push({ table: table.name, why });
+      continue;
+    }
+    try {
+      const changes = await sessions.old.read((query) =>
+        sessions.base.read((baseQuery) =>
+          findChanges({ table, query }, base && { table: base, query: baseQuery }, maxRows - rowCount),
+        ),
+      );
+      if (changes === undefined)
+        throw new ComparisonError(
+          `more rows differ than --max-rows ${maxRows} allows: ${table.name} passes that limit`,
+          'Check that --base was restored to the right time. Then raise --max-rows, or choose tables with --table.',
+        );
+      rowCount += changes.length;
+      compared.push({ old: table, base, changes });
+    } catch (error) {
+      if (!(error instanceof QueryError)) throw error;
+      skipped.push({ table: table.name, why: `it is unreadable in ${error.message}` });
+    }
+  }
+  return { compared, skipped };
+}
+
+function selectTables(tables: readonly Table[], names: readonly string[]): readonly Table[] {
+  const known = tables.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) {
+    const parent = tables.find(({ parts }) => parts.some(({ name }) => name === unknown));
+    if (parent !== undefined)
+      throw new UsageError(`--table ${unknown} is a partition: name its parent, ${parent.name}`);
+    const nearest = known.find((name) => name.endsWith(`.${unknown}`)) ?? findNearestWord(unknown, known);
+    throw new UsageError(
+      `--table ${unknown} is no table of --old or --base${nearest === undefined ? '' : `; did you mean '${nearest}'?`}`,
+      "Write SCHEMA.NAME in its exact case, without SQL's quotes.",
+    );
+  }
+  if (tables.length === 0)
+    throw new UsageError(
+      '--old and --base have no tables',
+      "End each URL with the name of the application's database.",
+    );
+  return tables
+    .filter(({ name }) => names.length === 0 || names.includes(name))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function findSkipReason(old: Table, base: Table | undefined): string | undefined {
+  const parts = [...old.parts, ...(base?.parts ?? [])];
+  if (parts.some(({ isUnlogged }) => isUnlogged)) return 'it is unlogged, so PostgreSQL does not replicate its rows';
+  if (parts.some(({ isForeign }) => isForeign)) return 'it has a partition on another server';
+  const describe = ({ columns }: Table): string =>
+    columns
+      .map((column) => JSON.stringify(column))
+      .sort()
+      .join();
+  return base === undefined || describe(old) === describe(base)
+    ? undefined
+    : 'it has other columns in --old than in --base';
+}
+
+/** Returns the reasons for `unchecked` rows. */
+async function decideStates(
+  sessions: Sessions,
+  compared: readonly TableChanges[],
+  oldTables: Tables,
+  { showProgress, save }: Options,
+): Promise<readonly Remark[]> {
+  const changed = compared.filter(({ changes }) => changes.length > 0);
+  const comparedIds = new Set(compared.map(({ old }) => old.id));
+  const liveTables = await readTables(
+    sessions.live,
+    changed.map(({ old }) => old.name),
+  );
+  const reasons: [TableChanges, string][] = [];
+  for (const [place, table] of changed.entries()) {
+    showProgress(`Asking production about table ${place + 1} of ${changed.length}: ${table.old.name}`);
+    const obstacle = await askProduction(sessions, table, liveTables.get(table.old.id), save);
+    if (obstacle !== undefined) reasons.push([table, obstacle]);
+    for (const id of await markUnknownParents(sessions.old, table, comparedIds))
+      reasons.push([table, `it refers to ${oldTables.get(id)?.name}, which was not compared`]);
+  }
+  showProgress('Following foreign keys');
+  await markReusedParents(sessions.old, changed);
+  return reasons
+    .filter(([{ changes }]) => changes.some(({ state }) => state === 'unchecked'))
+    .map(([{ old }, why]) => ({ table: old.name, why }));
+}

@@ -1,0 +1,33 @@
+import { listKeyNames, type Tables } from './catalog.ts';
+import type { TableChanges } from './changes.ts';
+import { getTableOid } from './rows.ts';
+
+/** Lower ids mark frozen rows, and belong to no transaction. */
+const FIRST_TRANSACTION = 3;
+
+/**
+ * Returns the name of a table in which `base` has a write that `old` never had, or undefined. After the promote, both sides
+ * gave the same transaction ids to different writes. `next` has the first id that each copy has not reached.
+ */
+export function findLateTable(
+  tables: readonly TableChanges[],
+  baseTables: Tables,
+  next: Readonly<Record<'old' | 'base', bigint>>,
+): string | undefined {
+  // Without a key, any of several equal rows can be the one that is listed.
+  const keyed = tables.filter(({ old }) => listKeyNames(old).length > 0);
+  const baseOwners = new Map(
+    [...baseTables.values()].flatMap(({ id, parts }) => parts.map(({ oid }) => [oid, id] as const)),
+  );
+  const lostTransactions = new Set<number>();
+  for (const { old, changes } of keyed)
+    for (const { after } of changes) {
+      // The rows of a renamed table or a detached partition look new, but keep the ids of shared transactions.
+      if (after && (baseOwners.get(getTableOid(after.location)) ?? old.id) === old.id) lostTransactions.add(after.xmin);
+    }
+  // `xmin` has 32 bits and wraps around, so a frozen row may have a larger one than any recent transaction.
+  const isOnlyInBase = (xmin: number): boolean => BigInt.asUintN(32, BigInt(xmin) - next.old) < next.base - next.old;
+  const isLate = (xmin: number): boolean =>
+    xmin >= FIRST_TRANSACTION && (lostTransactions.has(xmin) || isOnlyInBase(xmin));
+  return keyed.find(({ changes }) => changes.some(({ before }) => before && isLate(before.xmin)))?.old.name;
+}

@@ -1,0 +1,90 @@
+import { escapeIdentifier } from 'pg';
+import type { ForeignKey, Table } from './catalog.ts';
+import type { Change, TableChanges } from './changes.ts';
+import { getTableOid, type Location, readByLocation, renderLocation, renderMatch, renderSource } from './rows.ts';
+import type { Session } from './session.ts';
+
+/** Marks the rows whose parent is another row in production, through any number of foreign keys. */
+export async function markReusedParents(old: Session, tables: readonly TableChanges[]): Promise<void> {
+  const reused = tables.flatMap(({ changes }) => changes.filter(({ state }) => state === 'key-reused'));
+  if (reused.length === 0) return;
+  const children = await readChildren(old, tables);
+  // The list grows during the loop. A row joins it only once, so a cycle ends.
+  for (const parent of reused)
+    for (const child of children.get(parent) ?? []) {
+      if (!['missing', 'same', 'unchecked'].includes(child.state)) continue;
+      child.state = 'parent-reused';
+      reused.push(child);
+    }
+}
+
+/** Returns the changes that refer to each lost insert. The server joins them, because equal keys can differ as text. */
+async function readChildren(old: Session, tables: readonly TableChanges[]): Promise<ReadonlyMap<Change, Change[]>> {
+  const isInsert = ({ before }: Change): boolean => before === undefined;
+  const parents = new Map(
+    tables.filter(({ changes }) => changes.some(isInsert)).map((table) => [table.old.id, table.old]),
+  );
+  const insertAt = new Map<Location | undefined, Change>();
+  for (const { changes } of tables)
+    for (const insert of changes.filter(isInsert)) insertAt.set(insert.after?.location, insert);
+  const children = new Map<Change, Change[]>();
+  for (const table of tables)
+    for (const foreignKey of table.old.foreignKeys) {
+      const parent = parents.get(foreignKey.parent);
+      if (parent === undefined) continue;
+      await visitChildren<Location | null>(
+        old,
+        table,
+        foreignKey,
+        renderParentLocation(parent, foreignKey),
+        (child, location) => {
+          const insert = location === null ? undefined : insertAt.get(location);
+          if (insert === undefined) return;
+          if (children.has(insert)) children.get(insert)?.push(child);
+          else children.set(insert, [child]);
+        },
+      );
+    }
+  return children;
+}
+
+function renderParentLocation(parent: Table, { columns, parentOids }: ForeignKey): string {
+  const matches = columns.map((column) =>
+    renderMatch('p', column, `t.${escapeIdentifier(column.childName)}::${column.childType}`),
+  );
+  return `(select ${renderLocation('p')} from ${renderSource(parent)} p
+    where p.tableoid = any('{${parentOids.join()}}'::oid[]) and ${matches.join(' and ')} limit 1)`;
+}
+
+/** Turns `missing` into `unchecked` where a row refers to a table that was not compared. Returns the ids of those tables. */
+export async function markUnknownParents(
+  old: Session,
+  table: TableChanges,
+  comparedIds: ReadonlySet<string>,
+): Promise<readonly string[]> {
+  const unknown = new Set<string>();
+  for (const foreignKey of table.old.foreignKeys.filter(({ parent }) => !comparedIds.has(parent))) {
+    const values = foreignKey.columns.map(({ childName }) => `t.${escapeIdentifier(childName)}`);
+    await visitChildren<boolean>(old, table, foreignKey, `num_nulls(${values.join()}) = 0`, (child, hasParent) => {
+      if (!hasParent || child.state !== 'missing') return;
+      child.state = 'unchecked';
+      unknown.add(foreignKey.parent);
+    });
+  }
+  return [...unknown];
+}
+
+/** Evaluates the expression for each `after` to which the foreign key applies. */
+async function visitChildren<Value>(
+  old: Session,
+  table: TableChanges,
+  { childOids }: ForeignKey,
+  expression: string,
+  visit: (child: Change, value: Value) => void,
+): Promise<void> {
+  const children = table.changes.filter(({ after }) => after && childOids.includes(getTableOid(after.location)));
+  if (children.length === 0) return;
+  const locations = children.flatMap(({ after }) => after?.location ?? []);
+  const rows = await old.read((query) => readByLocation<[Value]>(query, table.old, [expression], locations));
+  for (const [place, [value]] of rows.entries()) visit(children[place] as Change, value);
+}

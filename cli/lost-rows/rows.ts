@@ -1,0 +1,77 @@
+import { escapeIdentifier } from 'pg';
+import type { KeyColumn, Table } from './catalog.ts';
+import { ComparisonError } from './errors.ts';
+import type { Query } from './session.ts';
+
+/** Where a row is stored, as `TABLEOID CTID`. It holds within the snapshot of one copy, and needs no key. */
+export type Location = string;
+export type Values = (string | null)[];
+
+export const BATCH_ROWS = 500;
+
+// Every query calls its table `t`.
+export const renderSource = (table: Table): string => `${table.isPartitioned ? '' : 'only '}${table.id}`;
+export const renderText = (name: string): string => `t.${escapeIdentifier(name)}::text`;
+export const renderLocation = (alias: string): string => `concat(${alias}.tableoid, ' ', ${alias}.ctid)`;
+export const renderMatch = (alias: string, { name, type, operator, collate }: KeyColumn, value: string): string =>
+  `${alias}.${escapeIdentifier(name)}::${type} ${operator} ${value} ${collate}`;
+/** The columns' own collations may conflict, or call different texts equal. */
+export const renderTextArray = (names: readonly string[]): string =>
+  `array[${names.map((name) => `${renderText(name)} collate "C"`).join()}]::text[]`;
+
+export const getTableOid = (location: Location): string => location.slice(0, location.indexOf(' '));
+
+/** Returns the expressions for each location, in the same order. */
+export async function readByLocation<Row extends unknown[]>(
+  query: Query,
+  table: Table,
+  expressions: readonly string[],
+  locations: readonly Location[],
+): Promise<Row[]> {
+  const condition = 't.tableoid = k.v0::oid and t.ctid = k.v1::tid';
+  const rows: Row[] = [];
+  for (let start = 0; start < locations.length; start += BATCH_ROWS) {
+    const inputs = locations.slice(start, start + BATCH_ROWS).map((location) => location.split(' '));
+    for (const row of await lookUp<Row>(query, table, expressions, condition, inputs)) {
+      if (row === undefined)
+        throw new ComparisonError(
+          `${table.name} was rewritten during the comparison`,
+          'Stop all changes to --old and --base, and run the command again.',
+        );
+      rows.push(row);
+    }
+  }
+  return rows;
+}
+
+/** Returns the expressions for each key, in the same order, or undefined where the table has no such row. */
+export function readByKey<Row extends unknown[]>(
+  query: Query,
+  table: Table,
+  expressions: readonly string[],
+  index: readonly KeyColumn[],
+  keys: readonly Values[],
+): Promise<(Row | undefined)[]> {
+  const condition = index.map((column, place) => renderMatch('t', column, `k.v${place}::${column.type}`)).join(' and ');
+  return lookUp(query, table, expressions, condition, keys);
+}
+
+/** The `limit` makes the planner look up each input, where a join might scan the table. */
+async function lookUp<Row extends unknown[]>(
+  query: Query,
+  table: Table,
+  expressions: readonly string[],
+  condition: string,
+  inputs: readonly Values[],
+): Promise<(Row | undefined)[]> {
+  const arrays = inputs[0]?.map((_, place) => inputs.map((input) => input[place]));
+  if (arrays === undefined) return [];
+  const rows = await query<[number, ...unknown[]]>(
+    `select k.place::int - 1, found.*
+     from unnest(${arrays.map((_, place) => `$${place + 1}::text[]`).join()}) with ordinality k(${arrays.map((_, place) => `v${place}`).join()}, place),
+     lateral (select ${expressions.join()} from ${renderSource(table)} t where ${condition} limit 1) found`,
+    arrays,
+  );
+  const found = new Map(rows.map((row) => [row[0], row.slice(1) as Row]));
+  return inputs.map((_, place) => found.get(place));
+}
