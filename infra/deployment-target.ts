@@ -1,4 +1,4 @@
-import { filterConfigByAccount, getFunctionRoleName } from '../core/base/access.ts';
+import { filterConfigByAccount, formatRoleArn, getFunctionRoleName } from '../core/base/access.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import * as names from '../core/base/names.ts';
 import { PLACEHOLDERS } from '../core/base/placeholders.ts';
@@ -37,6 +37,8 @@ export const getFunctionName = (deployment: DeploymentTarget, name: string): str
 /** Returns the name of a function's role, the same in every account. */
 export const getRoleName = (deployment: DeploymentTarget, name: string): string =>
   getFunctionRoleName(getFunctionName(deployment, name), deployment.region);
+export const getRoleArn = (deployment: DeploymentTarget, account: string, name: string): string =>
+  formatRoleArn(PARTITION, account, deployment.scopedConfig.deployment.rolePath, getRoleName(deployment, name));
 /** The name contains the region, because IAM has none. */
 export const getCommandLinePolicyName = ({ prefix, region }: DeploymentTarget): string =>
   `${prefix}-command-line-${region}`;

@@ -9,6 +9,7 @@ import { listStopStrategyApplications } from '../core/traffic/stop/rules.ts';
 import { applyContextFlags, getContextFlag } from './context-flags.ts';
 import { createDeploymentTarget, type DeploymentTarget, listHomeRegions, scopeToAccount } from './deployment-target.ts';
 import { hasLoweredApplication, orderAfterDeployCheck } from './lowering-order.ts';
+import { applyRoleRules } from './role-rules.ts';
 import { AccessStack } from './stacks/access-stack.ts';
 import { EksStack } from './stacks/eks-stack.ts';
 import { HomeStack } from './stacks/home-stack.ts';
@@ -132,9 +133,12 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
   if (hasLoweredApplication(config))
     for (const stack of [...eks, ...otherAccounts.map(({ access }) => access)]) orderAfterDeployCheck(stack, muster);
   const stacks: MusterStacks = { muster, stop, homes, eks, otherAccounts };
+  // cfn-lint, which guards many pipelines, refuses tags on a dashboard.
+  const excludeResourceTypes = ['AWS::CloudWatch::Dashboard'];
   const allTags = { application: 'muster', 'muster-prefix': deployment.prefix, ...tags };
   for (const stack of listMusterStacks(stacks))
-    for (const [key, value] of Object.entries(allTags)) Tags.of(stack).add(key, value);
+    for (const [key, value] of Object.entries(allTags)) Tags.of(stack).add(key, value, { excludeResourceTypes });
+  for (const stack of listMusterStacks(stacks)) applyRoleRules(stack, config.deployment);
   return stacks;
 }
 

@@ -97,7 +97,7 @@ export function listPromoteRights(config: Config): readonly NeededRight[] {
             const region = arnRegion || (REGION_BY_GLOBAL_SERVICE[service] ?? app.standby);
             const context = buildContext(grant);
             return grant.actions.map((action) => ({
-              question: JSON.stringify({ ...holder, action, region, context }),
+              question: JSON.stringify({ ...holder, rolePath: settings.rolePath, action, region, context }),
               arn,
               appName,
             }));

@@ -15,6 +15,7 @@ import { checkBeforeFirstDeploy, checkDeployment, readSlackRequestUrl } from './
 import { type DeploymentTarget, isPossiblyDeployed } from './deployment-target.ts';
 import { completeDraftConfig } from './draft-config.ts';
 import { bad, type DoctorFinding, ok, skipped, unknown, warn } from './finding.ts';
+import { checkFixedSettings } from './fixed-settings.ts';
 import { createDoctorReport, type DoctorReport, formatDoctorReport } from './report.ts';
 import { checkSecrets } from './secret.ts';
 import { checkSlack, checkSlackIdPlaceholders } from './slack.ts';
@@ -124,7 +125,9 @@ export async function runDoctor(
         ({ area, status, what }) => area === recorded.area && status === recorded.status && what === recorded.what,
       ),
   );
-  const findingsWithApps = [...basicFindings, ...appFindings, ...recordedFindings];
+  // These come first, because other findings advise the deployment that would fail.
+  const fixedFindings = await checkFixedSettings(config, account, deployment);
+  const findingsWithApps = [...basicFindings, ...fixedFindings, ...appFindings, ...recordedFindings];
   if (isBeforeDeploy) {
     const placeholderWarnings = placeholderFindings.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
     return createDoctorReport(

@@ -5,6 +5,7 @@ import { shellQuote } from '../../core/base/shell.ts';
 import { hasHeartbeatAlarm } from '../doctor/heartbeat.ts';
 import { exists } from '../files.ts';
 import { isYes } from '../prompt.ts';
+import { needsBootstrap } from './bootstrap.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 import { SECRET_ENV_VARIABLES } from './secrets.ts';
 
@@ -23,7 +24,7 @@ export async function confirmAndDeploy(
   const { configFile, account, flags } = context;
   const { cwd, appArgs } = await resolveCdkApp(configFile);
   const commands = [
-    ...(isFirstDeployment ? [['bootstrap', `aws://${account}/${region}`, ...appArgs]] : []),
+    ...(isFirstDeployment ? await listBootstrapCommands(context, region, appArgs) : []),
     // Otherwise CDK lists the changes of rights, and asks.
     ['deploy', stackId, ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
   ];
@@ -47,15 +48,13 @@ export async function confirmAndDeploy(
 }
 
 /** Shows the commands for each home that would not notice the loss of Muster's region. Only a person's yes runs them. */
-export async function offerHomeStacks({ account, configFile, flags, prompt, target }: SetupContext): Promise<void> {
+export async function offerHomeStacks(context: SetupContext): Promise<void> {
+  const { configFile, flags, prompt, target } = context;
   const { cwd, appArgs } = await resolveCdkApp(configFile);
   for (const home of target.homeRegions) {
     // Doctor reports a home that cannot be read.
     if (await hasHeartbeatAlarm(target.prefix, home).catch(() => true)) continue;
-    const commands = [
-      ['bootstrap', `aws://${account}/${home}`, ...appArgs],
-      ['deploy', `Home-${home}`, ...appArgs],
-    ];
+    const commands = [...(await listBootstrapCommands(context, home, appArgs)), ['deploy', `Home-${home}`, ...appArgs]];
     console.log(`\nOptional: a stack in ${home} tells you if ${target.region} is lost, and keeps the runbooks:`);
     for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
     if (prompt === undefined || flags.yes === true || flags['no-deploy'] === true) continue;
@@ -63,6 +62,13 @@ export async function offerHomeStacks({ account, configFile, flags, prompt, targ
     for (const args of commands) await runCdk(args, cwd, home);
   }
 }
+
+const listBootstrapCommands = async (
+  { account }: SetupContext,
+  region: string,
+  appArgs: readonly string[],
+): Promise<string[][]> =>
+  (await needsBootstrap(account, region)) ? [['bootstrap', `aws://${account}/${region}`, ...appArgs]] : [];
 
 const quoteIfNeeded = (arg: string): string => (/^[\w./:-]+$/.test(arg) ? arg : shellQuote(arg));
 

@@ -10,6 +10,7 @@ import { readConfig } from '../config-file.ts';
 import { evaluateFunctions } from '../doctor/deployment.ts';
 import { listDeployedFunctions } from '../doctor/deployment-target.ts';
 import { runDoctor, toDeploymentTarget } from '../doctor/doctor.ts';
+import { checkFixedSettings } from '../doctor/fixed-settings.ts';
 import { formatRaisingNote } from '../doctor/mode.ts';
 import { formatDoctorReport } from '../doctor/report.ts';
 import { SlackUnavailableError } from '../doctor/slack-api.ts';
@@ -88,6 +89,7 @@ async function runSetupStages(initialContext: SetupContext): Promise<void> {
     throw new SetupError(
       `these credentials are of account ${account}, and ${configFile} is for ${expectedAccount}: sign in there (--profile NAME), or set 'account' in the file`,
     );
+  await requireFixedSettingsKept(initialContext);
   const fittedContext = { ...initialContext, config: await fitAccountLimits(initialContext) };
   if (isFirstDeployment)
     await confirmAndDeploy(fittedContext, `Muster is not deployed in ${target.region}`, { isFirstDeployment });
@@ -118,6 +120,15 @@ Then open Muster's Home tab. If it stays empty, Slack has not verified the reque
     const raisingNote = formatRaisingNote(name, app);
     if (raisingNote !== undefined) console.log(`\n${raisingNote}.`);
   }
+}
+
+/** A flag bucket's id only gets a warning, because setup does not deploy its stack. */
+async function requireFixedSettingsKept({ config, account, target }: SetupContext): Promise<void> {
+  const findings = await checkFixedSettings(config, account, target);
+  for (const { status, what, means, todo } of findings)
+    console.log(status === 'bad' ? `\n${what}. So ${means}.` : `\nWarning: ${what}. So ${means}.\nTo do: ${todo}.`);
+  const todos = findings.filter(({ status }) => status === 'bad').map(({ todo }) => todo);
+  if (todos.length > 0) throw new SetupError(`nothing was deployed: ${todos.join('; ')}, ${RUN_AGAIN_HINT}`);
 }
 
 /** Returns Muster's account. Without the key, a first deployment belongs beside the applications' target groups. */

@@ -13,8 +13,13 @@ export type AccountConfig = NonNullable<ApplicationConfig['account']>;
  */
 export const getFunctionRoleName = (functionName: string, region: string): string => `${functionName}-${region}`;
 
-export const formatRoleArn = (partition: string, account: string, name: string): string =>
-  `arn:${partition}:iam::${account}:role/${name}`;
+/** `path` is `deployment.rolePath`. */
+export const formatRoleArn = (partition: string, account: string, path: string | undefined, name: string): string =>
+  `arn:${partition}:iam::${account}:role${path ?? '/'}${name}`;
+
+/** Tells a function the path of the roles that it assumes. */
+export const getRolePathVariables = ({ deployment: { rolePath } }: Config): Readonly<Record<string, string>> =>
+  rolePath === undefined ? {} : { MUSTER_ROLE_PATH: rolePath };
 
 /** The stack that makes these roles in the other account. */
 export const getAccessStackName = (account: string): string => `Access-${account}`;

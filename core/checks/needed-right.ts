@@ -2,6 +2,7 @@
 export interface NeededRight {
   /** Null for the role of the promote's state machine, which CloudFormation names. */
   readonly role: string | null;
+  readonly rolePath?: string;
   /** Null for Muster's own account. */
   readonly account: string | null;
   readonly action: string;

@@ -49,13 +49,20 @@ export function readMachineRole(
   });
 }
 
+const BoundaryDetail = v.optional(v.object({ AllowedByPermissionsBoundary: v.optional(v.boolean()) }));
 const Evaluation = v.object({
   EvalResourceName: v.optional(v.string()),
   EvalDecision: v.string(),
   OrganizationsDecisionDetail: v.optional(v.object({ AllowedByOrganizations: v.optional(v.boolean()) })),
-  PermissionsBoundaryDecisionDetail: v.optional(v.object({ AllowedByPermissionsBoundary: v.optional(v.boolean()) })),
+  PermissionsBoundaryDecisionDetail: BoundaryDetail,
   ResourceSpecificResults: v.optional(
-    v.array(v.object({ EvalResourceName: v.string(), EvalResourceDecision: v.string() })),
+    v.array(
+      v.object({
+        EvalResourceName: v.string(),
+        EvalResourceDecision: v.string(),
+        PermissionsBoundaryDecisionDetail: BoundaryDetail,
+      }),
+    ),
     [],
   ),
 });
@@ -99,7 +106,7 @@ async function simulateRight(
   const roleArn =
     right.role === null
       ? await readMachineRole(read, means, app.standby, 'promote')
-      : formatRoleArn(means.partition, account, fill(right.role));
+      : formatRoleArn(means.partition, account, right.rolePath, fill(right.role));
   const role = `${roleArn.split('/').at(-1)}${right.account === null ? '' : ` of account ${account}`}`;
   // IAM does not say which keys a service control policy lacks, so it gets those that such policies use most.
   const context = {
@@ -141,7 +148,8 @@ async function simulateRight(
       if (ownResult === undefined && name !== arn && allArns.includes(name)) return [];
       const decision = ownResult?.EvalResourceDecision ?? EvalDecision;
       const isVital = arn.split(':')[3] !== app.home && !DISPENSABLE_ACTION_PATTERN.test(action);
-      return decision === 'allowed' ? [] : { role, action, arn, isVital, cause: describeCause(evaluation, decision) };
+      const cause = describeCause({ ...evaluation, ...ownResult }, decision);
+      return decision === 'allowed' ? [] : { role, action, arn, isVital, cause };
     }),
   );
 }

@@ -1,11 +1,11 @@
 import type { StackProps } from 'aws-cdk-lib';
 import { AccountPrincipal, PrincipalWithConditions } from 'aws-cdk-lib/aws-iam';
 import type { Construct } from 'constructs';
-import { type AccountConfig, formatRoleArn } from '../../core/base/access.ts';
+import type { AccountConfig } from '../../core/base/access.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { bindToStack } from '../constructs/bind.ts';
 import { createRole } from '../constructs/policy.ts';
-import { type DeploymentTarget, getRoleName, PARTITION } from '../deployment-target.ts';
+import { type DeploymentTarget, getRoleArn, getRoleName } from '../deployment-target.ts';
 import { getCrossAccountGrants } from '../grants.ts';
 import { MusterBaseStack } from './base-stack.ts';
 
@@ -53,7 +53,7 @@ function createTrustPrincipal(
 ): PrincipalWithConditions {
   return new PrincipalWithConditions(new AccountPrincipal(musterAccountId), {
     ArnEquals: {
-      'aws:PrincipalArn': bindToStack(formatRoleArn(PARTITION, musterAccountId, getRoleName(deployment, functionName))),
+      'aws:PrincipalArn': bindToStack(getRoleArn(deployment, musterAccountId, functionName)),
     },
     StringEquals: { 'sts:ExternalId': account.externalId },
   });

@@ -8,6 +8,7 @@ import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import { EmailSubscription } from 'aws-cdk-lib/aws-sns-subscriptions';
 import { Queue, QueueEncryption } from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
+import { getRolePathVariables } from '../../core/base/access.ts';
 import { isOptInRegion } from '../../core/base/config/regions.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, type OperationKind, SELF_TEST } from '../../core/base/kinds.ts';
@@ -192,6 +193,7 @@ function createDeadLetterQueue(scope: Construct, { prefix }: DeploymentTarget): 
 
 /** The variables that every function has: the same as in the sandbox's deployment. A test compares the two. */
 const getCommonVariables = (deployment: DeploymentTarget, { macKey }: LedgerStore) => ({
+  ...getRolePathVariables(deployment.scopedConfig),
   MUSTER_PREFIX: deployment.prefix,
   MUSTER_TABLE: getTableName(deployment),
   MUSTER_MAC_KEY_ID: macKey.keyArn,

@@ -5,7 +5,7 @@ import { Topic } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
 import { usesApiGateway } from '../../core/base/entrance.ts';
 import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
-import { listStopStrategyApplications } from '../../core/traffic/stop/rules.ts';
+import { listFlagBuckets, listStopStrategyApplications } from '../../core/traffic/stop/rules.ts';
 import { Alarms, createLambdaMetric } from '../constructs/alarms.ts';
 import { bindToStack } from '../constructs/bind.ts';
 import { addFlagGateway, createGatewayFlagMetric } from '../constructs/flag-gateway.ts';
@@ -37,7 +37,7 @@ export class StopStack extends MusterBaseStack {
       : Topic.fromTopicArn(this, 'Pages', bindToStack(getTopicArn(deployment)));
     const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbookUrl: props.runbookUrl });
     const stopApps = listStopStrategyApplications(deployment.scopedConfig);
-    const bucketNames = [...new Set(stopApps.map(([, traffic]) => traffic.flag.bucket))];
+    const bucketNames = listFlagBuckets(deployment.scopedConfig);
     const buckets = new Map(bucketNames.map((name, index) => [name, createFlagBucket(this, `Flags${index}`, name)]));
     const { lambda: awaitHealthCheckFunction } = new MusterFunction(this, 'AwaitCheck', {
       deployment,

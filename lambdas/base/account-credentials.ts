@@ -17,6 +17,7 @@ export interface CallingFunction {
   /** Where Muster runs. */
   readonly region: string;
   readonly partition: string;
+  readonly rolePath?: string | undefined;
 }
 
 /** The code of a failure where STS refused (errors.ts). */
@@ -104,10 +105,10 @@ function renewCredentials(entry: CredentialCacheEntry, assumeRole: () => Promise
 
 async function assumeAccountRole(
   account: AccountConfig,
-  { functionName, region, partition }: CallingFunction,
+  { functionName, region, partition, rolePath }: CallingFunction,
   stsConfig: StsClientConfig,
 ): Promise<Credentials> {
-  const arn = formatRoleArn(partition, account.id, getFunctionRoleName(functionName, region));
+  const arn = formatRoleArn(partition, account.id, rolePath, getFunctionRoleName(functionName, region));
   try {
     return await fromTemporaryCredentials({
       params: { RoleArn: arn, RoleSessionName: functionName, ExternalId: account.externalId },

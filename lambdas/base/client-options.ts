@@ -54,5 +54,6 @@ function getAccountCredentials(
 function getCallingFunction(): CallingFunction {
   const { region, stateMachineArnPrefix } = readEnvironment();
   const [, partition = 'aws'] = stateMachineArnPrefix.split(':');
-  return { functionName: process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '', region, partition };
+  const functionName = process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '';
+  return { functionName, region, partition, rolePath: process.env['MUSTER_ROLE_PATH'] };
 }

@@ -25,6 +25,7 @@ import type { SeedChanges } from '../world/seed-changes.ts';
 import { shareClusters } from '../world/shared-cluster.ts';
 import type { World } from '../world/world.ts';
 import { CLOSED_SETTINGS } from './closed-settings.ts';
+import { DEPLOYMENT_SETTINGS } from './deployment-settings.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 import { MODE_SETTINGS } from './mode-settings.ts';
 import { createNeighbour } from './neighbour.ts';
@@ -121,10 +122,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     configure: inShop((_, value) => ({ data: [...STORES[value]] })),
     seed: (value) => (value === 'strong-table' ? { stores: { areStrong: true } } : {}),
   }),
-  unreserved: define({
-    values: oneIn(8),
-    configure: (config) => ({ ...config, deployment: { ...config.deployment, reserveConcurrency: false } }),
-  }),
+  ...DEPLOYMENT_SETTINGS,
   workers: define({
     values: ['none', 'none', 'none', 'service', 'eventbridge-rule', 'schedule', 'event-source-mapping', 'all'],
     configure: inShop(({ services }, value) => ({

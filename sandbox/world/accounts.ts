@@ -92,7 +92,12 @@ export function seedRoles(
   const seed = ({ id: accountId, externalId }: AccountConfig): void => {
     for (const spec of MAIN_FUNCTIONS) {
       const name = getFunctionRoleName(`${DEFAULT_PREFIX}-${spec.name}`, own.region);
-      identities.createRole({ accountId, name, trusts: formatRoleArn('aws', own.id, name), externalId });
+      identities.createRole({
+        accountId,
+        name,
+        trusts: formatRoleArn('aws', own.id, config.deployment.rolePath, name),
+        externalId,
+      });
     }
   };
   listOtherAccounts(config).forEach(seed);

@@ -1,3 +1,4 @@
+import { formatRoleArn, getRolePathVariables } from '../../core/base/access.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { GATEWAY_URL_VARIABLE, usesApiGateway } from '../../core/base/entrance.ts';
@@ -95,12 +96,13 @@ export function deployMuster(
   for (const kind of OPERATION_KINDS) {
     const name = names.getStateMachineName(DEFAULT_PREFIX, kind);
     const definition = (artifacts.machines[kind] ?? '').replaceAll(`\${Prefix}`, DEFAULT_PREFIX);
-    const roleArn = `arn:aws:iam::${accountId}:role/${name}-machine`;
+    const roleArn = formatRoleArn('aws', accountId, config.deployment.rolePath, `${name}-machine`);
     // test/contract/machines.test.ts has them validated.
     stepFunctions.seed(region, { name, definition, roleArn, isAccepted: true });
   }
   const machines = `arn:aws:states:${region}:${accountId}:stateMachine:${DEFAULT_PREFIX}`;
   const common = {
+    ...getRolePathVariables(config),
     MUSTER_PREFIX: DEFAULT_PREFIX,
     MUSTER_TABLE: TABLE,
     MUSTER_MAC_KEY_ID: key.arn,
@@ -152,6 +154,7 @@ export function deployMuster(
       handler: 'index.handler',
       timeout_s: spec.timeout_s,
       memory_mb: spec.memory_mb,
+      rolePath: config.deployment.rolePath,
       retries: spec.maxRetries,
       maximumAge_s: spec.maxEventAge_s,
       ...(spec.reservedConcurrency === undefined ? {} : { reservedConcurrency: spec.reservedConcurrency }),

@@ -1,5 +1,7 @@
+import { filterConfigByAccount } from '../../core/base/access.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
+import { listFlagBuckets } from '../../core/traffic/stop/rules.ts';
 import type { Call } from '../../simulator/aws/service.ts';
 import type { Accounts } from './accounts.ts';
 import { seedSecretHeaders } from './closed-balancers.ts';
@@ -44,7 +46,13 @@ export function seedApplications(
     }
     if (app.traffic.strategy !== 'stop') continue;
     const { bucket } = app.traffic.flag;
-    if (!buckets.has(bucket)) services.s3.seedBucket({ name: bucket, region: app.standby, versioning: 'Enabled' });
+    const index = listFlagBuckets(filterConfigByAccount(config, app.account?.id)).indexOf(bucket);
+    const tags = {
+      'aws:cloudformation:stack-name': 'muster-stop',
+      'aws:cloudformation:logical-id': `Flags${index}0123ABCD`,
+    };
+    if (!buckets.has(bucket))
+      services.s3.seedBucket({ name: bucket, region: app.standby, versioning: 'Enabled', tags });
     buckets.add(bucket);
     if (flagHost === '') throw new Error('a world with the strategy stop needs a flag endpoint');
   }

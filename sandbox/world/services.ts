@@ -90,7 +90,7 @@ export function createRegionalServices(
     ecr: createEcr(),
     ssm: createSsm(),
     quotas: createServiceQuotas(),
-    iam: createIam(),
+    iam: createIam(base.identities.rolePath),
     sqs: createSqs(),
     caches: createElastiCache(),
     userPools: createCognito(),

@@ -2,8 +2,6 @@ import type { AssumedRole, Caller } from '../wire.ts';
 
 const PARTITION = 'aws';
 
-const roleArn = (account: string, name: string): string => `arn:${PARTITION}:iam::${account}:role/${name}`;
-
 /** Returns the name of a function's role. Each deployment names its own roles, so the world's builder passes this in. */
 type FunctionRole = (functionName: string, region: string) => string;
 
@@ -38,14 +36,21 @@ export class Identities {
   readonly #sessions = new Map<string, Session>();
   readonly #users = new Map<string, User>();
   readonly #functionRole: FunctionRole;
+  /** Of every role that is created here, and of every function's role. */
+  readonly rolePath: string;
 
-  constructor(functionRole: FunctionRole = (name, region) => `${name}-${region}`) {
+  constructor(functionRole: FunctionRole = (name, region) => `${name}-${region}`, rolePath = '/') {
+    this.rolePath = rolePath;
     this.#functionRole = functionRole;
+  }
+
+  #formatRoleArn(account: string, name: string): string {
+    return `arn:${PARTITION}:iam::${account}:role${this.rolePath}${name}`;
   }
 
   /** Creates the role, or replaces its trust policy. */
   createRole(role: RoleSpec): { readonly arn: string } {
-    const arn = roleArn(role.accountId, role.name);
+    const arn = this.#formatRoleArn(role.accountId, role.name);
     this.#roles.set(arn, role);
     return { arn };
   }
@@ -78,9 +83,9 @@ export class Identities {
   /** Returns the ARN of the principal: a person's user or a function's role, never its session. */
   principalArn(caller: Caller, accountId: string): string {
     const { name, region, role } = caller;
-    if (role !== undefined) return roleArn(role.accountId, role.name);
+    if (role !== undefined) return this.#formatRoleArn(role.accountId, role.name);
     const [kind, person] = name.split(':');
     if (kind === 'person') return `arn:${PARTITION}:iam::${accountId}:user/${person ?? ''}`;
-    return roleArn(accountId, region === undefined ? name : this.#functionRole(name, region));
+    return this.#formatRoleArn(accountId, region === undefined ? name : this.#functionRole(name, region));
   }
 }

@@ -185,7 +185,7 @@ function configuration(target: LambdaFunction): FunctionConfiguration {
     FunctionName: spec.name,
     FunctionArn: arn,
     Runtime: 'nodejs24.x',
-    Role: `arn:aws:iam::${account}:role/${spec.name}`,
+    Role: `arn:aws:iam::${account}:role${spec.rolePath ?? '/'}${spec.name}`,
     Handler: spec.handler,
     CodeSize: bundle.size,
     CodeSha256: bundle.sha256,

@@ -9,6 +9,7 @@ export interface FunctionOptions {
   readonly handler: string;
   readonly timeout_s: number;
   readonly memory_mb: number;
+  readonly rolePath?: string | undefined;
   readonly environment: Readonly<Record<string, string>>;
   /** For asynchronous invocations. */
   readonly retries: 0 | 1 | 2;

@@ -9,6 +9,7 @@ import { DRIVER_VERBS, getEksFunctions } from '../../core/compute/eks/names.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 
 vi.mock('../../cli/doctor/deployment-target.ts', () => ({ listDeployedFunctions: vi.fn() }));
+vi.mock('../../cli/setup/bootstrap.ts', () => ({ needsBootstrap: async () => true }));
 
 const FILE = readFileSync('examples/configs/eks.yaml', 'utf8');
 function parse(text: string): Config {

@@ -14,6 +14,7 @@ import {
 } from '../../core/operations/functions.ts';
 import { listConflictingPaths, type PackagedStack, writeDeploymentPackage } from '../../infra/terraform/package.ts';
 import { ROOT } from '../contract/sources.ts';
+import { listLintErrors } from './cfn-lint.ts';
 import { unzip } from './unzip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'muster-packaged-'));
@@ -114,37 +115,9 @@ describe('a package', () => {
   });
 });
 
-/** Properties that cfn-lint 1.51 does not know yet, each with its source in AWS's documentation. */
-const NEWER = [
-  // CloudFormation template reference, AWS::CloudWatch::Dashboard; since May 2026.
-  { rule: 'E3002', message: "Additional properties are not allowed ('Tags' was unexpected)", of: /^Dashboard/ },
-];
-
-/** Of the makers of CloudFormation, in Python: `pip install cfn-lint`. */
-test('cfn-lint finds no error in any template', ({ skip }) => {
-  const told = spawnSync('cfn-lint', ['--format', 'json', ...stacks.map(({ template }) => join(out, template))], {
-    encoding: 'utf8',
-    maxBuffer: 1e8,
-  });
-  if (told.error !== undefined) skip('NOT CHECKED: cfn-lint is not installed');
-  if (told.stdout === '') throw new Error(`cfn-lint does not run here: ${told.stderr}`);
-  const found: readonly LintFinding[] = JSON.parse(told.stdout);
-  const errors = found.filter(({ Level, Rule, Message, Location }) => {
-    const isNewer = NEWER.some(
-      ({ rule, message, of }) => Rule.Id === rule && Message === message && of.test(String(Location.Path[1])),
-    );
-    return Level === 'Error' && !isNewer;
-  });
-  expect(errors.map(({ Message, Location }) => `${Location.Path.join('/')}: ${Message}`)).toEqual([]);
-  // It has read them.
-  expect(found.length).toBeGreaterThan(0);
+test('cfn-lint finds no error in any template', (context) => {
+  expect(listLintErrors(context, out, stacks)).toEqual([]);
 });
-interface LintFinding {
-  readonly Level: string;
-  readonly Rule: { readonly Id: string };
-  readonly Message: string;
-  readonly Location: { readonly Path: readonly (string | number)[] };
-}
 
 /**
  * Writes `main.tf` into a folder and makes Terraform ready there, without network: `TF_CLI_ARGS_init=-plugin-dir=DIR` names a

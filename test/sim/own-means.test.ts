@@ -111,6 +111,26 @@ test('roles of another account are simulated there, and a denial at home only wa
   ]);
 });
 
+test('a permissions boundary that denies a change or a read is named with the action and the role, which has a path', async () => {
+  const deployment = { ...SHAPE.deployment, permissionsBoundary: 'corp-boundary', rolePath: '/apps/' };
+  const stage = await setStage('own-means', (config) => ({ ...inAnotherAccount(config), deployment }));
+  stage.world.accounts.others[0]?.services.iam.boundary
+    .add({ Effect: 'Allow', Action: '*', Resource: '*' })
+    .add({ Effect: 'Deny', Action: 'rds:FailoverGlobalCluster', Resource: '*' });
+  expect((await check(stage)).texts).toEqual([
+    expect.stringMatching(
+      /^fail: rds:FailoverGlobalCluster .* role muster-step-promote-database-us-west-2 .*permissions boundary/,
+    ),
+  ]);
+  denyAction(stage.world, 'iam:SimulatePrincipalPolicy');
+  expect((await check(stage)).findings).toContainEqual(
+    expect.objectContaining({
+      what: expect.stringContaining('iam:SimulatePrincipalPolicy'),
+      fix: expect.stringMatching(/permissions boundary .* role muster-readiness-us-west-2/),
+    }),
+  );
+});
+
 test('a missing function, machine and bucket are found within the hour', async () => {
   const stage = await open();
   await check(stage);

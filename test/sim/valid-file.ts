@@ -69,7 +69,7 @@ const rest = (standby: string) =>
   fc.record(
     {
       deployment: fc.constantFrom(
-        { protected: true },
+        { protected: true, permissionsBoundary: 'corp/boundary', rolePath: '/apps/dr/', entrance: 'api-gateway' },
         { webhooks: true, warmReceiver: true },
         { tags: { team: 'a' }, resourcePrefix: 'shop' },
         { reserveConcurrency: false },

@@ -60,3 +60,8 @@ export const listStopStrategyApplications = ({ applications }: Config): readonly
   Object.entries(applications).flatMap(([name, { traffic }]) =>
     traffic.strategy === 'stop' ? [[name, traffic] as const] : [],
   );
+
+/** Returns the flag buckets of one account's applications. The place of each is part of its id in the stack. */
+export const listFlagBuckets = (config: Config): readonly string[] => [
+  ...new Set(listStopStrategyApplications(config).map(([, { flag }]) => flag.bucket)),
+];

@@ -1,4 +1,4 @@
-import { getAccessStackName } from '../../../core/base/access.ts';
+import { getAccessStackName, getFunctionRoleName } from '../../../core/base/access.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { ReadError } from '../../../core/checks/check.ts';
 import { getClientOptions, preloadAccountCredentials } from '../../base/client-options.ts';
@@ -9,6 +9,9 @@ import { createSdkReader } from '../../checks/sdk-reader.ts';
 
 /** No person waits for these answers, but a lost region must not use up the run. */
 export const READINESS_RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, isBestEffort: true };
+
+const getOwnRoleName = (): string =>
+  getFunctionRoleName(process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '', process.env['AWS_REGION'] ?? '');
 
 /** The clients for each account. All applications in an account share its answers, its pace and its access. */
 export class AccountReaders {
@@ -38,7 +41,7 @@ export class AccountReaders {
       rateLimiter: new RateLimiter(),
       deadline_ms: this.#deadline_ms,
       suggestPermissionFix: () =>
-        `npx cdk deploy ${app.account === undefined ? 'Muster' : getAccessStackName(app.account.id)}, whose roles allow it; else a policy of the organisation denies it`,
+        `npx cdk deploy ${app.account === undefined ? 'Muster' : getAccessStackName(app.account.id)}, whose roles allow it; else a permissions boundary or a service control policy denies it to the role ${getOwnRoleName()}`,
       suggestRetry: () => 'nothing: it is asked again within the hour',
     });
   }
@@ -47,7 +50,7 @@ export class AccountReaders {
 /** Without its role nothing of an account can be seen, and that says nothing of what is there. */
 function createDeniedReader(account: string, why: string): CachedReader {
   console.error(`account ${account}: ${why}`);
-  const fix = `npx cdk deploy ${getAccessStackName(account)} with credentials of account ${account}`;
+  const fix = `npx cdk deploy ${getAccessStackName(account)} with credentials of account ${account}. If it is deployed, a policy denies sts:AssumeRole to the role ${getOwnRoleName()}`;
   const deniedError = new ReadError('denied', account, `Muster may not enter account ${account}`, fix);
   return { read: () => Promise.reject(deniedError), countCalls: () => 0 };
 }

@@ -69,11 +69,12 @@ export async function failbackByTwo(world: World, script: Script): Promise<void>
 
 /** Home follows again: what is written reaches it. Without a database there is nothing to wait for. */
 export async function following(world: World): Promise<void> {
-  if (world.config.applications['shop']?.database.kind === 'none') return;
+  const { shop } = world.config.applications;
+  if (shop?.database.kind === 'none') return;
   await watchFor(
     world,
     'home to follow',
-    () => world.services.rds.lagOf_ms(HOME, 'shop-use1') !== undefined,
+    () => world.accounts.of(shop ?? {}).services.rds.lagOf_ms(HOME, 'shop-use1') !== undefined,
     12 * 3_600,
   );
 }

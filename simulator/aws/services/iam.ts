@@ -9,15 +9,19 @@ interface Iam {
   setPolicies(find: (role: string) => readonly Statement[] | undefined): void;
   /** The Deny statements of the organisation's service control policies. Only the simulation reads them. */
   readonly denials: Set<Statement>;
+  /** The statements of every role's permissions boundary. Without any, there is none. Only the simulation reads them. */
+  readonly boundary: Set<Statement>;
 }
 
 /** Roles of an application's tasks are seeded, for reads only. API reference, GetRole, GetAccountSummary, SimulatePrincipalPolicy. */
-export function createIam(): Iam {
+export function createIam(rolePath = '/'): Iam {
   const roles = new Set<string>();
   const denials = new Set<Statement>();
+  const boundary = new Set<Statement>();
   let findStatements: Parameters<Iam['setPolicies']>[0] = () => undefined;
   return {
     denials,
+    boundary,
     setPolicies: (find) => {
       findStatements = find;
     },
@@ -27,11 +31,11 @@ export function createIam(): Iam {
       operations: {
         GetAccountSummary: () => ({ SummaryMap: { Roles: roles.size, RolesQuota: 1_000 } }),
         SimulatePrincipalPolicy: (input: schemas.SimulatePrincipalPolicyCommandInput, { accountId }) => {
-          const [, account, role = ''] = /::(\d+):role\/(?:.*\/)?(.+)$/.exec(input.PolicySourceArn ?? '') ?? [];
-          const statements = account === accountId ? findStatements(role) : undefined;
+          const [, account, path, role = ''] = /::(\d+):role(.*\/)(.+)$/.exec(input.PolicySourceArn ?? '') ?? [];
+          const statements = account === accountId && path === rolePath ? findStatements(role) : undefined;
           if (statements === undefined)
             throw new AwsError('NoSuchEntityException', `The role with name ${role} cannot be found.`);
-          return { IsTruncated: false, EvaluationResults: simulate([...statements, ...denials], input) };
+          return { IsTruncated: false, EvaluationResults: simulate(statements, [...denials], [...boundary], input) };
         },
         GetRole: ({ RoleName = '' }: schemas.GetRoleCommandInput, { accountId }) => {
           if (!roles.has(RoleName)) {
@@ -51,6 +55,8 @@ export function createIam(): Iam {
 /** A condition sees only the keys that the caller supplies. An action's own decision is the strictest of its resources. */
 function simulate(
   statements: readonly Statement[],
+  denials: readonly Statement[],
+  boundary: readonly Statement[],
   { ActionNames = [], ResourceArns = ['*'], ContextEntries = [] }: schemas.SimulatePrincipalPolicyCommandInput,
 ): schemas.EvaluationResult[] {
   const context = Object.fromEntries(
@@ -60,18 +66,26 @@ function simulate(
     ]),
   );
   return ActionNames.map((action) => {
-    const decisions = ResourceArns.map((resource) => {
-      const decision = evaluate(statements, { action, resource, context });
-      if (decision.allowed) return 'allowed';
-      return decision.why === 'explicit deny' ? 'explicitDeny' : 'implicitDeny';
-    });
+    const decide = (policy: readonly Statement[]): schemas.PolicyEvaluationDecisionType[] =>
+      ResourceArns.map((resource) => {
+        const decision = evaluate(policy, { action, resource, context });
+        if (decision.allowed) return 'allowed';
+        return decision.why === 'explicit deny' ? 'explicitDeny' : 'implicitDeny';
+      });
+    const ofBoundary = boundary.length === 0 ? [] : decide(boundary);
+    const decisions = decide([...statements, ...denials]).map((own, index) =>
+      own === 'allowed' ? (ofBoundary[index] ?? own) : own,
+    );
     return {
       EvalActionName: action,
       EvalDecision: (['explicitDeny', 'implicitDeny'] as const).find((one) => decisions.includes(one)) ?? 'allowed',
-      OrganizationsDecisionDetail: { AllowedByOrganizations: !decisions.includes('explicitDeny') },
+      OrganizationsDecisionDetail: { AllowedByOrganizations: !decide(denials).includes('explicitDeny') },
       ResourceSpecificResults: ResourceArns.map((arn, index) => ({
         EvalResourceName: arn,
         EvalResourceDecision: decisions[index],
+        ...(boundary.length > 0 && {
+          PermissionsBoundaryDecisionDetail: { AllowedByPermissionsBoundary: ofBoundary[index] === 'allowed' },
+        }),
       })),
     };
   });

@@ -15,12 +15,19 @@ export function createSsm(): Ssm {
       schemas,
       operations: {
         DescribeParameters: ({ ParameterFilters = [] }: schemas.DescribeParametersCommandInput, call) => {
-          if (ParameterFilters.some(({ Key, Option = 'Equals' }) => Key !== 'Name' || Option !== 'Equals')) {
-            throw new AwsError('NotImplemented', 'The sandbox filters parameters by their whole name only.');
+          if (
+            ParameterFilters.some(
+              ({ Key, Option = 'Equals' }) => Key !== 'Name' || !['Equals', 'BeginsWith'].includes(Option),
+            )
+          ) {
+            throw new AwsError('NotImplemented', 'The sandbox filters parameters by their name or its beginning only.');
           }
           const found = [...parameters.values()].filter(
             ({ name, region }) =>
-              region === call.region && ParameterFilters.every(({ Values = [] }) => Values.includes(name)),
+              region === call.region &&
+              ParameterFilters.every(({ Option, Values = [] }) =>
+                Values.some((value) => (Option === 'BeginsWith' ? name.startsWith(value) : name === value)),
+              ),
           );
           return { Parameters: found.map(({ name, changed }) => ({ Name: name, LastModifiedDate: changed })) };
         },

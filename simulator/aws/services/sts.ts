@@ -88,7 +88,8 @@ export function identityOf(
     return { UserId: `AROA${idOf(role.name)}:${role.session}`, Account: role.accountId, Arn };
   }
   const arn = identities.principalArn(caller, accountId);
-  const [, name = ''] = arn.split(/\/(.*)/);
+  // The ARN of a session lacks the role's path.
+  const name = arn.split('/').at(-1) ?? '';
   if (caller.name.startsWith('person:')) return { UserId: `AIDA${idOf(name)}`, Account: accountId, Arn: arn };
   const Arn = sessionArn(accountId, name, caller.name);
   return { UserId: `AROA${idOf(name)}:${caller.name}`, Account: accountId, Arn };

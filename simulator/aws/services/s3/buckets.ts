@@ -33,6 +33,7 @@ export interface BucketSeed {
   readonly replication?: ReplicationConfiguration;
   /** Left out: S3's own keys. */
   readonly encryption?: ServerSideEncryptionByDefault;
+  readonly tags?: Readonly<Record<string, string>>;
 }
 
 export interface Bucket extends BucketSeed {

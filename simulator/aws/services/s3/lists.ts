@@ -24,6 +24,11 @@ export function listOperations(store: Pick<Store, 'buckets'>) {
       const { versioning } = bucketFor(store.buckets, input.Bucket, call);
       return versioning === undefined ? {} : { Status: versioning };
     },
+    GetBucketTagging: (input: S3.GetBucketTaggingRequest, call: Call): Output<S3.GetBucketTaggingCommandOutput> => {
+      const { tags } = bucketFor(store.buckets, input.Bucket, call);
+      if (tags === undefined) throw new AwsError('NoSuchTagSet', 'The TagSet does not exist');
+      return { TagSet: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) };
+    },
     GetBucketLocation: (input: S3.GetBucketLocationRequest, call: Call): Output<S3.GetBucketLocationCommandOutput> => {
       const { region } = bucketFor(store.buckets, input.Bucket, call);
       // "Buckets in Region us-east-1 have a LocationConstraint of null" (API reference, GetBucketLocation).

@@ -133,7 +133,7 @@ describe.each([
     expect(inputs.at(-1)).toMatchObject({ Bucket, VersioningConfiguration: { Status: 'Enabled' } });
     const { Buckets } = await client().send(new s3.ListBucketsCommand({}));
     expect(Buckets).toEqual([{ Name: Bucket, CreationDate: new Date(START_MS) }]);
-    await expect(client().send(new s3.GetBucketTaggingCommand({ Bucket }))).rejects.toMatchObject({
+    await expect(client().send(new s3.GetBucketCorsCommand({ Bucket }))).rejects.toMatchObject({
       name: 'NotImplemented',
       $metadata: { httpStatusCode: 501 },
     });

@@ -1,0 +1,105 @@
+import type { FunctionConfiguration } from '@aws-sdk/client-lambda';
+import { GetBucketTaggingCommand, S3Client } from '@aws-sdk/client-s3';
+import { filterConfigByAccount } from '../../core/base/access.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { GATEWAY_URL_VARIABLE } from '../../core/base/entrance.ts';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
+import { listFlagBuckets } from '../../core/traffic/stop/rules.ts';
+import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
+import { isMusterAccount } from './applications.ts';
+import { type DeploymentTarget, listDeployedFunctions } from './deployment-target.ts';
+import { bad, collectFindings, type DoctorFinding, skipped, warn } from './finding.ts';
+
+const AREA = 'deployment';
+const GUIDE = 'docs/guides/company-rules.md#what-cannot-change-later';
+
+/** Reports what muster.yaml changes in the caller's account, although CloudFormation cannot change it in place. */
+export function checkFixedSettings(
+  config: Config,
+  account: string,
+  target: DeploymentTarget,
+): Promise<readonly DoctorFinding[]> {
+  const isOwnAccount = isMusterAccount(config, account);
+  const buckets = listFlagBuckets(filterConfigByAccount(config, isOwnAccount ? undefined : account));
+  return collectFindings([
+    ...(isOwnAccount ? [checkPathAndEntrance(config, target)] : []),
+    ...buckets.map((bucket, index) => checkFlagBucketId(bucket, index, target)),
+  ]);
+}
+
+async function checkPathAndEntrance(
+  { deployment: { rolePath = '/', entrance = 'function-url' } }: Config,
+  { prefix, region }: DeploymentTarget,
+): Promise<readonly DoctorFinding[]> {
+  let functions: readonly FunctionConfiguration[];
+  try {
+    functions = await listDeployedFunctions(region, prefix);
+  } catch (error) {
+    return [describeUnread('the deployed rolePath and entrance', 'lambda:ListFunctions', error)];
+  }
+  const receiver = functions.find(({ FunctionName }) => FunctionName === getDeployedFunctionName(prefix, 'slack'));
+  const variables = receiver?.Environment?.Variables;
+  const settings = [
+    {
+      key: 'deployment.rolePath',
+      wanted: rolePath,
+      deployed: /:role(.*\/)/.exec(receiver?.Role ?? '')?.[1],
+      means: 'the deployment would fail: IAM cannot move a role, and its name is taken',
+    },
+    {
+      key: 'deployment.entrance',
+      wanted: entrance,
+      deployed: variables && (GATEWAY_URL_VARIABLE in variables ? 'api-gateway' : 'function-url'),
+      means: 'the deployment would be refused: Slack and the health checks would lose the addresses that they ask',
+    },
+  ];
+  return settings
+    .filter(({ wanted, deployed }) => deployed !== undefined && deployed !== wanted)
+    .map(({ key, wanted, deployed, means }) =>
+      bad(AREA, {
+        what: `${key} would change from ${deployed} to ${wanted}, but it is chosen at the first deployment`,
+        means,
+        todo: `set ${key}: ${deployed} in muster.yaml, or remove Muster first (${GUIDE})`,
+      }),
+    );
+}
+
+/** CloudFormation tags a bucket with its stack and its id there (user guide, "Resource tag"). */
+async function checkFlagBucketId(
+  bucket: string,
+  index: number,
+  { prefix, region }: DeploymentTarget,
+): Promise<readonly DoctorFinding[]> {
+  const stackName = `${prefix}-stop`;
+  try {
+    const s3 = new S3Client(createCliClientConfig(region));
+    const { TagSet = [] } = await s3.send(new GetBucketTaggingCommand({ Bucket: bucket }));
+    const findTag = (name: string): string =>
+      TagSet.find(({ Key }) => Key === `aws:cloudformation:${name}`)?.Value ?? '';
+    // CDK appends a hash.
+    const deployedIndex = Number(/^Flags(\d+)[0-9A-F]{8}$/.exec(findTag('logical-id'))?.[1] ?? index);
+    if (findTag('stack-name') !== stackName || deployedIndex === index) return [];
+    const advice =
+      deployedIndex < index
+        ? 'put applications with a new bucket last'
+        : 'keep an application for each bucket that stood before it';
+    return [
+      warn(AREA, {
+        what: `the id of the flag bucket ${bucket} in the stack ${stackName} would change from Flags${deployedIndex} to Flags${index}`,
+        means: 'the deployment of that stack would fail: CloudFormation would create a bucket whose name exists',
+        todo: `order the applications in muster.yaml so that ${bucket} is flag bucket number ${deployedIndex + 1} of its account again: ${advice} (${GUIDE})`,
+      }),
+    ];
+  } catch (error) {
+    // It is new, or not the stack's. Readiness reports a bucket in the wrong region.
+    if (error instanceof Error && /^(NoSuchBucket|NoSuchTagSet|PermanentRedirect)$/.test(error.name)) return [];
+    return [describeUnread(`the id of the flag bucket ${bucket}`, 's3:GetBucketTagging', error)];
+  }
+}
+
+const describeUnread = (subject: string, action: string, error: unknown): DoctorFinding =>
+  skipped(AREA, {
+    what: `not checked: ${subject} (${action}: ${describeAwsError(error).text})`,
+    means: 'a deployment may fail on a change that cannot be made',
+    todo: `try again with credentials that allow ${action}`,
+  });

@@ -1,0 +1,34 @@
+import { paginateDescribeParameters, SSMClient } from '@aws-sdk/client-ssm';
+import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
+import { readAllPages } from '../discover/reader.ts';
+
+const DEFAULT_QUALIFIER = 'hnb659fds';
+
+/**
+ * Returns true only if a region surely has no CDK bootstrap, and otherwise says why it is left alone: `cdk bootstrap` would
+ * replace a company's own. Whatever its stack is called, a bootstrap has the parameter `/cdk-bootstrap/QUALIFIER/version`
+ * (CDK developer guide, "Customize AWS CDK bootstrapping").
+ */
+export async function needsBootstrap(account: string, region: string): Promise<boolean> {
+  const client = new SSMClient(createCliClientConfig(region));
+  const ParameterFilters = [{ Key: 'Name', Option: 'BeginsWith', Values: ['/cdk-bootstrap/'] }];
+  try {
+    const pages = paginateDescribeParameters({ client, pageSize: 50 }, { ParameterFilters });
+    const parameters = await readAllPages(pages, (page) => page.Parameters);
+    const qualifiers = parameters.flatMap(
+      ({ Name = '' }) => /^\/cdk-bootstrap\/([^/]+)\/version$/.exec(Name)?.[1] ?? [],
+    );
+    if (qualifiers.length === 0) return true;
+    console.log(`\n${region} has a CDK bootstrap, which stays as it is.`);
+    if (!qualifiers.includes(DEFAULT_QUALIFIER))
+      console.log(
+        `Its qualifier, ${qualifiers.join(' or ')}, must be "@aws-cdk/core:bootstrapQualifier" in the "context" of cdk.json.`,
+      );
+  } catch (error) {
+    console.log(
+      `\nNot checked: whether ${region} has a CDK bootstrap (ssm:DescribeParameters: ${describeAwsError(error).text}).`,
+    );
+    console.log(`If it has none, first run: npx cdk bootstrap aws://${account}/${region}`);
+  }
+  return false;
+}

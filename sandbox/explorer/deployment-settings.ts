@@ -1,0 +1,14 @@
+import type { Config } from '../../core/base/config/schema.ts';
+import { repeat } from './lots.ts';
+
+/** Sets these keys in one of eight runs. */
+const defineKeys = (keys: Partial<Config['deployment']>) => ({
+  values: [...repeat(7, () => false), true],
+  configure: (config: Config): Config => ({ ...config, deployment: { ...config.deployment, ...keys } }),
+});
+
+/** How Muster itself is deployed. */
+export const DEPLOYMENT_SETTINGS = {
+  unreserved: defineKeys({ reserveConcurrency: false }),
+  roleRules: { ...defineKeys({ permissionsBoundary: 'corp-boundary', rolePath: '/apps/' }), isUnpaired: true },
+} as const;
