@@ -5,9 +5,11 @@ import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambd
 import { type MusterConnection, RemoteCommandError } from '../client/connection.ts';
 import { runRemoteCommand } from '../client/run.ts';
 import type { Terminal } from '../client/terminal.ts';
+import { hasFunctionUrls } from '../core/base/config/regions.ts';
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../core/base/names.ts';
 import { findCommand } from '../core/slack/commands.ts';
 import { isHelpRequest, isHelpWord } from '../core/slack/stray-arguments.ts';
+import { readGatewayUrl } from '../lambdas/aws/gateway-url.ts';
 import { createCliClientConfig, describeAwsError } from './aws-account.ts';
 import { readConfig, readStandbyRegion } from './config-file.ts';
 import { exists, writeWholeFile } from './files.ts';
@@ -193,7 +195,7 @@ export async function connectToMuster({
 
 /** `https://abc.lambda-url.us-west-2.on.aws/` says it. */
 const parseUrlRegion = (url: string | undefined): string | undefined =>
-  /\.lambda-url\.([a-z0-9-]+)\.on\.aws/.exec(url ?? '')?.[1];
+  /\.(?:lambda-url|execute-api)\.([a-z0-9-]+)\./.exec(url ?? '')?.[1];
 
 async function readDefaultRegion(file = 'muster.yaml'): Promise<string> {
   if (!(await exists(file)))
@@ -203,6 +205,8 @@ async function readDefaultRegion(file = 'muster.yaml'): Promise<string> {
 
 async function readFunctionUrl(lambda: LambdaClient, region: string, name: string): Promise<string> {
   try {
+    const gatewayUrl = hasFunctionUrls(region) ? undefined : await readGatewayUrl(lambda, name);
+    if (gatewayUrl !== undefined) return gatewayUrl;
     const { FunctionUrl = '' } = await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName: name }));
     return FunctionUrl;
   } catch (error) {

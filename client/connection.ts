@@ -1,4 +1,5 @@
 import { SignatureV4 } from '@smithy/signature-v4';
+import { isGatewayHost } from '../core/base/entrance.ts';
 import { formatRefusal, type Refusal } from '../core/base/refusals.ts';
 import type { CliResponse } from '../core/slack/inbound.ts';
 import { Sha256 } from '../lambdas/base/sha256.ts';
@@ -65,7 +66,8 @@ async function postSigned(connection: MusterConnection, form: string): ReturnTyp
   const credentials = await connection.loadCredentials();
   const signedAt_ms = now_ms();
   const body = JSON.stringify(await signAsCaller(form, region, credentials, Math.floor(signedAt_ms / 1000)));
-  const signer = new SignatureV4({ service: 'lambda', region, credentials, sha256: Sha256, applyChecksum: false });
+  const service = isGatewayHost(url.hostname) ? 'execute-api' : 'lambda';
+  const signer = new SignatureV4({ service, region, credentials, sha256: Sha256, applyChecksum: false });
   const { headers } = await signer.sign(
     {
       method: 'POST',

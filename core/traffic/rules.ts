@@ -132,6 +132,8 @@ export interface TrafficRunbook {
    * `force_route_home`. It takes values of muster.yaml only from the next two.
    */
   readonly script: string;
+  /** Replaces `script` with `deployment.entrance: api-gateway`. */
+  readonly gatewayScript?: string;
   readonly variables: Readonly<Record<string, string>>;
   /** Each becomes a function that calls its argument with the variables of each entry. */
   readonly bashLoops: Readonly<Record<string, readonly Readonly<Record<string, string>>[]>>;

@@ -1,27 +1,38 @@
 import { CfnOutput } from 'aws-cdk-lib';
 import { CfnUrl, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
+import { hasFunctionUrls } from '../../core/base/config/regions.ts';
 import { type DeploymentTarget, getCommandLinePolicyName } from '../deployment-target.ts';
-import { allowUseCommandLine } from '../grants/command-line.ts';
+import { allowUseCommandLine, allowUseCommandLineGateway } from '../grants/command-line.ts';
+import { CALLER_LIMIT, Gateway } from './gateway.ts';
 import { createManagedPolicy } from './policy.ts';
 
 /**
  * Creates the function URL that the command line calls, and the policy for its users.
  *
  * The URL has no resource policy. Only principals of this account can call it, and only if their own policies allow it
- * (Lambda developer guide, "Control access to Lambda function URLs").
+ * (Lambda developer guide, "Control access to Lambda function URLs"). In a region without function URLs, an HTTP API with IAM
+ * authorisation takes its place.
  */
 export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget, apiFunction: LambdaFunction): void {
-  const url = new CfnUrl(scope, 'ApiUrl', { targetFunctionArn: apiFunction.functionArn, authType: 'AWS_IAM' });
+  const gateway = hasFunctionUrls(deployment.region)
+    ? undefined
+    : new Gateway(scope, 'ApiGateway', `${deployment.prefix}-api`, CALLER_LIMIT);
+  gateway?.addRoute(scope, 'ApiRoute', { routeKey: 'POST /', lambda: apiFunction, authorizationType: 'AWS_IAM' });
+  const url =
+    gateway?.url ??
+    new CfnUrl(scope, 'ApiUrl', { targetFunctionArn: apiFunction.functionArn, authType: 'AWS_IAM' }).attrFunctionUrl;
   new CfnOutput(scope, 'CommandLineUrl', {
-    value: url.attrFunctionUrl,
+    value: url,
     description: 'npx muster status and the like find it by themselves',
   });
   const policy = createManagedPolicy(
     scope,
     'CommandLinePolicy',
     getCommandLinePolicyName(deployment),
-    allowUseCommandLine(deployment),
+    gateway === undefined
+      ? allowUseCommandLine(deployment)
+      : allowUseCommandLineGateway(deployment, gateway.formatRouteArn('$default/POST/')),
   );
   new CfnOutput(scope, 'CommandLinePolicyArn', {
     value: policy.managedPolicyArn,

@@ -29,8 +29,6 @@ const ACCESS_LOG_FORMAT = '$context.requestId $context.identity.sourceIp $contex
 /** An HTTP API with a throttled stage. Its functions get the payload format 2.0, as from a function URL. */
 export class Gateway extends Construct {
   readonly url: string;
-  /** Covers every route. */
-  readonly invokeArn: string;
   readonly #apiId: string;
 
   constructor(scope: Construct, id: string, name: string, limit: GatewayLimit) {
@@ -50,7 +48,11 @@ export class Gateway extends Construct {
     });
     this.#apiId = api.ref;
     this.url = `${api.attrApiEndpoint}/`;
-    this.invokeArn = Stack.of(this).formatArn({ service: 'execute-api', resource: api.ref, resourceName: '*' });
+  }
+
+  /** `route` is `stage/method/path`. */
+  formatRouteArn(route: string): string {
+    return Stack.of(this).formatArn({ service: 'execute-api', resource: this.#apiId, resourceName: route });
   }
 
   /** Whatever depends on the returned route also waits for the stage and the permission. */
@@ -62,7 +64,7 @@ export class Gateway extends Construct {
       functionName: functionArn,
       principal: 'apigateway.amazonaws.com',
       sourceAccount: Stack.of(this).account,
-      sourceArn: this.invokeArn,
+      sourceArn: this.formatRouteArn('*'),
     });
     const integration = new CfnIntegration(scope, `${id}Integration`, {
       apiId: this.#apiId,

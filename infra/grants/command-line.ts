@@ -23,3 +23,9 @@ export function allowUseCommandLine(deployment: DeploymentTarget): readonly Gran
     },
   ];
 }
+
+/** The same rights in a region without function URLs. A variable of the function names its API. */
+export const allowUseCommandLineGateway = (deployment: DeploymentTarget, routeArn: string): readonly Grant[] => [
+  { sid: 'FindUrl', actions: ['lambda:GetFunctionConfiguration'], resources: [getFunctionArn(deployment, 'api')] },
+  { sid: 'CallUrl', actions: ['execute-api:Invoke'], resources: [routeArn] },
+];

@@ -278,3 +278,13 @@ export const DELIVER_LOGS_GRANT: Grant = {
   resources: ['*'],
   wildcardReason: 'log deliveries have no resource-level permissions (Step Functions, "Logging", "IAM policies")',
 };
+
+/** A variable of the receiver tells the deploy check which entrance is deployed. */
+export const allowCheckDeployment = (deployment: DeploymentTarget): readonly Grant[] => [
+  ...allowListExecutions(deployment),
+  {
+    sid: 'SeeEntrance',
+    actions: ['lambda:GetFunctionConfiguration'],
+    resources: [getFunctionArn(deployment, 'slack')],
+  },
+];

@@ -2,7 +2,7 @@ import type { Stage, Trouble } from './stage.ts';
 import { readTruth } from './truth.ts';
 
 /** Later, the loss of the switch would itself send users to a region that cannot serve them. */
-function requireNotMoved(stage: Stage): void {
+export function requireNotMoved(stage: Stage): void {
   const { world, app } = stage;
   const isMoving = stage.findOpenOperation()?.steps.has('preflight') === true;
   if (stage.isMovedAway(app) || isMoving || readTruth(world, app).routedTo !== app.config.home)

@@ -356,6 +356,11 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     configure: withBothRegions,
   }),
   ...MODE_SETTINGS,
+  gateway: define({
+    values: oneIn(6),
+    isUnpaired: true,
+    configure: (config) => ({ ...config, deployment: { ...config.deployment, entrance: 'api-gateway' } }),
+  }),
 };
 
 /** Returns whether a bucket's objects arrive late or never, so that a move may rightly pause for them. */

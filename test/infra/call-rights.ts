@@ -162,6 +162,9 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'lambda:GetFunctionConcurrency': (input, { region }) => [
     ask('lambda:GetFunctionConcurrency', arn('lambda', region, `function:${text(input['FunctionName'])}`)),
   ],
+  'lambda:GetFunctionConfiguration': (input, { region }) => [
+    ask('lambda:GetFunctionConfiguration', arn('lambda', region, `function:${text(input['FunctionName'])}`)),
+  ],
   'lambda:GetEventSourceMapping': mapping('lambda:GetEventSourceMapping'),
   'lambda:UpdateEventSourceMapping': mapping('lambda:UpdateEventSourceMapping'),
   'sfn:StartExecution': (input) => [ask('states:StartExecution', text(input['stateMachineArn']))],

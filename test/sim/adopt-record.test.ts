@@ -2,7 +2,9 @@ import { type HealthCheckConfig, type ResourceRecordSet, Route53Client } from '@
 import { describe, expect, test } from 'vitest';
 import { adoptRecord } from '../../cli/adopt-record/adopt.ts';
 import { loadArtifacts } from '../../cli/artifacts.ts';
+import type { AskFlag } from '../../core/aws/flag-answer.ts';
 import { withRecordTarget } from '../../core/aws/record-moves.ts';
+import type { Config } from '../../core/base/config/schema.ts';
 import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
 import { buildFailoverPairSets, diffRecordSets } from '../../core/traffic/stop/pair.ts';
 import { outage } from '../../sandbox/application/user.ts';
@@ -12,8 +14,12 @@ import { setStage } from './world.ts';
 const REGION = 'us-west-2';
 
 /** The shop with a simple record, and an idle standby that serves no one. The stack Stop has just created its health check. */
-async function beforeAdoption(seed: string, check: Partial<HealthCheckConfig> = {}) {
-  const stage = await setStage(seed);
+async function beforeAdoption(
+  seed: string,
+  check: Partial<HealthCheckConfig> = {},
+  changeConfig?: (config: Config) => Config,
+) {
+  const stage = await setStage(seed, changeConfig);
   const { world, config } = stage;
   const { clock, random } = world;
   const shop = world.applications.find(({ name }) => name === 'shop');
@@ -63,10 +69,10 @@ async function beforeAdoption(seed: string, check: Partial<HealthCheckConfig> = 
   }) as never;
   const lines: string[] = [];
   const print = (text: string) => void lines.push(text);
-  const adopt = (answer: () => Promise<string | undefined> = async () => 'yes', of = traffic) => {
+  const adopt = (answer: () => Promise<string | undefined> = async () => 'yes', of = traffic, askFlag?: AskFlag) => {
     const terminal = { isColored: false, print, show: print, printError: print, prompt: answer };
     const timer = { getNow_ms: () => clock.now_ms(), sleep: (duration_ms: number) => clock.sleep(duration_ms) };
-    return stage.play(() => adoptRecord({ route53, timer, terminal }, of, { isConfirmed: false }));
+    return stage.play(() => adoptRecord({ route53, timer, terminal, askFlag }, of, { isConfirmed: false }));
   };
   /** For how many seconds the writes of users failed, behind each of eight resolvers. */
   const failed_s = async (): Promise<number> => {
@@ -224,6 +230,22 @@ describe('the stack Stop', () => {
     expect(await askAwaitCheck(at, 'Create', at.traffic.healthCheckId)).toMatchObject([
       { Status: 'FAILED', Reason: expect.stringMatching(/does not answer 404.*403/) },
     ]);
+  });
+
+  test('behind API Gateway, writes no record while the route is missing, and neither does adopt-record', async () => {
+    const at = await beforeAdoption('1', {}, (config) => ({
+      ...config,
+      deployment: { ...config.deployment, entrance: 'api-gateway' },
+    }));
+    expect(await askAwaitCheck(at, 'Create', at.traffic.healthCheckId)).toMatchObject([{ Status: 'SUCCESS' }]);
+    at.world.flag.refuse('route-missing');
+    const why = '404 without the flag’s own body';
+    expect(await askAwaitCheck(at, 'Create', at.traffic.healthCheckId)).toMatchObject([
+      { Status: 'FAILED', Reason: expect.stringContaining(why) },
+    ]);
+    await expect(
+      at.adopt(undefined, at.traffic, async () => ({ status: 404, body: '{"message":"Not Found"}' })),
+    ).rejects.toThrow(why);
   });
 
   test('can be deployed while its check is pinned, can be removed, and fails without its check', async () => {

@@ -196,3 +196,19 @@ test('the rights of 100 applications pass well within the time limit of 12 minut
       ]);
   });
 }, 300_000);
+
+test('behind API Gateway, a throttled flag and a missing route fail readiness, and the missing route fails the drill', async () => {
+  const stage = await setStage('own-means', () => ({
+    ...SHAPE,
+    deployment: { ...SHAPE.deployment, entrance: 'api-gateway' },
+  }));
+  expect(stage.world.deployment.requestUrl).toContain('.execute-api.');
+  expect((await check(stage)).passed).toContain('flag-endpoint');
+  stage.world.flag.refuse('throttled');
+  await stage.pass(60);
+  expect((await check(stage)).texts).toEqual([expect.stringMatching(/^fail: the flag’s endpoint.*429/)]);
+  stage.world.flag.refuse('route-missing');
+  await stage.pass(60);
+  expect((await check(stage)).texts).toEqual([expect.stringMatching(/^fail: .*404 without the flag’s own body/)]);
+  expect(await drill(stage)).toMatch(/^The drill FAILED.*404 without the flag’s own body/);
+});

@@ -43,14 +43,16 @@ const REGIONS_WITHOUT_FUNCTION_URLS = [
   ...['ca-west-1', 'eu-south-2', 'eu-central-2', 'il-central-1', 'me-central-1'],
 ];
 
-const hasFunctionUrls = (region: string): boolean =>
-  !REGIONS_WITHOUT_FUNCTION_URLS.includes(region) && !['us-gov', 'cn'].includes(getRegionPartition(region));
+const isInOtherPartition = (region: string): boolean => ['us-gov', 'cn'].includes(getRegionPartition(region));
 
-/** Returns why Muster cannot run in a standby region, or undefined. */
+export const hasFunctionUrls = (region: string): boolean =>
+  !REGIONS_WITHOUT_FUNCTION_URLS.includes(region) && !isInOtherPartition(region);
+
+/** Returns why Muster cannot run in a standby region with any entrance, or undefined. */
 export const findStandbyRegionProblem = (region: string): string | undefined =>
-  hasFunctionUrls(region)
-    ? undefined
-    : `Muster lives there, and Lambda has no function URLs in ${region}, through which Slack reaches it`;
+  isInOtherPartition(region)
+    ? `Muster lives there. Lambda has no function URLs in ${region}, and Muster does not support API Gateway in that partition`
+    : undefined;
 
 /** Enabled in every account. AWS has made all later regions opt-in (AWS Account Management reference, "Enable or disable Regions"). */
 const DEFAULT_ENABLED_REGIONS = [

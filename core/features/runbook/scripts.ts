@@ -1,4 +1,5 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
+import { usesApiGateway } from '../../base/entrance.ts';
 import { mayMove } from '../../base/mode.ts';
 import { shellQuote } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';
@@ -54,7 +55,7 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
       ...(mayMove(app)
         ? []
         : [`# With mode: ${app.mode}, Muster takes over none of this work.\nMANUAL_ADVICE='follow runbook.md'`]),
-      ...listSharedBashParts(app, to),
+      ...listSharedBashParts(config, app, to),
       renderOwnStepsBash(appName, app, to),
       ...mainBashParts,
     ].join('\n\n')}\n`,
@@ -96,7 +97,8 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
   ];
 }
 
-function listSharedBashParts(app: ApplicationConfig, to: Side): readonly string[] {
+function listSharedBashParts(config: Config, app: ApplicationConfig, to: Side): readonly string[] {
+  const { script, gatewayScript = script } = getTrafficRunbook(app, to);
   const { listener, restartTasks, caches = [] } = app;
   const finishMoveLines = [
     ...(restartTasks ? getDatabaseRunbook(app).reconnectBash : []),
@@ -117,8 +119,8 @@ function listSharedBashParts(app: ApplicationConfig, to: Side): readonly string[
     ...(listSingleWriterTables(app).length === 0
       ? ['stop_writes() { :; }']
       : [AWAIT_LAST_WRITES_BASH, hasServicesOrWorkers(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
-    getTrafficRunbook(app, to).script,
-    ...listSwitchesBashParts(app, to).filter((part) => !getTrafficRunbook(app, to).script.includes(part)),
+    usesApiGateway(config) ? gatewayScript : script,
+    ...listSwitchesBashParts(app, to).filter((part) => !script.includes(part)),
     ...(listener === undefined ? [] : [SWITCH_LISTENER_BASH]),
     ...(caches.length === 0 ? [] : [CACHES_BASH]),
     ['finish_move() {', ...(finishMoveLines.length === 0 ? ['  :'] : finishMoveLines), '}'].join('\n'),

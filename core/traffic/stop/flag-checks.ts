@@ -48,7 +48,7 @@ export const flagEndpointCheck: ReadinessCheck = {
     const answer = url === undefined ? undefined : await means?.askFlag?.(url);
     // The checkers see every other status too, and judge it better than one caller does.
     if ((answer?.status === 200 || answer?.status === 404) && !isFlagAnswer(answer))
-      return [fail(`flag-endpoint ${id}`, `${describeWrongAnswer(answer)}, so the flag would move no user`, fix)];
+      return [fail(`flag-route ${id}`, `${describeWrongAnswer(answer)}, so the flag would move no user`, fix)];
     const observations = await read({
       action: 'route53:GetHealthCheckStatus',
       region: ROUTE_53_REGION,
@@ -62,7 +62,7 @@ export const flagEndpointCheck: ReadinessCheck = {
         {
           verdict: 'pass',
           notChecked: 'the route of the flag’s endpoint, whose body could not be read',
-          skippedIdPrefix: `flag-endpoint ${id}`,
+          skippedIdPrefix: `flag-route ${id}`,
         },
       ];
     if (fault === undefined) return [pass('the flag’s endpoint answers Route 53’s checkers')];

@@ -21,7 +21,7 @@ export function createStopRunbook(
       ? `HealthCheckId=='${healthCheckId}'`
       : `Failover=='PRIMARY'&&HealthCheckId&&HealthCheckId!='${homeCheckId}'`;
   return {
-    ...byFlag,
+    commands: byFlag.commands,
     troubleshooting: `${byFlag.troubleshooting} Without the failover pair, the flag moves no one: use the script, which changes the record sets.`,
     variables: {
       ...byRecords.variables,
@@ -48,6 +48,25 @@ check_traffic() {
 }
 `;
 
+/** It only warns, because the pin moves users without the endpoint. */
+const CHECK_FLAG_ROUTE_BASH = bash`
+# Behind API Gateway, a missing route answers 404 like a missing flag. Only the body tells them apart.
+check_traffic() {
+  local address host path body
+  if has_command curl && address=$(with_short_timeout aws route53 get-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" \
+    --query 'HealthCheck.HealthCheckConfig.[FullyQualifiedDomainName,ResourcePath]') &&
+    read -r host path <<<"$address" && body=$(curl -gs -m 5 "https://$host$path"); then
+    case $body in
+      'home is active' | 'the standby is active') log "the flag’s endpoint answers" ;;
+      *) log "WARNING: https://$host$path answers without the flag’s own body. Users move only once this script has pinned the health check" ;;
+    esac
+  else
+    clear_denial
+    log "not checked: the flag’s endpoint. That needs curl, and answers from Route 53 and from the endpoint"
+  fi
+}
+`;
+
 /** Sets or removes the flag in the standby, and the pin of the health check that watches it. */
 function createFlagRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Side): TrafficRunbook {
   const { flag, healthCheckId } = traffic;
@@ -68,8 +87,12 @@ function createFlagRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Sid
       SETTLE_S: String(getHealthCheckSettleTime_s(traffic)),
     },
     bashLoops: {},
-    script: bash`
-check_traffic() { :; }
+    ...(isToStandby && { gatewayScript: `${CHECK_FLAG_ROUTE_BASH}\n${ROUTE_BASH}` }),
+    script: `check_traffic() { :; }\n${ROUTE_BASH}`,
+  };
+}
+
+const ROUTE_BASH = bash`
 route_to_standby() {
   aws s3api put-object --region "$STANDBY" --bucket "$FLAG_BUCKET" --key "$FLAG_KEY" --content-type text/plain >/dev/null ||
     die "The flag that leads users to $STANDBY could not be put."
@@ -106,6 +129,4 @@ force_route_home() {
     die "Route 53’s API in us-east-1 did not take the change, and only it can hold users in $TO. Run this again until it does: bash $SCRIPT $ACTION"
   log "the health check is always healthy: users stay in $TO when the flag returns"
 }
-`,
-  };
-}
+`;

@@ -78,7 +78,7 @@ const RECORD: TrafficKind<TrafficOf<'record'>> = {
 
 const STOP: TrafficKind<TrafficOf<'stop'>> = {
   needsRoute53: false,
-  faults: ['health-check-deleted', 'flag-bucket-deleted'],
+  faults: ['health-check-deleted', 'flag-bucket-deleted', 'flag-route-missing', 'flag-throttled'],
   findUserMove: ({ flag, healthCheckId }, { service, action, input }) => {
     const isFlag = service === 's3' && input['Bucket'] === flag.bucket && input['Key'] === flag.key;
     if (isFlag && action === 'PutObject') return 'to-standby';

@@ -46,3 +46,9 @@ test.each(['us-gov-east-1', 'cn-northwest-1'])('the standby cannot be %s: it has
 test('home and standby are in one partition', () => {
   expect(problemsOf(moved('us-gov-west-1', STANDBY))['applications.shop.home']).toMatch(/different partitions/);
 });
+
+test('a standby without function URLs needs the entrance api-gateway', () => {
+  const yaml = moved('eu-central-1', 'eu-central-2');
+  expect(problemsOf(yaml)['applications.shop.standby']).toMatch('set deployment.entrance to api-gateway');
+  expect(problemsOf(yaml.replace(/^deployment:.*/m, '$&\n  entrance: api-gateway'))).toEqual({});
+});

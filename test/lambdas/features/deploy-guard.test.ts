@@ -35,11 +35,15 @@ let ledger: MemoryLedger;
 let running: readonly string[] | Error;
 /** The operations whose executions have ended, and which Step Functions still lists. */
 let closed: readonly string[];
+/** Lambda's answer about the deployed receiver. */
+let receiver: object;
 beforeEach(() => {
+  receiver = { Environment: { Variables: {} } };
   closed = [];
   ledger = memoryLedger({ now: () => START });
   running = [];
   fakeAws({
+    GetFunctionConfiguration: () => receiver,
     ListExecutions: ({ stateMachineArn, statusFilter }: { stateMachineArn: string; statusFilter?: string }) =>
       running instanceof Error
         ? running
@@ -323,5 +327,30 @@ describe('a deployment that lowers the mode', () => {
     expect(explain(approvedOperation([...prewarmed, undone]))).toBeUndefined();
     expect(explain(baking, 'observe', 3 * 86_400)).toBeUndefined();
     expect(explain(drill, 'drill')).toBeUndefined();
+  });
+});
+
+describe('the entrance', () => {
+  const config: Config = { ...CONFIG, deployment: { ...CONFIG.deployment, entrance: 'api-gateway' } };
+  const refusal = (text: string) => ({ Status: 'FAILED', Reason: expect.stringContaining(text) });
+
+  test('cannot change in either direction, even with an override', async () => {
+    expect(await asked({ config, override: ID })).toMatchObject(refusal('Set it back to function-url'));
+    receiver = { Environment: { Variables: { MUSTER_GATEWAY_URL: 'https://gateway.test/' } } };
+    expect(await asked()).toMatchObject(refusal('Set it back to api-gateway'));
+    expect(await asked({ config })).toMatchObject({ Status: 'SUCCESS' });
+  });
+
+  test('is free at the first deployment', async () => {
+    receiver = Object.assign(new Error('no function'), {
+      name: 'ResourceNotFoundException',
+      $metadata: { httpStatusCode: 404 },
+    });
+    expect(await asked({ config })).toMatchObject({ Status: 'SUCCESS' });
+  });
+
+  test('is not guessed if the receiver’s variables cannot be read', async () => {
+    receiver = { Environment: { Error: { ErrorCode: 'KMSAccessDeniedException' } } };
+    expect(await asked()).toMatchObject(refusal('KMSAccessDeniedException'));
   });
 });
