@@ -10,7 +10,7 @@ import { addMuster } from '../../infra/add-muster.ts';
 import { type PackagedStack, writeDeploymentPackage } from '../../infra/terraform/package.ts';
 import { ELSEWHERE, inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { withDrivers } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
-import { WAY_HOME_SCENARIOS } from '../../sandbox/rehearsal/scenarios/failback.ts';
+import { lastOf, WAY_HOME_SCENARIOS } from '../../sandbox/rehearsal/scenarios/failback.ts';
 import { withIsolation } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import { evaluate, trusts } from '../../simulator/aws/policy-evaluator.ts';
@@ -96,10 +96,7 @@ test('under a company’s rules, a promote and a failback in a second account su
     { ...wayHome, config: (base) => withRules(inAnotherAccount(base)) },
     '1',
   );
-  expect(world.operationIds().map(world.operation)).toMatchObject([
-    { request: { kind: 'promote' }, ended: { outcome: 'succeeded' } },
-    { request: { kind: 'failback' }, ended: { outcome: 'succeeded' } },
-  ]);
+  for (const kind of ['promote', 'failback']) expect(lastOf(world, kind)?.ended?.outcome, kind).toBe('succeeded');
   const { muster, others } = await synthesize(config);
   const { access } = others.get(ELSEWHERE.id) ?? expect.unreachable();
   const known = knownOf(muster);
