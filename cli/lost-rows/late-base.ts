@@ -27,7 +27,8 @@ export function findLateTable(
     }
   // `xmin` has 32 bits and wraps around, so a frozen row may have a larger one than any recent transaction.
   const isOnlyInBase = (xmin: number): boolean => BigInt.asUintN(32, BigInt(xmin) - next.old) < next.base - next.old;
+  const hasBaseReached = (xmin: number): boolean => BigInt.asIntN(32, BigInt(xmin) - next.base) < 0n;
   const isLate = (xmin: number): boolean =>
-    xmin >= FIRST_TRANSACTION && (lostTransactions.has(xmin) || isOnlyInBase(xmin));
+    xmin >= FIRST_TRANSACTION && hasBaseReached(xmin) && (lostTransactions.has(xmin) || isOnlyInBase(xmin));
   return keyed.find(({ changes }) => changes.some(({ before }) => before && isLate(before.xmin)))?.old.name;
 }

@@ -1,0 +1,130 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chownSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Client } from 'pg';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { HAS_POSTGRES, type Postgres, startCopy, startPostgres } from '../../postgres.ts';
+import {
+  createFolder,
+  createSides,
+  expectRefusal,
+  mapUrls,
+  type Run,
+  runLostRows,
+  type Sides,
+  toArgs,
+} from './fixture.ts';
+
+describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
+  let server: Postgres;
+  let urls: Sides;
+  beforeAll(async () => {
+    server = await startPostgres();
+    urls = await createSides(server, { base: 'create table t(id int primary key)', old: 'insert into t values (1)' });
+  });
+  afterAll(() => server.stop());
+  afterEach(() => void vi.unstubAllEnvs());
+
+  const SESSIONS = "pg_stat_activity where application_name = 'muster lost-rows'";
+  const FOUND = { status: 0, stderr: '', summary: ['t 1 insert missing'] };
+  const awaitSessions = async (condition: string, count: number): Promise<void> =>
+    await expect
+      .poll(() => server.query(`select count(*) from ${SESSIONS} and ${condition}`), { timeout: 30_000, interval: 200 })
+      .toBe(String(count));
+
+  async function lockOldTable(): Promise<Client> {
+    const client = new Client(urls.old);
+    await client.connect();
+    onTestFinished(() => client.end());
+    await client.query('begin; lock t');
+    return client;
+  }
+
+  test('refuses one database under two URLs', async () => {
+    expectRefusal(
+      await runLostRows({ ...urls, live: `${urls.live}&dbname=old` }),
+      2,
+      '--old and --live are the same database',
+    );
+  });
+
+  test('refuses a swapped base, a late one, and a stopped server', async () => {
+    const copy = await startCopy(await server.backUp());
+    await copy.query('insert into t values (2)', 'old');
+    const sides = { ...urls, old: copy.getUrl('old'), base: urls.old };
+    expect((await runLostRows(sides)).summary).toEqual(['t 2 insert missing']);
+    const swapped = { ...sides, old: sides.base, base: sides.old };
+    expectRefusal(await runLostRows(swapped), 1, '--base is too late, or swapped with --old: in public.t');
+    await server.query('insert into t values (3)', 'old');
+    expectRefusal(await runLostRows(sides), 1, '--base is too late');
+    await server.query('delete from t where id = 3', 'old');
+    await copy.stop();
+    expectRefusal(await runLostRows(sides), 1, 'cannot connect to --old');
+  });
+
+  test('takes the password from .pgpass or PGPASSWORD, and prints no wrong one', async () => {
+    const { password } = new URL(urls.old);
+    const bare = mapUrls(urls, (url) => url.replace(`:${password}`, ''));
+    const file = join(createFolder(), 'pgpass');
+    vi.stubEnv('PGPASSFILE', file).stubEnv('PGPASSWORD', undefined);
+    expectRefusal(await runLostRows(bare), 1, '--old: the server asks for a password');
+    writeFileSync(file, `127.0.0.1:${server.port}:*:postgres:${password}\n`, { mode: 0o600 });
+    expect(await runLostRows(bare)).toMatchObject(FOUND);
+    vi.stubEnv('PGPASSWORD', 's3cret');
+    const run = await runLostRows({ ...urls, live: bare.live });
+    expectRefusal(run, 1, '--live: password authentication failed');
+    expect(run.stderr).not.toContain('s3cret');
+  });
+
+  test('verifies TLS unless sslmode says otherwise', async () => {
+    const folder = await server.backUp();
+    const request =
+      'req -x509 -newkey rsa:2048 -nodes -subj /CN=db -addext subjectAltName=IP:127.0.0.1 -keyout server.key -out server.crt';
+    execFileSync('openssl', request.split(' '), { cwd: folder, stdio: 'ignore' });
+    chownSync(join(folder, 'server.key'), statSync(folder).uid, statSync(folder).gid);
+    const secure = await startCopy(folder, ['ssl = on']);
+    onTestFinished(() => secure.stop());
+    const runWith = (live: Postgres, query: string): Promise<Run> =>
+      runLostRows({ ...urls, live: live.getUrl('live').replace('sslmode=disable', query) });
+    const root = `sslrootcert=${folder}/server.crt`;
+    expectRefusal(await runWith(server, ''), 1, 'add sslmode=disable');
+    expectRefusal(await runWith(secure, ''), 1, 'Add sslrootcert=FILE');
+    expectRefusal(await runWith(secure, `${root}&host=localhost`), 1, "server's own host name");
+    for (const query of [root, `${root}&host=localhost&sslmode=verify-ca`, 'sslmode=require'])
+      expect(await runWith(secure, query)).toMatchObject(FOUND);
+    expect(await runWith(server, 'sslmode=prefer')).toMatchObject(FOUND);
+  });
+
+  test('ends its queries on Ctrl-C, and leaves no file', async () => {
+    await lockOldTable();
+    const folder = createFolder();
+    const asTerminal = '--import=data:text/javascript,process.stderr.isTTY=true';
+    const child = spawn(process.execPath, [
+      asTerminal,
+      'cli/muster.ts',
+      'lost-rows',
+      ...toArgs(urls),
+      '--out',
+      join(folder, 'list'),
+    ]);
+    const stderr = child.stderr.toArray();
+    await awaitSessions("wait_event_type = 'Lock'", 1);
+    child.kill('SIGINT');
+    expect(await once(child, 'close')).toEqual([130, null]);
+    expect((await stderr).join('')).toMatch(/Comparing table 1 of 1.*public\.t.*stopped\. No file was written\.\n$/s);
+    expect(readdirSync(folder)).toEqual([]);
+    await awaitSessions('true', 0);
+  });
+
+  test.each(['old', 'live'])('fails if a copy ends its connection, but reconnects to production: %s', async (side) => {
+    const lock = await lockOldTable();
+    const running = runLostRows(urls);
+    await awaitSessions("wait_event_type = 'Lock'", 1);
+    await awaitSessions("datname = 'live' and state = 'idle'", 1);
+    await server.query(`select pg_terminate_backend(pid, 30000) from ${SESSIONS} and datname = '${side}'`);
+    await lock.query('rollback');
+    if (side === 'old') expectRefusal(await running, 1, 'the connection to --old ended');
+    else expect(await running).toMatchObject(FOUND);
+  });
+});
