@@ -7,7 +7,6 @@ import {
   readByLocation,
   renderLocation,
   renderText,
-  renderTextArray,
   type Values,
 } from './rows.ts';
 import { awaitBoth } from './session.ts';
@@ -52,7 +51,8 @@ export async function findChanges(
 /** Returns the versions in the order of their transactions. */
 async function readVersions(copy: Copy | undefined, locations: readonly Location[]): Promise<readonly Version[]> {
   if (copy === undefined) return [];
-  const expressions = ['t.xmin::text::oid', `pg_column_size(${renderTextArray(listColumnNames(copy.table))})`];
+  const texts = listColumnNames(copy.table).map(renderText);
+  const expressions = ['t.xmin::text::oid', `pg_column_size(array[${texts.join()}]::text[])`];
   const rows = await readByLocation<[number, number]>(copy.query, copy.table, expressions, locations);
   return rows
     .map(([xmin, size_bytes], place) => ({ location: locations[place] as Location, xmin, size_bytes }))

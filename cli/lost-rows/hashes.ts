@@ -1,5 +1,6 @@
-import { listColumnNames, listKeyNames, type Table } from './catalog.ts';
-import { type Location, renderSource, renderTextArray } from './rows.ts';
+import { escapeIdentifier } from 'pg';
+import { listKeyNames, type Table } from './catalog.ts';
+import { type Location, renderSource, renderText } from './rows.ts';
 import { awaitBoth, type Query } from './session.ts';
 
 /** A table in one copy. If `base` lacks the table, it has no `Copy`, and counts as empty. */
@@ -59,15 +60,29 @@ function compareHashes(first: Buffer | undefined, second: Buffer | undefined): n
 function chooseHashing(table: Table, size_bytes: number): Hashing {
   const wanted = 2 ** Math.round(Math.log2(size_bytes / TABLE_BYTES_PER_BUCKET));
   const bucketCount = Math.min(MAX_BUCKETS, Math.max(MIN_BUCKETS, wanted));
-  const hash = renderHash(listColumnNames(table));
-  const key = listKeyNames(table);
+  const hash = renderHash(table.columns);
+  const key = table.columns.filter(({ name }) => listKeyNames(table).includes(name));
   // With buckets by key, the second scan reads the other columns only in unequal buckets.
   return { hash, bucketCount, bucket: `(${key.length === 0 ? hash : renderHash(key)} & ${bucketCount - 1})::int` };
 }
 
-/** An array's hash is linear in its elements' hashes. Without a second hash, two rows that swap a value would keep their sum. */
-const renderHash = (names: readonly string[]): string =>
-  `hashint4extended(0, hash_array_extended(${renderTextArray(names)}, 0))`;
+/** The outer hash keeps the changes of two rows that swap a value from cancelling out in their sum. */
+const renderHash = (columns: Table['columns']): string =>
+  `hashint4extended(0, ${renderXor(columns.map(renderColumnHash))})`;
+
+/** An integer needs no text. It serves as the seed, because `hashint8` folds its input to 32 bits, where 0 equals 2^32 + 1. */
+function renderColumnHash({ name, type }: Table['columns'][number], place: number): string {
+  const hash = ['smallint', 'integer', 'bigint'].includes(type)
+    ? `hashint4extended(${place}, t.${escapeIdentifier(name)})`
+    : `hashtextextended(${renderText(name)} collate "C", ${place})`;
+  return `coalesce(${hash}, 0)`;
+}
+
+/** Returns a balanced tree, because a chain of 1,600 terms may exhaust the server's stack. */
+function renderXor(terms: readonly string[]): string {
+  const half = terms.length >> 1;
+  return half === 0 ? (terms[0] ?? '0') : `(${renderXor(terms.slice(0, half))} # ${renderXor(terms.slice(half))})`;
+}
 
 async function readSize_bytes(copy: Copy | undefined): Promise<number> {
   const rows = await copy?.query<[string | null]>('select sum(pg_relation_size(part)) from unnest($1::oid[]) part', [

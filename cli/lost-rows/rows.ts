@@ -15,9 +15,6 @@ export const renderText = (name: string): string => `t.${escapeIdentifier(name)}
 export const renderLocation = (alias: string): string => `concat(${alias}.tableoid, ' ', ${alias}.ctid)`;
 export const renderMatch = (alias: string, { name, type, operator, collate }: KeyColumn, value: string): string =>
   `${alias}.${escapeIdentifier(name)}::${type} ${operator} ${value} ${collate}`;
-/** The columns' own collations may conflict, or call different texts equal. */
-export const renderTextArray = (names: readonly string[]): string =>
-  `array[${names.map((name) => `${renderText(name)} collate "C"`).join()}]::text[]`;
 
 export const getTableOid = (location: Location): string => location.slice(0, location.indexOf(' '));
 

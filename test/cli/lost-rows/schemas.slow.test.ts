@@ -120,6 +120,14 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(rows.map(({ change }) => change)).toEqual(Array(43).fill('update'));
   });
 
+  test("finds changes of an integer that PostgreSQL's own hash would miss", async () => {
+    const { summary } = await compare({
+      base: 'create table t(id smallint primary key, v bigint); insert into t values (1, 0), (2, null)',
+      old: 'update t set v = case id when 1 then 4294967297 else 0 end',
+    });
+    expect(summary).toEqual(['t 1 update missing', 't 2 update missing']);
+  });
+
   test('finds keys of every type by their index, whatever the settings of each database', async () => {
     const keys = Object.entries({
       mood: 'sad',
