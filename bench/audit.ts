@@ -1,16 +1,14 @@
-import { spawn } from 'node:child_process';
-import { text } from 'node:stream/consumers';
 import { loadMachines } from '../cli/artifacts.ts';
 import type { Audit } from '../cli/audit/result.ts';
 import { openSimulatedAccount, REGIONS, ZONE_ID } from '../sandbox/audit/account.ts';
 import type { World } from '../sandbox/world/world.ts';
 import { buildCli } from '../scripts/build-cli.ts';
+import { measurePeakMemory } from './peak-memory.ts';
 
 export const UNRELATED_RECORDS = 2_000;
 const RECORDS_PER_BATCH = 500;
 /** Route 53 takes 100 changes a second. */
 const BATCH_PAUSE_MS = 5_000;
-const PRINT_MEMORY = `data:text/javascript,process.on('exit', () => console.error('peak_kib', process.resourceUsage().maxRSS))`;
 
 export interface AuditLoad {
   readonly ready: number;
@@ -44,15 +42,7 @@ export async function measureAudit(count: number): Promise<AuditLoad> {
       '/dev/null',
       ...urls,
     ];
-    // Linux hands a parent's peak memory on to its child, so a small shell stands between them.
-    const child = spawn(
-      '/bin/sh',
-      ['-c', '"$@"; exit', 'sh', process.execPath, '--import', PRINT_MEMORY, muster, ...args],
-      { env: environment },
-    );
-    const [out, err] = await Promise.all([text(child.stdout), text(child.stderr)]);
-    const [, peak_kib] = /peak_kib (\d+)/.exec(err) ?? [];
-    if (out === '' || peak_kib === undefined) throw new Error(`the audit has failed: ${err}`);
+    const { out, memory_mb } = await measurePeakMemory([muster, ...args], environment);
     const { applications }: Audit = JSON.parse(out);
     const calls = world.calls.slice(callsBefore);
     return {
@@ -60,7 +50,7 @@ export async function measureAudit(count: number): Promise<AuditLoad> {
       calls: calls.length,
       throttledCalls: calls.filter(({ outcome }) => /Throttl|TooManyRequests/.test(outcome)).length,
       took_s: Math.round((Date.now() - start_ms) / 1000),
-      memory_mb: Math.round((Number(peak_kib) * 1024) / 1e6),
+      memory_mb,
     };
   } finally {
     await close();

@@ -6,10 +6,11 @@ import { buildConfigured } from '../scripts/build.ts';
 import { type BundleReport, bundleReport } from './bundles.ts';
 import { bundlesText } from './bundles-text.ts';
 import { type ColdStart, type Contender, coldStart } from './cold-start.ts';
+import { formatLostRows, measureLostRows } from './lost-rows.ts';
 import { ordersText, plannedOrders } from './orders.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
 
-const USAGE = 'usage: npm run -s bench -- cold-start|bundles|orders|promote|scale [--json]';
+const USAGE = 'usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|promote|scale [--json]';
 const ROUNDS = 45;
 /** There are four times as many to load as contenders, and less to tell apart. */
 const BUNDLE_ROUNDS = 15;
@@ -64,6 +65,10 @@ async function measured(what: string | undefined, json: boolean): Promise<string
   if (what === 'bundles') {
     const report = await deployedBundles();
     return json ? JSON.stringify(report) : bundlesText(report);
+  }
+  if (what === 'lost-rows') {
+    const rows = await measureLostRows([100_000, 1_000_000]);
+    return json ? JSON.stringify(rows) : formatLostRows(rows);
   }
   if (what === 'orders') {
     const rows = await plannedOrders(['1', '2', '3', '4', '5']);

@@ -14,7 +14,12 @@ export const HAS_POSTGRES = TOOLS.path.split(delimiter).some((folder) => existsS
 const PASSWORD = randomUUID();
 /** PostgreSQL refuses to run as root. */
 const OWNER = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
-const OPTIONS = { ...OWNER, cwd: tmpdir(), env: { PATH: TOOLS.path, PGCLIENTENCODING: 'UTF8' }, maxBuffer: 2 ** 28 };
+const getOptions = () => ({
+  ...OWNER,
+  cwd: tmpdir(),
+  env: { PATH: TOOLS.path, PGCLIENTENCODING: 'UTF8' },
+  maxBuffer: 2 ** 28,
+});
 const SETTINGS = ["listen_addresses = '127.0.0.1'", "unix_socket_directories = ''", 'fsync = off'];
 
 /** A PostgreSQL server on loopback, with a password and without TLS. It ends with this process at the latest. */
@@ -47,7 +52,7 @@ export async function startPostgres(settings: readonly string[] = []): Promise<P
 export async function startCopy(folder: string, settings: readonly string[] = []): Promise<Postgres> {
   appendFileSync(join(folder, 'postgresql.conf'), `${settings.join('\n')}\n`);
   const port = await findFreePort();
-  const child = spawn('postgres', ['-D', folder, '-p', String(port)], OPTIONS);
+  const child = spawn('postgres', ['-D', folder, '-p', String(port)], getOptions());
   const quit = (): void => void child.kill('SIGQUIT');
   cleanUps.unshift(quit);
   const ended = once(child, 'close');
@@ -80,13 +85,25 @@ export async function startCopy(folder: string, settings: readonly string[] = []
   };
 }
 
+/** Makes a backup replay the WAL of the server in `source` up to a time when it starts, and then accept writes. */
+export function prepareRestore(backup: string, source: string, time: Date): void {
+  rmSync(join(backup, 'standby.signal'), { force: true });
+  writeFileSync(join(backup, 'recovery.signal'), '');
+  const settings = [
+    `restore_command = 'cp "${source}/pg_wal/%f" %p'`,
+    `recovery_target_time = '${time.toISOString().replace('Z', '+00')}'`,
+    'recovery_target_action = promote',
+  ];
+  appendFileSync(join(backup, 'postgresql.conf'), `${settings.join('\n')}\n`);
+}
+
 const cleanUps: (() => void)[] = [];
 process.once('exit', () => {
   for (const cleanUp of cleanUps) cleanUp();
 });
 
 async function runProgram(program: string, args: readonly string[], input = ''): Promise<string> {
-  const running = promisify(execFile)(program, args, OPTIONS);
+  const running = promisify(execFile)(program, args, getOptions());
   running.child.stdin?.on('error', () => {}).end(input);
   return (await running).stdout.trim();
 }

@@ -22,24 +22,26 @@ export interface Tools {
 export const TOOLS_FOLDER = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'muster-tools');
 
 export const TOOLS: Tools = {
-  // Debian keeps PostgreSQL's servers, `ip` and dnsmasq outside a user's PATH.
-  path: [
-    join(TOOLS_FOLDER, 'bin'),
-    ...globSync('/usr/lib/postgresql/*/bin/initdb')
-      .sort()
-      .reverse()
-      .map((file) => join(file, '..')),
-    process.env['PATH'],
-    '/usr/sbin',
-    '/sbin',
-  ].join(delimiter),
+  // Debian keeps PostgreSQL's servers, `ip` and dnsmasq outside a user's PATH. A run may have installed them just now.
+  get path() {
+    return [
+      join(TOOLS_FOLDER, 'bin'),
+      ...globSync('/usr/lib/postgresql/*/bin/initdb')
+        .sort()
+        .reverse()
+        .map((file) => join(file, '..')),
+      process.env['PATH'],
+      '/usr/sbin',
+      '/sbin',
+    ].join(delimiter);
+  },
   python: join(TOOLS_FOLDER, 'moto-5.1.22/bin/python'),
   runtime: join(TOOLS_FOLDER, 'aws-lambda-ric-4.0.2/node_modules/aws-lambda-ric/index.mjs'),
   plugins: join(TOOLS_FOLDER, 'plugins'),
 };
 
 /** Installs what is missing. Throws if a program is still missing afterwards. */
-export async function installTools(purpose: 'e2e' | 'example' | 'eks' | 'second-dns'): Promise<void> {
+export async function installTools(purpose: 'e2e' | 'example' | 'eks' | 'second-dns' | 'lost-rows'): Promise<void> {
   const child = spawn(join(ROOT, '.ci/tools'), [TOOLS_FOLDER, purpose], { stdio: ['ignore', 'pipe', 'inherit'] });
   const missing: string[] = [];
   createInterface({ input: child.stdout }).on('line', (line) => {
