@@ -7,8 +7,8 @@ interface PartRun {
   readonly summary: string;
   /** What `.ci/tools` installs for it. */
   readonly purpose: Parameters<typeof installTools>[0];
-  /** Throws if it fails. */
-  play(folder: string): Promise<void>;
+  /** Throws if it fails. `rows` is the value of --rows. */
+  play(folder: string, rows: number): Promise<void>;
 }
 
 export const PART_RUNS: Readonly<Record<string, PartRun>> = {
@@ -17,6 +17,11 @@ export const PART_RUNS: Readonly<Record<string, PartRun>> = {
       "the packaged EKS driver and the runbook's kubectl against Kubernetes' API server, its controllers and etcd",
     purpose: 'eks',
     play: async (folder) => (await import('./eks/run.ts')).playEks(folder),
+  },
+  'lost-rows': {
+    summary: "the installed `muster lost-rows` after a failover under load; its list must equal PostgreSQL's WAL",
+    purpose: 'lost-rows',
+    play: async (folder, rows) => (await import('./lost-rows/run.ts')).playLostRows(folder, rows),
   },
   'second-dns': {
     summary: 'examples/second-dns.mjs against PowerDNS',
@@ -28,13 +33,13 @@ export const PART_RUNS: Readonly<Record<string, PartRun>> = {
 export const isPartRun = (name: string): boolean => Object.hasOwn(PART_RUNS, name);
 
 /** Plays one after the other. Returns a line for each that has failed. */
-export async function playParts(names: readonly string[], out: string): Promise<readonly string[]> {
+export async function playParts(names: readonly string[], out: string, rows: number): Promise<readonly string[]> {
   const failures: string[] = [];
   for (const [name, { purpose, play }] of Object.entries(PART_RUNS).filter(([one]) => names.includes(one))) {
     await installTools(purpose);
     const [folder, began_ms] = [mkdtempSync(join(out, `${name}-`)), Date.now()];
     try {
-      await play(folder);
+      await play(folder, rows);
       console.log(`${name} PASSED after ${Math.round((Date.now() - began_ms) / 1000)} s`);
     } catch (error) {
       console.error(error);

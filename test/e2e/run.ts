@@ -8,7 +8,7 @@ import { isPartRun, PART_RUNS, playParts } from './part-runs.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
 import { installTools, MissingError, TOOLS } from './tools.ts';
 
-const USAGE = `usage: npm run e2e -- [--jobs N] [--commit COMMIT] [--keep] [SCENARIO...]
+const USAGE = `usage: npm run e2e -- [--jobs N] [--commit COMMIT] [--rows N] [--keep] [SCENARIO...]
 
   Plays the output of \`muster package\` on moto, AWS's Lambda runtime, PostgreSQL and dnsmasq. The default is forced and planned.
 ${Object.entries({ ...SCENARIOS, ...PART_RUNS })
@@ -17,6 +17,7 @@ ${Object.entries({ ...SCENARIOS, ...PART_RUNS })
 
   --jobs N         how many scenarios play at once (default: two for each core)
   --commit COMMIT  plays the package of this commit in place of the checkout's
+  --rows N         how many orders lost-rows begins with (default: 2000)
   --keep           keeps the logs of a run that passes, too
 
 exit status: 0 all passed, 1 one failed, 2 wrong usage, or this machine lacks something`;
@@ -25,6 +26,7 @@ interface Options {
   readonly scenarios: readonly (readonly [string, Scenario])[];
   readonly parts: readonly string[];
   readonly jobs: number;
+  readonly rows: number;
   readonly commit: string | undefined;
   readonly keepsLogs: boolean;
 }
@@ -35,6 +37,7 @@ function parseOptions(): Options | 'help' {
     options: {
       // A scenario mostly waits.
       jobs: { type: 'string', default: String(2 * availableParallelism()) },
+      rows: { type: 'string', default: '2000' },
       commit: { type: 'string' },
       keep: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h' },
@@ -43,7 +46,9 @@ function parseOptions(): Options | 'help' {
   if (values.help === true) return 'help';
   const unknown = positionals.find((name) => !Object.hasOwn(SCENARIOS, name) && !isPartRun(name));
   if (unknown !== undefined) throw new Error(`There is no scenario "${unknown}".`);
-  if (!/^[1-9]\d*$/.test(values.jobs)) throw new Error(`--jobs must be a number from 1 on, not "${values.jobs}".`);
+  for (const name of ['jobs', 'rows'] as const)
+    if (!/^[1-9]\d*$/.test(values[name]))
+      throw new Error(`--${name} must be a number from 1 on, not "${values[name]}".`);
   const names = positionals.length === 0 ? ['forced', 'planned'] : positionals;
   // A name that is given twice plays twice.
   const scenarios = Object.entries(SCENARIOS).flatMap((entry) =>
@@ -53,6 +58,7 @@ function parseOptions(): Options | 'help' {
     scenarios,
     parts: [...new Set(names.filter(isPartRun))],
     jobs: Number(values.jobs),
+    rows: Number(values.rows),
     commit: values.commit,
     keepsLogs: values.keep,
   };
@@ -114,7 +120,7 @@ async function run(options: Options): Promise<number> {
     if (one !== undefined) await checkHistory(one);
   if (scenarios.length > 0) await installTools('e2e');
   const out = mkdtempSync(join(tmpdir(), 'muster-e2e-'));
-  const failures = [...(await playParts(parts, out)), ...(await playAll(options, out))];
+  const failures = [...(await playParts(parts, out, options.rows)), ...(await playAll(options, out))];
   if (keepsLogs) console.log(`The logs are in ${out}`);
   else if (failures.length === 0) rmSync(out, { recursive: true });
   console.log(

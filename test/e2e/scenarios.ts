@@ -4,6 +4,7 @@ import type { Mode } from '../../core/base/mode.ts';
 import { IDLE_LIMIT_MS } from './aws/front.ts';
 import { takeOutAndPutBack } from './both.ts';
 import { moveBehindCdn } from './closed.ts';
+import { promoteAndListLoss } from './lost-rows/forced.ts';
 import { countOrders, movePlanned, promoteByForce, recoverHome, reprotectHome, waitForOrder } from './moves.ts';
 import { observeThenMove } from './observe.ts';
 import { readText } from './parts/blocks.ts';
@@ -150,10 +151,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     },
   },
   forced: {
-    summary: "home is lost; the orders that are really lost are within Muster's bound",
+    summary:
+      "home is lost; the orders that are really lost are within Muster's bound, and `muster lost-rows` lists them",
     async play(world) {
       await readStatus(world);
-      await promoteByForce(world);
+      await promoteAndListLoss(world);
     },
   },
   replica: {

@@ -2,15 +2,18 @@ import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { prepareRestore } from '../../postgres.ts';
 import type { Faults } from '../faults.ts';
 import { DATABASE_PASSWORD, getDatabaseAddress, HOME, REGIONS, type Region, STANDBY } from '../shop.ts';
-import { execute, narrate } from '../support.ts';
+import { execute, narrate, waitFor } from '../support.ts';
 
 /** How long a change travels to the other region. */
 const DISTANCE_MS = 1500;
 /** How long Aurora takes here before it moves the writer. */
 const MOVE_MS = 10_000;
 const REPLICATION_PORT = 5433;
+const RESTORED_PORT = 5434;
+const BACKUP = 'scratch/backup';
 /** moto reports `pending-resync` while this file exists. */
 const DIVERGED = 'scratch/diverged';
 
@@ -23,11 +26,16 @@ export interface Databases {
   switchOver(from: Region, to: Region): Promise<void>;
   /** Replaces the old writer with a copy of the new one, as Aurora does when a lost region returns. */
   rejoin(region: Region, writer: Region): Promise<void>;
+  backUp(region: Region): Promise<void>;
+  /** Restores the region's backup to a time, as a third server. Returns its host and port. */
+  restore(region: Region, time: Date): Promise<string>;
 }
 
 export function createDatabases(faults: Faults): Databases {
   return {
     query,
+    restore,
+    backUp: (region) => backUp(region, BACKUP),
     async start() {
       for (const region of REGIONS) startLink(region, faults);
       await createWriter(HOME);
@@ -59,8 +67,10 @@ const getFolder = (region: Region): string => `scratch/${region}`;
 const executeUnprivileged = (...command: readonly string[]): Promise<unknown> =>
   execute('unshare', ['--user', '--map-user=65534', '--map-group=65534', ...command]);
 
+const PG_CTL = ['pg_ctl', '--silent', '--wait', '--timeout=300', '-D'];
+
 const control = (region: Region, ...args: readonly string[]): Promise<unknown> =>
-  executeUnprivileged('pg_ctl', '--silent', '--wait', '--timeout=300', '-D', getFolder(region), ...args);
+  executeUnprivileged(...PG_CTL, getFolder(region), ...args);
 
 const startServer = (region: Region): Promise<unknown> =>
   control(region, 'start', `--log=postgres-${region}.log`, '-o', `-h ${getDatabaseAddress(region)}`);
@@ -70,8 +80,8 @@ async function promote(region: Region): Promise<void> {
   narrate(`PostgreSQL's writer is in ${region}`);
 }
 
-async function query(region: Region, sql: string, database = 'shop'): Promise<string> {
-  const args = ['-XAt', '-h', getDatabaseAddress(region), '-U', 'shop', '-c', sql, database];
+async function query(region: Region, sql: string, database = 'shop', port = 5432): Promise<string> {
+  const args = ['-XAt', '-h', getDatabaseAddress(region), '-p', String(port), '-U', 'shop', '-c', sql, database];
   const { stdout } = await execute('psql', args, { env: { ...process.env, PGPASSWORD: DATABASE_PASSWORD } });
   return stdout.trim();
 }
@@ -85,6 +95,8 @@ async function createWriter(region: Region): Promise<void> {
   const settings = [
     "unix_socket_directories = ''",
     'fsync = off',
+    // A restore reads the WAL from the server's own folder.
+    "wal_keep_size = '256MB'",
     // This kind of shared memory ends with the namespace.
     'dynamic_shared_memory_type = sysv',
     'ssl = on',
@@ -98,9 +110,31 @@ async function createWriter(region: Region): Promise<void> {
 
 async function copy(region: Region, writer: Region): Promise<void> {
   rmSync(getFolder(region), { recursive: true, force: true });
-  const source = `host=${getDatabaseAddress(writer)} user=shop sslmode=disable`;
-  await executeUnprivileged('pg_basebackup', '-N', '--checkpoint=fast', '-d', source, '-D', getFolder(region));
+  await backUp(writer, getFolder(region));
   await follow(region, writer);
+}
+
+async function backUp(region: Region, folder: string): Promise<void> {
+  const source = `host=${getDatabaseAddress(region)} user=shop sslmode=disable`;
+  await executeUnprivileged('pg_basebackup', '-N', '--checkpoint=fast', '-d', source, '-D', folder);
+}
+
+async function restore(region: Region, time: Date): Promise<string> {
+  prepareRestore(BACKUP, resolve(getFolder(region)), time);
+  const address = getDatabaseAddress(region);
+  await executeUnprivileged(
+    ...PG_CTL,
+    BACKUP,
+    'start',
+    '--log=postgres-restored.log',
+    '-o',
+    `-h ${address} -p ${RESTORED_PORT}`,
+  );
+  await waitFor(
+    'the restore',
+    async () => (await query(region, 'select pg_is_in_recovery()', 'shop', RESTORED_PORT)) === 'f',
+  );
+  return `${address}:${RESTORED_PORT}`;
 }
 
 async function follow(region: Region, writer: Region): Promise<void> {

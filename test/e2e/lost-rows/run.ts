@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { openTeam } from '../../cli/team.ts';
+import type { Postgres } from '../../postgres.ts';
+import { narrate } from '../support.ts';
+import { failOver } from './failover.ts';
+import { readList } from './list.ts';
+import type { Line } from './truth.ts';
+
+const STATES = ['changed-since', 'key-reused', 'missing', 'parent-reused', 'same', 'unchecked'];
+
+/** Compares the list of the installed `muster lost-rows` with the WAL. Throws if they differ. Both go into `folder`. */
+export async function playLostRows(folder: string, orders: number): Promise<void> {
+  const team = await openTeam();
+  const cleanUps: (() => unknown)[] = [team.close];
+  try {
+    const { old, base, lateBase, live, truth } = await failOver(orders, cleanUps);
+    writeFileSync(join(folder, 'truth.jsonl'), `${formatSorted(truth).join('\n')}\n`);
+    assert.deepEqual([...new Set(truth.map(({ state }) => state))].sort(), STATES, 'The load must reach each state.');
+    const file = join(folder, 'list.jsonl');
+    const compare = (asOld: Postgres, asBase: Postgres): ReturnType<typeof team.type> =>
+      team.type('node_modules/.bin/muster lost-rows --old "$OLD" --base "$BASE" --live "$LIVE" --out "$OUT"', {
+        OLD: asOld.getUrl(),
+        BASE: asBase.getUrl(),
+        LIVE: live.getUrl(),
+        OUT: file,
+      });
+
+    for (const { status, said } of [await compare(old, lateBase), await compare(base, old)]) {
+      assert.equal(status, 1, `A late or swapped base was not refused:\n${said}`);
+      assert.match(said, /--base.*swapped/s);
+      assert.ok(!existsSync(file), 'A refusal has left a file.');
+    }
+    narrate('A late base and a swapped base are refused');
+
+    const { status, said } = await compare(old, base);
+    console.log(said);
+    assert.equal(status, 0);
+    assert.ok(!said.includes(new URL(old.getUrl()).password), 'The password was printed.');
+    assert.equal(statSync(file).mode & 0o777, 0o600);
+    assert.deepEqual(formatSorted(readList(file)), formatSorted(truth));
+    narrate(`The list equals the WAL in all ${truth.length} rows, from the installed archive on Node ${team.node}`);
+  } finally {
+    for (const cleanUp of cleanUps) await cleanUp();
+  }
+}
+
+const sortFields = (_name: string, value: unknown): unknown =>
+  value instanceof Object
+    ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => one.localeCompare(other)))
+    : value;
+
+const formatSorted = (lines: readonly Line[]): readonly string[] =>
+  lines.map((line) => JSON.stringify(line, sortFields)).sort();
