@@ -60,6 +60,8 @@ export interface ClusterObserved {
   readonly engineVersion: string;
   /** Read only of Aurora. */
   readonly hasDeletionProtection?: true | undefined;
+  /** Read only of Aurora. */
+  readonly backupRetention_days?: number | undefined;
   /** RDS keeps its master password in a secret. Read only of Aurora. */
   readonly hasManagedPassword?: true | undefined;
   /** The maximum of its serverless instances. */

@@ -33,6 +33,8 @@ export interface ParameterGroup {
 export interface DatabaseSettings extends Resource, v.InferOutput<typeof SharedSettingsSchema> {
   readonly id: string;
   readonly port: number | undefined;
+  /** Left out for a read replica, whose promotion sets it. */
+  readonly backupRetention_days?: number | undefined;
   readonly vpcId: string | undefined;
   readonly securityGroupIds: readonly string[];
   /** The writer comes first. */

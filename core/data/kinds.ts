@@ -1,6 +1,7 @@
 import { dispatchByKind, type HandlersByKind } from '../base/by-kind.ts';
 import type { ApplicationConfig, DatabaseConfig } from '../base/config/schema.ts';
 import { createAuroraMoveRules } from './aurora-global/moves.ts';
+import { planAuroraCopies } from './aurora-global/restored-copies.ts';
 import { createAuroraRules } from './aurora-global/rules.ts';
 import { createAuroraRunbook } from './aurora-global/runbook.ts';
 import type { DatabasePlan, DatabasePlanOrNone } from './database-plan.ts';
@@ -8,8 +9,10 @@ import type { AppRegions, DatabaseRules, DatabaseRunbook, MoveRules } from './da
 import { NO_DATABASE_RULES, NO_MOVE_RULES } from './none/rules.ts';
 import { createNoDatabaseRunbook } from './none/runbook.ts';
 import { createReplicaMoveRules } from './rds-replica/moves.ts';
+import { planReplicaCopies } from './rds-replica/restored-copies.ts';
 import { createReplicaRules } from './rds-replica/rules.ts';
 import { createReplicaRunbook } from './rds-replica/runbook.ts';
+import type { ForcedPromotion, RestoredCopies } from './restored-copies.ts';
 
 type AppWithDatabase = Pick<ApplicationConfig, 'database'> & AppRegions;
 
@@ -64,3 +67,14 @@ export function leavesOldWriter(plan: { readonly database: DatabasePlanOrNone })
 
 export const getDatabaseRunbook = (app: ApplicationConfig): DatabaseRunbook =>
   dispatchByKind(DATABASE_RUNBOOKS, 'kind', app.database, app);
+
+const RESTORED_COPIES: Readonly<
+  Record<DatabaseConfig['kind'], (promotion: ForcedPromotion) => RestoredCopies | undefined>
+> = {
+  'aurora-global': planAuroraCopies,
+  'rds-replica': planReplicaCopies,
+  none: () => undefined,
+};
+
+export const planRestoredCopies = (app: AppWithDatabase, promotion: ForcedPromotion): RestoredCopies | undefined =>
+  RESTORED_COPIES[app.database.kind](promotion);

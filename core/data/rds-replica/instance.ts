@@ -74,6 +74,7 @@ export function toClusterObserved(app: ReplicaApp, instance: RdsInstance): Clust
     successorArn: findSuccessorArn(app, instance),
     isForcedHome: isForcedHome(instance) || undefined,
     status,
+    engine: instance.Engine,
     engineVersion: instance.EngineVersion ?? 'unknown',
     endpoint: instance.Endpoint?.Address ?? '',
     instances: [{ id: parseRdsResourceName(arn), status }],

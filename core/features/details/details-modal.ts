@@ -30,6 +30,7 @@ import { formatEndedLines, formatResultLines, listToDos, type OperationEnd } fro
 import { formatShortTitle, formatStateLabel } from '../../slack/messages/root-headline.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
+import { LOST_ROWS_TITLE, listLostRowsInstructions } from '../report/lost-rows.ts';
 import { getManualStep, listHomeFenceCommands } from '../runbook/commands.ts';
 import { explainFollowUp } from './explanations.ts';
 
@@ -41,6 +42,8 @@ interface DetailsView {
   readonly messageUrl: string | undefined;
   /** A later operation has moved the application, so the commands of this one would do harm. */
   readonly isOutdated: boolean;
+  /** Of a failback: the promote whose lost rows are in its rescue snapshot. */
+  readonly promote?: Operation | undefined;
 }
 
 /** Returns the whole end of an operation: each entry of its list with its explanation and commands, and its resources. */
@@ -55,10 +58,31 @@ export function renderDetailsModal(view: DetailsView): ModalView {
     ...packSections(title, [...(view.isOutdated ? ['At its end:'] : []), ...resultLines], 2),
     divider,
     ...(isDrill ? renderChecks(operation) : renderToDos(view)),
+  ];
+  const footer = [
     ...renderConsoleLinks(operation),
     context(`\`${id}\` · ended ${formatSlackDateTime(ended.at)}${messageLink}`),
   ];
-  return renderModalView('operation-details', {}, prefixIfDrill(plan, 'Details'), blocks);
+  const lostRows = renderLostRows(view, SLACK_LIMITS.modalBlocks - blocks.length - footer.length);
+  return renderModalView('operation-details', {}, prefixIfDrill(plan, 'Details'), [...blocks, ...lostRows, ...footer]);
+}
+
+/** These commands change only copies, so they stay after a later move. */
+function renderLostRows({ operation, ended, promote = operation }: DetailsView, maxBlocks: number): readonly Block[] {
+  const blocks = listLostRowsInstructions(promote, ended.report?.rescue?.snapshot).flatMap(
+    ({ text, commands }, index) => {
+      const codeBlocks = renderCommands(commands);
+      const splitNote =
+        codeBlocks.length > 1
+          ? ' The next blocks belong together: paste them in order, and press Enter after each.'
+          : '';
+      return [section(`*Step ${index + 1}.* ${escapeEntities(text)}${splitNote}`), ...codeBlocks];
+    },
+  );
+  if (blocks.length === 0 || maxBlocks < 1) return [];
+  return blocks.length + 2 > maxBlocks
+    ? [section(`*${LOST_ROWS_TITLE}:* \`npx muster report ${promote.id} --markdown\` prints the commands.`)]
+    : [divider, section(`*${LOST_ROWS_TITLE}*`), ...blocks];
 }
 
 const CHECK_SIGNS = { pass: '✓', warn: '⚠', fail: '✗', 'not-measured': '?' } as const;

@@ -10,13 +10,6 @@ interface Explanation {
   readonly commands: readonly string[];
 }
 
-const RECOVERY_STEPS = [
-  '• Restore it beside production, and point no application at it.',
-  '• The promote’s full report says until when the standby had everything. Select the rows that changed later.',
-  '• Compare them with production before you insert any: one id may name two different rows.',
-  '• Delete the restored database and the snapshot. They cost money until then.',
-];
-
 export function explainFollowUp(followUp: FollowUp, app: ApplicationConfig): Explanation {
   const { region } = followUp;
   switch (followUp.kind) {
@@ -37,10 +30,9 @@ export function explainFollowUp(followUp: FollowUp, app: ApplicationConfig): Exp
       return explain('Correct the code first, so that it describes where the application runs now.');
     case 'snapshot':
       if (followUp.snapshot !== null)
-        return {
-          lines: ['Muster merges nothing, because only you know what a row means.', ...RECOVERY_STEPS],
-          commands: listRestoreCommands(followUp.snapshot, region),
-        };
+        return explain(
+          'Muster merges nothing, because only you know what a row means. Delete the snapshot when you have the rows: it costs money until then.',
+        );
       return followUp.isAtRisk
         ? { lines: ['Its name begins with `rds:unplanned-global-failover`.'], commands: listCopyCommands(app, region) }
         : explain('Aurora tries that when the region is back, and may fail. Muster says in the thread how it went.');
@@ -56,13 +48,6 @@ export function explainFollowUp(followUp: FollowUp, app: ApplicationConfig): Exp
 }
 
 const explain = (...lines: readonly string[]): Explanation => ({ lines, commands: [] });
-
-/** Only Aurora takes a snapshot of lost rows. */
-const listRestoreCommands = (snapshot: string, region: string): readonly string[] => [
-  '# Fill in the engine, the subnet group, the security group and the class of the old cluster.',
-  `aws rds restore-db-cluster-from-snapshot --region ${region} --db-cluster-identifier rescue --snapshot-identifier ${shellQuote(snapshot)} --engine ENGINE --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUP`,
-  `aws rds create-db-instance --region ${region} --db-cluster-identifier rescue --db-instance-identifier rescue-1 --engine ENGINE --db-instance-class CLASS`,
-];
 
 const listCopyCommands = ({ database }: ApplicationConfig, region: string): readonly string[] =>
   'home' in database

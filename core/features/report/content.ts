@@ -6,6 +6,12 @@ import type { PastRunMetrics, ReportCriterion } from './criteria.ts';
 import type { Participant, ReportedVote, RoundDecision } from './people.ts';
 import type { TimelineSpan } from './timeline.ts';
 
+/** A step that people take by hand: plain sentences, and the lines that they paste into a shell. */
+export interface Instruction {
+  readonly text: string;
+  readonly commands: readonly string[];
+}
+
 /** The data that a report needs in addition to its own operation. */
 export interface ReportContext {
   readonly findings: readonly Finding[];
@@ -65,6 +71,8 @@ export interface OperationReport {
     | null;
   /** How a promote could be faster. Left out if Muster knows no way. */
   readonly hint?: string;
+  /** How to find the lost rows. Left out unless a forced promote has moved a database. */
+  readonly lostRows?: readonly Instruction[];
   readonly deviations: readonly string[];
   readonly failback: readonly string[];
   readonly findings: readonly Finding[];

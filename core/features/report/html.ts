@@ -46,6 +46,8 @@ function renderContent(content: ReportSection['content']): Markup {
       return html`<dl>${content.rows.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
     case 'list':
       return html`<ul>${content.items.map((item) => html`<li>${item}</li>`)}</ul>`;
+    case 'instructions':
+      return html`<ol>${content.steps.map(({ text, commands }) => html`<li>${text}<pre>${commands.join('\n')}</pre></li>`)}</ol>`;
     case 'table':
       return renderTable(content.columns, content.rows, getCellClass);
   }

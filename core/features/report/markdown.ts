@@ -14,6 +14,12 @@ function formatContent({ content }: ReportSection): string {
       return content.rows.map(([name, value]) => `- **${name}:** ${escapeMarkdown(value)}`).join('\n');
     case 'list':
       return content.items.map((item) => `- ${escapeMarkdown(item)}`).join('\n');
+    case 'instructions':
+      return content.steps
+        .map(({ text, commands }, index) =>
+          [`**${index + 1}.** ${escapeMarkdown(text)}`, '', '```sh', ...commands, '```'].join('\n'),
+        )
+        .join('\n\n');
     case 'table':
       return [
         formatRow(content.columns),

@@ -2,8 +2,9 @@ import { formatCount } from '../../base/units.ts';
 import { formatStoreLoss, formatStoreName } from '../../engine/format/stores.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import { isMove } from '../../plan/plan.ts';
-import type { OperationReport } from './content.ts';
+import type { Instruction, OperationReport } from './content.ts';
 import { formatRunFigure, type PastRunMetrics } from './criteria.ts';
+import { LOST_ROWS_TITLE } from './lost-rows.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
 
@@ -14,6 +15,7 @@ export interface ReportSection {
   readonly content:
     | { readonly kind: 'facts'; readonly rows: readonly (readonly [name: string, value: string])[] }
     | { readonly kind: 'table'; readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] }
+    | { readonly kind: 'instructions'; readonly steps: readonly Instruction[] }
     | { readonly kind: 'list'; readonly items: readonly string[] };
 }
 
@@ -49,6 +51,7 @@ export function buildReportSections(report: OperationReport): readonly ReportSec
     ...buildOverviewSections(qualifyReleasedFigures(report)),
     ...buildApprovalSections(report),
     ...buildOutcomeSections(report),
+    ...buildLostRowsSections(report),
     ...buildFollowUpSections(report),
     buildFactsSection('record', 'Record', [
       ['Ledger', `${formatCount(report.ledger.events, 'event')} and ${formatCount(report.ledger.votes, 'vote')}`],
@@ -203,6 +206,9 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
     ),
   ];
 }
+
+const buildLostRowsSections = ({ lostRows: steps }: OperationReport): readonly ReportSection[] =>
+  steps === undefined ? [] : [{ id: 'lost-rows', title: LOST_ROWS_TITLE, content: { kind: 'instructions', steps } }];
 
 function buildFollowUpSections({ drift, deviations, failback, findings }: OperationReport): readonly ReportSection[] {
   return [

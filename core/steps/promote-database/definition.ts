@@ -29,6 +29,10 @@ export interface PromoteDatabaseData {
   readonly standalone?: boolean | undefined;
   /** RDS's id of the new writer. A new database with the same name has another. */
   readonly resourceId?: string | undefined;
+  /** RDS's name of the new writer's engine. Not before version 6 of the ledger. */
+  readonly engine?: string | undefined;
+  /** For how long Aurora can restore the new writer to the time of the move. Not before version 6 of the ledger. */
+  readonly backupRetention_days?: number | undefined;
 }
 
 export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabaseData> = {
@@ -55,6 +59,8 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
     endpoint: v.optional(v.string()),
     standalone: v.optional(v.boolean()),
     resourceId: v.optional(v.string()),
+    engine: v.optional(v.string()),
+    backupRetention_days: v.optional(v.number()),
   }),
   describe: (plan) => {
     const { callRegion: region } = plan.database;

@@ -101,6 +101,7 @@ export function toClusterObservation(
     )?.Value,
     status: cluster.Status ?? 'unknown',
     engine: cluster.Engine,
+    backupRetention_days: cluster.BackupRetentionPeriod,
     engineVersion: cluster.EngineVersion ?? 'unknown',
     maxAcu,
     instances: instances.map((instance) => ({

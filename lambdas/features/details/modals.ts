@@ -35,7 +35,20 @@ const showDetails: ShowOperation = async ({ config, ledger }, operation) => {
   ]);
   const root = findRootMessage(viewRecords);
   const messageUrl = root && formatMessageUrl(root);
-  return renderDetailsModal({ operation, ended, config, messageUrl, isOutdated: operations.some(isLaterMove) });
+  const promoteId = ended.report?.rescue?.operation ?? id;
+  const isPromote = (other: Operation): boolean => other.id === promoteId;
+  const promote =
+    promoteId === id
+      ? undefined
+      : (await loadOperationsBackTo(ledger, application, isPromote)).operations.find(isPromote);
+  return renderDetailsModal({
+    operation,
+    ended,
+    config,
+    messageUrl,
+    promote,
+    isOutdated: operations.some(isLaterMove),
+  });
 };
 
 const showReport: ShowOperation = async (context, { id, plan }) => {

@@ -360,7 +360,7 @@ function toCompletionDecision(
   const wasForcedByHand = hasCalledSwitchover(context) && wasFailoverObserved(observation, context);
   const method = getCallMethod(effectiveCall) ?? null;
   const { standbyCluster } = observation;
-  const endpoint = standbyCluster.known ? standbyCluster.value.endpoint : undefined;
+  const { endpoint, engine, backupRetention_days } = standbyCluster.known ? standbyCluster.value : {};
   const address = endpoint ?? 'the standby cluster’s own endpoint';
   const needsAddress = writerKind === 'standalone' && getMoveRules(plan).changesEndpoint;
   const addressNotice = needsAddress ? `. Give the application its new database address now: ${address}` : '';
@@ -384,6 +384,8 @@ function toCompletionDecision(
       copiedUntil: stateBeforeCall?.copiedUntil ?? null,
       why: effectiveCall === undefined ? adoptionReason : (stateBeforeCall?.why ?? explainUnmeasuredLag(context)),
       ...(endpoint === undefined ? {} : { endpoint }),
+      ...(engine === undefined ? {} : { engine }),
+      ...(backupRetention_days === undefined ? {} : { backupRetention_days }),
       ...(writerKind === 'standalone' ? { standalone: true } : {}),
       ...(standbyCluster.known && standbyCluster.value.id !== undefined && { resourceId: standbyCluster.value.id }),
     },

@@ -79,6 +79,11 @@ export const DEAD_ENDS: readonly Break[] = [
   ['standby-rpo', 'fail: Aurora may pause all commits', setRpo('20', '20')],
   [
     'database-settings',
+    'warn: a backup retention of 1 day, and home has 7',
+    ({ call }) => call('rds', 'ModifyDBCluster', { DBClusterIdentifier: 'shop-use1', BackupRetentionPeriod: 7 }, HOME),
+  ],
+  [
+    'database-settings',
     'warn: parameters that wait for a reboot',
     ({ call }) =>
       call('rds', 'ModifyDBCluster', {
@@ -136,6 +141,11 @@ export const DEAD_ENDS: readonly Break[] = [
 
 /** Right set-ups that resemble a dead end. */
 export const SOUND_SETUPS: readonly [ReadinessCheckId, string, Break[2]][] = [
+  [
+    'database-settings',
+    'a longer backup retention in the standby',
+    ({ call }) => call('rds', 'ModifyDBCluster', { DBClusterIdentifier: 'shop-usw2', BackupRetentionPeriod: 7 }),
+  ],
   ['database-settings', 'an RPO at home alone', setRpo('20')],
   ['standby-rpo', 'an RPO that is off in the standby', setRpo('20', '-1')],
   ['database-proxies', 'proxies of another database', useProxies(WIKI, WIKI)],

@@ -24,6 +24,7 @@ export interface Chapter {
 /** Values that differ as soon as Muster makes one more call. Other tests compare measured figures with the world. */
 const MASKS: readonly (readonly [RegExp, string])[] = [
   [/\d{8}-\d{4,6}(-[0-9a-z]+)?/g, '<id>'],
+  [/(?<=-)\d{17}\b|(?<=--file-last-written )\d+/g, '<time>'],
   [/(?<!-)\b[0-9a-f]{12,64}\b(?!:|\.\w)/g, '<hash>'],
   [/(\d{4}-\d\d-\d\d[ T]|\b)\d\d:\d\d(:\d\d)?(\.\d+Z| UTC)?/g, '<time>'],
   [/(\b\d+ to )?\b\d[\d.]* (ms|s|min|h)\b( \d+ (s|min)\b)?/g, '<duration>'],
@@ -41,6 +42,8 @@ function describeWorld(world: World): string {
 }
 
 function formatSection({ id, title, content }: ReportSection): string {
+  if (content.kind === 'instructions')
+    return [`--- Report: ${title}`, ...content.steps.map(({ text }) => text)].join('\n');
   const lines =
     content.kind === 'list'
       ? content.items

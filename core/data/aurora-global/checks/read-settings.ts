@@ -13,6 +13,7 @@ import type { AuroraApp } from '../config.ts';
 
 const ClusterSchema = v.object({
   ...SharedSettingsSchema.entries,
+  BackupRetentionPeriod: v.optional(v.number()),
   Port: v.optional(v.number()),
   DBClusterParameterGroup: v.optional(v.string(), 'default'),
   DBClusterMembers: v.optional(
@@ -62,6 +63,7 @@ export async function readAuroraSettings(
   return {
     ...shared,
     port: cluster.Port,
+    backupRetention_days: cluster.BackupRetentionPeriod,
     modifyCommand,
     parameterStatuses: [
       ...shared.parameterStatuses,

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { formatCount } from '../../../base/units.ts';
 import {
   type CheckContext,
   type CheckOutcome,
@@ -40,6 +41,16 @@ const DATABASE_PROPERTIES: readonly Property<DatabaseSettings>[] = [
     changed: 'warn',
     fix: ({ standby }) =>
       `make sure that the standby’s services connect to ${standby.port}. Or give it home’s port while it serves no users: that restarts it`,
+  },
+  {
+    id: 'backup-retention',
+    // Each day is a trait, so only a shorter retention lacks one.
+    read: ({ backupRetention_days: length }) =>
+      length === undefined ? undefined : Array.from({ length }, (_, index) => `day ${index + 1}`),
+    missing: 'warn',
+    describe: ({ home, standby }) =>
+      `${standby.label} in ${standby.region} has a backup retention of ${formatCount(standby.backupRetention_days ?? 0, 'day')}, and home has ${home.backupRetention_days}. After a forced promote, you have only that long to restore it and find the lost rows`,
+    fix: ({ home, standby }) => `${standby.modifyCommand} --backup-retention-period ${home.backupRetention_days}`,
   },
   {
     id: 'log-exports',

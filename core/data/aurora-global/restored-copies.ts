@@ -1,0 +1,123 @@
+import { RESCUE_COPY_PREFIX, RESCUE_SNAPSHOT_PREFIX, STALE_SNAPSHOT_PREFIX } from '../../aws/snapshots.ts';
+import { shellQuote } from '../../base/shell.ts';
+import {
+  AS_ONE_WORD,
+  type ForcedPromotion,
+  formatStaleSnapshotFilter,
+  type NamedDatabase,
+  REQUIRE_SNAPSHOT_COMMAND,
+  REQUIRED_BASE_TIME,
+  type RestoredCopies,
+  type RestoredCopy,
+} from '../restored-copies.ts';
+
+/** For the copy of a cluster that has no provisioned instance. */
+const DEFAULT_INSTANCE_CLASS = 'db.r6g.large';
+
+export function planAuroraCopies(promotion: ForcedPromotion): RestoredCopies {
+  const { home, standby, copyNames, calledAt, copiedUntil, isOldWriterKept } = promotion;
+  const baseTime = calledAt ?? copiedUntil;
+  return {
+    base: {
+      explanation: explainBase(promotion),
+      ...planCluster(standby, copyNames.base, [
+        formatRestoreByTime(standby, copyNames.base, `--restore-to-time ${baseTime ?? `"${REQUIRED_BASE_TIME}"`}`),
+      ]),
+    },
+    old: {
+      explanation: isOldWriterKept
+        ? `The commands copy ${home.name}, or its last snapshot if it was rebuilt since.`
+        : 'Aurora only attempts a snapshot of the old volume. Without one, the rows cannot be recovered. If you have forced another promote since, check that the snapshot belongs to this one.',
+      ...planCluster(
+        home,
+        copyNames.old,
+        isOldWriterKept ? listDetachedRestore(promotion) : listRescueRestore(promotion, baseTime),
+      ),
+    },
+  };
+}
+
+function explainBase({ standby, calledAt, copiedUntil }: ForcedPromotion): string {
+  if (calledAt !== undefined)
+    return `It is ${standby.name} at Muster’s call. That is too early if replication continued after the call.`;
+  return copiedUntil === undefined
+    ? `This operation did not move the writer. Set BASE_TIME to the UTC time of the failover or detach call, from CloudTrail in ${standby.region}.`
+    : `The time of the call is unknown, so the list is inexact: it is ${standby.name} when it last had everything.`;
+}
+
+const listDetachedRestore = ({ home, copyNames, promotedAt }: ForcedPromotion): readonly string[] => [
+  `is_old=$(show "ClusterCreateTime<'${promotedAt}'" json)`,
+  'if [ "$is_old" = true ]; then',
+  formatRestoreByTime(home, copyNames.old, '--use-latest-restorable-time'),
+  'else',
+  ...listSnapshotSearch(home, formatStaleSnapshotFilter('ClusterCreateTime', promotedAt), -1),
+  ...listSnapshotRestore(home, copyNames.old, '"$snapshot"'),
+  'fi',
+];
+
+/** The first snapshot after the failover counts: a later one belongs to another. Home's daily backups lack the lost rows. */
+function listRescueRestore(
+  { home, copyNames, rescueSnapshot }: ForcedPromotion,
+  baseTime = REQUIRED_BASE_TIME,
+): readonly string[] {
+  if (rescueSnapshot !== undefined) return listSnapshotRestore(home, copyNames.old, shellQuote(rescueSnapshot));
+  const hasName = [
+    RESCUE_SNAPSHOT_PREFIX,
+    RESCUE_COPY_PREFIX,
+    `${home.name.toLowerCase()}-rescue`,
+    STALE_SNAPSHOT_PREFIX,
+  ]
+    .map((prefix) => `starts_with(DBClusterSnapshotIdentifier,'${prefix}')`)
+    .join(' || ');
+  return [
+    `since=${baseTime}`,
+    ...listSnapshotSearch(home, `Status=='available' && SnapshotCreateTime>'$since' && (${hasName})`, 0),
+    ...listSnapshotRestore(home, copyNames.old, '"$snapshot"'),
+  ];
+}
+
+const listSnapshotSearch = ({ region, name }: NamedDatabase, filter: string, index: 0 | -1): readonly string[] => [
+  `snapshot=$(aws rds describe-db-cluster-snapshots --region ${region} --query "sort_by(DBClusterSnapshots[?DBClusterIdentifier=='${name.toLowerCase()}' && ${filter}], &SnapshotCreateTime)[${index}].DBClusterSnapshotIdentifier || ''" ${AS_ONE_WORD})`,
+  REQUIRE_SNAPSHOT_COMMAND,
+  'echo "Restoring $snapshot"',
+];
+
+const RESTORE_OPTIONS =
+  '--db-subnet-group-name "$subnets" --vpc-security-group-ids "$groups" --port "$port" --no-deletion-protection >/dev/null';
+
+const formatRestoreByTime = ({ region, name }: NamedDatabase, copy: string, timeOption: string): string =>
+  `aws rds restore-db-cluster-to-point-in-time --region ${region} --source-db-cluster-identifier ${name} --db-cluster-identifier ${copy} ${timeOption} ${RESTORE_OPTIONS}`;
+
+/** Without a version, RDS takes the region's default one (API reference, RestoreDBClusterFromSnapshot). */
+const listSnapshotRestore = ({ region }: NamedDatabase, copy: string, snapshot: string): readonly string[] => [
+  `version=$(aws rds describe-db-cluster-snapshots --region ${region} --db-cluster-snapshot-identifier ${snapshot} --query 'DBClusterSnapshots[0].EngineVersion' --output text)`,
+  `aws rds restore-db-cluster-from-snapshot --region ${region} --snapshot-identifier ${snapshot} --db-cluster-identifier ${copy} --engine "$engine" --engine-version "$version" ${RESTORE_OPTIONS}`,
+];
+
+/** A restored cluster has no instance, and takes one only when it is available. */
+function planCluster(
+  { region, name }: NamedDatabase,
+  copy: string,
+  restoreCommands: readonly string[],
+): Omit<RestoredCopy, 'explanation'> {
+  const cluster = `--region ${region} --db-cluster-identifier ${copy}`;
+  const instance = `--region ${region} --db-instance-identifier ${copy}`;
+  return {
+    restoreCommands: [
+      `show() { aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${name} --query "DBClusters[0].$1" --output "$2"; }`,
+      `engine=$(show Engine text); port=$(show Port text); subnets=$(show DBSubnetGroup text); groups=$(show 'VpcSecurityGroups[].VpcSecurityGroupId' json)`,
+      `class=$(aws rds describe-db-instances --region ${region} --filters Name=db-cluster-id,Values=${name} --query "(DBInstances[?DBInstanceClass!='db.serverless'].DBInstanceClass)[0] || '${DEFAULT_INSTANCE_CLASS}'" --output text)`,
+      `if ! aws rds describe-db-clusters ${cluster} >/dev/null 2>&1; then`,
+      ...restoreCommands,
+      'fi',
+      `aws rds wait db-cluster-available ${cluster}`,
+      `aws rds describe-db-instances ${instance} >/dev/null 2>&1 || aws rds create-db-instance ${instance} --db-cluster-identifier ${copy} --engine "$engine" --db-instance-class "$class" --no-publicly-accessible >/dev/null`,
+      `aws rds wait db-instance-available ${instance}`,
+    ],
+    addressCommand: `aws rds describe-db-clusters ${cluster} --query "DBClusters[0].join(':',[Endpoint,to_string(Port)])" --output text`,
+    deleteCommands: [
+      `aws rds delete-db-instance ${instance} --skip-final-snapshot >/dev/null`,
+      `aws rds delete-db-cluster ${cluster} --skip-final-snapshot >/dev/null`,
+    ],
+  };
+}

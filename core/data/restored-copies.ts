@@ -1,0 +1,50 @@
+/** A DB cluster or a DB instance. */
+export interface NamedDatabase {
+  readonly region: string;
+  readonly name: string;
+}
+
+/** What the ledger knows of a promote that may have lost writes. Times are UTC, ISO 8601, in whole seconds. */
+export interface ForcedPromotion {
+  readonly home: NamedDatabase;
+  readonly standby: NamedDatabase;
+  readonly copyNames: Readonly<Record<'base' | 'old', string>>;
+  /** Undefined if this operation did not call the promotion. */
+  readonly calledAt: string | undefined;
+  /** Until when the standby certainly had everything. Undefined if that was not measured. */
+  readonly copiedUntil: string | undefined;
+  /** When Muster saw the new writer. A database at home that was created later is not the old writer. */
+  readonly promotedAt: string;
+  /** The old writer keeps its data until a rebuild deletes it. */
+  readonly isOldWriterKept: boolean;
+  readonly rescueSnapshot: string | undefined;
+}
+
+/** A temporary database that people restore beside production. Commands are lines for bash or zsh. */
+export interface RestoredCopy {
+  /** Where its data comes from, in sentences. */
+  readonly explanation: string;
+  readonly restoreCommands: readonly string[];
+  /** Prints `host:port`. */
+  readonly addressCommand: string;
+  /** They name only the copy, and have no variable. */
+  readonly deleteCommands: readonly string[];
+}
+
+/** `base` is the last state that both sides shared, and `old` the last state of the old writer. */
+export type RestoredCopies = Readonly<Record<'base' | 'old', RestoredCopy>>;
+
+/** Returns a shell expansion that stops the commands if the variable is empty. */
+export const formatRequiredVariable = (name: string, advice: string): string => `\${${name}:?${advice}}`;
+
+export const REQUIRED_BASE_TIME = formatRequiredVariable('BASE_TIME', 'set it to a UTC time as YYYY-MM-DDThh:mm:ssZ');
+
+/** Returns a filter for the snapshots of the old writer from after the promotion. A rebuild takes one before it deletes. */
+export const formatStaleSnapshotFilter = (createTimeField: string, promotedAt: string): string =>
+  `SnapshotType=='manual' && Status=='available' && ${createTimeField}<'${promotedAt}' && SnapshotCreateTime>'${promotedAt}'`;
+
+export const REQUIRE_SNAPSHOT_COMMAND =
+  '[ -n "$snapshot" ] || { echo "RDS lists no available snapshot of the old writer. Try again later, unless it was deleted." >&2; exit 1; }';
+
+/** With `--output text`, the command line applies a query to each page. So a list is read as JSON. */
+export const AS_ONE_WORD = `--output json | tr -d '"'`;

@@ -1,0 +1,83 @@
+import { expect, test } from 'vitest';
+import { renderDetailsModal } from '../../../../core/features/details/details-modal.ts';
+import { renderReportHtml } from '../../../../core/features/report/html.ts';
+import { listLostRowsInstructions } from '../../../../core/features/report/lost-rows.ts';
+import { renderReportMarkdown } from '../../../../core/features/report/markdown.ts';
+import { buildReport } from '../../../../core/features/report/report.ts';
+import { complaintsOfView } from '../../../../simulator/slack/blocks.ts';
+import { readable } from '../../messages-text.ts';
+import { config } from '../../messages-world.ts';
+import { buildPromote, type PromoteSetup } from './promote.ts';
+
+const print = (setup: PromoteSetup): string =>
+  listLostRowsInstructions(buildPromote(setup))
+    .flatMap(({ text, commands }) => [text, ...commands])
+    .join('\n');
+
+test.each<[string, PromoteSetup, RegExp]>([
+  ['the call, rounded down', {}, /--restore-to-time 2026-11-20T23:15:30Z/],
+  [
+    'the accepted try',
+    { call: { refusedAt: '2026-11-20T23:15:31.000Z', acceptedAt: '2026-11-20T23:17:00.100Z' } },
+    /--restore-to-time 2026-11-20T23:17:00Z/,
+  ],
+  [
+    'the last measurement without an accepted call',
+    { call: { refusedAt: '2026-11-20T23:15:31.000Z' } },
+    /inexact.*--restore-to-time 2026-11-20T23:13:00Z/s,
+  ],
+  [
+    'the reader after a failover by hand',
+    { data: { by: null, copiedUntil: null } },
+    /base now.*CloudTrail.*BASE_TIME:\?/s,
+  ],
+])('the time of Aurora’s base comes from %s', (_, setup, expected) => {
+  expect(print(setup)).toMatch(expected);
+});
+
+test('the deadline follows the recorded backup retention, or else the shortest one', () => {
+  expect(print({ data: { backupRetention_days: 7 } })).toContain('before 2026-11-27 23:13');
+  expect(print({})).toContain('before 2026-11-21 23:13');
+});
+
+test('MySQL gets the selection by time with its limits, and an unknown engine gets both methods', () => {
+  const mysql = print({ data: { engine: 'aurora-mysql' } });
+  expect(mysql).toMatch(/restore-db-cluster-from-snapshot.*changed after 2026-11-20 23:13.*misses deletions/s);
+  expect(mysql).not.toMatch(/muster lost-rows|-base/);
+  expect(print({ data: { engine: undefined } })).toMatch(/With MySQL.*muster lost-rows/s);
+});
+
+test('a switchover has no instructions, even if its plan became a forced one', () => {
+  expect(print({ data: { by: 'switchover' } })).toBe('');
+});
+
+test('the report prints the commands, and its hash does not depend on them', () => {
+  const build = (setup: PromoteSetup) =>
+    buildReport(
+      buildPromote(setup),
+      { events: [], votes: [], headMac: 'MAC' },
+      config,
+      { findings: [], pastRuns: [] },
+      String,
+    );
+  expect(renderReportMarkdown(build({}))).toMatch(
+    /## Find the lost rows.*```sh\n\( set -e\n.*\nnpx muster lost-rows /s,
+  );
+  expect(renderReportHtml(build({}))).toMatch(/<pre>\( set -e\n.*&gt;\/dev\/null/s);
+  expect(build({}).contentHash).toBe(build({ data: { by: 'switchover' } }).contentHash);
+});
+
+test.each([
+  ['aurora-global', 'failover'],
+  ['aurora-global', 'detach'],
+  ['rds-replica', 'detach'],
+] as const)('with the longest names, Details of %s by %s fits Slack and deletes only copies', (kind, by) => {
+  const database = { kind, home: 'h'.repeat(63), standby: 's'.repeat(63) };
+  const operation = { ...buildPromote({ database, data: { by } }), application: `${'a'.repeat(27)}-long-name` };
+  const ended = operation.ended ?? expect.unreachable();
+  const view = renderDetailsModal({ operation, ended, config, messageUrl: undefined, isOutdated: true });
+  expect(complaintsOfView(JSON.parse(JSON.stringify(view)), 'modal')).toEqual([]);
+  const deletedNames = [...readable(view).matchAll(/rds delete-\S+ --region \S+ \S+ (\S+)/g)].map(([, name]) => name);
+  const prefix = `lost-rows-${'a'.repeat(27)}-20261120231800123`;
+  expect([...new Set(deletedNames)]).toEqual([`${prefix}-base`, `${prefix}-old`]);
+});
