@@ -123,20 +123,21 @@ export interface Server {
   readonly identity: string;
   /** The first transaction that this database has not reached, in 64 bits. */
   readonly nextTransaction: bigint;
+  readonly isReplica: boolean;
 }
 
 const MIN_VERSION = 12;
 
 export async function readServer(session: Session): Promise<Server> {
-  const [[identity, next, version] = ['', '0', 0]] = await session.read((query) =>
-    query<[string, string, number]>(`
+  const [[identity, next, version, isReplica] = ['', '0', 0, false]] = await session.read((query) =>
+    query<[string, string, number, boolean]>(`
       select concat_ws(' ', pg_postmaster_start_time(), current_setting('port'), current_database()),
-        txid_snapshot_xmax(txid_current_snapshot()), current_setting('server_version_num')::int / 10000`),
+        txid_snapshot_xmax(txid_current_snapshot()), current_setting('server_version_num')::int / 10000, pg_is_in_recovery()`),
   );
   if (version < MIN_VERSION)
     throw new ComparisonError(
       `${session.flag} runs PostgreSQL ${version}`,
       `The comparison needs PostgreSQL ${MIN_VERSION} or later.`,
     );
-  return { identity, nextTransaction: BigInt(next) };
+  return { identity, nextTransaction: BigInt(next), isReplica };
 }

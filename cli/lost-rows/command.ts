@@ -130,10 +130,11 @@ async function writeList({ sessions, file, tableNames, maxRows }: Request, signa
     signal.throwIfAborted();
     progress.show(toPrintable(text));
   };
+  const warn = (text: string): void => progress.printAbove(() => console.error(`Warning: ${text}`));
   const list = await openListFile(file);
   try {
     const comparison = await Promise.race([
-      compareDatabases(sessions, { tableNames, maxRows, showProgress, save: list.append }),
+      compareDatabases(sessions, { tableNames, maxRows, showProgress, warn, save: list.append }),
       stopped.then(() => Promise.reject(new Error('stopped'))),
     ]);
     await list.publish(listStates(comparison), signal);

@@ -14,6 +14,7 @@ interface Options {
   readonly tableNames: readonly string[];
   readonly maxRows: number;
   showProgress(text: string): void;
+  warn(text: string): void;
   save(rows: readonly LostRow[]): Promise<void>;
 }
 
@@ -46,7 +47,10 @@ export async function compareDatabases(sessions: Sessions, options: Options): Pr
 }
 
 /** Returns the next transaction of each copy. */
-async function openDistinct(sessions: Sessions, { showProgress }: Options): Promise<Record<'old' | 'base', bigint>> {
+async function openDistinct(
+  sessions: Sessions,
+  { showProgress, warn }: Options,
+): Promise<Record<'old' | 'base', bigint>> {
   const flags = new Map<string, string>();
   async function open(session: Session): Promise<Server> {
     showProgress(`Connecting to ${session.flag}`);
@@ -63,6 +67,11 @@ async function openDistinct(sessions: Sessions, { showProgress }: Options): Prom
   }
   const [old, base] = [await open(sessions.old), await open(sessions.base)];
   await open(sessions.live);
+  // Aurora rebuilds the old writer as a replica of production, under its old endpoint.
+  if (old.isReplica)
+    warn(
+      "--old is a replica. If it follows production, this list is wrong: restore the old writer's snapshot, and name that.",
+    );
   return { old: old.nextTransaction, base: base.nextTransaction };
 }
 

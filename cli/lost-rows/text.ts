@@ -57,7 +57,7 @@ export function formatCounts(comparison: Comparison, file: string): string {
         `  ${String(count).padStart(String(states.length).length)} ${state.padEnd(13)}  ${MEANINGS[state]}`,
     ),
     '',
-    `${file} has a line for each row, with its values. Repair whole transactions, not single rows.`,
+    `${file} has a line for each row, with its values. Review related rows together before you repair any.`,
   ].join('\n');
 }
 

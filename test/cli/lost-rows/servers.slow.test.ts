@@ -63,6 +63,17 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expectRefusal(await runLostRows(sides), 1, 'cannot connect to --old');
   });
 
+  test('warns if --old is a replica', async () => {
+    const folder = await server.backUp();
+    writeFileSync(join(folder, 'standby.signal'), '');
+    const replica = await startCopy(folder);
+    onTestFinished(() => replica.stop());
+    expect(await runLostRows({ ...urls, old: replica.getUrl('old') })).toMatchObject({
+      ...FOUND,
+      stderr: expect.stringContaining('Warning: --old is a replica'),
+    });
+  });
+
   test('takes the password from .pgpass or PGPASSWORD, and prints no wrong one', async () => {
     const { password } = new URL(urls.old);
     const bare = mapUrls(urls, (url) => url.replace(`:${password}`, ''));
