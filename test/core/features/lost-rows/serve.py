@@ -22,7 +22,8 @@ def restore_by_name_or_resource_id(self):
 
 RDSResponse.restore_db_instance_to_point_in_time = restore_by_name_or_resource_id
 # moto's own list does not take FileLastWritten.
-RDSResponse.describe_db_log_files = lambda _: ActionResult({'DescribeDBLogFiles': [{'LogFileName': 'error/log', 'LastWritten': 1}]})
+RDSResponse.describe_db_log_files = lambda self: ActionResult(
+    {'DescribeDBLogFiles': self.backend.describe_db_log_files(self.params['DBInstanceIdentifier'])})
 RDSResponse.download_db_log_file_portion = lambda _: ActionResult({'LogFileData': LOG, 'AdditionalDataPending': False})
 # A waiter sleeps for 30 s after the answer "creating".
 DBCluster.status = property(lambda _: 'available', DBCluster.status.fset)
