@@ -50,12 +50,14 @@ function mergeByKey({ keys }: Schema, changes: readonly Change[]): ReadonlyMap<s
 }
 
 function countCopies(changes: readonly Change[]): readonly Line[] {
-  return [...Map.groupBy(changes, ({ table, row }) => JSON.stringify([table, row])).values()].flatMap((copies) => {
-    const gain = copies.reduce((sum, { isAdded }) => sum + (isAdded ? 1 : -1), 0);
-    return copies.slice(0, Math.abs(gain)).map(({ table, row }) => {
-      const net = { table, key: null, transaction: null, before: gain < 0 ? row : null, after: gain > 0 ? row : null };
-      return { ...net, change: nameChange(net), state: 'unchecked', live: null };
-    });
+  const gains = new Map<string, { readonly table: string; readonly row: Row; readonly gain: number }>();
+  for (const { table, row, isAdded } of changes) {
+    const id = JSON.stringify([table, row]);
+    gains.set(id, { table, row, gain: (gains.get(id)?.gain ?? 0) + (isAdded ? 1 : -1) });
+  }
+  return [...gains.values()].flatMap(({ table, row, gain }) => {
+    const net = { table, key: null, transaction: null, before: gain < 0 ? row : null, after: gain > 0 ? row : null };
+    return Array<Line>(Math.abs(gain)).fill({ ...net, change: nameChange(net), state: 'unchecked', live: null });
   });
 }
 
