@@ -6,7 +6,7 @@ import { PLACEHOLDERS } from '../core/base/placeholders.ts';
 import type { NeededRight } from '../core/checks/needed-right.ts';
 import { listEksClusters } from '../core/compute/eks/clusters.ts';
 import { getEksFunctions, getEksRoleName } from '../core/compute/eks/names.ts';
-import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import { type FunctionSpec, MAIN_FUNCTIONS } from '../core/operations/functions.ts';
 import { listSteps } from '../core/operations/registry.ts';
 import { createDeploymentTarget, type DeploymentTarget, getMachineArn, getRoleName } from './deployment-target.ts';
 import { getEksDriverGrants } from './grants/eks.ts';
@@ -25,12 +25,47 @@ const REGION_BY_GLOBAL_SERVICE: Readonly<Record<string, string>> = {
   globalaccelerator: 'us-west-2',
 };
 
-type RoleGrants = Pick<NeededRight, 'role' | 'account'> & { readonly grants: readonly Grant[] };
+type RoleGrants = Pick<NeededRight, 'role' | 'account' | 'isFailbackOnly'> & { readonly grants: readonly Grant[] };
 
 /** The test write counts as a change, and needs the secret's headers. */
 const isChange = ({ sid, actions }: Grant): boolean =>
   sid === SECRET_HEADERS_SID ||
   (sid !== 'SpareKeys' && actions.some((action) => !UNSIMULATED_ACTION_PATTERN.test(action)));
+
+function listStepGrants(
+  spec: FunctionSpec,
+  deployment: DeploymentTarget,
+  account: string | null,
+): readonly RoleGrants[] {
+  const role = getRoleName(deployment, spec.name);
+  const grantsThere = account === null ? [] : getCrossAccountGrants(spec.name, deployment, account);
+  return [
+    { role, account: null, grants: getFunctionGrants(spec, deployment, ARN_STAND_INS).filter(isChange) },
+    { role, account, grants: grantsThere.filter(isChange) },
+  ];
+}
+
+/** Returns the actions that a failback adds to a promote's. Each is asked for one role, because IAM answers few questions a second. */
+function listFailbackGrants(
+  deployment: DeploymentTarget,
+  account: string | null,
+  ofPromote: readonly RoleGrants[],
+): readonly RoleGrants[] {
+  const listActions = ({ grants }: Pick<RoleGrants, 'grants'>): readonly string[] =>
+    grants.flatMap(({ actions }) => actions);
+  const askedActions = new Set(ofPromote.flatMap(listActions));
+  const isNew = (action: string): boolean => !askedActions.has(action) && !UNSIMULATED_ACTION_PATTERN.test(action);
+  return listSteps('failback')
+    .flatMap(({ id }) => MAIN_FUNCTIONS.filter(({ name }) => name === `step-${id}`))
+    .flatMap((spec) => listStepGrants(spec, deployment, account))
+    .map((holder) => {
+      const grants = holder.grants
+        .filter(({ isDeny }) => !isDeny)
+        .map((grant) => ({ ...grant, actions: grant.actions.filter(isNew) }));
+      for (const action of listActions({ grants })) askedActions.add(action);
+      return { ...holder, grants, isFailbackOnly: true };
+    });
+}
 
 /** Returns the statements by which a promote of the deployment's only application changes something. */
 function listRoleGrants(deployment: DeploymentTarget, account: string | null): readonly RoleGrants[] {
@@ -43,14 +78,7 @@ function listRoleGrants(deployment: DeploymentTarget, account: string | null): r
   return [
     { role: getRoleName(deployment, 'command'), account: null, grants: [start] },
     { role: null, account: null, grants: allowInvoke(deployment, ...stepNames, 'crashed') },
-    ...specs.flatMap((spec) => {
-      const role = getRoleName(deployment, spec.name);
-      const grantsThere = account === null ? [] : getCrossAccountGrants(spec.name, deployment, account);
-      return [
-        { role, account: null, grants: getFunctionGrants(spec, deployment, ARN_STAND_INS).filter(isChange) },
-        { role, account, grants: grantsThere.filter(isChange) },
-      ];
-    }),
+    ...specs.flatMap((spec) => listStepGrants(spec, deployment, account)),
     ...listEksClusters(deployment.scopedConfig).map((cluster) => ({
       role: getEksRoleName(cluster.region),
       account,
@@ -87,7 +115,10 @@ export function listPromoteRights(config: Config): readonly NeededRight[] {
   const needs = Object.entries(config.applications).flatMap(([appName, app]) => {
     if (!mayMove(app)) return [];
     const alone = { ...config, deployment: settings, applications: { [appName]: app } };
-    const roles = listRoleGrants(createDeploymentTarget(alone, PLACEHOLDERS.prefix), app.account?.id ?? null);
+    const deployment = createDeploymentTarget(alone, PLACEHOLDERS.prefix);
+    const account = app.account?.id ?? null;
+    const ofPromote = listRoleGrants(deployment, account);
+    const roles = [...ofPromote, ...listFailbackGrants(deployment, account, ofPromote)];
     return roles.flatMap(({ grants, ...holder }) =>
       grants.flatMap((grant) =>
         grant.resources

@@ -83,14 +83,15 @@ interface Denial {
   readonly arn: string;
   readonly cause: string;
   readonly isVital: boolean;
+  readonly isFailbackOnly: boolean;
 }
 
-function describeCause(evaluation: Evaluation, decision: string): string {
+function findCompanyDenial(evaluation: Evaluation): string | undefined {
   if (evaluation.OrganizationsDecisionDetail?.AllowedByOrganizations === false)
     return 'a service control policy denies it';
   if (evaluation.PermissionsBoundaryDecisionDetail?.AllowedByPermissionsBoundary === false)
     return 'the permissions boundary denies it';
-  return decision === 'explicitDeny' ? 'a policy denies it' : 'no policy of the role allows it';
+  return undefined;
 }
 
 async function simulateRight(
@@ -133,7 +134,7 @@ async function simulateRight(
     },
     schema: Simulation,
     ifMissing: {
-      what: `the role ${role}, which a promote needs, does not exist`,
+      what: `the role ${role}, which a ${right.isFailbackOnly ? 'failback' : 'promote'} needs, does not exist`,
       fix:
         right.account === null
           ? `npx cdk deploy --all. If the role was deployed before: ${RESTORE_FIX}`
@@ -147,9 +148,16 @@ async function simulateRight(
       const ownResult = results.find(({ EvalResourceName }) => EvalResourceName === arn);
       if (ownResult === undefined && name !== arn && allArns.includes(name)) return [];
       const decision = ownResult?.EvalResourceDecision ?? EvalDecision;
-      const isVital = arn.split(':')[3] !== app.home && !DISPENSABLE_ACTION_PATTERN.test(action);
-      const cause = describeCause({ ...evaluation, ...ownResult }, decision);
-      return decision === 'allowed' ? [] : { role, action, arn, isVital, cause };
+      const isVital =
+        !right.isFailbackOnly && arn.split(':')[3] !== app.home && !DISPENSABLE_ACTION_PATTERN.test(action);
+      const companyDenial = findCompanyDenial({ ...evaluation, ...ownResult });
+      // A failback is asked about patterns, which its own role may narrow to protect another application.
+      if (right.isFailbackOnly && companyDenial === undefined) return [];
+      const cause =
+        companyDenial ?? (decision === 'explicitDeny' ? 'a policy denies it' : 'no policy of the role allows it');
+      return decision === 'allowed'
+        ? []
+        : { role, action, arn, isVital, cause, isFailbackOnly: right.isFailbackOnly === true };
     }),
   );
 }
@@ -165,12 +173,12 @@ const describeDenials = (denials: readonly Denial[]): readonly CheckOutcome[] =>
     const more = roles.length > MAX_NAMED_ROLES ? ` and ${roles.length - MAX_NAMED_ROLES} more` : '';
     return (worst.isVital ? fail : warn)(
       `${FINDING_PREFIX}${action}`,
-      `${action} is denied to the role${roles.length > 1 ? 's' : ''} ${roles.slice(0, MAX_NAMED_ROLES).join(', ')}${more} on ${worst.arn}: ${worst.cause}, says IAM’s simulation`,
+      `${action} is denied to the role${roles.length > 1 ? 's' : ''} ${roles.slice(0, MAX_NAMED_ROLES).join(', ')}${more} on ${worst.arn}: ${worst.cause}, says IAM’s simulation${worst.isFailbackOnly ? '. A failback may need it, but no promote does' : ''}`,
       'ask the owner of that policy to allow this action to this role. If muster.yaml has changed, deploy it. Muster asks IAM again within the hour. The simulation lacks tags and the organisation’s id: if the policy depends on them, only a live drill tells',
     );
   });
 
-/** Asks IAM whether each role may make its changes of a promote. While IAM is silent, the last findings stand. */
+/** Asks IAM whether each role may make its changes of a move. While IAM is silent, the last findings stand. */
 export const ownRightsCheck: ReadinessCheck = {
   ...OWN_RIGHTS_CHECK,
   run: async (context) => {

@@ -131,6 +131,16 @@ test('a permissions boundary that denies a change or a read is named with the ac
   );
 });
 
+test('a denied action that only a failback needs warns, with the action and the role', async () => {
+  const stage = await open();
+  denyAction(stage.world, 'rds:DeleteDBCluster');
+  denyAction(stage.world, 'rds:CreateGlobalCluster');
+  expect((await check(stage)).texts.toSorted()).toEqual([
+    expect.stringMatching(/^warn: rds:CreateGlobalCluster .* role muster-step-recreate-home-us-west-2 .*A failback/),
+    expect.stringMatching(/^warn: rds:DeleteDBCluster .* role muster-step-delete-stale-us-west-2 .*A failback/),
+  ]);
+});
+
 test('a missing function, machine and bucket are found within the hour', async () => {
   const stage = await open();
   await check(stage);
