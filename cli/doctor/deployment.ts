@@ -2,9 +2,10 @@ import { type FunctionConfiguration, GetFunctionUrlConfigCommand, LambdaClient }
 import { DescribeStateMachineCommand, paginateListStateMachines, SFNClient } from '@aws-sdk/client-sfn';
 import type { Config } from '../../core/base/config/schema.ts';
 import { listChangedSections } from '../../core/base/config/stamp.ts';
+import { GATEWAY_URL_VARIABLE, isGatewayHost, usesApiGateway } from '../../core/base/entrance.ts';
 import { OPERATION_KINDS, type OperationKind } from '../../core/base/kinds.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
-import { readGatewayUrl } from '../../lambdas/aws/gateway-url.ts';
+import { usesAwsStandIn } from '../ask-flag.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages } from '../discover/reader.ts';
 import {
@@ -18,6 +19,7 @@ import { bad, collectFindings, type DoctorFinding, ok, runAwsCheck, warn } from 
 import { checkHeartbeat } from './heartbeat.ts';
 import { startLedgerChecks } from './ledger.ts';
 import { checkAccountLimits } from './limits.ts';
+import { checkReceiverRoute } from './receiver-route.ts';
 import { checkHomeRunbooks } from './runbooks.ts';
 import { checkSelfTest } from './self-test.ts';
 
@@ -33,6 +35,7 @@ export function checkDeployment(
     checkAccountLimits(config, deployment),
     checkFunctions(config, deployment),
     checkReceiverUrl(deployment),
+    checkGateway(config, deployment),
     ...OPERATION_KINDS.map((kind) => checkStateMachine(deployment, kind)),
     ...startLedgerChecks(deployment),
     checkSelfTest(deployment),
@@ -180,7 +183,11 @@ async function readReceiverUrlConfig(prefix: string, region: string) {
   try {
     return await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName }));
   } catch (error) {
-    const gatewayUrl = await readGatewayUrl(lambda, FunctionName).catch(() => undefined);
+    // From the list, so that doctor needs no further right.
+    const receiver = (await listDeployedFunctions(region, prefix).catch(() => [])).find(
+      (one) => one.FunctionName === FunctionName,
+    );
+    const gatewayUrl = receiver?.Environment?.Variables?.[GATEWAY_URL_VARIABLE];
     if (gatewayUrl !== undefined) return { FunctionUrl: gatewayUrl, AuthType: 'NONE' };
     // Kept warm, the receiver has its URL at an alias (infra/constructs/receiver-url.ts).
     return lambda.send(new GetFunctionUrlConfigCommand({ FunctionName, Qualifier: 'warm' })).catch(() => {
@@ -208,6 +215,12 @@ function checkReceiverUrl({ prefix, region }: DeploymentTarget): Promise<readonl
           ],
     adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
+}
+
+async function checkGateway(config: Config, deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
+  if (!usesApiGateway(config) || usesAwsStandIn()) return [];
+  const url = await readSlackRequestUrl(deployment);
+  return url !== undefined && isGatewayHost(new URL(url).hostname) ? [await checkReceiverRoute(url, deployment)] : [];
 }
 
 function checkStateMachine(

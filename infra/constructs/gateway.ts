@@ -24,7 +24,9 @@ interface GatewayRoute {
 
 /** Only this stage adds nothing to the path. */
 const STAGE = '$default';
-const ACCESS_LOG_FORMAT = '$context.requestId $context.identity.sourceIp $context.routeKey $context.status';
+/** Only the last field says why the API could not call a function. */
+const ACCESS_LOG_FORMAT =
+  '$context.requestId $context.identity.sourceIp $context.routeKey $context.status $context.integrationErrorMessage';
 
 /** An HTTP API with a throttled stage. Its functions get the payload format 2.0, as from a function URL. */
 export class Gateway extends Construct {
@@ -63,7 +65,7 @@ export class Gateway extends Construct {
       action: 'lambda:InvokeFunction',
       functionName: functionArn,
       principal: 'apigateway.amazonaws.com',
-      sourceAccount: Stack.of(this).account,
+      // The ARN names the account. AWS does not document that an HTTP API sends `aws:SourceAccount`.
       sourceArn: this.formatRouteArn('*'),
     });
     const integration = new CfnIntegration(scope, `${id}Integration`, {

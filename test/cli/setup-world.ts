@@ -24,13 +24,15 @@ fetch(process.env.AWS_ENDPOINT_URL + '/cdk', { method: 'POST', body }).then(asyn
 `;
 
 /** The example's world with Muster's real functions, and a repository whose `cdk` deploys into it. */
-export async function openSetupWorld() {
+export async function openSetupWorld(change = (text: string): string => text) {
   const folder = await mkdtemp(join(tmpdir(), 'muster-setup-'));
   const file = join(folder, 'muster.yaml');
   await mkdir(join(folder, 'node_modules/.bin'), { recursive: true });
   await writeFile(join(folder, 'node_modules/.bin/cdk'), CDK, { mode: 0o755 });
   await writeFile(join(folder, 'cdk.json'), '{}');
-  const config = await loadConfigOrExample();
+  const example = change(await readFile(join(ROOT, 'muster.yaml'), 'utf8'));
+  await writeFile(file, example);
+  const config = await loadConfigOrExample(file);
   const artifacts = await loadArtifacts(config);
   const clock = new LiveClock(Date.now() - 60_000, SPEED);
   const timers = vi.spyOn(clock, 'after');
@@ -103,7 +105,7 @@ export async function openSetupWorld() {
     world,
     stack,
     setup,
-    example: await readFile(join(ROOT, 'muster.yaml'), 'utf8'),
+    example,
     /** From now on, the self-test's function does nothing. */
     breakSelfTest: () => {
       const bundles = { 'self-test': 'exports.handler = async () => {};' };

@@ -117,3 +117,13 @@ describe('a promote of an application with its own approvers', () => {
     expect((await typed(stage, ANA, '/dr dismiss shop code')).all).toContain('is off the list');
   });
 });
+
+test('an approver outside slack.approverGroup dismisses nothing', async () => {
+  const stage = await setStage('slack-access-group', (config) => ({
+    ...config,
+    slack: { ...config.slack, approverGroup: 'S0ONCALL' },
+  }));
+  const refusal = refusalOf('not-in-group', { group: 'S0ONCALL' });
+  expect((await typed(stage, CHEN, '/dr dismiss shop code')).all).toMatch(refusal);
+  expect((await typed(stage, BO, '/dr dismiss shop code')).all).not.toMatch(refusal);
+});

@@ -68,6 +68,14 @@ describe('an approver of another team', () => {
     expect(listQuorums(request('bo'))).toMatchObject([{ missingCount: 2 }]);
   });
 
+  test('does not decide a safe unfence by requesting it, as an own approver does', () => {
+    const unfence = { ...plan, kind: 'unfence', maxLoss_s: 0 } as const;
+    const requestAs = (person: string) =>
+      listQuorums(fold(opening(unfence, facts, person, createTerms(OWN, 'unfence', 'shop')), []));
+    expect(requestAs('bo')).toMatchObject([{ state: 'pending', missingCount: 1 }]);
+    expect(requestAs('ana')).toMatchObject([{ state: 'approved', by: ['ana'] }]);
+  });
+
   test('does not count for a deletion', () => {
     const deleting = {
       ...plan,

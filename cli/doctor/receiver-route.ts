@@ -1,0 +1,37 @@
+import { fetchAndClose } from '../../lambdas/base/connections.ts';
+import type { DeploymentTarget } from './deployment-target.ts';
+import { bad, type DoctorFinding, ok, skipped } from './finding.ts';
+
+const AREA = 'deployment';
+const TIMEOUT_MS = 5_000;
+
+/** The receiver still names its API after the route is gone. So this sends an unsigned request, and expects the receiver's refusal. */
+export async function checkReceiverRoute(url: string, { prefix, region }: DeploymentTarget): Promise<DoctorFinding> {
+  const skip = (why: string): DoctorFinding =>
+    skipped(AREA, {
+      what: `not checked: whether ${url} leads to the receiver (${why})`,
+      means: 'a missing route shows only in the next self-test',
+      todo: 'run npx muster doctor from a network that reaches it',
+    });
+  try {
+    const response = await fetchAndClose(url, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{}',
+      redirect: 'manual',
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    });
+    const { status } = response;
+    if ((await response.text()) === 'Not signed.' && status === 401)
+      return ok(AREA, 'API Gateway passes requests to the receiver');
+    // A company's proxy or VPC endpoint refuses with these, and Slack passes neither.
+    if (status === 403 || status === 407) return skip(`HTTP ${status}`);
+    return bad(AREA, {
+      what: `${url} answers ${status} in place of the receiver`,
+      means: 'commands and approvals from Slack fail',
+      todo: `read aws logs tail --region ${region} /aws/vendedlogs/apigateway/${prefix}-slack. 404 is a missing route or stage, 429 is a limit, and a line with 5xx names its cause. Restore a deleted part by hand: a deployment of the same template does not`,
+    });
+  } catch {
+    return skip('no answer');
+  }
+}
