@@ -35,7 +35,10 @@ test('no text of a move names /dr if muster.yaml names another slash command', {
   world.lose('us-east-1');
   await play(() => promoteByTwo(world, script, { reason: 'us-east-1 does not answer' }));
   await play(() => watchFor(world, 'the end', () => runningOperation(world) === undefined));
-  await pass(60);
+  world.wake('us-east-1');
+  await pass(600);
+  await play(() => world.client.command(BO, stage.config.slack.channel, '/outage status shop'));
+  await pass(10);
   expect(named(seen)).toEqual([]);
   expect(seen.join('\n')).toContain('/outage failback shop');
   const files = [...world.slack.workspace.files.values()].map(({ content }) => new TextDecoder().decode(content));

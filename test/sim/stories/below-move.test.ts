@@ -37,7 +37,7 @@ async function promoteByHand({ world }: Story): Promise<void> {
 }
 
 test('with mode: observe, Muster alerts, refuses every operation, and follows a move by hand', async () => {
-  await tellStory(buildShape(['aurora', 'ecs', 'stop', 'observe']), async (story) => {
+  const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop', 'observe']), async (story) => {
     await story.wait(61);
     expect(await story.look('readiness shop')).toContain('shop: ready');
     expect(await story.look('status shop')).toContain('its standby is ready');
@@ -72,10 +72,11 @@ test('with mode: observe, Muster alerts, refuses every operation, and follows a 
     expect(story.world.calls.filter(isTrialCall)).toEqual([]);
     expect(story.listOperations()).toEqual([]);
   });
+  expect(broken).toEqual([]);
 });
 
 test('with mixed modes, a drill passes, and the group moves only what Muster may move', async () => {
-  await tellStory(
+  const broken = await tellStory(
     buildShape(['aurora', 'ecs', 'stop', 'drill'], ['no-db', 'ecs', 'stop'], ['no-db', 'ecs', 'stop', 'observe']),
     async (story) => {
       expect((await story.run('drill shop'))?.ended?.outcome).toBe('succeeded');
@@ -91,10 +92,11 @@ test('with mixed modes, a drill passes, and the group moves only what Muster may
         expect(await story.look(line)).toMatch(/shop is left out.*npx muster runbook shop/);
     },
   );
+  expect(broken).toEqual([]);
 });
 
 test('with mode: observe, the plan shows the loss although the failover pair is missing', async () => {
-  await tellStory(buildShape(['aurora', 'ecs', 'stop', 'observe']), async (story) => {
+  const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop', 'observe']), async (story) => {
     const { world } = story;
     const Changes = recordsOf(world, story.app, story.now_ms())
       .filter((set) => (set as { Failover?: string }).Failover === 'SECONDARY')
@@ -107,4 +109,5 @@ test('with mode: observe, the plan shows the loss although the failover pair is 
     await story.wait(2);
     expect(await story.look('plan shop')).toMatch(/Change the DNS record yourself.*Failover by force.*loss/is);
   });
+  expect(broken).toEqual([]);
 });

@@ -40,7 +40,7 @@ test.each([
 );
 
 test('in a partial outage, the dialog and the request count the checks of both regions', async () => {
-  await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
+  const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
     await story.begin('home-fails-60-percent');
     await story.wait(3);
     const counts = /Why:\* \d of 10 checks pass in us-east-2, and 10 of 10 in us-west-2\./;
@@ -53,6 +53,7 @@ test('in a partial outage, the dialog and the request count the checks of both r
     await story.wait(0.5);
     expect(story.readSlack()).toMatch(counts);
   });
+  expect(broken).toEqual([]);
 });
 
 test('status names the service that a finished promote lacks, and offers no second move', async () => {
