@@ -15,7 +15,7 @@ import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/pla
 import { isMoveFromHome } from '../../plan/plan.ts';
 import { MAX_WATCH_SAMPLES, WATCH_SAMPLE_INTERVAL_S } from '../watch/availability.ts';
 
-/** In the order in which Muster checks them. */
+/** The reasons for not promoting an armed application automatically, in the order in which Muster checks them. */
 export const HOLD_REASONS = [
   'home-answers',
   'checkers-disagree',
@@ -33,7 +33,7 @@ export interface ArmedHold {
   readonly does: 'hold';
   /** The first condition that fails. */
   readonly why: (typeof HOLD_REASONS)[number];
-  /** May name a later condition, if that one lasts (`withLastingHoldText`). */
+  /** The explanation that people read. It may describe a longer-lasting reason than `why` (`withLastingHoldText`). */
   readonly says: string;
 }
 export type ArmedDecision = { readonly does: 'move' } | ArmedHold;
@@ -42,7 +42,10 @@ export const createArmedHold = (why: ArmedHold['why'], says: string): ArmedHold 
 
 declare module '../../engine/ledger.ts' {
   interface EventData {
-    /** watch#: what Muster does about an open alert. `alertSeq` is the `watch-told` whose message shows it. */
+    /**
+     * In the watch# stream: Muster's decision to move or hold during an open alert. `alertSeq` is the sequence number
+     * of the `watch-told` event whose message shows the decision.
+     */
     'armed-decided': { readonly decision: ArmedDecision; readonly alertSeq: number | null };
   }
 }
@@ -52,7 +55,7 @@ export interface ArmedFacts {
   readonly now: string;
   /** The watch's newest checks, oldest first. */
   readonly placements: readonly RecordedPlacement[];
-  /** The other operations of the last 24 hours, at least. */
+  /** The application's other operations. The list covers at least the last 24 hours. */
   readonly operations: readonly Operation[];
   readonly locks: readonly PersonLock[];
   readonly readiness: Readiness;
@@ -72,10 +75,13 @@ const TRANSIENT_HOLD_REASONS: readonly ArmedHold['why'][] = ['home-answers', 'ch
 export const isTransientHold = (decision: ArmedDecision): decision is ArmedHold =>
   decision.does === 'hold' && TRANSIENT_HOLD_REASONS.includes(decision.why);
 
-/** Returns the hold in the words of a reason that will outlast it, if there is one. So no one waits for Muster in vain. Pure. */
+/**
+ * Replaces the text of a transient hold with that of a longer-lasting reason, if one applies. Otherwise people might
+ * wait for an automatic promote that will never start. Pure.
+ */
 export function withLastingHoldText(hold: ArmedHold, facts: ArmedFacts): ArmedHold {
   const { app, placements } = facts;
-  // Some reasons depend on when home fell silent.
+  // Keep the text until the watch has recorded home as lost, because some reasons depend on the time of the loss.
   if (placements.at(-1)?.lostSince[app.home] === undefined) return hold;
   return { ...hold, says: (findDatabaseHold(app) ?? findLedgerHold(facts) ?? hold).says };
 }
@@ -85,14 +91,20 @@ export const findDatabaseHold = (app: ApplicationConfig): ArmedHold | undefined 
     ? createArmedHold('needs-people', 'the promote of its database always needs people')
     : undefined;
 
-/** The checks of a run are 10 s apart. The schedule starts the next run at any second of its minute. */
+/**
+ * The longest gap between two watch checks that still count as consecutive. Checks within a run are 10 s apart, but the
+ * schedule may start the next run at any second of its minute.
+ */
 const MAX_CHECK_GAP_S = 120;
 
-/** Without a resolver, the load balancer was not asked at all. */
+/**
+ * Returns whether the region is lost and was really probed. If no DNS resolver answered, the request never reached the
+ * load balancer, so its failure proves nothing.
+ */
 const isRegionProvenSilent = (placement: Placement, region: string): boolean =>
   isRegionLost(placement, region) && (getRegionPlacement(placement, region).frontDoor.known || placement.dns.known);
 
-/** Returns why the two witnesses, the watch and Route 53's checkers, do not both say that home is lost. */
+/** Returns a hold unless both the watch and Route 53's health checkers report that home is lost. */
 export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
   const { home, standby } = facts.app;
   const samples = facts.placements.slice(-MAX_WATCH_SAMPLES);
@@ -109,7 +121,8 @@ export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'pla
     span_s < (MAX_WATCH_SAMPLES - 2) * WATCH_SAMPLE_INTERVAL_S
   )
     return createArmedHold('home-answers', `${home} was not silent in all of the last ${MAX_WATCH_SAMPLES} checks`);
-  // With latency records, or a health check that has failed for long, the answer is the same whether home is lost or not.
+  // DNS is evidence only if it pointed to home before the outage. With latency records, or a health check that has long
+  // been failing, DNS returns the standby whether or not home is lost.
   if (newest.routedWhileUp?.includes(home) !== true)
     return createArmedHold(
       'checkers-disagree',
@@ -134,7 +147,10 @@ export const ARMED_COOLDOWN_S = 24 * 3_600;
 
 type Finding = Pick<ReadinessFinding, 'id' | 'verdict' | 'checks' | 'what' | 'key'>;
 
-/** The check `armed` only foretells this decision, which finds the same reasons by itself. `standby-rpo` proves no failure. */
+/**
+ * Returns whether a finding is advisory, and so does not block an armed promote. For example, the `armed` check only
+ * predicts reasons that this decision evaluates itself, and `standby-rpo` does not prove that a promote will fail.
+ */
 const isAdvisory = ({ checks }: Finding): boolean =>
   checks.length > 0 &&
   checks.every((id) =>
@@ -146,14 +162,17 @@ function findHoldingFinding<T extends Finding>(
   isBeforeOutage: (finding: T) => boolean,
 ): T | undefined {
   const binding = findings.filter((finding) => !isAdvisory(finding));
-  // The outage itself leaves home's part of every check without an answer.
+  // An unknown result counts only if it predates the outage, because the outage makes every read of home fail.
   return (
     binding.find(({ verdict }) => verdict === 'fail') ??
     binding.find((finding) => finding.verdict === 'unknown' && isBeforeOutage(finding))
   );
 }
 
-/** Returns why Muster holds in any outage while these findings stand, with the key or the check. Pure. */
+/**
+ * Returns the reason why these findings would block an armed promote in every outage, or undefined if they would not.
+ * The text names the muster.yaml key or the readiness check. Pure.
+ */
 export function explainStandingHold(
   app: ApplicationConfig,
   findings: readonly Finding[],
@@ -200,8 +219,9 @@ function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
 }
 
 /**
- * Returns whether Muster gave up its own request before anything moved, because home answered: by an abort in the veto
- * window, or by a failed check after it. A request that failed in the present silence would only fail again.
+ * Returns whether Muster withdrew its own request before anything moved, because home answered again. It withdraws by
+ * aborting in the veto window, or by failing a check after the window. A request that failed during the current outage
+ * does not count as withdrawn, because a retry would fail again.
  */
 function wasWithdrawn({ request, abort, ended, noReturn, home }: Operation, lostSince: string): boolean {
   if (!isArmedRequest({ request }) || noReturn !== undefined) return false;

@@ -9,12 +9,15 @@ import { listPausedSteps } from '../../slack/messages/state.ts';
 
 declare module '../../engine/ledger.ts' {
   interface EventData {
-    /** view#: the pauses and questions that people were paged for. Written after SNS has accepted the page. */
+    /** In the view# stream: the pauses and questions that people were paged for. Written after SNS accepts the page. */
     'armed-paged': { readonly keys: readonly string[] };
   }
 }
 
-/** Returns a key for each pause, question and long wait that holds up Muster's own promote, unless its step pages by itself. Pure. */
+/**
+ * Returns a deduplication key for each pause, question or long wait that blocks a promote that Muster approved itself.
+ * Omits questions from steps that send their own page. Pure.
+ */
 export function listUnattendedWaitKeys(operation: Operation): readonly string[] {
   if (!isApprovedByMuster(operation) || (operation.ended ?? operation.abort)) return [];
   const round = getCurrentRound(operation);

@@ -12,7 +12,10 @@ import {
 
 /** The time for Slack or the paging topic to accept the announcement. */
 const ANNOUNCEMENT_TIMEOUT_S = 60;
-/** A check of the watch may be late. Later than this, people no longer expect the move. */
+/**
+ * How long after the veto window Muster may still start the move. This allows for a late watch check. After a longer
+ * delay, people no longer expect the move.
+ */
 const MAX_DELAY_AFTER_WINDOW_S = 60;
 
 export type VetoWindowDecision =

@@ -20,7 +20,7 @@ export interface ApplicationCost {
   /** Null if `muster.yaml` has no figures. */
   readonly outage: OutageCost | null;
   readonly perHour: number | null;
-  /** Users are not served now. */
+  /** The cost of the ongoing outage. Null if no outage is known. */
   readonly now: {
     readonly since: string;
     readonly soFar: number;
@@ -86,7 +86,7 @@ function formatApplicationCost(
   return standby === null ? summary : `${summary} ${formatStandbyBusinessCase(standby)}`;
 }
 
-/** Waiting wins only where home is back sooner than a move takes. */
+/** Advises a promote, unless home is known to recover in less time than a move takes. */
 function formatPromoteOrWaitAdvice(move_s: number | null, perHour: number): string {
   if (move_s === null)
     return 'Promote now unless home is back before a move is over; how long one takes was never measured here.';

@@ -25,7 +25,7 @@ export interface StandbyBusinessCase {
 const HOURS_PER_YEAR = 8_760;
 const round = (value: number, digits = 2): number => Number(value.toFixed(digits));
 
-/** `figures` without problems. */
+/** Returns the cost of one outage before rounding. The caller must have validated `figures`. */
 function computeUnroundedCost(figures: CostFigures): OutageCost {
   const getFigure = (name: CostFigureName): number => figures[name] ?? 0;
   const revenuePerHour = getFigure('annualRevenue') / HOURS_PER_YEAR;
@@ -47,15 +47,16 @@ export function computeOutageCost(figures: CostFigures): OutageCost {
   };
 }
 
-/**
- * Returns the cost of one hour of such an outage, with all parts spread over its hours. Undefined if it has no hours.
- */
+/** Returns the total cost of the outage divided by `incidentHours`, or undefined if that figure is zero or missing. */
 export function computeCostPerHour(figures: CostFigures): number | undefined {
   const hours = figures.incidentHours ?? 0;
   return hours > 0 ? round(computeUnroundedCost(figures).total / hours) : undefined;
 }
 
-/** Returns undefined if none of its figures was given. `figures` must have no problems. */
+/**
+ * Weighs the price of a standby against the outages that it avoids. Returns undefined if the standby's figures were not
+ * given. The caller must have validated `figures`.
+ */
 export function computeStandbyBusinessCase(figures: CostFigures): StandbyBusinessCase | undefined {
   if (figures.years === undefined) return undefined;
   const getFigure = (name: CostFigureName): number => figures[name] ?? 0;

@@ -17,8 +17,8 @@ export type DeployDecision =
 
 /**
  * Decides whether Muster may be deployed now. A deploy during an operation would change its functions, permissions and
- * configuration. A person who must deploy names each running operation. This does not include operations that have
- * started since. With `forget:` before its id, the new file may drop an operation. Pure.
+ * configuration. To override the check, a person lists the id of each running operation, so an operation that starts
+ * later still blocks the deploy. The prefix `forget:` on an id allows the new muster.yaml to drop that operation. Pure.
  */
 export function decideDeploy(
   running: readonly Operation[],
@@ -31,7 +31,8 @@ export function decideDeploy(
   if (loweringRefusal !== undefined) return { isAllowed: false, why: loweringRefusal };
   if (running.some(({ id }) => !overriddenIds.includes(id)))
     return { isAllowed: false, why: formatDeployBlocked(running) };
-  // A person who names a running operation accepts new code under it, and has not read that it would lose its fence.
+  // Dropping an operation needs its own `forget:` override. The plain id only accepts a code change during the
+  // operation, and the person has not yet been warned that the fence would end.
   const toOverride = ({ id }: DroppedOperation): string => `${FORGET_PREFIX}${id}`;
   const refused = dropped.find((operation) => !overriddenIds.includes(toOverride(operation)));
   if (refused === undefined) return { isAllowed: true, overriddenOperations: running };
@@ -42,7 +43,10 @@ export function decideDeploy(
   };
 }
 
-/** Returns undefined if people have named each operation. A running one needs `forget:` too, because its id only accepts new code. */
+/**
+ * Returns the refusal of a deploy whose lower `mode` would abandon operations, or undefined if all are overridden. A
+ * running operation also needs `forget:`, because its plain id only accepts a code change.
+ */
 function formatLoweringRefusal(
   abandoned: readonly AbandonedOperation[],
   overriddenIds: readonly string[],
@@ -50,7 +54,7 @@ function formatLoweringRefusal(
   const listOverrides = ({ operation: { id, ended } }: AbandonedOperation): readonly string[] =>
     ended === undefined ? [id, `${FORGET_PREFIX}${id}`] : [id];
   const refused = abandoned.filter((entry) => listOverrides(entry).some((word) => !overriddenIds.includes(word)));
-  // People must read of a fence before they read of a newer pre-warm.
+  // Only the first operation is explained, so sort fences before less dangerous work, such as a newer pre-warm.
   const [first, ...others] = refused.toSorted(
     (a, b) => Number(isFencing(b.operation)) - Number(isFencing(a.operation)),
   );

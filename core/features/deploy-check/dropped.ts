@@ -5,7 +5,7 @@ import { findStandingTakeOut } from '../../engine/rotation.ts';
 import { getApprovedAppOr } from '../../engine/terms.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 
-/** An ended operation whose result Muster still keeps up, and which a new muster.yaml would make it forget. */
+/** An ended operation whose result, such as a fence, Muster still enforces, but would forget under a new muster.yaml. */
 export interface DroppedOperation {
   readonly id: string;
   /** What the new file changes, what that would cause, and what to do first. */
@@ -41,7 +41,10 @@ const describeLostName = ({ id, application }: Operation, state: string, command
   why: `muster.yaml no longer has ${application}, ${state}. Keep the name until /dr ${command} ${application} is done.`,
 });
 
-/** The fence stops the services that today's muster.yaml names, so it would miss those of a former region or account. */
+/**
+ * Detects a change of home region or account during a fence. The fence stops the services in the current muster.yaml,
+ * so it would miss those in the former region or account.
+ */
 function findMisdirectedFence(fenceHolder: Operation, newApp: ApplicationConfig): DroppedOperation | undefined {
   const { id, application, plan } = fenceHolder;
   const fencedApp = getApprovedAppOr(newApp, fenceHolder);

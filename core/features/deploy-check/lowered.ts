@@ -28,8 +28,8 @@ interface OpenWork {
 }
 
 /**
- * Returns the operations that a deployment of `newApp` would abandon, except those for which people have accepted that. Only
- * the ledger counts: a move by hand has left Muster no work. Pure.
+ * Returns the operations that a deployment of `newApp` would abandon, except those that people have already agreed to
+ * abandon. Only the ledger is consulted, because a manual move leaves Muster no work to finish. Pure.
  */
 export function listAbandonedOperations(
   newestFirst: readonly Operation[],
@@ -96,7 +96,8 @@ function hasOpenRollback(
   const isUnrestored = (candidate: Operation): boolean =>
     candidate.rollback?.left.length !== 0 && planRollback(candidate, getApprovedAppOr(app, candidate)).length > 0;
   if (KIND_TRAITS[operation.plan.kind].changeOutcome === 'rolled-back') return isUnrestored(operation);
-  // The reconciler rolls back one operation at a time, and keeps a pre-warm for a while. Neither delay ends the work.
+  // A rollback that is only delayed is still open. The reconciler rolls back one operation at a time and keeps a
+  // pre-warm for a while, so ignore other rollbacks, and also test the time when the pre-warm expires.
   const withoutOtherRollbacks = newestFirst.filter((candidate) => candidate === operation || !isUnrestored(candidate));
   return [now_ms, now_ms + approvedApp.prewarmKept_minutes * 60_000].some(
     (at_ms) => findDueRollback(withoutOtherRollbacks, app, at_ms) === operation,

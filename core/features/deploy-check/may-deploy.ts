@@ -32,7 +32,7 @@ export function listDeployBlockers(
     ...(isApplicationChanging
       ? [{ because: 'operation', why: `${formatRunningOperation(newestOperation)}: wait until it has ended` } as const]
       : []),
-    // A deploy starts tasks, and that is what the fence keeps from happening.
+    // A fence blocks deploys, because a deploy would start tasks in the fenced region.
     ...(fenceHolder === undefined
       ? []
       : [

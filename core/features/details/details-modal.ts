@@ -42,11 +42,14 @@ interface DetailsView {
   readonly messageUrl: string | undefined;
   /** A later operation has moved the application, so the commands of this one would do harm. */
   readonly isOutdated: boolean;
-  /** Of a failback: the promote whose lost rows are in its rescue snapshot. */
+  /** Set for a failback: the earlier promote, whose lost rows are in the failback's rescue snapshot. */
   readonly promote?: Operation | undefined;
 }
 
-/** Returns the whole end of an operation: each entry of its list with its explanation and commands, and its resources. */
+/**
+ * Returns the Details dialog of an ended operation: the result, each to-do with its explanation and commands, and links
+ * to the AWS console.
+ */
 export function renderDetailsModal(view: DetailsView): ModalView {
   const { operation, ended, config, messageUrl } = view;
   const { id, plan } = operation;
@@ -67,7 +70,10 @@ export function renderDetailsModal(view: DetailsView): ModalView {
   return renderModalView('operation-details', {}, prefixIfDrill(plan, 'Details'), [...blocks, ...lostRows, ...footer]);
 }
 
-/** These commands change only copies, so they stay after a later move. */
+/**
+ * Renders the instructions for finding lost rows. They are shown even after a later move, because their commands change
+ * only copies of the database.
+ */
 function renderLostRows({ operation, ended, promote = operation }: DetailsView, maxBlocks: number): readonly Block[] {
   const blocks = listLostRowsInstructions(promote, ended.report?.rescue?.snapshot).flatMap(
     ({ text, commands }, index) => {
@@ -96,7 +102,7 @@ const renderChecks = (operation: Operation): readonly Block[] =>
     10,
   );
 
-/** Of failed rollbacks, and of the report's notes. A dialog has room for a hundred blocks. */
+/** The most failed rollbacks, and the most report notes, that the dialog lists. Slack allows 100 blocks in a dialog. */
 const MAX_ENTRIES_OF_A_SORT = 25;
 
 function renderToDos({ operation, ended, config, isOutdated }: DetailsView): readonly Block[] {
@@ -150,15 +156,18 @@ function explainToDo(
   return { lines, commands: skippedSteps.flatMap(({ step: id }) => listManualCommands(id, operation, app)) };
 }
 
-/** The runbook knows the steps of a promote only. */
+/**
+ * Returns the commands that perform a step by hand. Empty unless the move leaves home, because the runbook covers only
+ * promotes.
+ */
 function listManualCommands(step: StepId, { plan }: Operation, app: ApplicationConfig): readonly string[] {
   if (!isMoveFromHome(plan)) return [];
   const mode = plan.forced ? 'forced' : 'planned';
-  // Before a move, the fence may stop the standby too. By now, the standby serves the users.
+  // List only home's fence commands. The runbook's fence step may also stop the standby, which now serves the users.
   return step === 'fence' ? listHomeFenceCommands(app, mode) : (getManualStep(step, app, mode)?.commands ?? []);
 }
 
-/** More blocks than any one entry may take of a dialog's hundred. */
+/** The most code blocks that one entry may use. Slack allows 100 blocks in the whole dialog. */
 const MAX_CODE_BLOCKS = 8;
 
 function renderCommands(commands: readonly string[]): readonly Block[] {

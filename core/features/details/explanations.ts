@@ -4,7 +4,7 @@ import { shellQuote } from '../../base/shell.ts';
 import { formatCountNouns } from '../../compute/kinds.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 
-/** What an entry means for its reader, so that no one needs the manual at night. `lines` are mrkdwn. */
+/** The explanation of a follow-up, complete enough that the reader does not need the manual. `lines` are mrkdwn. */
 interface Explanation {
   readonly lines: readonly string[];
   readonly commands: readonly string[];

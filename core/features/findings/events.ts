@@ -5,13 +5,16 @@
 export interface FindingEvents {
   'finding-opened': FindingRef & { readonly what: string };
   'finding-assigned': FindingRef & {
-    /** An identity of muster.yaml. */
+    /** The id of the person in muster.yaml who must fix the finding. */
     readonly owner: string;
-    /** The day, `2026-12-24`. */
+    /** The due date, such as `2026-12-24`. */
     readonly due: string;
   };
   'finding-closed': FindingRef & { readonly how: string };
-  /** The message with the findings of an operation, in its `thread`, and the newest event of them (`upTo`) that it shows. */
+  /**
+   * Records the Slack message that lists an operation's findings. `upTo` is the sequence number of the newest finding
+   * event that the message shows.
+   */
   'findings-drawn': {
     readonly operation: string;
     readonly channel: string;
@@ -23,11 +26,11 @@ export interface FindingEvents {
 
 interface FindingRef {
   readonly finding: string;
-  /** The operation that showed it. */
+  /** The id of the operation that revealed the finding. */
   readonly operation: string;
   /**
-   * The id of the dialog in which a person wrote it, so that a dialog submitted twice counts once. Left out if Muster
-   * found it.
+   * The id of the dialog that produced this event, used to ignore a duplicate submission. Absent if Muster opened the
+   * finding itself.
    */
   readonly click?: string;
 }

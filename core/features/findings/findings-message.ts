@@ -31,7 +31,7 @@ export const parseFindingAction = (name: string): FindingAction | undefined =>
 /** Each finding takes two blocks, and Slack allows 50 in a message. */
 const MAX_SHOWN_FINDINGS = 20;
 
-/** The findings of one operation, in its thread once there are any: the open ones with their buttons, the closed ones in a line each. */
+/** Renders an operation's findings for its thread. Open findings get buttons, and closed findings get one line each. */
 export function renderFindingsMessage(operation: Operation, findings: readonly Finding[], config: Config): Message {
   const openFindings = filterOpenFindings(findings);
   const findingBlocks = openFindings
@@ -71,7 +71,7 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
   ]);
 }
 
-/** For anything that should go better next time; below the end of an operation that has a report. */
+/** Renders the "Add a finding" button, which appears below the result of an operation that has a report. */
 export const renderAddFindingButton = (operation: Operation): readonly Block[] =>
   actions([renderFindingButton(operation, 'add', 'Add a finding ...')]);
 

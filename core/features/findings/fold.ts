@@ -1,6 +1,9 @@
 import type { EventData, LedgerEvent } from '../../engine/ledger.ts';
 
-/** Null means: no owner, no date, or still open. */
+/**
+ * The current state of a finding. `owner` and `due` are null until it is assigned, and `closed` is null while it is
+ * open.
+ */
 export interface Finding {
   readonly id: string;
   readonly operation: string;
@@ -40,7 +43,7 @@ export function foldFindings(events: readonly LedgerEvent[]): readonly Finding[]
 export const filterOpenFindings = (findings: readonly Finding[]): readonly Finding[] =>
   findings.filter(({ closed }) => closed === null);
 
-/** Returns where Slack shows the findings of an operation, with their buttons. Undefined if it does not yet. */
+/** Returns the Slack message that lists an operation's findings, or undefined if none has been posted yet. */
 export function findFindingsMessage(
   events: readonly LedgerEvent[],
   operationId: string,

@@ -12,10 +12,13 @@ import {
 } from '../../slack/messages/left-to-do.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
 
-/** More would not fit a section. The thread has each application's whole list. */
+/** The most to-do instructions that fit in one Slack section. The thread has each application's full list. */
 const MAX_INSTRUCTIONS = 6;
 
-/** Returns the worst downtime and loss of a group's ended operations, and what they leave. `isComplete`: all succeeded. */
+/**
+ * Returns the worst downtime and data loss of a group's ended operations, and the remaining to-dos. `isComplete` is
+ * true if all operations succeeded.
+ */
 export function formatGroupEndLines(
   members: readonly Operation[],
   config: Config,
@@ -40,7 +43,7 @@ export function formatGroupEndLines(
   ].flatMap((line) => (line ? [line] : []));
 }
 
-/** Returns whether the lines of a group's message need people, for the notification that leads to them. */
+/** Returns a sentence for the notification that says whether the group's message asks people to act, or '' if neither. */
 export function formatActionHint(lines: readonly string[]): string {
   if (lines.some((line) => line.startsWith('*Do this now'))) return ' *You have something to do now.*';
   return lines.some((line) => line.startsWith(NOTHING_NEEDED_TEXT)) ? ` ${NOTHING_NEEDED_TEXT}` : '';
@@ -51,7 +54,7 @@ const isInstruction = ({ sort }: LeftItem): boolean => sort === 'do' || sort ===
 const withName = (item: LeftItem, { application }: Operation): LeftItem =>
   isInstruction(item) ? { ...item, text: `For ${application}: ${item.text}` } : item;
 
-/** What was not measured may be the worst. */
+/** Returns the downtime as a sort key. An unmeasured downtime ranks highest, because it may be the worst. */
 function rankDowntime({ ended }: Operation): number {
   const outage = ended?.report?.outage;
   return outage == null ? Number.MAX_VALUE : getTotalOutage_s(outage);
@@ -59,7 +62,7 @@ function rankDowntime({ ended }: Operation): number {
 
 const rankLoss = ({ ended }: Operation): number => ended?.report?.rpo_s ?? Number.MAX_VALUE;
 
-/** Names the worst measured figure, and beside it one that is not measured. */
+/** Formats the worst measured figure with its application, followed by the applications that have no measurement. */
 function formatWorst(
   label: string,
   members: readonly Operation[],

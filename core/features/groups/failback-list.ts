@@ -49,7 +49,7 @@ function describe(overview: ApplicationOverview | UnreadOverview | undefined): P
     return { state: 'busy', says: `has an operation under way: ${runningOperation.plan.kind}.` };
   if (overview.isDataDisputed)
     return { state: 'unknown', says: 'may have its newest data in either region. Delete nothing.' };
-  // Route 53 and people move users too.
+  // Check the routing as well as the ledger, because Route 53 or a person can move users without an operation.
   if (awaySince === null && users?.routedTo.includes(app.standby) !== true)
     return { state: 'home', says: `is at home in ${app.home}.` };
   return { state: 'away', says: `is in ${app.standby}.${home === 'lost' ? ` ${app.home} does not answer.` : ''}` };
@@ -76,7 +76,7 @@ export const formatFailbackList = (group: string, entries: readonly FailbackEntr
 
 export function renderFailbackListModal(group: string, entries: readonly FailbackEntry[]): kit.ModalView {
   const maxEntries = kit.SLACK_LIMITS.modalBlocks - 2;
-  // Only those at home give way.
+  // If the list is too long for the dialog, omit the applications that are already at home.
   const shownEntries = entries.length > maxEntries ? entries.filter(({ state }) => state !== 'home') : entries;
   return renderModalView('group-failback', {}, 'Failback of a group', [
     kit.section(formatHeading(group, entries)),

@@ -45,7 +45,7 @@ interface GroupStatus {
   readonly headline: string;
   readonly lines: readonly string[];
   readonly buttons: readonly (readonly [action: string, text: string])[];
-  /** Who is notified, and of what: one key for each open question, or for the end. */
+  /** The people to mention. `notificationKeys` has one deduplication key for each open question, or one for the end. */
   readonly peopleToNotify: readonly Identity[];
   readonly notificationKeys: readonly string[];
 }
@@ -153,7 +153,10 @@ function formatVoters({ members, config }: GroupView): string {
   return voteTexts.size === 0 ? '' : `${kit.formatList([...voteTexts], 8)}. `;
 }
 
-/** Returns the lines of a decision that leave its buttons in sight. The list gives way from its end, then the reason, then the teams. */
+/**
+ * Drops lines until the buttons fit on the first screen: first the list items, last to first, then the reason, then the
+ * teams that must still approve.
+ */
 function fitGroupLines(
   title: string,
   mentions: string,
@@ -173,7 +176,7 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
   const isAwaitingApproval = status.buttons.some(([action]) => action === 'approve');
   const mentions = `${isAwaitingApproval ? formatOnCallMention(config) : ''}${formatMentionPrefix(status.peopleToNotify, MAX_GROUP_MENTIONS)}`;
   const title = `${status.headline} · REAL promote of the group ${group.name}`;
-  // Where Decline ends every operation, Abort would do the same.
+  // Offer Abort only if it would stop an operation that Decline does not end.
   const declinable = listMembersAwaitingApproval(members, config, view.now).filter(
     (member) => getDeclineEffect(member) === 'ends',
   );
@@ -208,7 +211,7 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
   };
 }
 
-/** Returns the same without mentions and markup, for a terminal and a pager. */
+/** Returns the group's message as plain text without mentions, for a terminal or a pager. */
 export function formatGroupText(view: GroupView): string {
   const { text } = renderGroupMessage(view, { ...getGroupStatus(view), peopleToNotify: [] });
   return kit.unescapeMrkdwn(text.replace(/<!subteam\S+ /, ''));

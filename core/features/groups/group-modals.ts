@@ -29,12 +29,15 @@ import { findNearestToApproval, formatNeededApprovers, hasOwnApprovers } from '.
 export const GROUP_MODAL = 'group';
 export const OVERRIDE_FIELD = 'override';
 const PLAN_HINT = '`/dr plan` with the name of an application shows its steps.';
-/** More than the lines of a full deployment need. */
+/** The section limit for each list in a dialog. It is enough for the largest number of applications in a deployment. */
 const MAX_SECTIONS = 20;
-/** The dialog's fields must stay in sight. The list of applications names the rest. */
+/**
+ * The most separate requests shown above the input fields, which must stay visible. The list of applications names the
+ * rest.
+ */
 const MAX_SEPARATE_REQUESTS = 3;
 
-/** The plans of a group before its request. `locksByMember` are those of each member. */
+/** A group's plans before the request is submitted. `locksByMember` is in the same order as `members`. */
 export interface GroupDraft {
   readonly group: GroupRequest;
   readonly members: readonly Operation[];
@@ -45,7 +48,7 @@ export interface GroupDraft {
 
 const formatPromoteQuestion = (groupName: string): string => `*Move the group ${groupName}? This is a REAL promote.*`;
 
-/** Returns the dialog's fields while Muster plans. Slack keeps what is typed into them. */
+/** Returns the dialog shown while Muster plans. It already has the input fields, whose text Slack keeps on an update. */
 export function renderGroupCheckingModal(
   groupId: string,
   groupName: string,

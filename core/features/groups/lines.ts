@@ -15,7 +15,7 @@ import { withPendingPlan } from '../../engine/rounds.ts';
 import { formatDecisionWarnings } from '../../slack/messages/decision.ts';
 import { formatPlainSummary } from '../../slack/messages/root.ts';
 
-/** What a line says of an application. */
+/** The data for one application's line in a group's message or dialog. */
 export type MemberPlan = Pick<PlanChoice, 'plan' | 'facts'> & { readonly warnings: readonly string[] };
 
 export function toMemberPlan(operation: Operation, config: Config): MemberPlan {
@@ -36,7 +36,10 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
   return needsOwnDecision(plan) ? `Its database in ${plan.from} stays writable after this move. ${advice}` : undefined;
 }
 
-/** An unknown loss of a database is the worst. Where nothing is measured, that ranks just above no loss. */
+/**
+ * Returns the expected data loss as a sort key. An unknown database loss ranks highest. A move that loses no database
+ * writes, but whose other data is not measured, ranks just above zero.
+ */
 function rankLoss({ plan, facts }: MemberPlan): number {
   if (needsWritesStopped(plan) && !facts.expectedLoss_s.known) return Number.MAX_VALUE;
   const { isLossless, losslessReason } = getMoveRules(plan);
@@ -48,7 +51,7 @@ function rankLoss({ plan, facts }: MemberPlan): number {
 export const sortByWorstLoss = (plans: readonly MemberPlan[]): readonly MemberPlan[] =>
   plans.toSorted((a, b) => rankLoss(b) - rankLoss(a));
 
-/** Returns how many applications move, the worst loss, and what else the list below or in the thread has to say. */
+/** Returns a group's summary: how many applications move, are forced, have warnings or are left out, and the worst loss. */
 export function formatGroupSummary(
   { members, leftOut }: GroupRequest,
   plans: readonly MemberPlan[],
@@ -67,7 +70,7 @@ export function formatGroupSummary(
     ...(warnedCount === 0 ? [] : [`${warnedCount} with warnings`]),
     ...(leftOut.length === 0 ? [] : [`*${leftOut.length} left out*`]),
   ];
-  // A store that is not measured may lose more than the worst measured one, whichever application has it.
+  // Include the unmeasured stores of every application, because each may lose more than the worst measured store.
   const storeLosses = plans.flatMap(({ facts }) =>
     (facts.data ?? []).filter(({ loss }) => facts === worst.facts || loss === 'not-measured'),
   );
@@ -110,7 +113,7 @@ export function formatMemberLines({ members, leftOut }: GroupRequest, plans: rea
   return [...lines, ...leftOutLines];
 }
 
-/** Returns what the message of each operation would say at its end. */
+/** Returns a one-line summary of each member's operation, in place of the member's own final message. */
 export const formatMemberSummaryLines = (
   members: readonly Operation[],
   config: Config,

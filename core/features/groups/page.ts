@@ -5,14 +5,17 @@ import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { formatApprovalPage, PAGE_FORMATTERS } from '../../slack/messages/page.ts';
 import { formatGroupText } from './group-message.ts';
 
-/** Commands take a group's name and id where they take an application's and an operation's. So its pages read the same. */
+/**
+ * Substitutes the group's id and name if the open question belongs to the group. Commands accept these in place of an
+ * operation's id and an application's name, so a group can reuse the pager texts of one operation.
+ */
 function withGroupIdAndName(operation: Operation): Operation {
   const { group } = operation.request;
   const isGroupQuestion = group !== undefined && isGroupRound(operation, getCurrentRound(operation));
   return isGroupQuestion ? { ...operation, id: group.id, application: group.name } : operation;
 }
 
-/** The pages of an operation, which speak of its group if the question is the group's. */
+/** Formatters for pager messages. They name the group instead of the operation if the question belongs to the group. */
 export const GROUP_PAGE_FORMATTERS = {
   ...PAGE_FORMATTERS,
   formatDuePage: (operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]) => {

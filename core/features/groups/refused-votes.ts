@@ -5,7 +5,10 @@ import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatUncountedVote } from '../../slack/messages/thread-votes.ts';
 
-/** Returns a line for each vote that did not count, with its applications. `keys` are those votes, and `notifiedKeys` earlier keys. */
+/**
+ * Returns a line for each vote that did not count, with its applications. Skips the votes in `notifiedKeys`, and
+ * returns the deduplication keys of the others in `keys`.
+ */
 export function buildRefusedVotesNotice(
   members: readonly { readonly operation: Operation; readonly votes: readonly LedgerEvent[] }[],
   notifiedKeys: readonly string[],

@@ -8,7 +8,7 @@ import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages
 
 interface ReportedMember {
   readonly application: string;
-  /** Undefined if it has none. */
+  /** The operation to report on. Undefined if the application has none. */
   readonly operation: Operation | undefined;
 }
 
@@ -34,7 +34,10 @@ export function findDowntimeRange(operation: Operation | undefined): ReturnType<
   return outage == null ? undefined : getDowntimeRange(outage);
 }
 
-/** A downtime that was not measured may be the longest, so the line then speaks of the measured ones only. */
+/**
+ * Formats the longest downtime. The label says "measured" if a move has no measurement, since that move may have been
+ * down longer.
+ */
 function formatLongestDowntime(moves: readonly Operation[]): readonly string[] {
   const getDowntime_s = (move: Operation): number | undefined => {
     const range = findDowntimeRange(move);

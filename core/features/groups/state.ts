@@ -32,7 +32,7 @@ export const listMembersPausedForWave = (members: readonly Operation[], config: 
     );
   });
 
-/** Returns `succeeded` if all members did, else the first other end. Undefined while one runs. */
+/** Returns `succeeded` if all members succeeded, otherwise the first other outcome. Undefined while any member runs. */
 export function findGroupOutcome(members: readonly Operation[]): OperationOutcome | undefined {
   const outcomes = members.map(({ ended, request }) => ended?.outcome ?? (request.requestedAt ? undefined : 'refused'));
   return outcomes.includes(undefined)

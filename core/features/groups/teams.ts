@@ -5,7 +5,10 @@ import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findOpenApproval, getPhase, listPendingApprovers } from '../../slack/messages/state.ts';
 
-/** The buttons must stay on a phone's first screen. The mentions and the thread have the rest. */
+/**
+ * The most teams to name, so that the buttons stay on a phone's first screen. The mentions and the thread cover the
+ * rest.
+ */
 const MAX_TEAMS = 3;
 const MAX_NAMES = 3;
 
@@ -31,7 +34,7 @@ export function formatNeededApprovers(members: readonly Operation[], config: Con
   return [...teams.slice(0, MAX_TEAMS), ...rest].join('; ');
 }
 
-/** Returns the member that the next approval brings nearest to its start. A dialog must warn of that one. */
+/** Returns the member that lacks the fewest approvals. The dialog must warn if the next approval would start its move. */
 export function findNearestToApproval(
   members: readonly Operation[],
   config: Config,

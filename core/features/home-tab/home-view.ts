@@ -14,7 +14,10 @@ export const REFRESH_HOME_ACTION = 'run:refresh-home';
 const MAX_QUESTIONS = 10;
 const MAX_GROUP_OFFERS = 3;
 
-/** It names no application and no person: guests and people of other companies can open the tab too. */
+/**
+ * The Home tab for people who are not in muster.yaml. It names no application or person, because guests and people from
+ * other companies can open the tab.
+ */
 export const UNLISTED_HOME_VIEW: kit.HomeView = {
   type: 'home',
   blocks: [

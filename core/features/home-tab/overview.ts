@@ -33,15 +33,21 @@ export interface OverviewRecords {
 export interface ApplicationOverview {
   readonly application: string;
   readonly app: ApplicationConfig;
-  /** Undefined unless the watch or a running move has a record that still stands. */
+  /**
+   * The latest observation of whether users are served. Undefined if neither the watch nor a running move has a current
+   * one.
+   */
   readonly users: UsersObserved | undefined;
   readonly outageSince: string | null;
   readonly home: 'answers' | 'lost' | 'unknown';
-  /** Undefined unless one of two serving regions fails, or the standby is out. `out-and-well`: it could have users again. */
+  /**
+   * Where both regions serve: which region fails, or whether the standby is taken out. `out-and-well` means that the
+   * standby is out, but healthy enough to put back. Undefined in all other cases.
+   */
   readonly rotation: 'home-fails' | 'standby-fails' | 'out' | 'out-and-well' | undefined;
-  /** Null unless a move has left it in the standby. */
+  /** When a move left the application in the standby. Null if no move has. */
   readonly awaySince: string | null;
-  /** People have moved it to the standby, and no operation records that. */
+  /** True if people moved the application to the standby by hand, without an operation. */
   readonly isAwayByHand: boolean;
   /** The last hourly check could not tell which database has the newest data, and no move has ended since. */
   readonly isDataDisputed: boolean;

@@ -11,8 +11,8 @@ import { formatPhase, isAwaitingDecision } from '../status/operation.ts';
 import type { ApplicationOverview } from './overview.ts';
 
 /**
- * Returns the blocks of each question that waits for this person. A group asks once for its members. The buttons are
- * those of the operation's message, so they count nothing before their confirmation. Pure.
+ * Returns the blocks of each question that waits for this person. A group has one question for all its members. The
+ * buttons are the same as in the operation's message, so a click counts only after its confirmation dialog. Pure.
  */
 export function listQuestions(
   overviews: readonly ApplicationOverview[],

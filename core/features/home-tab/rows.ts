@@ -105,14 +105,17 @@ function getUrgency(overview: ApplicationOverview, config: Config, now: string):
   return isDrillDue(drills) ? 'drill-due' : 'quiet';
 }
 
-/** The dialog of a move checks both regions, and says if the move would not help. */
+/**
+ * Returns the operation that the row's button offers, if any. The records are enough for this choice, because the
+ * move's dialog then checks both regions and warns if the move would not help.
+ */
 function findNextKind(overview: ApplicationOverview, urgency: Urgency): HomeRow['nextKind'] {
   const { awaySince, followUps, home, rotation, runningOperation } = overview;
   if (runningOperation !== undefined || overview.isDataDisputed) return undefined;
   if (awaySince !== null) return home === 'answers' ? 'failback' : undefined;
   if (home === 'lost' || rotation === 'home-fails') return 'promote';
   if (rotation === 'standby-fails') return 'take-out';
-  // Of two serving regions, both may fail. Details tells.
+  // If both regions serve and users are down, both regions may be failing. Offer Details instead of a promote.
   if (urgency === 'down') return servesBoth(overview.app) && rotation !== 'out-and-well' ? undefined : 'promote';
   if (rotation !== undefined) return rotation === 'out-and-well' ? 'put-back' : undefined;
   if (home === 'answers' && followUps.some((entry) => entry.kind === 'standby' && entry.isStandbyStale))
@@ -176,7 +179,10 @@ function formatReadiness({ app, application, readiness, verdict }: ApplicationOv
   ].join(' ');
 }
 
-/** A drill needs a quiet application at home. */
+/**
+ * Formats the last passed drill. Adds a due drill only if it can run: the application is at home, with no running
+ * operation.
+ */
 function formatDrills({ awaySince, drills, runningOperation }: ApplicationOverview): string {
   const { due, passed, today } = drills;
   const lastText =

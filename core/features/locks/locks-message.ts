@@ -7,7 +7,10 @@ import { sanitizeWord } from '../../slack/command-arguments.ts';
 import { formatLockLines } from '../../slack/messages/locks.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 
-/** Returns the same for the report, which names people by their ids in muster.yaml. */
+/**
+ * Returns the report's lines on locks that the request overrode, or that were set after it. People appear by their
+ * muster.yaml ids.
+ */
 export function formatLockOverrideLines({
   request: { lockOverride, locksSinceRequest },
 }: Operation): readonly string[] {
@@ -28,7 +31,7 @@ export const toLocksData = (application: string, locks: readonly PersonLock[]) =
   locks: locks.map(({ by, at, reason }) => ({ by, at, reason })),
 });
 
-/** Posted in the channel, because people who deploy or move the application must know of the lock. */
+/** Announces a new lock in the channel, because people who deploy or move the application must know of it. */
 export function renderLockedMessage(
   config: Config,
   application: string,
@@ -38,7 +41,7 @@ export function renderLockedMessage(
   return { text, blocks: [] };
 }
 
-/** The answer to the person who set the lock. Earlier requests go on, and this person may want to stop them. */
+/** Returns the reply to the person who set the lock. It lists the running operations, because a lock does not stop them. */
 export const formatLockedReply = (application: string, runningOperations: readonly Operation[]): string =>
   [
     `You locked ${application}. To unlock it: \`/dr unlock ${application}\`. Muster reminds you after a day.`,
@@ -48,7 +51,7 @@ export const formatLockedReply = (application: string, runningOperations: readon
     ),
   ].join('\n');
 
-/** Posted in the channel. It mentions the owner of the lock if another person lifted it. */
+/** Announces the removal of a lock in the channel. Mentions the lock's owner if another person removed it. */
 export function renderUnlockedMessage(
   config: Config,
   application: string,

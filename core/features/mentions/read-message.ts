@@ -2,11 +2,11 @@ import { matchTypedName, normalizeTypedName } from '../../base/name-matching.ts'
 import { suggestCommands } from '../../slack/command-synonyms.ts';
 import { COMMANDS, type CommandSpec, findCommand, parseCommand } from '../../slack/commands.ts';
 
-/** What answers a mention or a direct message. */
+/** How Muster answers a mention or a direct message. */
 interface MessageReading {
-  /** A status or a help, as it is typed behind `/dr`. Never another command. */
+  /** The command to run, as it would be typed after `/dr`. It is always `status` or `help`. */
   readonly commandText: string;
-  /** Comes before the answer, if the person has asked for something else. */
+  /** A note shown before the answer if the person asked for anything other than the status or the help. */
   readonly notice?: string;
 }
 
@@ -39,7 +39,7 @@ export function readMessage(text: string, applications: readonly string[], group
     return { commandText: `help ${spec.name}`, notice: formatNotice(`\`/dr ${spec.name}${suffix}\``) };
   const asTyped = words.join(' ');
   const parsed = parseCommand(asTyped, applications, groups);
-  // A mistyped name is named, as after a slash command.
+  // Pass a command with one unknown word on unchanged, so that the reply reports the typo as a slash command would.
   const isCommandLine = findCommand(words[0] ?? '') === spec && (parsed.ok || words.length === 2);
   return { commandText: isCommandLine ? asTyped : `${spec.name}${spec.takesGroup ? suffix : ''}` };
 }

@@ -13,17 +13,17 @@ import { isMove } from '../../plan/plan.ts';
 import { isSuccessfulPractice } from '../reminders/open-issues.ts';
 
 export interface IndexCandidate extends IndexEntry {
-  /** Readers look for the newest operation of each of these sorts. */
+  /** The categories that this operation belongs to. The index keeps the newest operation of each category. */
   readonly sorts?: readonly string[];
 }
 
 /** Later operations read what these steps did or found, also after an abort. */
 const LASTING_STEPS: readonly StepId[] = ['promote-database', 'switch-traffic', 'snapshot-stale'];
 
-/** It keeps the event small. Readers hardly ever go back further, and then read every operation. */
+/** Limits the size of the index event. A caller that needs older history, which is rare, reads every older operation. */
 const MAX_LASTING_ENTRIES = 100;
 
-/** Returns why readers may need an operation. `operation` is undefined if it cannot be read. Pure. */
+/** Returns the reason for keeping an operation in the index. `operation` is undefined if it cannot be read. Pure. */
 export function classifyOperation(
   operation: Operation | undefined,
   app: ApplicationConfig,
@@ -32,7 +32,7 @@ export function classifyOperation(
   if (operation?.ended === undefined) return { reason: 'open' };
   const { ended, plan, request, rollback } = operation;
   const practice = isSuccessfulPractice(operation) ? ({ isSuccessfulPractice: true } as const) : undefined;
-  // muster.yaml says which requester is a pipeline, and may say otherwise tomorrow.
+  // Keep the newest drill of each requester, because a later muster.yaml may change which requesters are pipelines.
   const drillSort = `drill by ${request.requester} in ${request.requesterSlack.startsWith('arn:') ? 'AWS' : 'Slack'}`;
   if (KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back')
     return { reason: 'newest', sorts: practice ? [drillSort] : [], ...practice };
@@ -40,10 +40,11 @@ export function classifyOperation(
 
   const approvedApp = getApprovedAppOr(app, operation);
   const unrestored = rollback?.left.length === 0 ? [] : planRollback(operation, approvedApp);
-  // The second window is for a move that has taken over the capacity, and releases its minimum.
+  // Allow two retry windows. The second is for a later move that takes over this capacity and releases its minimum.
   const open_ms = (approvedApp.prewarmKept_minutes + 2 * RETRY_WINDOW_HOURS * 60) * 60_000;
   if (unrestored.length > 0 && now_ms <= Date.parse(ended.at) + open_ms) return { reason: 'open' };
-  // Only this operation knows what the region had before it was stopped, or lost its users.
+  // Keep this operation: it has the only record of the region's settings before it was stopped or its traffic was
+  // moved.
   if (unrestored.some(({ kind, role }) => role === 'active' || kind === 'traffic')) return { reason: 'lasting' };
   const sorts = [
     isMove(plan) && 'move',
@@ -59,13 +60,16 @@ export function classifyOperation(
 
 const hasActed = ({ steps }: Operation, step: StepId): boolean => (steps.get(step)?.acts.length ?? 0) > 0;
 
-/** No reader asks what the team's own step did for an earlier operation. */
+/**
+ * Returns whether a step may leave changes that matter later. A team's own steps do not count, because no code reads
+ * their results from an earlier operation.
+ */
 const mayLeaveChanges = (step: string): boolean =>
   !isStepId(step) || !(getStepRules(step).isRolledBack || getStepRules(step).ownStepPoint);
 
 function hasLastingEffect(operation: Operation): boolean {
   const { plan, steps } = operation;
-  // The next take-out or put-back replaces all that this one did.
+  // A take-out or put-back has no lasting effect, because the next one overwrites all of its changes.
   if (plan.rotation !== undefined) return false;
   const hasChangeWithoutRollback = [...steps].some(
     ([id, { acts }]) => mayLeaveChanges(id) && acts.some(({ change }) => !isMove(plan) || change?.region !== plan.from),

@@ -6,7 +6,7 @@ import { capitalize } from '../../engine/format/text.ts';
 import { PICKER_MODAL } from '../../slack/inbound.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
 
-/** Slack refuses a select with more. */
+/** Slack's limit on the options in a select menu. */
 const MAX_OPTIONS = 100;
 
 /**

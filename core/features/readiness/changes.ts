@@ -9,11 +9,14 @@ export interface ReadinessChanges {
 }
 
 const HOURS_PER_DAY = 24;
-/** So often within a day is coming and going ... */
+/** A finding is flapping if it appears or disappears more often than this within a day. */
 const MAX_FLIPS_PER_DAY = 3;
-/** ... unless it has held still for so long since. */
+/** A finding stops counting as flapping once it has not changed for this many hours. */
 const STABLE_AFTER_HOURS = 6;
-/** The end of each operation starts a check too, so two checks in a row may be seconds apart. */
+/**
+ * How long a result must stay unknown before it is reported. Counting checks is not enough: the end of each operation
+ * also starts a check, so two checks may be seconds apart.
+ */
 const MIN_UNKNOWN_AGE_MS = 30 * 60_000;
 
 /** Returns whether a finding flaps, so that people would be told of it again and again. */

@@ -55,7 +55,10 @@ import { queuesCheck } from './containers/queues.ts';
 import { userPoolsCheck } from './containers/user-pools.ts';
 import { LOAD_CHECKS } from './load.ts';
 
-/** A kind without a row does not compile. These tables are apart from the kinds' rules, which every bundle has. */
+/**
+ * The readiness checks of each kind. A missing kind is a compile error. The tables are separate from the kinds' rules,
+ * because those rules are included in every bundle.
+ */
 type ChecksByKind<Kind extends string> = Readonly<Record<Kind, readonly ReadinessCheck[]>>;
 
 const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
@@ -65,7 +68,10 @@ const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
   accelerator: ACCELERATOR_CHECKS,
   function: FUNCTION_TRAFFIC_CHECKS,
 };
-/** They judge the images and variables that a kind gives (containers/read.ts). */
+/**
+ * Checks of container images and environment variables, shared by the kinds of service that have them
+ * (containers/read.ts).
+ */
 const CONTAINER_CHECKS = [
   homeReferencesCheck,
   containerImagesCheck,
@@ -76,7 +82,7 @@ const CONTAINER_CHECKS = [
 ];
 const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = {
   ecs: [...ECS_CHECKS, ...CONTAINER_CHECKS],
-  // That check lists what an instance does not show.
+  // For EC2, `homeReferencesCheck` only lists the parts of an instance that Muster cannot inspect.
   ec2: [...EC2_CHECKS, homeReferencesCheck],
   eks: [...EKS_CHECKS, ...CONTAINER_CHECKS],
   function: [...FUNCTION_CHECKS, ...CONTAINER_CHECKS],
@@ -138,7 +144,7 @@ export const listReadinessChecks = ({ database, services, traffic }: Application
   ...GENERAL_CHECKS,
 ];
 
-/** A kind of service and a strategy may have the same name. */
+/** All checks by kind name. Rows are merged, because a kind of service and a traffic strategy may have the same name. */
 export const CHECKS_BY_KIND: ChecksByKind<string> = Object.fromEntries(
   [...groupBy([DATABASE_CHECKS, COMPUTE_CHECKS, TRAFFIC_CHECKS].flatMap(Object.entries), ([kind]) => kind)].map(
     ([kind, rows]) => [kind, rows.flatMap(([, checks]) => checks)],
@@ -151,7 +157,7 @@ export const ALL_CHECKS: readonly ReadinessCheck[] = [
   ...LOAD_CHECKS,
 ];
 
-/** Returns the checks of all kinds that have this id, as one. */
+/** Returns a single check that runs every check with this id, across all kinds. */
 export function getReadinessCheck(id: ReadinessCheckId): ReadinessCheck {
   const checks = ALL_CHECKS.filter((check) => check.id === id);
   if (checks[0] === undefined) throw new Error(`no check has the id ${id}`);

@@ -4,17 +4,20 @@ import type { ZoneSet } from './hosted-zones.ts';
 /** The TXT record by which external-dns claims another record (its documentation, "The TXT registry"). */
 export interface OwnershipMark {
   readonly name: string;
-  /** Only its name and the form of its value suggest external-dns. */
+  /**
+   * True if the value looks encrypted. Ownership by external-dns is then only inferred from the record's name and
+   * format.
+   */
   readonly isEncrypted: boolean;
 }
 
 const HERITAGE_PATTERN = /(^|,)heritage=external-dns(,|$)/;
-/** A nonce, the compressed text and the tag of AES-GCM, in base64. */
+/** Matches an encrypted ownership record: a nonce, the compressed text and the AES-GCM tag, in base64. */
 const ENCRYPTED_PATTERN = /^[A-Za-z0-9+/]{80,}={0,2}$/;
-/** A prefix may run into the type, as in `txtcname-shop`. */
+/** Matches the record type in an ownership record's name. A prefix may precede it without a separator: `txtcname-shop`. */
 const ADDRESS_TYPE_PATTERN = /(a|cname)[-_.]/;
 const OTHER_TYPE_PATTERN = /^(mx|ns|srv|naptr)-$/;
-/** Without a separator or one of these words, `workshop` would be a mark of `shop`. */
+/** A prefix must end in a separator or a known word. Otherwise `workshop` would count as an ownership record of `shop`. */
 const PREFIX_PATTERN = /(^|[-_.]|txt|dns|prefix|owner|cname)$/;
 const SUFFIX_PATTERN = /^([-_.]|txt|suffix|owner)/;
 
@@ -48,14 +51,16 @@ function toMark({ Name, ResourceRecords }: ZoneSet): OwnershipMark | undefined {
 }
 
 /**
- * Returns the mark of a record, or undefined if it has none. Teams choose any prefix or suffix. So a mark belongs to the
- * name in the zone that fits it best: `a-api-shop` is the mark of `api-shop` if that exists, and of `shop` otherwise.
+ * Returns the ownership mark (TXT record) of a record, or undefined if it has none. Teams can choose any prefix or
+ * suffix, so a mark is attributed to the name in the zone that fits it best: `a-api-shop` belongs to `api-shop` if that
+ * exists, and to `shop` otherwise.
  */
 export function findOwnershipMark(zoneSets: readonly ZoneSet[], recordName: string): OwnershipMark | undefined {
   const record = normalize(recordName);
   const names = [...new Set(zoneSets.flatMap(({ Name, Type }) => (Type === 'TXT' ? [] : normalize(Name))))];
   const parent = record.slice(record.indexOf('.') + 1);
-  // Other services publish base64 too. An encrypted mark always has the type in its name.
+  // Other services also publish base64 TXT records, so require the record type that an encrypted mark always has in its
+  // name.
   const hasType = (name: string): boolean =>
     ADDRESS_TYPE_PATTERN.test(name.slice(0, -(name.endsWith(record) ? record : parent).length));
   return zoneSets

@@ -5,12 +5,15 @@ import type { ReadAws } from '../../checks/check.ts';
 import { readLargestInstance } from '../../data/aurora-global/checks/instance-class.ts';
 
 type InstanceSizeReader = (read: ReadAws, app: ApplicationConfig, side: Side) => Promise<InstanceSize | undefined>;
-/** The kinds whose plans compare sizes. */
+/** Readers for the database kinds whose plans compare the instance sizes of the two regions. */
 const INSTANCE_SIZE_READERS: Readonly<Partial<Record<DatabaseConfig['kind'], InstanceSizeReader>>> = {
   'aurora-global': readLargestInstance,
 };
 
-/** Returns home's largest instance by application. A home that does not tell keeps its last size. Never rejects. */
+/**
+ * Returns the size of home's largest database instance, by application. Keeps the previous size if the read fails.
+ * Never rejects.
+ */
 export async function sampleHomeInstanceSizes(
   fleet: Config['applications'],
   previousSizes: Readonly<Record<string, InstanceSize>>,

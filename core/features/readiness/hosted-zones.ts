@@ -27,7 +27,7 @@ export interface HostedZone {
 }
 
 const SETS_PER_PAGE = 300;
-/** At the rate that readiness allows itself, so many calls take half a minute. */
+/** The budget of Route 53 calls for reading zones. At the readiness check's rate limit, they take half a minute. */
 const MAX_CALLS = 60;
 
 const isInZone = (host: string, zoneName: string): boolean => `.${host}`.endsWith(`.${zoneName}`);
@@ -56,13 +56,13 @@ export async function readHostedZones(
       .flatMap((host) => listTargets(zones, host, { region: app.standby, vpcIds: [] }))
       .some((host) => isInZone(host, zone.Name));
   let callsLeft = MAX_CALLS;
-  // One after the other: Route 53 accepts few calls a second for the whole account.
+  // Read the zones sequentially, because Route 53 allows only a few calls a second for the whole account.
   for (const listedZone of listed.toSorted((a, b) => rank(b) - rank(a))) {
     const calls = countPages(listedZone) + (listedZone.Config.PrivateZone ? 1 : 0);
     if (calls > callsLeft) continue;
     callsLeft -= calls;
     const zone = await ignoreAbsent(readZone(read, listedZone)).catch((error: unknown) => {
-      // Another team may keep its public zone to itself.
+      // Ignore a denied read of an unrelated public zone, which another team may have restricted.
       if (error instanceof ReadError && error.why === 'denied' && isUnrelated(listedZone)) return undefined;
       throw error;
     });
@@ -71,7 +71,7 @@ export async function readHostedZones(
   return { zones, isComplete: zones.length === listed.length };
 }
 
-/** Returns undefined if its pages do not end. */
+/** Reads a zone's VPCs and address records. Returns undefined if the zone needs more than `MAX_CALLS` calls to list. */
 async function readZone(read: ReadAws, { Id, Name, Config }: ListedZone): Promise<HostedZone | undefined> {
   const vpcs = Config.PrivateZone
     ? (await read({ action: 'route53:GetHostedZone', region, input: { Id }, schema: VpcsSchema })).VPCs
@@ -106,7 +106,7 @@ export async function readZoneSets(read: ReadAws, Id: string): Promise<readonly 
   return undefined;
 }
 
-/** Who asks for a name. Without `vpcIds`, any VPC of the region may. */
+/** The origin of a DNS query. An empty `vpcIds` stands for any VPC in the region. */
 interface Client {
   readonly region: string;
   readonly vpcIds: readonly string[];
@@ -124,7 +124,7 @@ function findAnsweringSets(zones: readonly HostedZone[], host: string, client: C
     candidates.find(({ vpcs }) =>
       vpcs?.some(({ VPCId, VPCRegion }) => VPCRegion === client.region && client.vpcIds.includes(VPCId)),
     ) ??
-    // A resolver rule may forward to another VPC.
+    // Fall back to any private zone in the region, because a resolver rule may forward queries to another VPC.
     candidates.find(isOfRegion) ??
     candidates.find(({ vpcs }) => vpcs === undefined);
   const wildcards = host.split('.').map((_, index, labels) => ['*', ...labels.slice(index + 1)].join('.'));
@@ -136,10 +136,10 @@ function findAnsweringSets(zones: readonly HostedZone[], host: string, client: C
   return preferred.find(({ length }) => length > 0) ?? sets;
 }
 
-/** Returns all that a name leads to, directly or through other names. Pure. */
+/** Returns every target that a name resolves to, directly or through other names. Pure. */
 export function listTargets(zones: readonly HostedZone[], name: string, client: Client): readonly string[] {
   const hosts = new Set([name]);
-  // A set also visits what is added meanwhile, and nothing twice: records may form a loop.
+  // Iterating a Set also visits the hosts added during the loop, each once, so a cycle of records terminates.
   for (const host of hosts) for (const { target } of findAnsweringSets(zones, host, client)) hosts.add(target);
   return [...hosts].slice(1);
 }

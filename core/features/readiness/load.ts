@@ -22,13 +22,16 @@ const MAX_SAMPLES = 24;
 
 type GetAwsReader = (app: ApplicationConfig) => Promise<ReadAws>;
 
-/** Returns the samples after this run, with the share of their growth that fits the standby's quota. Never rejects. */
+/**
+ * Samples each service's desired count, and returns the updated history with the share of the service's growth that
+ * fits the standby's quota. Never rejects.
+ */
 export async function sampleFleetLoad(
   fleet: Config['applications'],
   previousLoads: readonly ApplicationLoad[],
   getReader: GetAwsReader,
   now: string,
-  /** Of an application whose regions both serve: whether Muster has given one of them the capacity of both. */
+  /** For an application that both regions serve: returns whether Muster has scaled one region to the capacity of both. */
   hasRaisedCounts: (application: string, app: ApplicationConfig) => Promise<boolean> = async () => false,
 ): Promise<readonly ApplicationLoad[]> {
   const loadLists = await Promise.all(
@@ -42,7 +45,7 @@ export async function sampleFleetLoad(
         LOAD_READERS[service.kind].readDesiredCount(read, app, service.name),
       );
       const counts = await Promise.all(countPromises).catch(() => undefined);
-      // The region that is silent may be the one with the load. So the samples of a lost home stay.
+      // Keep the previous samples if a read fails, because the unreachable region may be the one that had the load.
       if (counts === undefined) return previousLoad === undefined ? [] : [previousLoad];
       // Readiness also runs after a change. The runs of one hour make one sample, so that 24 of them cover a day.
       const isSameHour = previousLoad?.at.slice(0, 13) === now.slice(0, 13);
@@ -59,7 +62,10 @@ export async function sampleFleetLoad(
   return Promise.all(loads.map((load) => addQuotaShares(load, fleet, loads, getReader)));
 }
 
-/** Returns whether both regions serve in normal times, and one is out or in its bake. Their sum would count users twice. */
+/**
+ * Returns whether adding up two serving regions' counts would count the load twice. That happens while one region is
+ * taken out or in its bake.
+ */
 async function isSumMisleading(
   app: ApplicationConfig,
   read: ReadAws,
@@ -81,7 +87,10 @@ const findServiceLoad = (
 ): ServiceLoad | undefined =>
   loads.find(({ application }) => application === appName)?.services.find((load) => load.service === service);
 
-/** All services that leave one home and use one quota get the same share, so that the growth of one cannot starve another. */
+/**
+ * Adds the share of each service's growth that fits the quota. Services with the same home and quota get the same
+ * share, so that one cannot starve another.
+ */
 async function addQuotaShares(
   load: ApplicationLoad,
   fleet: Config['applications'],
@@ -121,7 +130,10 @@ const createGrowthCapCheck =
       return [warn(`capped ${service.name} ${cap}`, what, formatFix(app, service.name))];
     });
 
-/** Only the hourly run has samples, so doctor does not run these. */
+/**
+ * Warns if a promote would start less capacity than has recently run. Doctor skips these checks, because only the
+ * hourly run has load samples.
+ */
 export const LOAD_CHECKS: readonly ReadinessCheck[] = [
   {
     ...SCALING_CHECK,

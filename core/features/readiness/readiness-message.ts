@@ -24,7 +24,7 @@ export interface ApplicationReadiness {
   readonly app: ApplicationConfig;
   readonly state: Readiness;
   readonly verdict: Verdict;
-  /** Oldest first; empty where only the newest was read. */
+  /** Past readiness results, oldest first. Empty if the caller read only the newest result. */
   readonly history: readonly ReadinessSnapshot[];
 }
 
@@ -45,7 +45,7 @@ export function formatReadiness(
   return joinLinesThatFit(lines, [formatLastChecked(checkedAt, now), ...formatNotChecked(sorted)].join('\n'));
 }
 
-/** A silent region or a missing right is one line, however many calls have met it. */
+/** Merges findings with a common cause, such as an unreachable region or a missing permission, into one finding. */
 const mergeByCause = (findings: readonly ReadinessFinding[]): readonly ReadinessFinding[] =>
   [...groupBy(findings, (finding) => formatCommonCause(finding, findings))].flatMap(([what, group]) =>
     group.slice(0, 1).map((first) => ({ ...first, what, checks: [...new Set(group.flatMap(({ checks }) => checks))] })),
@@ -60,15 +60,15 @@ function formatNotChecked(applications: readonly ApplicationReadiness[]): readon
   ];
 }
 
-/** A finding about arming says so itself. */
+/** Returns a line if the findings would block an armed promote. Omits it if an arming finding already says so. */
 function formatStandingHold(app: ApplicationConfig, { findings }: Readiness): readonly string[] {
-  // A silent home may be the very outage in which Muster moves.
+  // If home is unreachable, ignore unknown results: this may be the outage in which Muster is about to promote.
   const isHomeUp = !findings.some(({ id }) => id.startsWith('silent ') && id.endsWith(`@${app.home}`));
   const hold = findings.some(isArmingFinding) ? undefined : explainStandingHold(app, findings, isHomeUp);
   return hold === undefined ? [] : [`• *Armed,* but Muster would not promote by itself: ${quoteText(hold, 300)}.`];
 }
 
-/** Returns the lines that fit, worst first. It counts the lines that do not, and never drops them silently. */
+/** Joins as many lines as fit in a Slack message, and adds a line that says how many were left out. */
 function joinLinesThatFit(lines: readonly string[], footer: string): string {
   const fullText = [...lines, footer].join('\n');
   if (fullText.length <= SLACK_LIMITS.text) return fullText;
@@ -107,7 +107,7 @@ export function formatReadinessVerdict(application: JudgedReadiness): string {
 const formatReason = ({ verdict, what, fix }: Pick<ReadinessFinding, 'verdict' | 'what' | 'fix'>): string =>
   `${VERDICT_EMOJI[verdict]} ${withFullStop(quoteText(what, 300))} ${formatFix(fix)}`;
 
-/** Returns the reasons that no hourly check has found. */
+/** Returns the verdict's reasons that come from sources other than the hourly readiness checks. */
 const listOtherReasons = ({ reasons }: Verdict): Verdict['reasons'] =>
   reasons.filter(({ source }) => source !== 'readiness');
 
@@ -147,7 +147,7 @@ function formatFix(fix: string): string {
   return /^(aws|npx) /.test(fix) ? `Fix: \`${escapeInline(fix)}\`` : `Fix: ${quoteText(fix, 600)}`;
 }
 
-/** With many applications, only the failures are shown, and where to read the rest. */
+/** The most failures shown for each application when several are listed. The heading has the command that shows the rest. */
 const MAX_FAILURES_IN_SUMMARY = 3;
 function formatShortLines(application: ApplicationReadiness): readonly string[] {
   const { name, state } = application;
@@ -212,5 +212,5 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
   return toMessage(packSections(`*${title}*`, [...allLines.slice(0, MAX_CHANGE_LINES), footer], 10));
 }
 
-/** Each may take two lines on the screen. The worst come first. */
+/** The most changes listed in one message, worst first. Each change may take two lines on the screen. */
 const MAX_CHANGE_LINES = 5;

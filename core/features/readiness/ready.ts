@@ -88,8 +88,8 @@ export function applyCheckResults(
 }
 
 /**
- * Returns whether there is no change to record. Texts and the list of checks may change with Muster itself, so they do
- * not count.
+ * Returns whether two readiness states are equivalent, so that no event is needed. Ignores a finding's wording and its
+ * list of checks, because a new version of Muster may change them.
  */
 export const isSameReadiness = (a: Readiness, b: Readiness): boolean =>
   getReadinessFingerprint(a) === getReadinessFingerprint(b);

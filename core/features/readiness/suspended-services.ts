@@ -6,8 +6,8 @@ import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { findBake } from '../../slack/bake.ts';
 
 /**
- * Returns the services in the standby that the last move has stopped, and whose scaling Muster will resume: that of
- * workers with the next promote, that of the others when the fence or the bake ends. Pure.
+ * Returns the standby services that the last move stopped, and whose auto scaling Muster will resume. Workers resume
+ * with the next promote. Other services resume when the fence or the bake ends. Pure.
  */
 export function listServicesSuspendedByMuster(
   newestFirst: readonly Operation[],

@@ -2,7 +2,7 @@ import { addDays, countDaysBetween, type Day } from '../../base/calendar.ts';
 import { formatCount } from '../../base/units.ts';
 import type { Postponement, ReminderState } from './fold.ts';
 
-/** A matter that people are reminded of: on these days, in order, and then weekly until it is settled. */
+/** A subject of reminders. Reminders are sent on `reminderDays`, in order, and then weekly until it is resolved. */
 export interface ReminderTopic {
   readonly id: string;
   readonly reminderDays: readonly [Day, ...Day[]];
@@ -25,14 +25,14 @@ export interface PassedDrill {
 }
 
 const DAYS_PER_WEEK = 7;
-/** The first rehearsal is due so long after the first reminder of it, where no lead time is longer. */
+/** The minimum number of days from an application's first reminder to the due date of its first drill. */
 const FIRST_REHEARSAL_LEAD_DAYS = 14;
 
 const getRehearsalTopicId = (lastPassedDrillId: string | null): string => `rehearsal:${lastPassedDrillId ?? 'first'}`;
 
 /**
- * Due is what the interval makes of the last one that passed. An application that was never rehearsed is reminded of at
- * once, and due when the longest lead time has passed since.
+ * Returns the next drill's due date and reminder days. It is due `every_days` after the last passed drill. An
+ * application without a passed drill gets a reminder at once, and is due after the longest lead time.
  */
 export function getNextRehearsal(
   { every_days, remind_days }: RehearsalInterval,
@@ -57,8 +57,8 @@ export function getNextRehearsal(
 }
 
 /**
- * Returns the day of the next reminder of a matter. It depends on the reminders that people got, and not on when Muster
- * checked. So several days without a check bring one reminder, and not one each.
+ * Returns the day of a topic's next reminder. It depends on the reminders already sent, not on when Muster last ran.
+ * After several days without a run, people therefore get one reminder instead of a backlog.
  */
 export function getNextReminderDay(topic: ReminderTopic, { sentReminders, postponement }: ReminderState): Day {
   const lastSent = sentReminders.findLast(({ topicIds }) => topicIds.includes(topic.id));
@@ -72,8 +72,8 @@ export function getNextReminderDay(topic: ReminderTopic, { sentReminders, postpo
       : postponement.remindOn;
   }
   if (lastSent === undefined) return topic.reminderDays[0];
-  // Do not remind on the same day again, because people may have the message. Do not wait a week either, because they
-  // may not have it.
+  // If delivery is unknown, remind again the next day. The same day could be a duplicate, and a week is too long if the
+  // message was lost.
   if (lastSent.isDeliveryUnknown) return addDays(lastSent.sentOn, 1);
   return topic.reminderDays.find((day) => day > lastSent.sentOn) ?? addDays(lastSent.sentOn, DAYS_PER_WEEK);
 }
@@ -88,7 +88,7 @@ export const filterDueTopics = <Topic extends ReminderTopic>(
   today: Day,
 ): readonly Topic[] => topics.filter((topic) => getNextReminderDay(topic, reminders) <= today);
 
-/** The date that was set for this rehearsal, if it still holds. */
+/** Returns the date that a person scheduled for this drill, or undefined if there is none or it has passed. */
 export const findScheduledRehearsal = (
   { lastPassedDrillId }: Pick<NextRehearsal, 'lastPassedDrillId'>,
   { postponement }: ReminderState,

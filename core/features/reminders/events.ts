@@ -8,25 +8,25 @@ interface ReminderEvents {
   /** Written before the message is posted, so that it is posted only once. The result follows as another event. */
   'reminder-begun': {
     readonly after: string | null;
-    /** The day there, where people are reminded. */
+    /** The date in the time zone of `drills.timeZone`. */
     readonly on: Day;
-    /** Ids of the matters that it speaks of (due.ts). */
+    /** The ids of the topics that the reminder covers (`ReminderTopic` in due.ts). */
     readonly about: readonly string[];
     /** The person whose turn it is. Null if the rota has no person left. */
     readonly person: string | null;
     /** People who were passed over for this turn. */
     readonly passedOver: readonly PassedOverPerson[];
   };
-  /** `reminder`: the id of its `reminder-begun`. */
+  /** Slack accepted the reminder. `reminder` is the id of its `reminder-begun` event. */
   'reminder-posted': { readonly reminder: string; readonly channel: string; readonly ts: string };
-  /** Slack certainly did not take it, so the next run sends the reminder. */
+  /** Slack definitely rejected the message, so the next run sends the reminder again. */
   'reminder-refused': { readonly reminder: string; readonly why: string };
   'reminder-snoozed': ModalSubmission & { readonly until: Day; readonly reason: string };
   'rehearsal-planned': ModalSubmission & { readonly on: Day };
   'turn-passed': ModalSubmission & { readonly from: string | null; readonly to: string };
 }
 
-/** By a person, in a dialog. */
+/** The common fields of events that a person creates by submitting a dialog. */
 interface ModalSubmission {
   readonly after: string | null;
   readonly slackUser: string;

@@ -9,11 +9,11 @@ interface SentReminder {
   readonly topicIds: readonly string[];
   /** Muster does not know whether Slack took the message, because no answer came or the function died. */
   readonly isDeliveryUnknown: boolean;
-  /** The place of the message. Undefined while that is in doubt. */
+  /** The Slack message of the reminder. Undefined while its delivery is unknown. */
   readonly message: { readonly channel: string; readonly ts: string } | undefined;
 }
 
-/** When people want the next reminder. The newest wish counts. */
+/** A snooze or a scheduled drill date, which sets the day of the next reminder. Only the newest postponement applies. */
 export interface Postponement {
   readonly kind: 'snoozed' | 'planned';
   readonly lastPassedDrillId: string | null;
@@ -23,25 +23,25 @@ export interface Postponement {
   readonly reason: string;
 }
 
-/** The person whose turn it is or was, and after which rehearsal. */
+/** A person's turn to run the drill that follows `lastPassedDrillId`. */
 export interface RotaTurn {
   readonly lastPassedDrillId: string | null;
   readonly person: string | null;
-  /** UTC, ISO 8601: since when. */
+  /** When the turn began (UTC, ISO 8601). */
   readonly startedAt: string;
   /** The people who passed the turn on in this round. */
   readonly passedOnBy: readonly string[];
 }
 
 export interface ReminderState {
-  /** In their order, without those that Slack refused. */
+  /** The reminders in the order of sending, without those that Slack rejected. */
   readonly sentReminders: readonly SentReminder[];
   readonly postponement: Postponement | undefined;
-  /** One for each round, the newest last. */
+  /** One turn for each round of reminders, newest last. A passed drill starts a new round. */
   readonly turns: readonly RotaTurn[];
 }
 
-/** The stream drill# of one application, events of others in it left out. */
+/** Builds the reminder state from one application's drill# stream. Ignores events that are not about reminders. */
 export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
   const sentById = new Map<string, SentReminder>();
   const turnsByDrillId = new Map<string | null, RotaTurn>();

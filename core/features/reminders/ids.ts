@@ -1,4 +1,7 @@
-/** Buttons of a reminder. `command` answers them (lambdas/features/reminders/modals.ts), each but the first with a dialog of its own. */
+/**
+ * The buttons of a reminder, which the `command` Lambda handles (lambdas/features/reminders/modals.ts). All except
+ * `start` have their own dialog.
+ */
 const REMINDER_ACTIONS = ['start', 'schedule', 'snooze', 'pass'] as const;
 export type ReminderAction = (typeof REMINDER_ACTIONS)[number];
 

@@ -22,7 +22,10 @@ import type { PassedDrill } from './due.ts';
 import { formatMention } from './reminder-message.ts';
 import type { OpenIssue } from './round.ts';
 
-/** Returns whether a requester without a Slack account rehearsed. Of a removed person, only the used account is known. */
+/**
+ * Returns whether a pipeline, meaning a requester with no Slack account, ran this drill. If the requester is no longer
+ * in muster.yaml, decides by the account that made the request.
+ */
 const isPipelineRehearsal = ({ plan, request }: Operation, { people }: Pick<Config, 'people'>): boolean =>
   getRunMode(plan) === 'rehearsal' &&
   (people[request.requester]?.slack ?? [request.requesterSlack]).every((account) => account.startsWith('arn:'));
@@ -34,7 +37,7 @@ export function isSuccessfulPractice(operation: Operation): boolean {
   return !(wasIsolationStopped(operation) || ended.report?.followsStoppedIsolation);
 }
 
-/** A drill counts only if people got their practice. */
+/** Returns whether a drill resets the reminders. A pipeline's drill does not, because it gives people no practice. */
 export const isPassedDrill = (operation: Operation, config: Pick<Config, 'people'>): boolean =>
   isSuccessfulPractice(operation) && !isPipelineRehearsal(operation, config);
 
@@ -82,7 +85,7 @@ export function findLastMoveIssue(
     return {
       id: `standby:${lastMove.id}`,
       reminderDays: [addDays(moveEndDay, 1)],
-      // A reminder observes neither database, so it prints no deletion.
+      // Point to reprotect instead of printing a delete command, because a reminder has not checked either database.
       text: `*NO STANDBY:* the database in ${standby} is stale. \`${formatRequestCommand('reprotect', application)}\` checks both databases, and says how to rebuild it.`,
     };
   }
@@ -102,22 +105,22 @@ export function findTakeOutIssue(recentOperations: readonly Operation[], timeZon
   return { id: `out:${takeOut.id}`, reminderDays: [addDays(toLocalDay(takeOut.ended.at, timeZone), 1)], text };
 }
 
-/** The ledger does not say since when, so the first reminder is due at once, and the next ones weekly. */
+/** The first reminder day of an issue with no recorded start. It makes the reminder due at once, and weekly after that. */
 const LONG_AGO: Day = '1970-01-01';
 
-/** Returns a reminder of a pin that the watch sees, and that no recent take-out explains. */
+/** Returns a reminder for a standby that the watch sees pinned out of rotation, although no recent take-out is recorded. */
 export const toPinIssue = (application: string, standby: string): OpenIssue => ({
   id: 'out:pin',
   reminderDays: [LONG_AGO],
   text: `${formatStandbyOut(application, standby)}.`,
 });
 
-/** Muster reminds people of a finding without an owner after so many days. */
+/** The number of days after which Muster sends a reminder about a finding that has no owner. */
 const UNOWNED_FINDING_GRACE_DAYS = 3;
 
 /**
- * Returns reminders of findings whose promised day has come, and of findings without an owner. Each one links to its
- * buttons.
+ * Returns the reminders for findings with a due date, and for findings without an owner. Each links to the Slack
+ * message with the finding's buttons.
  */
 export function listFindingIssues(config: Config, events: readonly LedgerEvent[], today: Day): readonly OpenIssue[] {
   const openFindings = filterOpenFindings(foldFindings(events));
@@ -139,7 +142,7 @@ export function listFindingIssues(config: Config, events: readonly LedgerEvent[]
   ];
 }
 
-/** One line for each operation, however many findings it has. */
+/** Returns a single reminder for all of an operation's findings that have no owner. */
 function listUnownedFindingIssues(
   { drills }: Config,
   events: readonly LedgerEvent[],

@@ -20,7 +20,7 @@ import type { AssignedReminder } from './round.ts';
 
 export interface ReminderContent extends AssignedReminder {
   readonly lastPassedDrill: PassedDrill | undefined;
-  /** The last measured duration, in words. Undefined if there is none. */
+  /** A sentence on how long the last recovery took. Undefined if none was measured. */
   readonly lastRecoveryText: string | undefined;
   readonly openFindingCount: number;
 }
@@ -95,7 +95,7 @@ function formatLastRehearsal(
 const formatPassedOver = (config: Config, { person, why }: PassedOverPerson): string =>
   `_${quoteText(config.people[person]?.name ?? person, 80)} ${why}, so the turn passed on._`;
 
-/** By the first account of the person. */
+/** Returns a mention of the person's first Slack account, or the person's id if they have none. */
 export function formatMention({ people }: Config, person: string): string {
   const [account] = people[person]?.slack ?? [];
   return account === undefined ? quoteText(person, 80) : `<@${account}>`;

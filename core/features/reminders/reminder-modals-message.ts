@@ -7,7 +7,7 @@ import { renderModalView } from '../../slack/messages/view.ts';
 import type { NextRehearsal } from './due.ts';
 import type { Postponement } from './fold.ts';
 
-/** The present state of the application for a dialog, whatever the reminder said. */
+/** The application's current reminder state, for a dialog. It may be newer than the reminder whose button was pressed. */
 export interface ReminderModalState {
   readonly ids: ReminderIds;
   readonly rehearsal: NextRehearsal;
@@ -28,7 +28,8 @@ function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, t
 }
 
 /**
- * Returns the days for which people can plan a rehearsal: from today until a month after its due date, or after today.
+ * Returns the range of days in which a drill can be scheduled: from today until 30 days after the due date or today,
+ * whichever is later.
  */
 export const getPlannableRange = (
   { dueOn }: Pick<NextRehearsal, 'dueOn'>,

@@ -2,7 +2,7 @@ import { compareStrings } from '../../base/order.ts';
 import type { PassedOverPerson } from './events.ts';
 import type { ReminderState, RotaTurn } from './fold.ts';
 
-/** Turns of all applications, each with whether its round still goes on. */
+/** A turn in the rota. It is open until the application passes its next drill. */
 export interface TurnWithStatus extends RotaTurn {
   readonly isOpen: boolean;
 }
@@ -19,8 +19,8 @@ export const listTurns = ({ turns }: ReminderState, lastPassedDrillId: string | 
 
 /**
  * Returns the person whose turn is next: first by fewest open turns, then by longest wait, then by the order of the
- * rota. So people share the work for many applications, and each application goes round. People who join or come back
- * get no backlog.
+ * rota. This spreads the applications over the team, and rotates each of them. People who join or return do not have to
+ * make up for missed turns.
  */
 export function pickNextPerson(
   rota: readonly string[],
@@ -41,10 +41,7 @@ export function pickNextPerson(
   )[0]?.person;
 }
 
-/**
- * Returns the person who takes over a turn. It is a person who did not pass it on in this round, as long as there is
- * one.
- */
+/** Returns the person who takes over a turn. Prefers people who have not already passed it on in this round. */
 export function pickSuccessor(
   rota: readonly string[],
   turn: RotaTurn | undefined,

@@ -38,7 +38,7 @@ export interface OperationReport {
     readonly to: string;
     readonly database: string;
     readonly services: readonly string[];
-    /** The counts that followed the load, in words. Left out if there are none. */
+    /** A sentence for each service whose count was raised to match its recent load. Absent if there are none. */
     readonly counts?: readonly string[];
     readonly traffic: string;
   };
@@ -47,7 +47,7 @@ export interface OperationReport {
   readonly decisions: readonly RoundDecision[];
   readonly votes: readonly ReportedVote[];
   readonly timeline: readonly TimelineSpan[];
-  /** Null if it has not ended. */
+  /** How the operation ended. Null while it is running. */
   readonly result: {
     readonly outcome: OperationOutcome;
     readonly why: string;
@@ -57,10 +57,10 @@ export interface OperationReport {
     readonly fence: string;
     readonly standby: string;
   } | null;
-  /** The loss of each store beside the database. Left out if muster.yaml named none. */
+  /** The data loss of each table and bucket. Absent if muster.yaml named none. */
   readonly data?: readonly StoreLoss[];
   readonly checks: readonly { readonly what: string; readonly outcome: string; readonly detail: string }[];
-  /** Null if it was not measured. */
+  /** The resources that the operation changed, and whether each still differs. Null if drift was not measured. */
   readonly drift:
     | readonly {
         readonly resource: string;

@@ -19,7 +19,10 @@ export interface ReportCriterion {
   readonly measured: string | null;
   readonly how: string;
   readonly verdict: 'met' | 'missed' | 'not measured' | 'no target';
-  /** What people are shown. `verdict` has no word for a target inside the range. Left out unless it judges a figure. */
+  /**
+   * The verdict as displayed. Unlike `verdict`, it can be `not proven`, when the target lies between the lower and
+   * upper bounds of the measurement. Set only for downtime and data loss.
+   */
   readonly conclusion?: Conclusion;
 }
 
@@ -27,7 +30,7 @@ type Conclusion = ReportCriterion['verdict'] | 'not proven';
 
 /** A downtime or a loss against its target. */
 export interface JudgedFigure {
-  /** Such as `at most 54 s`. */
+  /** The figure as text, such as `at most 54 s`. */
   readonly says: string;
   readonly bound: Outage['bound'];
   readonly conclusion: Conclusion;
@@ -48,24 +51,27 @@ function judgeDowntime(outage: Outage, target_s: number | null): JudgedFigure {
   };
 }
 
-/** A bound above the target misses it only if the replication lag was above it too. */
+/**
+ * Compares the upper bound of the data loss with the target. A bound above the target counts as `missed` only if the
+ * replication lag was also above it, and otherwise as `not proven`.
+ */
 export const judgeLoss = (most_s: number, target_s: number | null, lag_s = 0): JudgedFigure => ({
   says: most_s === 0 ? 'none' : formatUpperBound(most_s),
   bound: 'at-most',
   conclusion: compareWithTarget(target_s, lag_s, most_s),
 });
 
-/** The cost of an earlier operation of the application. Null if it was not measured. */
+/** The downtime and data loss of one of the application's past moves. A null figure was not measured. */
 export interface PastRunMetrics {
   readonly id: string;
   readonly at: string;
   readonly nature: RunMode;
   readonly recovery_s: number | null;
   readonly loss_s: number | null;
-  /** Null if no target was configured then. */
+  /** The recovery time target in force during that move. Null if none was configured. */
   readonly recoveryTarget_s: number | null;
   readonly lossTarget_s: number | null;
-  /** Left out if it was not measured, and in the reports of released versions. */
+  /** The downtime compared with its target. Absent if it was not measured, and in older reports (released/report.ts). */
   readonly recovery?: JudgedFigure;
   readonly loss?: JudgedFigure;
 }
@@ -77,7 +83,7 @@ const getRecoveryTargets = (
   lossTarget_s: app?.targets?.rpo_s ?? null,
 });
 
-/** Only what was moved, and verified, measured anything. */
+/** Returns an operation's downtime and data loss, or undefined unless it is a move that ended with a report. */
 export function toPastRunMetrics(operation: Operation, app: ApplicationConfig | undefined): PastRunMetrics | undefined {
   const { ended, plan, id } = operation;
   const { draftedAt } = operation.request;
@@ -139,7 +145,7 @@ function listIsolationCriteria(operation: Operation): readonly ReportCriterion[]
   return result === undefined ? [] : [{ name: 'Served without home', target: 'yes', how, ...fieldsByResult[result] }];
 }
 
-/** A store that was not measured may have lost more than the target allows. */
+/** Evaluates the RPO target. It never counts as met if a store was not measured, because that store may have lost more. */
 function evaluateLossCriterion(
   target_s: number | null,
   loss: JudgedFigure | undefined,
@@ -177,6 +183,9 @@ function toCriterion(
   };
 }
 
-/** The report of a released version does not say on which side of the truth a run's figure is. */
+/**
+ * Formats a past run's figure. Older reports have only a number, which may be an upper bound, a lower bound or an
+ * estimate.
+ */
 export const formatRunFigure = (figure: JudgedFigure | undefined, value_s: number | null): string =>
   figure?.says ?? (value_s === null ? 'not measured' : `${formatDuration(value_s)} (a bound or an estimate)`);

@@ -1,6 +1,9 @@
 import { html, type Markup } from './markup.ts';
 
-/** The page is complete by itself. It runs no script and loads no address, whatever text it contains. */
+/**
+ * The HTML document is self-contained. This policy blocks scripts and network requests, whatever text the document
+ * contains.
+ */
 const CONTENT_SECURITY_POLICY = "default-src 'none'; style-src 'unsafe-inline'";
 
 export const renderDocument = (title: string, css: string, body: Markup): string =>

@@ -1,13 +1,13 @@
 import { isDay } from '../../base/calendar.ts';
 import type { LedgerRecord } from '../../engine/ledger.ts';
 
-/** Secrets that could answer for people: the token of a waiting state machine, and the nonce of a confirmation. */
+/** Secrets that could be used to forge a decision: a state machine's task token, and a confirmation's nonce. */
 const REDACTED_KEYS = ['token', 'nonce'];
 const REDACTION_PLACEHOLDER = '[redacted]';
 
 /**
- * Returns an event as one line of JSON for another program, with the MAC that Muster signed it with. A text with
- * redacted parts is no longer the signed one. `muster ledger verify` checks the table itself. Pure.
+ * Returns an event and its MAC as one line of JSON, for export. The MAC no longer matches an event with redacted
+ * fields, so use `muster ledger verify`, which checks the table itself. Pure.
  */
 export const toLedgerExportLine = ({ body, mac }: LedgerRecord): string =>
   JSON.stringify({ ...(JSON.parse(body) as object), mac }, (key, value: unknown) =>

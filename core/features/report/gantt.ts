@@ -9,8 +9,8 @@ const TICK_INTERVALS_S = [10, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 21_600
 const MAX_TICKS = 6;
 
 /**
- * Returns the timeline as bars, each below its own text. Places are percentages, so that the text keeps its size on a
- * phone. The text also says what each colour means.
+ * Renders the timeline as an SVG Gantt chart, with each bar below its label. Positions are percentages, so that the
+ * text keeps its size on a phone. Labels state the outcome, so that colour is not the only cue.
  */
 export function renderGantt(timeline: readonly TimelineSpan[]): Markup {
   const times_ms = timeline.flatMap(({ at, until }) => [Date.parse(at), Date.parse(until ?? at)]);

@@ -20,7 +20,7 @@ export function formatHistory(history: HistoryData, canDrill: boolean): string {
     ...operations.map((operation) => formatOperation(operation, application === null)),
     ...(application === null ? [] : formatTrendLines(operations)),
   ];
-  // The way on is never what is cut off.
+  // Truncate only the list, so that the footer with the follow-up commands is always shown.
   const footer = formatFollowUpHints(history);
   return `${truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text - footer.length - 1)}\n${footer}`;
 }
@@ -64,7 +64,7 @@ const formatApproval = ({ approvedBy, approval_s }: PastOperation): readonly str
     ? []
     : [`approved by ${quoteText(formatList(approvedBy, 4))} after ${formatDuration(approval_s)}`];
 
-/** Only a move measures anything. */
+/** Formats the downtime and data loss of a move. Empty for other operations, which measure neither. */
 const formatMeasurements = ({ says }: PastOperation): readonly string[] =>
   says === undefined ? [] : [`downtime ${quoteText(says.downtime)}, writes lost: ${quoteText(says.loss, 120)}`];
 

@@ -23,19 +23,22 @@ export interface PastOperation {
   readonly requester: string;
   readonly reason: string;
   readonly requestedAt: string;
-  /** The people who gave the approval that it ran with. */
+  /** The approvers of the plan that the operation ran. */
   readonly approvedBy: readonly string[];
   /** From the request until enough people had approved for the first time. */
   readonly approval_s: number | null;
-  /** Null while it is under way. */
+  /** Null while the operation is running. */
   readonly outcome: OperationOutcome | null;
   readonly why: string | null;
   /** From the request until its end. */
   readonly took_s: number | null;
-  /** How long users could not write, and the most that may be lost. */
+  /** How long users could not write. `loss_s` is the upper bound of the data loss. */
   readonly recovery_s: number | null;
   readonly loss_s: number | null;
-  /** The same as the operation's message says it, such as `at most 2 min 53 s`. Left out if nothing was moved. */
+  /**
+   * The downtime and loss as the operation's message words them, such as `at most 2 min 53 s`. Absent if nothing was
+   * moved.
+   */
   readonly says?: { readonly downtime: string; readonly loss: string };
   /** Votes that did not count. */
   readonly refused: readonly ReportedVote[];
@@ -51,14 +54,17 @@ export interface HistoryData {
   readonly total: number;
   /** Newest first. */
   readonly operations: readonly PastOperation[];
-  /** The ids of this page's operations with events of a newer Muster. Left out if there are none. */
+  /**
+   * The ids of operations in this part of the history that cannot be read, because a newer Muster wrote their events.
+   * Absent if there are none.
+   */
   readonly unreadable?: readonly string[];
 }
 
-/** Operations on a page. People can read so many in one go, and they cost few reads of the ledger. */
+/** The number of operations that `/dr history` lists at a time. It keeps the answer readable and the ledger reads few. */
 export const HISTORY_PAGE_SIZE = 10;
 
-/** Pure. `votes` is the operation's own stream of votes. */
+/** Converts an operation to its history entry. `votes` is the operation's stream of votes. Pure. */
 export function toPastOperation(operation: Operation, votes: readonly LedgerEvent[], config: Config): PastOperation {
   const { id, application, plan, rounds, ended } = operation;
   const { requester, reason, draftedAt, requestedAt = draftedAt } = operation.request;

@@ -21,7 +21,7 @@ ${sections.map((section) => renderSection(section, renderChart(section, report))
   return renderDocument(`${MODE_LABELS[nature]}: ${id}`, REPORT_CSS, body);
 }
 
-/** The answer first: what was wanted, and what came of it. */
+/** Renders the summary cards at the top of the report: each objective with its target and its result. */
 const renderCriteriaCards = ({ criteria }: OperationReport): Markup =>
   criteria.length === 0
     ? EMPTY_MARKUP

@@ -74,9 +74,10 @@ function findForcedPromotion(operation: Operation, failbackCopyId: string | null
     ({ act, acceptedAt, refusedAt }) =>
       act.kind === 'move-writer' && act.method === method && (acceptedAt !== undefined || refusedAt === undefined),
   );
-  // An act has the time of its first try.
+  // `at` is the time of the first attempt. If AWS refused an attempt, use the time at which it accepted the call.
   const calledAt = call?.refusedAt === undefined ? call?.at : call.acceptedAt;
-  // Production had its names before this millisecond, so the clean-up cannot name it. RDS allows 63 characters.
+  // The step's end time, to the millisecond, keeps the copies' names distinct from any existing database, so the
+  // clean-up commands cannot delete production. RDS allows 63 characters.
   const prefix = `lost-rows-${application.slice(0, 28)}-${endedAt.replace(/\D/g, '')}`.replace(/[^a-z0-9]+/g, '-');
   return {
     home,
@@ -92,7 +93,7 @@ function findForcedPromotion(operation: Operation, failbackCopyId: string | null
 
 const roundDownToSecond = (at: string): string => `${at.slice(0, 19)}Z`;
 
-/** A subshell, so that an error does not close the reader's terminal. */
+/** Wraps commands in a subshell with `set -e`, so that an error stops them without closing the user's terminal. */
 const stopAtFirstError = (commands: readonly string[]): readonly string[] => ['( set -e', ...commands, ')'];
 
 const DAY_MS = 86_400_000;

@@ -2,7 +2,7 @@ import { escapeMarkdown } from '../../base/escape-markdown.ts';
 import type { OperationReport } from './content.ts';
 import { buildReportSections, type ReportSection } from './sections.ts';
 
-/** For a wiki or a ticket: GitHub's Markdown. */
+/** Renders the report as GitHub-flavoured Markdown, for a wiki or a ticket. */
 export function renderReportMarkdown(report: OperationReport): string {
   const sections = buildReportSections(report).map((section) => `## ${section.title}\n\n${formatContent(section)}`);
   return `${[`# Report: ${escapeMarkdown(report.title)}`, ...sections].join('\n\n')}\n`;

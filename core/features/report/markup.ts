@@ -1,4 +1,4 @@
-/** HTML that this code made. Every other value in a template is text. */
+/** Trusted HTML, which the `html` template inserts unchanged. Plain strings are escaped. */
 export interface Markup {
   readonly markup: string;
 }
@@ -20,7 +20,7 @@ const toEscapedHtml = (value: TemplateValue): string => {
   return 'markup' in value ? value.markup : value.map(({ markup }) => markup).join('');
 };
 
-/** Makes HTML or SVG from a template. It escapes every value, so that no text of others becomes markup. */
+/** A template tag for HTML or SVG. It escapes every interpolated string, so that untrusted text cannot inject markup. */
 export const html = (parts: TemplateStringsArray, ...values: readonly TemplateValue[]): Markup => ({
   markup: parts
     .map((part, index) => `${part}${index < values.length ? toEscapedHtml(values[index] ?? '') : ''}`)

@@ -3,7 +3,7 @@ import { formatNamesById } from '../../base/people.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 
-/** A round of approval and its decision. Null if there was none, or if none was needed any more. */
+/** A round of approval. `decision` is null if the round is undecided, or if approval was no longer needed. */
 export interface RoundDecision {
   readonly round: number;
   readonly askedAt: string;
@@ -13,13 +13,13 @@ export interface RoundDecision {
   readonly at: string | null;
 }
 
-/** Every vote, the refused ones too. */
+/** A vote as the report lists it. The report includes refused votes. */
 export interface ReportedVote {
   readonly at: string;
   readonly who: string;
   readonly choice: string;
   readonly step: string | null;
-  /** Null if the vote counted. */
+  /** Why the vote was refused. Null if it counted. */
   readonly refusal: string | null;
   readonly reason: string | null;
 }

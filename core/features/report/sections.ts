@@ -8,7 +8,7 @@ import { LOST_ROWS_TITLE } from './lost-rows.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
 
-/** The content of the report, in order and in plain words. Markdown, HTML and Slack differ only in its form. */
+/** One section of the report as plain text, independent of the output format, such as Markdown or HTML. */
 export interface ReportSection {
   readonly id: string;
   readonly title: string;
@@ -27,7 +27,7 @@ const buildFactsSection = (id: string, title: string, rows: readonly (readonly [
   content: { kind: 'facts', rows },
 });
 
-/** An empty table says why it is empty. */
+/** Builds a table section, or a section with only `emptyText` if there are no rows. */
 const buildTableSection = (
   id: string,
   title: string,
@@ -155,7 +155,7 @@ const buildApprovalSections = ({ participants, decisions, votes }: OperationRepo
   ),
 ];
 
-/** `1 min 25 s`; empty for an instant. */
+/** Formats a span's duration, such as `1 min 25 s`. Returns '' for an instant. */
 export const formatSpanDuration = ({ at, until }: Pick<TimelineSpan, 'at' | 'until'>): string =>
   until === null ? 'not finished' : until === at ? '' : formatDuration(getElapsed_s(at, until));
 

@@ -1,4 +1,4 @@
-/** Readable on a phone, in print, and in dark mode. Colours are never the only sign. */
+/** The report's stylesheet, which supports phones, print and dark mode. Colour is never the only cue. */
 export const REPORT_CSS = `
 :root { color-scheme: light dark; --back: #fff; --text: #1c2430; --faint: #566173; --line: #d9dee6; --card: #f4f6f9;
   --done: #2f6fb5; --good: #1b7346; --warn: #8a5800; --bad: #b3261e; --wait: #8b95a7; --head: #7a1f19; --on-head: #fff; }

@@ -68,7 +68,7 @@ function formatCheckLines({ checks }: OperationReport): readonly string[] {
   ];
 }
 
-/** Only a move that has ended has measured anything. */
+/** Returns the lines on downtime, data loss and targets. Empty unless the operation is a move that ended with a report. */
 function formatDowntimeAndLoss({ criteria }: OperationReport, operation: Operation): readonly string[] {
   const endReport = operation.ended?.report;
   if (endReport === undefined || criteria.length === 0) return [];

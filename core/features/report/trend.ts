@@ -4,7 +4,7 @@ import { formatRunFigure, type JudgedFigure, type PastRunMetrics } from './crite
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
 import { MODE_LABELS } from './sections.ts';
 
-/** One run, with its measured value and its target. Null if it was not measured, or had no target. */
+/** One bar of a trend chart. `value_s` is null if the run was not measured, and `target_s` if it had no target. */
 interface TrendPoint {
   readonly run: PastRunMetrics;
   readonly figure: JudgedFigure | undefined;
@@ -17,7 +17,7 @@ const BOUND_SIGNS = { 'at-least': '≥', seen: '~', 'at-most': '≤' } as const;
 const PLOT_TOP = 22;
 const PLOT_HEIGHT = 120;
 
-/** Recovery time and data loss of the newest runs, each bar against the target that held then. */
+/** Renders bar charts of the newest runs' recovery time and data loss. Each bar shows the target in force at the time. */
 export function renderTrendCharts(pastRuns: readonly PastRunMetrics[]): Markup {
   const runs = pastRuns.slice(-MAX_CHARTED_RUNS);
   if (runs.length === 0) return EMPTY_MARKUP;

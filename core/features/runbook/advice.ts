@@ -2,7 +2,7 @@ import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.
 import { getComputeRules } from '../../compute/kinds.ts';
 import type { ComputeAdvice } from '../../compute/rules.ts';
 
-/** Returns one part of the advice of the services' kinds, each text once. */
+/** Returns the advice text that `pick` selects for each service's kind, without duplicates. */
 export const listAdvice = (
   services: readonly ServiceConfig[],
   pick: (advice: ComputeAdvice) => string | undefined,

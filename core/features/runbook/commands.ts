@@ -20,7 +20,7 @@ import { formatStartFailureAdvice, listAdvice } from './advice.ts';
 
 /** A step by hand: what to type, what AWS answers, and what to do if the answer differs. */
 export interface ManualStep {
-  /** Its place in a planned move. */
+  /** The sort key that orders this step in a planned move. */
   readonly plannedOrder: number;
   readonly commands: readonly string[];
   readonly expectedResult: string;
@@ -143,7 +143,10 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
 export const getManualStep = (id: StepId, app: ApplicationConfig, mode: MoveMode): ManualStep | undefined =>
   MANUAL_STEPS[id]?.(app, mode);
 
-/** A planned move by hand scales out before its fence, so its workers start later. A forced one fences first. */
+/**
+ * Returns the services that a manual step starts. A planned move scales out before the fence, so its worker services
+ * wait for `switch-workers`. A forced move fences first, so `scale-out` starts all services.
+ */
 export const listServicesStartedByStep = (
   id: StepId,
   app: ApplicationConfig,
@@ -219,7 +222,7 @@ export const needsStopByHand = (app: ApplicationConfig, mode: MoveMode): boolean
 function buildVerifyStep(app: ApplicationConfig): ManualStep {
   const { headers, healthUrl, writeUrl } = app.verify;
   const statusOnly = "-o /dev/null -w '%{http_code}\\n'";
-  // An answer's body and an error of jq may both repeat the secret.
+  // Discard the response body and jq's errors, because either could print the secret.
   const curlWithHeaders =
     headers &&
     `aws secretsmanager get-secret-value --region ${app.standby} --secret-id ${shellQuote(headers.secret)} --query SecretString --output text | jq -r 'to_entries[] | .key + ": " + .value' 2>/dev/null | curl -q -H @- -sS -m 5 ${statusOnly}`;

@@ -9,7 +9,10 @@ type Move = Pick<Plan, 'application' | 'kind' | 'from' | 'to' | 'forced'>;
 
 const EXPECTED_INVOKE_RESULT = 'the status "done". Type it again while the status is "again".';
 
-/** Returns what people type or ask at a point. `fileb://` works with both versions of the AWS command line. */
+/**
+ * Returns the command or question for running a team's own step by hand, or undefined if `point` has no step.
+ * `fileb://` works with both versions of the AWS CLI.
+ */
 export function buildManualOwnStep(point: OwnStepPoint, app: ApplicationConfig, move: Move) {
   const step = findOwnStep(point, app, move);
   if (step === undefined) return undefined;
@@ -20,7 +23,10 @@ export function buildManualOwnStep(point: OwnStepPoint, app: ApplicationConfig, 
   return { title: step.title, shellLine, expectedResult: EXPECTED_INVOKE_RESULT };
 }
 
-/** Returns the functions `run_own_capacity`, `run_own_ready` and `run_own_served` of a script. They print, and people act. */
+/**
+ * Returns the bash functions `run_own_capacity`, `run_own_ready` and `run_own_served`. Each prints its step, and waits
+ * for the operator to perform and confirm it.
+ */
 export function renderOwnStepsBash(application: string, app: ApplicationConfig, targetSide: Side): string {
   const move =
     targetSide === 'standby'

@@ -25,8 +25,8 @@ import { buildManualOwnStep } from './own-steps.ts';
 import { FAILBACK_SCRIPT_NAME, FORCE_HOME_SCRIPT_NAME, PROMOTE_SCRIPT_NAME } from './scripts.ts';
 
 /**
- * Returns the page for moving an application when neither Slack nor Muster answers. It contains the real names, so
- * people need not fill in anything.
+ * Renders runbook.md, the instructions for moving an application without Slack or Muster. Its commands contain the real
+ * resource names, so there is nothing to fill in.
  */
 export function renderRunbookPage(appName: string, app: ApplicationConfig): string {
   const { home, standby } = app;
@@ -63,7 +63,10 @@ after a forced move ${staysRunningWhenLeft(app) ? 'its workers must stay off' : 
 
 const formatShellBlock = (lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
 
-/** Muster runs in the standby, so it is lost with that region. */
+/**
+ * Renders the manual take-out and put-back of the standby. People need them if that region is lost, because Muster runs
+ * there.
+ */
 function renderRotationSections(appName: string, app: ApplicationConfig): readonly string[] {
   const { home, services, standby } = app;
   const rotation = findRotationRules(app);
@@ -95,7 +98,10 @@ const MODE_TEXTS = {
   planned: { title: 'planned', intro: 'Nothing is lost. Home must answer.' },
 } as const satisfies Record<MoveMode, object>;
 
-/** After the scale-out, before the listener, and after the verification. */
+/**
+ * Where a team's own steps go in a planned move: after the scale-out, before the listener switch, and after
+ * verification.
+ */
 const PLANNED_ORDER_BY_OWN_POINT = { capacity: 1.5, ready: 6.5, served: 11 } as const;
 
 function listManualOwnSteps(
@@ -124,7 +130,7 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
   const plan = buildRunbookPlan(appName, app, mode);
   const steps = listSteps('promote').flatMap((step) => {
     if (step.ownStepPoint !== undefined) return listManualOwnSteps(step.ownStepPoint, app, plan);
-    // People can stop what Muster cannot.
+    // Include the fence even if muster.yaml names no services, because people can stop the application by hand.
     const isApplicable =
       (step.id === 'fence' && needsStopByHand(app, mode)) ||
       step.describe(plan, app).applies ||
@@ -133,7 +139,8 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
     const title = getStepTitleForApp(step.id, app);
     return manualStep === undefined || manualStep.commands.length === 0 ? [] : [{ title, manualStep }];
   });
-  // A switchover waits until the standby can carry the load. A forced move does not wait.
+  // Reorder a planned move, so that the standby scales out before the switchover. A forced move does not wait for
+  // capacity.
   const orderedSteps =
     mode === 'forced' ? steps : [...steps].sort((a, b) => a.manualStep.plannedOrder - b.manualStep.plannedOrder);
   return [
@@ -148,11 +155,15 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
 const formatStep = (title: string, { commands, expectedResult, troubleshooting }: ManualStep): string =>
   `**${title}**\n${formatShellBlock(commands)}\nExpect: ${expectedResult} Otherwise: ${troubleshooting}`;
 
-/** Returns a plan like that of core/plan/plan.ts. The commands themselves look up which clusters exist. */
+/**
+ * Builds a plan from muster.yaml alone, modelled on core/plan/plan.ts. The runbook's commands look up the clusters when
+ * they run.
+ */
 function buildRunbookPlan(appName: string, app: ApplicationConfig, mode: MoveMode): Plan {
   const { traffic } = app;
   const isForced = mode === 'forced';
-  // Muster's own plan leaves them out if it can stop nothing. People can.
+  // Include the single-writer tables even if Muster has nothing to stop, unlike a real plan. People can stop the
+  // writers by hand.
   const oneRegionTables = isForced ? [] : listSingleWriterTables(app);
   return {
     version: 1,

@@ -128,8 +128,8 @@ function listSharedBashParts(config: Config, app: ApplicationConfig, to: Side): 
 }
 
 /**
- * Returns the head of a script. Names of applications and regions contain only letters, digits and hyphens, so they are
- * safe in a comment. It uses no other value of muster.yaml.
+ * Returns a script's header and usage text. The only muster.yaml values in it are application and region names. These
+ * contain only letters, digits and hyphens, so they are safe in a bash comment.
  */
 function renderHeader(app: ApplicationConfig, fileName: string, purpose: string, usage: UsageRows): string {
   const usageLines = usage.map(([argument, help]) => `#   ${`bash ${fileName} ${argument}`.trim().padEnd(32)} ${help}`);

@@ -13,7 +13,7 @@ import { hasFront } from '../../plan/closed.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatStartFailureAdvice } from './advice.ts';
 
-/** One direction of one application. */
+/** The inputs of a script that moves one application in one direction. */
 export interface RunbookScriptContext {
   readonly config: Config;
   readonly appName: string;
@@ -22,7 +22,7 @@ export interface RunbookScriptContext {
   readonly to: Side;
 }
 
-/** Returns everything that a script knows of an application. Values of muster.yaml appear in a script only here. */
+/** Renders a script's settings: the shell variables and loop functions that carry the application's muster.yaml values. */
 export function renderScriptSettings({ config, appName, app, from, to }: RunbookScriptContext): string {
   const { traffic, verify } = app;
   const lines = [
@@ -120,7 +120,7 @@ interface ForEachItem {
   readonly extraArguments?: string;
 }
 
-/** A function that calls what it is given for each of a list, and fails when one of them does. */
+/** Renders a bash function that runs its arguments as a command for each item, and fails if any run fails. */
 function renderForEachFunction(name: string, items: readonly ForEachItem[], regionVariable?: string): string {
   if (items.length === 0) return `${name}() { :; }`;
   const calls = items.flatMap(({ variables, extraArguments }) => [

@@ -7,11 +7,17 @@ import type { SelfTestStatus } from '../status/data.ts';
 
 export const SELF_TEST_DOCS_SECTION = 'docs/operate.md, section "Alarm: no self-test has passed"';
 
-/** If two apps have the same command, Slack gives it to the one that was installed last, and tells neither. */
+/**
+ * The self-test cannot verify the slash command. If two apps register the same command, Slack silently routes it to the
+ * app installed last.
+ */
 const SLASH_COMMAND_CAVEAT =
   ' · Whether Slack still gives your commands to Muster, only typing one shows: `/dr status`';
 
-/** Returns the only message of a self-test. A person who was just woken must not take it for an operation. */
+/**
+ * Renders a self-test's single message. It is kept minimal, so that an on-call engineer does not mistake it for a real
+ * operation.
+ */
 export function renderSelfTestMessage(operation: Operation, now: string): Message {
   return toMessage([
     section(`*Self-test:* ${formatResult(operation)}`),

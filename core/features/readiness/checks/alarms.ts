@@ -12,7 +12,7 @@ const ALARMS_CHECK = {
   id: 'alarms',
   title: 'The alarms that muster.yaml names',
   why: 'A missing alarm never rings: a verification passes without it, and it offers no promote.',
-  // A pipeline's credentials may not read alarms, and no promote depends on them.
+  // Only warn if doctor cannot read the alarms: a pipeline may lack the permission, and no promote depends on them.
   unreadInDoctor: 'warn',
 } as const;
 
@@ -21,7 +21,7 @@ export const verificationAlarmsCheck: ReadinessCheck = {
   run: (context) => checkAlarms(context, 'verify.alarms', context.app.verify.alarms),
 };
 
-/** The events of alarms reach Muster only in its own account. */
+/** Looks for the trigger alarms in Muster's own account, because alarm events from other accounts do not reach Muster. */
 export const triggerAlarmsCheck: ReadinessCheck = {
   ...ALARMS_CHECK,
   run: async ({ readMusterAccount: read, ...context }) =>
@@ -37,7 +37,8 @@ async function checkAlarms(
   const existing = await listExistingAlarms(read, standby, names);
   const missing = names.filter((name) => !existing.includes(name));
   if (missing.length === 0) return [pass(`all alarms of ${key} are in ${standby}: ${names.join(', ')}`)];
-  // Muster's role may read only the standby's alarms. So only doctor, which knows no intent, looks at home.
+  // Only doctor looks for the missing alarms at home, because Muster's role may read only the standby's alarms. In
+  // doctor, `isIntendedInStandby` is undefined.
   const atHome = isIntendedInStandby === undefined ? await listExistingAlarms(read, home, missing).catch(() => []) : [];
   const homeHint = atHome.length === 0 ? '' : `; ${home} has ${atHome.join(', ')}`;
   const what = `${standby} has no alarm ${missing.join(', ')} (${key})${homeHint}`;

@@ -36,7 +36,7 @@ const HealthCheckSchema = v.object({
 });
 type HealthCheck = v.InferOutput<typeof HealthCheckSchema>;
 
-/** An inverted check watches a flag, and not the application. */
+/** Returns whether a health check probes the application. An inverted health check probes the S3 flag instead. */
 const isOfApplication = ({ Type, Inverted }: HealthCheck): boolean => /^(HTTP|TCP)/.test(Type) && !Inverted;
 
 /** Returns whether Route 53's checkers see the endpoint fail now. Other kinds of health check have no such status. */
@@ -80,7 +80,10 @@ async function checkHomeHealthCheck(
   return warn(`slow-check ${id} ${detection_s}`, what, fix);
 }
 
-/** If all sets are unhealthy, Route 53 answers as if all were healthy, and so with home. */
+/**
+ * Checks that Route 53 would fail over to the standby's record set. If all record sets are unhealthy, Route 53 treats
+ * them all as healthy and keeps answering with home.
+ */
 async function checkStandbySet(
   context: CheckContext,
   { name, routing, healthCheckId: id, evaluatesHealth }: RecordSetSummary,
@@ -97,7 +100,7 @@ async function checkStandbySet(
     return failArming(`unhealthy ${name}`, key, what, `keep the standby running with ${key}: 1, or ${fix}`);
   }
   if (!isLocationRouting(routing)) return PASS;
-  // Muster asks its resolvers from the standby region.
+  // Muster resolves DNS from the standby region, so routing by location may never show it home's address.
   const fix = "make it a failover pair, or remove 'armed'";
   return routing === `latency ${app.standby}`
     ? failArming(
@@ -113,12 +116,15 @@ async function checkStandbySet(
       );
 }
 
-/** Checks that Route 53 would take users from a lost home, and soon. The check record-sets judges the shape of the sets. */
+/**
+ * Checks that Route 53 would quickly move users away from a lost home. The `record-sets` check validates the structure
+ * of the record sets.
+ */
 export async function checkFailoverByRoute53(context: CheckContext): Promise<readonly CheckOutcome[]> {
   const { app, read, isIntendedInStandby } = context;
   const sets = await readTrafficRecords(read, app);
   const homeSets = sets.filter(({ target }) => isTargetInSourceRegion(target, app.traffic));
-  // The sets that a promote has written say nothing about the next outage.
+  // Skip the check after a promote, because the rewritten record sets do not predict the next outage.
   if (isIntendedInStandby || homeSets.length === 0) return [ARMING_ID_PREFIX, 'slow-check ', 'by-location '].map(skip);
   const standbySets = sets.filter(({ target }) => target === normalizeHostName(app.traffic.standby.target));
   return [

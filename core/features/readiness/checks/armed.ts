@@ -17,13 +17,22 @@ import { checkFailoverByRoute53 } from './armed-routing.ts';
 import { checkReplication } from './buckets.ts';
 import { readTable } from './tables.ts';
 
-/** CloudWatch shows the lag so late that the bound of the loss is three minutes and more, even if nothing is lost. */
+/**
+ * The lowest `armed.maxLoss_s` that gets no warning. CloudWatch publishes the replication lag so late that the upper
+ * bound of the loss is three minutes or more, even if nothing is lost.
+ */
 const MIN_USEFUL_LOSS_LIMIT_S = 240;
-/** A data point covers a minute, and proves only what was written before that. */
+/**
+ * The lowest loss bound that metrics can prove. A data point covers one minute, and only proves that earlier writes
+ * were replicated.
+ */
 const BEST_LOSS_BOUND_S = 60;
 const RAISE_LIMIT_FIX = `set armed.maxLoss_s to ${MIN_USEFUL_LOSS_LIMIT_S} or more in muster.yaml, and deploy`;
 
-/** The smallest loss that the plan of a lost home can show. Null if it can show none, and `key` and `fix` then say why. */
+/**
+ * The smallest data loss that a plan can show for one store when home is lost. `loss_s` is null if the loss cannot be
+ * measured. `key` and `fix` then name the setting and the remedy.
+ */
 interface BestLoss {
   readonly name: string;
   readonly loss_s: number | null;
@@ -95,7 +104,10 @@ async function checkDatabaseKind({ app }: CheckContext): Promise<readonly CheckO
   return [hold ? toFailure(hold, 'database.kind', 'use a database whose old writer AWS stops') : PASS];
 }
 
-/** Asks of each reason of the decision whether it stands in the best of outages. A new reason without a row does not compile. */
+/**
+ * For each hold reason, the check of whether it would block an armed promote even in the most favourable outage. A
+ * missing reason is a compile error.
+ */
 const CHECK_BY_REASON: Readonly<
   Record<ArmedHold['why'], ((context: CheckContext) => Promise<readonly CheckOutcome[]>) | null>
 > = {
@@ -103,9 +115,9 @@ const CHECK_BY_REASON: Readonly<
   'needs-people': checkDatabaseKind,
   'loss-unknown': checkLosses,
   'loss-too-high': checkLosses,
-  // It follows from the other checks (`explainStandingHold`).
+  // `explainStandingHold` derives this reason from the results of the other readiness checks.
   'not-ready': null,
-  // These depend on the day.
+  // The remaining reasons depend on the situation during the outage, so they cannot be checked in advance.
   'home-answers': null,
   busy: null,
   locked: null,

@@ -13,7 +13,10 @@ import { readBalancerParts } from '../../../checks/load-balancers.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { readDatabasePairs, readServicePairs, readVpcId } from '../resources.ts';
 
-/** The list has multi-Region trails and those of the organisation. Only their ARN finds their status. */
+/**
+ * Returns whether any CloudTrail trail logs the region. DescribeTrails includes multi-Region and organisation trails,
+ * whose status can be read only by ARN.
+ */
 async function hasLoggingTrail({ read }: CheckContext, region: string): Promise<boolean> {
   const trails = await read({
     action: 'cloudtrail:DescribeTrails',
@@ -31,7 +34,7 @@ async function hasLoggingTrail({ read }: CheckContext, region: string): Promise<
   );
   const results = await Promise.allSettled(statuses);
   if (results.some((result) => result.status === 'fulfilled' && result.value)) return true;
-  // Rejects if a trail that may log could not be read.
+  // Throw if any trail's status could not be read, because that trail might be logging.
   await Promise.all(statuses);
   return false;
 }

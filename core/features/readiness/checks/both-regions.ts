@@ -84,7 +84,7 @@ async function checkWriteForwarding({
   return status === 'enabled' ? [] : [fail(`no-forwarding ${cluster}`, what, fix)];
 }
 
-/** Only doctor runs it, because no change of AWS ends the warning. */
+/** Only doctor runs this check. It would be a permanent hourly finding, because no change in AWS clears the warning. */
 export const lostStandbyCheck: ReadinessCheck = {
   id: null,
   title: 'The loss of the standby with `serves: both`',

@@ -57,7 +57,7 @@ export const bucketsCheck: ReadinessCheck = {
       ...(await runCheckSafely(() =>
         checkReplication({ source: home, destination: standby, prefix }, app.home, read, fail),
       )),
-      // Before an outage this is cheap to fix. After one, the failback waits for it.
+      // Also warn about replication back to home. It is cheap to fix now, but after an outage it delays the failback.
       ...(await runCheckSafely(() =>
         checkReplication({ source: standby, destination: home, prefix }, app.standby, read, warn),
       )),

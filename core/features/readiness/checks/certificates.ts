@@ -30,7 +30,10 @@ const CertificateSchema = v.object({
 });
 type Certificate = v.InferOutput<typeof CertificateSchema> & { readonly arn: string };
 
-/** Returns a listener's default certificate, and then its list, which may repeat it. One that is in IAM is undefined. */
+/**
+ * Returns a listener's default certificate, followed by its certificate list, which may contain the default again. A
+ * certificate stored in IAM is returned as undefined.
+ */
 async function readCertificates(
   { read }: CheckContext,
   { ListenerArn, Certificates, region }: Listener,
@@ -57,13 +60,19 @@ async function readCertificates(
   return Promise.all(pending);
 }
 
-/** Unlike that of a record, the wildcard of a certificate stands for exactly one label (RFC 6125, 6.4.3). */
+/**
+ * Returns whether a certificate covers a name. Unlike a DNS wildcard, its wildcard matches exactly one label (RFC 6125,
+ * 6.4.3).
+ */
 const coversName = ({ DomainName, SubjectAlternativeNames }: Certificate, name: string): boolean =>
   [DomainName, ...SubjectAlternativeNames]
     .map(normalizeHostName)
     .some((own) => own === name || own === name.replace(/^[^.]+/, '*'));
 
-/** Behind a CDN, a load balancer need not have a certificate for every name. So the standby needs those that home has. */
+/**
+ * Requires the standby's certificates to cover only the names that home's cover. Behind a CDN, a load balancer may not
+ * need a certificate for every name.
+ */
 const COVERED_NAMES: Property<Listener> = {
   id: 'names',
   read: async (listener, context) => {
@@ -79,8 +88,8 @@ const COVERED_NAMES: Property<Listener> = {
 };
 
 /**
- * ACM renews 45 days before the end. A certificate with less time left is not renewed by itself (ACM User Guide,
- * "Managed renewal").
+ * Warn this long before a certificate expires. ACM renews 45 days before expiry, so by this time automatic renewal has
+ * not worked (ACM User Guide, "Managed renewal").
  */
 const EXPIRY_WARNING_MS = 30 * 24 * 3600_000;
 
@@ -103,8 +112,9 @@ const getUsableUntil_ms = ({ Status, NotAfter }: Certificate): number =>
 const isEcdsa = ({ KeyAlgorithm }: Certificate): boolean => KeyAlgorithm.startsWith('EC');
 
 /**
- * Judges the certificate that users get for each name. Any match in the list wins over the default one, and ECDSA counts before
- * expiry (Application Load Balancer guide, "SSL certificates").
+ * Checks the certificate that the load balancer would serve for each name. It prefers any match in the certificate list
+ * to the default, and ranks matches by ECDSA first, then by expiry (Application Load Balancer guide, "SSL
+ * certificates").
  */
 async function checkServedCertificates(context: CheckContext): Promise<readonly CheckOutcome[]> {
   const balancers = await readAppBalancers(context, 'standby');

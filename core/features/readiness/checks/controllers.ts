@@ -50,7 +50,10 @@ async function checkRecord(read: ReadAws, { part, name, record, hostedZoneId }: 
   );
 }
 
-/** By the tags on the load balancers that they have made. A TargetGroupBinding leaves none. */
+/**
+ * Kubernetes controllers, identified by the tags on the load balancers that they create. A TargetGroupBinding leaves no
+ * tag.
+ */
 const BALANCER_CONTROLLERS = [
   [/^elbv2\.k8s\.aws\/cluster$|^(ingress|service)\.k8s\.aws\/stack$/, 'the AWS Load Balancer Controller'],
   [/^(ingress|service)\.eks\.amazonaws\.com\/stack$/, 'EKS Auto Mode'],

@@ -19,11 +19,11 @@ import { checkEachService, readServiceContainers } from '../containers/read.ts';
 import { listTargets, readHostedZones } from '../hosted-zones.ts';
 import { readDatabase, readStandbyNetworks, readVpcId } from '../resources.ts';
 
-/** What the standby's tasks and instances see. */
+/** The host names that the standby's tasks and instances use, and how they resolve there. */
 interface StandbyView {
-  /** The host names in their variables. */
+  /** The host names in the environment variables of the standby's services. */
   readonly usedHosts: readonly string[];
-  /** The names of the team's own, each with all that it leads to. */
+  /** Maps each of the team's own DNS names to all the targets that it resolves to. */
   readonly targetsByName: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -36,7 +36,10 @@ async function readUsedHosts(context: CheckContext, side: Side): Promise<readonl
     .flatMap(({ environment }) => environment.flatMap(({ value }) => listHostNames(value)));
 }
 
-/** Returns whether an endpoint is known to be this application's. Others of the account may serve anything. */
+/**
+ * Returns whether a database, proxy or cache endpoint is known to belong to this application, and not to another in the
+ * account.
+ */
 async function isOwnEndpoint(context: CheckContext, side: Side, host: string): Promise<boolean> {
   const { app } = context;
   const kind = findDataEndpointKind(host, app[side]);
@@ -52,7 +55,7 @@ async function isOwnEndpoint(context: CheckContext, side: Side, host: string): P
   return ids.some((id) => host.startsWith(`${id.toLowerCase()}.`));
 }
 
-/** Judges a name that leads the standby to `endpoint` at home. */
+/** Checks a DNS name that, seen from the standby, resolves to `endpoint` in the home region. */
 async function checkName(
   context: CheckContext,
   { usedHosts, targetsByName }: StandbyView,
@@ -93,7 +96,8 @@ export const databaseNamesCheck: ReadinessCheck = {
   run: async (context) => {
     const { home, standby } = context.app;
     const usedHosts = await readUsedHosts(context, 'standby');
-    // Without the variables, a name that the standby does not use would become a finding for an hour.
+    // Stop if the standby's variables could not be read. Otherwise an unused name would be a false finding until the
+    // next hourly check.
     const unreadOutcomes = await checkEachService(context, 'standby', async () => []);
     if (unreadOutcomes.length > 0) return unreadOutcomes;
     const { zones, isComplete } = await readHostedZones(context, usedHosts);

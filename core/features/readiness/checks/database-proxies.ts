@@ -65,7 +65,10 @@ const TargetSchema = v.object({
 });
 type Target = v.InferOutput<typeof TargetSchema>;
 
-/** A proxy's default endpoint has the proxy's name, and no status of its own. */
+/**
+ * Describes an additional proxy endpoint. Returns {} for the default endpoint, which has the proxy's name and no status
+ * of its own.
+ */
 const readEndpoint = async (
   { read }: CheckContext,
   { name, isFurtherEndpoint, region }: ProxyAddress,
@@ -93,7 +96,7 @@ const findDatabaseName = ({ app }: CheckContext, side: Side): string | undefined
 const hasOwnDatabase = (context: CheckContext, side: Side, targets: readonly Target[]): boolean =>
   targets.some(({ RdsResourceId }) => RdsResourceId === findDatabaseName(context, side));
 
-/** A failback may rebuild home's database, and no step registers the new one. */
+/** Warns if home's proxy has no target. A failback may rebuild home's database, and no step registers the new one. */
 async function checkHomeProxy(context: CheckContext, home: ProxyAddress): Promise<CheckOutcome> {
   if (home.region !== context.app.home || (await ignoreAbsent(readTargets(context, home)))?.length !== 0) return PASS;
   return warn(
@@ -142,7 +145,10 @@ async function checkStandbyProxy(
   );
 }
 
-/** A proxy is `available` whatever its targets are. */
+/**
+ * Checks the targets of the standby's proxy. RDS reports a proxy as `available` even if its targets are wrong or
+ * missing.
+ */
 async function checkTargets(
   context: CheckContext,
   home: ProxyAddress,

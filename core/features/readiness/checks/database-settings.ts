@@ -44,7 +44,7 @@ const DATABASE_PROPERTIES: readonly Property<DatabaseSettings>[] = [
   },
   {
     id: 'backup-retention',
-    // Each day is a trait, so only a shorter retention lacks one.
+    // List one trait for each day of retention, so that the comparison reports only a retention shorter than home's.
     read: ({ backupRetention_days: length }) =>
       length === undefined ? undefined : Array.from({ length }, (_, index) => `day ${index + 1}`),
     missing: 'warn',
@@ -93,10 +93,13 @@ const GROUP_TYPES = {
   instance: { title: 'DB parameter group', action: 'rds:DescribeDBParameters', nameKey: 'DBParameterGroupName' },
 } as const;
 
-/** The name of a team's own group has no dot. */
+/** Returns whether this is an AWS default parameter group. The name of a custom group cannot contain a dot. */
 const isDefaultGroup = ({ name }: ParameterGroup): boolean => /^default(\.|$)/.test(name);
 
-/** Returns the parameters that the team has set. Their values may be secret, and an ARN in them names its region. */
+/**
+ * Returns the parameters that the team has set. Values are compared but not shown, because they may be secret. ARNs in
+ * them are masked, because they differ between regions.
+ */
 async function listOwnParameters(group: AttachedGroup, { read }: CheckContext): Promise<readonly Trait[] | undefined> {
   if (isDefaultGroup(group)) return undefined;
   const { action, nameKey } = GROUP_TYPES[group.type];
@@ -156,7 +159,10 @@ const GROUP_PROPERTIES: readonly Property<AttachedGroup>[] = [
   },
 ];
 
-/** Any instance of the standby may become the writer. If home's own instances differ, only the first ones are compared. */
+/**
+ * Pairs home's parameter group with that of every standby instance, since any of them may become the writer. If home's
+ * instances use different groups, compares only the first group of each region.
+ */
 async function readGroupPairs(context: CheckContext): Promise<Pairs<AttachedGroup>> {
   return (await readDatabasePairs(context)).flatMap((pair) =>
     Object.keys(GROUP_TYPES).flatMap((type) => {

@@ -29,7 +29,11 @@ async function isClosedBySettings(context: CheckContext, balancer: LoadBalancer)
   );
 }
 
-/** Teams close both load balancers. Other checks report a single closed one as a difference, and a missing part or right. */
+/**
+ * Returns the sides whose load balancer blocks Muster's requests. Without probe results, the settings count only if
+ * both are closed, as teams do on purpose. Other checks report a single closed side, a missing resource or a missing
+ * permission.
+ */
 async function listClosedSides(context: CheckContext): Promise<readonly Side[]> {
   if (context.endpointAnswers !== undefined) return context.endpointAnswers.closedSides;
   try {
@@ -42,7 +46,10 @@ async function listClosedSides(context: CheckContext): Promise<readonly Side[]> 
   }
 }
 
-/** Behind a closed load balancer, Muster knows only what the target groups check. */
+/**
+ * Warns if no target group probes the health endpoint. Behind a closed load balancer, target health is Muster's only
+ * signal.
+ */
 async function checkTargetChecks({ app, read }: CheckContext, side: Side): Promise<readonly CheckOutcome[]> {
   const region = app[side];
   const arns = app.services.flatMap((service) => service[side].targetGroupArn ?? []);
@@ -66,7 +73,8 @@ async function checkTargetChecks({ app, read }: CheckContext, side: Side): Promi
   const groups = await Promise.all(arns.map((arn) => ignoreAbsent(readGroup(arn))));
   const paths = groups.flatMap((group) => (group ? (group.HealthCheckPath?.split('?')[0] ?? 'only a port') : []));
   const { pathname } = new URL(app.verify.healthUrl);
-  // Only one of several services answers the health endpoint. Without the writer, ECS would replace every task that fails it.
+  // One matching target group is enough, because only one service answers the health endpoint. If the endpoint needs
+  // the writer, do not advise probing it: ECS would replace every task in the region without the writer.
   if (paths.length === 0 || paths.includes(pathname) || app.verify.needsWriter === true) return [];
   const what = `The target group checks ${[...new Set(paths)].join(' and ')}, not ${pathname}, so Muster may miss a failing ${side}`;
   const fix = `let Muster in with verify.headers, if a header rule keeps it out. Or let the group in ${region} check ${pathname}, if targets that fail it should be replaced`;
@@ -96,7 +104,7 @@ export const healthEndpointCheck: ReadinessCheck = {
     const closedSides = await listClosedSides(context);
     return [
       ...closedSides.map((side) => markNotChecked(formatUncheckedEndpoint(context.app[side]))),
-      // The front shows the health of the region that has the users.
+      // Check only the idle region. The public URL already shows the health of the region that serves users.
       ...(await checkEach(
         closedSides.filter((side) => side === (context.isIntendedInStandby ? 'home' : 'standby')),
         (side) => checkTargetChecks(context, side),

@@ -86,7 +86,10 @@ const checkRoutes = async (context: CheckContext, subnets: readonly string[]): P
   ...(await runCheckSafely(() => checkRoutesQuota(context, subnets))),
 ];
 
-/** The experiment blocks home's public addresses and VPC peering. A transit gateway, Cloud WAN or a VPN may still lead there. */
+/**
+ * Warns of routes that bypass the isolation. The FIS experiment blocks home's public addresses and VPC peering, but a
+ * transit gateway, Cloud WAN or a VPN may still reach home.
+ */
 async function checkGateways(context: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
   const gateways = (await readRoutes(context, subnets))
     .flat()
@@ -103,7 +106,7 @@ async function checkGateways(context: CheckContext, subnets: readonly string[]):
     : warn(`gateways ${list}`, what, `if that route leads to ${context.app.home}, block it yourself during the drill`);
 }
 
-/** FIS copies a subnet's route table, and adds routes for home's address ranges. */
+/** Checks the quota of routes per table. FIS copies a subnet's route table, and adds routes for home's address ranges. */
 async function checkRoutesQuota(context: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
   const { home, standby: region } = context.app;
   const neededCount =

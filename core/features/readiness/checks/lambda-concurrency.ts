@@ -12,7 +12,8 @@ const readLambdaLimits = (read: ReadAws, region: string) =>
   read({ action: 'lambda:GetAccountSettings', region, input: {}, schema: AccountLimitResponse });
 
 /**
- * The number of Muster's functions that share the account's unreserved concurrency. Each may run once at the same time.
+ * The number of Muster's functions that share the account's unreserved concurrency. The limit must allow one concurrent
+ * execution of each.
  */
 const UNRESERVED_FUNCTION_COUNT = MAIN_FUNCTIONS.filter(
   ({ reservedConcurrency }) => reservedConcurrency === undefined,
@@ -23,7 +24,7 @@ export const lambdaConcurrencyCheck: ReadinessCheck = {
   title: 'How many functions the standby may run at once',
   why: 'New accounts may run ten. What is over the limit is refused: consumers fall behind, and Muster’s own steps wait.',
   run: async ({ app, deployment, read }) => {
-    // Muster lives in its own account, and consumers of event sources are functions.
+    // The limit matters only if Muster runs in this account, or if the application has Lambda workers.
     const isMusterAccount = app.account === undefined;
     const hasLambdaWorkers = app.workers.some(({ kind }) => kind === 'event-source-mapping');
     if (!isMusterAccount && !hasLambdaWorkers) return [];
@@ -32,7 +33,7 @@ export const lambdaConcurrencyCheck: ReadinessCheck = {
       `aws service-quotas request-service-quota-increase --region ${app.standby} --service-code lambda --quota-code L-B99A9384 --desired-value ${desired}`;
     if (isMusterAccount && standbyLimits.UnreservedConcurrentExecutions < UNRESERVED_FUNCTION_COUNT) {
       const what = `Lambda in ${app.standby} may run ${standbyLimits.UnreservedConcurrentExecutions} at once beside what is reserved, and Muster alone has ${UNRESERVED_FUNCTION_COUNT} functions`;
-      // With `reserveConcurrency: false`, people have chosen to run Muster in a new account.
+      // Only warn with `reserveConcurrency: false`, by which the team has accepted the low limit of a new account.
       const failOrWarn = deployment?.reserveConcurrency === false ? warn : fail;
       return [
         failOrWarn(`musters ${standbyLimits.UnreservedConcurrentExecutions}`, what, formatIncreaseCommand(1_000)),

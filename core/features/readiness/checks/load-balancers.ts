@@ -21,7 +21,7 @@ import {
   readListeners,
 } from '../../../checks/load-balancers.ts';
 
-/** Of home, only the listeners with this purpose count. Any listener of the standby may take their place. */
+/** Lists the listener ports to compare: at home only those with this purpose, and in the standby all of them. */
 const listPorts =
   (purpose: Listener['serves']): Property<LoadBalancer>['read'] =>
   async (balancer, context) =>
@@ -67,7 +67,7 @@ const LISTENER_PROPERTIES: readonly Property<Listener>[] = [
   },
   {
     id: 'sign-in',
-    // Until a promote switches that listener, its default rule does not lead to the application.
+    // Skip the `listener` of muster.yaml. Its default rule does not reach the application until a promote switches it.
     read: ({ guardTypes, ListenerArn }, { app }) =>
       ListenerArn === app.listener?.arn ? undefined : guardTypes.map((type) => `the action ${type}`),
     missing: 'warn',
@@ -89,7 +89,10 @@ const LISTENER_PROPERTIES: readonly Property<Listener>[] = [
   },
 ];
 
-/** Route 53 refuses an alias with a wrong zone. In a move, that call may come after the database has moved. */
+/**
+ * Checks that a traffic target exists and has the configured zone id. Route 53 rejects an alias with a wrong zone id,
+ * and a move may make that call after the database has already moved.
+ */
 async function checkTarget(context: CheckContext, side: Side): Promise<CheckOutcome | readonly CheckOutcome[]> {
   const { traffic } = context.app;
   const { target } = traffic[side];
@@ -100,7 +103,7 @@ async function checkTarget(context: CheckContext, side: Side): Promise<CheckOutc
   }
   if (!hasZone(traffic)) return balancer ? PASS : [];
   const { zoneId } = traffic[side];
-  // Of an API, or a load balancer in another account, only the name tells the zone.
+  // For an API Gateway target, or a load balancer in another account, derive the zone id from the DNS name.
   const actualId = balancer?.CanonicalHostedZoneId ?? correctZoneId({ target, zoneId });
   if (actualId === zoneId) return balancer ? PASS : [];
   const fix = `write "zoneId: ${actualId}" under traffic.${side} in muster.yaml, and deploy Muster`;
@@ -111,7 +114,10 @@ async function checkTarget(context: CheckContext, side: Side): Promise<CheckOutc
   );
 }
 
-/** A target that is not found may be in another account. That is unlikely if the other side's is here, and the services have one. */
+/**
+ * Returns whether a load balancer that was not found has been deleted, rather than being in another account. Another
+ * account is unlikely if this account has the other region's target, and a load balancer for the services.
+ */
 async function isTargetGone(context: CheckContext, side: Side): Promise<boolean> {
   const { traffic, services } = context.app;
   if (parseLoadBalancerRegion(traffic[side].target) === undefined) return false;

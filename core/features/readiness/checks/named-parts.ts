@@ -18,7 +18,7 @@ import {
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
 import { listBuildProjects } from '../../../config/build-projects.ts';
 
-/** Checks that a resource exists which a promote can do without. */
+/** Warns if a resource does not exist. Use it for resources that a promote can succeed without. */
 export async function warnIfAbsent(
   read: ReadAws,
   request: Pick<ReadRequest<unknown>, 'action' | 'region' | 'input'>,
@@ -80,7 +80,7 @@ export const pagingCheck: ReadinessCheck = {
         'create it and subscribe your pager, or fix paging.topicArn in muster.yaml',
       ),
     );
-    // The policy of a company's topic may let Muster publish, and nothing else.
+    // A denied read is not a finding, because the topic's policy may allow Muster only to publish.
     return outcomes.some(isPermissionDenied)
       ? [markNotChecked('the paging topic, which Muster may not read')]
       : outcomes;

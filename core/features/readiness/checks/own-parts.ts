@@ -5,13 +5,16 @@ import { type CheckOutcome, checkEach, fail, PASS, type ReadAws, type ReadinessC
 import { RESTORE_FIX, readMachineRole } from '../../../checks/own-rights.ts';
 import { listSteps } from '../../../operations/registry.ts';
 
-/** The functions between a command and served users. The daily self-test calls the steps of the other operations. */
+/** Lists the Lambda functions that a promote needs. The daily self-test covers the steps of the other operations. */
 const listPromoteFunctions = (): readonly string[] => [
   ...['slack', 'api', 'command', 'approve', 'notify', 'crashed', 'reconciler', 'watch'],
   ...listSteps('promote').map(({ id }) => `step-${id}`),
 ];
 
-/** This call shows no environment variables, unlike those that list or describe functions. */
+/**
+ * Checks that a function exists and is not throttled to zero. Uses GetFunctionConcurrency, because the calls that list
+ * or describe functions expose environment variables.
+ */
 async function checkFunction(read: ReadAws, region: string, name: string): Promise<CheckOutcome> {
   const { ReservedConcurrentExecutions: reserved } = await read({
     action: 'lambda:GetFunctionConcurrency',
@@ -33,7 +36,7 @@ export const ownPartsCheck: ReadinessCheck = {
   title: 'Muster’s own state machines and functions',
   why: 'A promote stops at a function that is missing, even if its step has nothing to do.',
   run: async ({ readMusterAccount: read, means, app: { standby } }) => {
-    // Doctor reports these once, with the deployment.
+    // Run only in the readiness check. Doctor checks these resources once for the deployment, not for each application.
     if (means?.askedBy !== 'readiness' || read === undefined) return [];
     const { prefix } = means;
     const checkMachines = (kinds: readonly string[]): Promise<readonly CheckOutcome[]> =>

@@ -3,7 +3,7 @@ import { OWN_STEP_POINTS } from '../../../base/config/own-steps.ts';
 import { checkEach, fail, ignoreAbsent, PASS, type ReadinessCheck } from '../../../checks/check.ts';
 import { listOwnStepRegions } from '../../../plan/own-steps.ts';
 
-/** Unlike GetFunction, this call shows neither code nor variables. */
+/** The response of GetFunctionConcurrency, which is used because GetFunction would expose code and environment variables. */
 const ConcurrencyResponse = v.object({ ReservedConcurrentExecutions: v.optional(v.number()) });
 
 export const ownStepsCheck: ReadinessCheck = {

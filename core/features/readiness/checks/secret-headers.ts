@@ -36,13 +36,13 @@ async function checkSecret({ app, means, read }: CheckContext, secretName: strin
       const fix = `aws secretsmanager create-secret --region ${region} --name ${secretName} ${STORE_OPTIONS}`;
       return reportUnusable('absent', `it does not exist in ${region}`, fix);
     }
-    // A person who runs doctor need not have this right.
+    // A denial is a failure only for Muster's own role. A person who runs doctor does not need access to the secret.
     if (error.why === 'denied' && means?.askedBy === 'readiness') {
       const fix =
         'deploy Muster again. If that does not help, let the policies of the secret and of its KMS key admit Muster’s roles';
       return reportUnusable('denied', 'Muster may not read it', fix);
     }
-    // Secrets Manager refuses so for a secret that is marked for deletion, and for one whose key is unusable.
+    // Secrets Manager returns these errors if the secret is marked for deletion, or if its KMS key is unusable.
     if (/ (InvalidRequestException|DecryptionFailure)$/.test(error.id))
       return reportUnusable('refused', error.message, 'restore the secret if it was deleted, and enable its KMS key');
     throw error;

@@ -29,7 +29,10 @@ const PRIVATE_RANGES = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64
 const PUBLIC_SOURCE = 'everyone';
 const PRIVATE_SOURCE = 'a private range';
 
-/** Private ranges differ between regions by design. So do a VPC's own, which look public with IPv6. */
+/**
+ * Returns a label for a CIDR range that can be compared across regions. Private ranges and the VPC's own ranges share
+ * one label, because they differ between regions by design. A VPC's IPv6 ranges look public, so they are looked up.
+ */
 async function classifyRange(
   { read }: CheckContext,
   region: string,
@@ -62,7 +65,7 @@ async function listIngress(
   { securityGroupIds, region, label }: GuardedResource,
   context: CheckContext,
 ): Promise<readonly string[]> {
-  // A Network Load Balancer may have none, and then admits everything.
+  // A Network Load Balancer may have no security group, and then admits all traffic.
   if (securityGroupIds.length === 0) return ['inbound traffic without a security group'];
   const GroupIds = [...new Set(securityGroupIds)].toSorted();
   const groups = await context.read({

@@ -17,7 +17,10 @@ const TARGETS_CHECK = {
   why: 'Without a target group behind a load balancer, users reach nothing, and the service never counts as up.',
 } as const;
 
-/** It only warns, because the load balancer may belong to another account. */
+/**
+ * Checks that each traffic target exists. A missing load balancer is only a warning, because it may be in another
+ * account.
+ */
 export const targetBalancersCheck: ReadinessCheck = {
   ...TARGETS_CHECK,
   run: (context) =>
@@ -55,7 +58,10 @@ export const ipv6Check: ReadinessCheck = {
   },
 };
 
-/** API Gateway's addresses change and belong to many APIs, so only the application can tell where users are. */
+/**
+ * Advises `verify.regionHeader` for API Gateway. Its IP addresses change and are shared by many APIs, so only a
+ * response header can show which region serves users.
+ */
 export const regionHeaderCheck: ReadinessCheck = {
   id: null,
   title: 'A header that names the region',
@@ -68,7 +74,7 @@ export const regionHeaderCheck: ReadinessCheck = {
   },
 };
 
-/** Only doctor runs it, because it reads nothing but muster.yaml. */
+/** Only doctor runs this check, because the result depends on muster.yaml alone. */
 export const reprotectCheck: ReadinessCheck = {
   id: null,
   title: 'The permission to replace a stale read replica',

@@ -20,7 +20,7 @@ import { checkSwitchFunctions, readFunctionSwitch, toSwitchOutcomes } from '../.
 interface SwitchChecker {
   observe(): Promise<SwitchObservation>;
   checkSetup(): Promise<readonly CheckOutcome[]>;
-  /** Returns how people set it to a side. */
+  /** Returns the instruction for setting the switch to `side` by hand. */
   formatFix(side: Side): string;
 }
 
@@ -71,7 +71,7 @@ function evaluateSwitch(
   const outcomes = toSwitchOutcomes(subject, observation);
   const side = isIntendedInStandby === true ? 'standby' : 'home';
   if (leadsOnlyTo(observation, app[side]) || (observation.problems ?? []).length > 0) return outcomes;
-  // Doctor has no ledger, so the application may rightly be in the standby.
+  // Doctor only warns of a switch set to the standby. It does not read the ledger, so the application may belong there.
   const report = isIntendedInStandby === undefined && leadsOnlyTo(observation, app.standby) ? warn : fail;
   const what = `${subject} leads to ${formatLeadsTo(observation)}, and ${appName} belongs in ${app[side]}`;
   const fix = `if \`/dr status ${appName}\` shows the application and its writer in ${app[side]}, ${formatFix(side)}`;

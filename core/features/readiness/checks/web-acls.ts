@@ -5,7 +5,7 @@ import type { CheckContext, ReadinessCheck } from '../../../checks/check.ts';
 import { comparePairs, listIf, type Pair, type Property, readPair, type Trait } from '../../../checks/comparison.ts';
 import { type LoadBalancer, readBalancerParts } from '../../../checks/load-balancers.ts';
 
-/** It has one member, such as `Block`. */
+/** A WAF action: an object with a single key, such as `Block`. */
 const ActionSchema = v.record(v.string(), v.unknown());
 const RulesSchema = v.optional(
   v.array(
@@ -31,7 +31,10 @@ const WebAclSchema = v.object({
 type WebAcl = v.InferOutput<typeof WebAclSchema>;
 type ProtectedBalancer = LoadBalancer & { readonly webAcl: WebAcl | undefined };
 
-/** Drops what names a region's own resources. No list within a rule has an order that matters. */
+/**
+ * Makes a WAF rule comparable across regions. Removes ARNs and label prefixes, and sorts lists, whose order never
+ * matters in a rule.
+ */
 function normalize(value: unknown): unknown {
   if (typeof value === 'string') return value.replace(/^awswaf:\d+:(webacl|rulegroup):[^:]+:/, '');
   if (typeof value !== 'object' || value === null) return value;
@@ -49,7 +52,10 @@ const toActionTrait = (name: string, action: object = {}): Trait => ({
   text: Object.keys(action).join(),
 });
 
-/** Returns the rules in the order in which WAF applies them. A statement may hold a secret, so it is only their key. */
+/**
+ * Returns the rules in the order in which WAF applies them. A rule's statement may contain a secret, so it is used only
+ * as the comparison key and is never shown.
+ */
 const listRules = (webAcl: WebAcl): readonly (Trait & { readonly key: string })[] =>
   [webAcl.PreProcessFirewallManagerRuleGroups, webAcl.Rules, webAcl.PostProcessFirewallManagerRuleGroups]
     .flatMap((rules) => rules.toSorted((a, b) => a.Priority - b.Priority))

@@ -16,7 +16,7 @@ export function listCandidateGroupIds(endpoint: string): readonly string[] {
   if (labels.length === 4 && !/^(?:clustercfg|cfg|\d{4})$/.test(third)) return [second];
   if (third === 'ng') return [...new Set([first, first.replace(/-ro$/, '')])];
   if (!/^\d{4}$/.test(third)) return [first];
-  // In cluster mode, a node has the number of its shard before its own.
+  // In cluster mode, a node's name ends with the shard number and then the node number.
   return [...new Set([first, first.replace(/-\d{3}$/, ''), first.replace(/-\d{4}-\d{3}$/, '')])];
 }
 

@@ -2,7 +2,7 @@ import { type CheckContext, type CheckOutcome, checkEach } from '../../../checks
 import { findCounterpart } from '../../../compute/containers.ts';
 import { checkEachService, readServiceContainers } from './read.ts';
 
-/** Something that a variable of home's tasks names. */
+/** A reference to a resource, such as a queue or a cache, in an environment variable of home's tasks. */
 export interface EnvReference {
   readonly variable: string;
   readonly match: RegExpMatchArray;
@@ -12,13 +12,17 @@ export interface EnvReference {
   readonly isStandbyUnread: boolean;
 }
 
-/** Kubernetes fills in `orders-$(STAGE)` from a source that Muster does not read. There is no queue `orders-`. */
+/**
+ * Removes names with a Kubernetes placeholder, such as `orders-$(STAGE)`, whose value Muster cannot read. Otherwise a
+ * check would look for a queue named `orders-`.
+ */
 const dropUnresolvedNames = (value: string): string =>
   value.replace(/[\w.$()-]+/g, (name) => (name.includes('$(') ? ' ' : name));
 
 /**
- * Judges what the variables of home's tasks name. The application itself shows what it needs, so people need not
- * configure it. The pattern is global. Returns an empty list if the variables name nothing of the kind.
+ * Calls `evaluate` for each match of `pattern` in the environment variables of home's tasks. This finds the
+ * application's dependencies without configuration. `pattern` must have the `g` flag. Returns an empty list if nothing
+ * matches.
  */
 export const checkEachEnvReference = (
   context: CheckContext,

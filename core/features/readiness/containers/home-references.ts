@@ -24,13 +24,13 @@ export const homeReferencesCheck: ReadinessCheck = {
 interface HomeReference {
   readonly id: string;
   readonly description: string;
-  /** No task starts without it. */
+  /** True if a task cannot start without the referenced resource, as with an image or a secret. */
   readonly isNeededToStart: boolean;
 }
 
 /**
- * Returns the parts of a container that name the region. A user pool keeps its id, which begins with a region, in every
- * region that it is replicated to (user-pools.ts). Pure.
+ * Returns the image, secrets and variables of a container that name the region. Ignores Cognito user pool ids, which
+ * keep their original region prefix in every replica (user-pools.ts). Pure.
  */
 function findRegionReferences(
   { name, image, environment, secrets }: Container,

@@ -39,7 +39,7 @@ async function readImage(
   });
 }
 
-/** Returns whether the names alone show two versions. A tag may contain its region. */
+/** Returns whether two image names differ in digest or tag. A region name within a tag does not count as a difference. */
 function hasOtherVersion({ app }: CheckContext, homeImage: string, standbyImage: string): boolean {
   const [, homeTag, homeDigest] = VERSION_PATTERN.exec(homeImage.replaceAll(app.home, app.standby)) ?? [];
   const [, tag, digest] = VERSION_PATTERN.exec(standbyImage.replaceAll(app.home, app.standby)) ?? [];

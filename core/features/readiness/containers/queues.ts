@@ -15,10 +15,13 @@ import { isOutOfReach } from './reach.ts';
 /** `https://sqs.us-east-1.amazonaws.com/111122223333/orders` -> region, account, name. */
 const QUEUE_URL_PATTERN = /https:\/\/sqs\.([a-z0-9-]+)\.amazonaws\.com(?:\.cn)?\/(\d{12})\/([\w-]{1,80}(?:\.fifo)?)/g;
 
-/** More is no ordinary backlog: what stays behind is missed. */
+/** A larger backlog at home gets a warning, because SQS messages stay behind in a move. */
 const MAX_BACKLOG_MESSAGES = 1_000;
 
-/** SQS may answer a stranger that the queue does not exist, so Muster does not ask. */
+/**
+ * The outcome for a queue that Muster has no access to. It is not queried, because SQS may tell an unauthorised caller
+ * that the queue does not exist.
+ */
 const OUT_OF_REACH = markNotChecked('queues in other accounts or regions');
 
 export const queuesCheck: ReadinessCheck = {

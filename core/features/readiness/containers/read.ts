@@ -21,7 +21,7 @@ export const readServiceContainers = (
   side: Side,
 ): Promise<ServiceContainers> => dispatchByKind(CONTAINER_READERS, 'kind', service, context, side);
 
-/** Judges the containers of each service on one side, if they can be read. */
+/** Calls `evaluate` with each service's containers on one side. If they cannot be read, returns that outcome instead. */
 export const checkEachService = (
   context: CheckContext,
   side: Side,

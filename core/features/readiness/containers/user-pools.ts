@@ -19,10 +19,11 @@ export const userPoolsCheck: ReadinessCheck = {
     return checkEachEnvReference(context, buildPoolIdPattern(app.home), async ({ match: [UserPoolId] }) => {
       const request = { region: app.home, input: { UserPoolId } } as const;
       const pool = await ignoreAbsent(read({ ...request, action: 'cognito-idp:DescribeUserPool', schema: PoolSchema }));
-      // A pool's id names no account, and a company may keep its users in a central one.
+      // A missing pool is not a failure. Its id contains no account, and a company may keep its users in a central
+      // account.
       if (pool === undefined) return markNotChecked(`the user pool ${UserPoolId}, which is not in this account`);
       const schema = listSchema('UserPoolReplicas', ReplicaSchema);
-      // A pool that cannot be replicated refuses the question.
+      // Cognito rejects this call for a pool that cannot be replicated. Treat that as having no replicas.
       const replicas =
         (await ignoreAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', schema }))) ?? [];
       const replica = replicas.find(({ RegionName }) => RegionName === app.standby);
@@ -43,7 +44,7 @@ export const userPoolsCheck: ReadinessCheck = {
   },
 };
 
-/** Only the first digit counts, so that a person more or less is no news. */
+/** Rounds down to one significant digit, so that a small change in the user count does not create a new finding. */
 function floorToFirstDigit(userCount: number): number {
   const magnitude = 10 ** Math.max(0, String(userCount).length - 1);
   return userCount < 10 ? 0 : Math.floor(userCount / magnitude) * magnitude;

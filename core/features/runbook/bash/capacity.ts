@@ -1,14 +1,14 @@
 import { bash } from '../../../base/shell.ts';
 
 /**
- * The services, by the rules of core/aws/capacity.ts: bounds before counts. It never lowers the side that takes over, and
- * never raises the side that is left. The script of each kind defines six functions:
+ * Bash functions that scale services, following core/aws/capacity.ts: set the scaling bounds before the count, never
+ * scale the target region down, and never scale the source region up. Each kind of service defines six functions:
  * - `KIND_read_count` sets COUNT (None: no such service) and HEALTHY. It may set STRATEGY, and INSTANCES if HEALTHY counts weights.
  *   If the call fails, it sets READ_ERROR.
- * - `KIND_count_remaining` prints how many tasks or instances have not ended, with those that start or stop.
+ * - `KIND_count_remaining` prints how many tasks or instances remain, including those that are starting or stopping.
  * - `KIND_read_bounds` prints min, max and whether scaling is suspended.
  * - `KIND_set_capacity MIN COUNT MAX SUSPENDED` and `KIND_restart` change the service. An empty MAX leaves the maximum as it is.
- * - `KIND_list_target_groups` prints the groups between which deployments move it.
+ * - `KIND_list_target_groups` prints the target groups between which deployments move the service.
  * A kind that needs more than rights in IAM also defines `KIND_check_access`, which logs why it fails.
  */
 export const CAPACITY_BASH = bash`

@@ -1,8 +1,8 @@
 import { bash } from '../../../base/shell.ts';
 
 /**
- * The fence, by the rules of core/engine/fence/decide.ts: users first, then services. It is best effort, and counts only what
- * AWS shows.
+ * Bash functions for the fence, following core/engine/fence/decide.ts. They stop the old region's services and close
+ * its listeners. The fence is best effort, and counts as confirmed only when AWS shows the services stopped.
  */
 export const FENCE_BASH = bash`
 # ---- The fence: what is left must not write ----

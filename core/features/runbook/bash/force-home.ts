@@ -1,6 +1,9 @@
 import { bash } from '../../../base/shell.ts';
 
-/** The main part of `force-home.sh`: a forced promote with the sides exchanged. No call to the standby has to answer. */
+/**
+ * The main part of `force-home.sh`: a forced promote from the standby to home. It works even if the standby is
+ * unreachable.
+ */
 export const FORCE_HOME_MAIN_BASH = bash`
 # ---- What it does ----
 

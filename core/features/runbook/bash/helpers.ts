@@ -1,6 +1,6 @@
 import { bash } from '../../../base/shell.ts';
 
-/** How the scripts call AWS, print, ask and wait. It also works with bash 3.2, which macOS has. */
+/** Bash helpers for calling AWS, logging, prompting and polling. They also work with bash 3.2, which macOS ships. */
 export const HELPERS_BASH = bash`
 # ---- How it calls AWS, talks, asks and waits ----
 export AWS_PAGER='' AWS_MAX_ATTEMPTS=3 AWS_STS_REGIONAL_ENDPOINTS=regional

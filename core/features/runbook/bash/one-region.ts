@@ -1,6 +1,6 @@
 import { bash } from '../../../base/shell.ts';
 
-/** How long DynamoDB needs to copy the last writes, by the rules of core/data/dynamodb-table/last-writes.ts. */
+/** Bash functions that wait for DynamoDB to replicate the last writes, following core/data/dynamodb-table/last-writes.ts. */
 export const AWAIT_LAST_WRITES_BASH = bash`
 # ---- Tables that only one region may write to ----
 
@@ -25,7 +25,7 @@ await_last_writes() {
 }
 `;
 
-/** Ends all writes in the region that is left, by the rules of lambdas/steps/stop-writes/step.ts. */
+/** A bash function that stops all writes in the source region, following lambdas/steps/stop-writes/step.ts. */
 export const STOP_WRITES_BASH = bash`
 stop_writes() {
   print_heading "Stop $FROM: only one region may write to $ONE_REGION_TABLES"
@@ -37,7 +37,10 @@ stop_writes() {
 }
 `;
 
-/** The same if muster.yaml names nothing that the script could stop. The notice in core/plan/single-writer-tables.ts asks it, too. */
+/**
+ * The `stop_writes` function for when muster.yaml names no service or worker. It asks the operator to stop the writers
+ * by hand, as does the notice in core/plan/single-writer-tables.ts.
+ */
 export const MANUAL_STOP_WRITES_BASH = bash`
 stop_writes() {
   print_heading "Stop $FROM by hand: only one region may write to $ONE_REGION_TABLES"

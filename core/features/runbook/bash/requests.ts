@@ -1,6 +1,6 @@
 import { bash } from '../../../base/shell.ts';
 
-/** One request to the application, by the rules of lambdas/aws/application-request.ts. */
+/** Bash functions that send an HTTP request to the application, following lambdas/aws/application-request.ts. */
 export const REQUESTS_BASH = bash`
 # ---- Requests to the application ----
 

@@ -4,7 +4,7 @@ import type { Side } from '../../../base/side.ts';
 import { getDatabaseRules, hasDatabase } from '../../../data/kinds.ts';
 import { getSwitchRunbook } from '../../../drivers/switch-bash.ts';
 
-/** By the rules of lambdas/steps/set-switches/step.ts. */
+/** Bash functions that point the switches to the target region, following lambdas/steps/set-switches/step.ts. */
 const SWITCHES_BASH = bash`
 # ---- Switches: what follows the writer ----
 LONGEST_SETTLE_S=0
@@ -48,7 +48,10 @@ release_target() {
 }
 `;
 
-/** Returns `hold_target`, `set_switches_after_writer` for an application with a database, and `set_switches_before_users` for others. */
+/**
+ * Returns the bash code for an application's switches, including `hold_target`. The switches are set in
+ * `set_switches_after_writer` if the application has a database, and otherwise in `set_switches_before_users`.
+ */
 export function listSwitchesBashParts(app: ApplicationConfig, to: Side): readonly string[] {
   const { switches = [] } = app;
   const renderHook = (name: string, isUsed: boolean): string =>
@@ -60,7 +63,7 @@ export function listSwitchesBashParts(app: ApplicationConfig, to: Side): readonl
   ].join('\n');
   if (switches.length === 0) return [`${hooks}\nhold_target() { return 1; }`];
   const runbooks = switches.map((config) => ({ name: config.name, ...getSwitchRunbook(config, app, to) }));
-  // Only the call gets these variables, so those of the traffic's own function stay.
+  // Set the variables for this call only, so that they do not overwrite those of the `function` traffic strategy.
   const calls = runbooks.map(
     ({ name, variables }) => `  ${formatShellAssignments({ SWITCH: name, ...variables })} "$@"`,
   );

@@ -1,8 +1,8 @@
 import { bash } from '../../../base/shell.ts';
 
 /**
- * The workers, by the rule of lambdas/steps/switch-workers/step.ts: first off in the region that users leave, as far as it
- * answers, then on in the other.
+ * Bash functions that switch the workers, following lambdas/steps/switch-workers/step.ts. Workers are first disabled in
+ * the source region, if it answers, and then enabled in the target region.
  */
 export const WORKERS_BASH = bash`
 # ---- Workers: crons and consumers that must work in one region only ----
@@ -59,7 +59,10 @@ set_schedule_state() {
 }
 `;
 
-/** Resolvers and users, by the rules of lambdas/steps/switch-traffic/step.ts and lambdas/steps/verify/step.ts. */
+/**
+ * Bash functions that verify that DNS has switched and users are served, following lambdas/steps/switch-traffic/step.ts
+ * and lambdas/steps/verify/step.ts.
+ */
 export const VERIFY_TRAFFIC_BASH = bash`
 # ---- Users ----
 
@@ -184,7 +187,10 @@ verify_traffic() {
 }
 `;
 
-/** A listener of the standby that leads elsewhere while it stands by (lambdas/steps/switch-listener/step.ts). */
+/**
+ * Bash functions that make the standby's listener forward to the application, following
+ * lambdas/steps/switch-listener/step.ts.
+ */
 export const SWITCH_LISTENER_BASH = bash`
 # The target group that has the tasks, of those between which deployments move them.
 find_active_target_group() {
@@ -210,7 +216,7 @@ switch_listener() {
 }
 `;
 
-/** Caches of Global Datastores, by the rule of lambdas/steps/promote-caches/step.ts. */
+/** A bash function that promotes a Global Datastore's cache, following lambdas/steps/promote-caches/step.ts. */
 export const CACHES_BASH = bash`
 # ---- Caches: the one in the region that takes over takes writes ----
 
