@@ -21,10 +21,10 @@ import { getLatestFenceVerdict } from './fence/verdict.ts';
 import { findInterruption } from './interruption.ts';
 import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
 
-/** A change that no person has just approved, by what it can do to users. */
+/** A change that Muster makes without a fresh approval, classified by its possible effect on users. */
 export type GuardedChange = { readonly region: string } & (
   | { readonly kind: 'lower-capacity' }
-  /** Lowers no count: it raises one, sets bounds, or opens a listener. */
+  /** Raises a count, sets scaling bounds, or opens a listener. Never lowers a count. */
   | { readonly kind: 'keep-capacity' }
   /** Closes listeners and stops everything. */
   | { readonly kind: 'fence'; readonly intentHolder: Operation }
@@ -37,11 +37,11 @@ export type GuardedChange = { readonly region: string } & (
 
 export interface GuardFacts {
   readonly app: ApplicationConfig;
-  /** Observed a moment ago. */
+  /** A fresh observation of where the writer, the users and the capacity are. */
   readonly placement: Placement;
-  /** The operation whose intent is in force. */
+  /** The operation that currently decides where the application should run. */
   readonly intentHolder: Operation | undefined;
-  /** An operation that has the lock, and is not the one that asks. */
+  /** The operation that holds the application's lock, unless it requests this change itself. */
   readonly otherRunningOperation: Operation | undefined;
 }
 
@@ -59,7 +59,7 @@ export type GuardRefusal = FailedAdjustment['why'];
 
 const refuse = (code: (typeof GUARD_CODES)[number], says: string): GuardRefusal => ({ code, says });
 
-/** Returns whether the guard held a change back, and not AWS. People must not make such a change by hand. */
+/** Returns whether the guard, rather than AWS, refused a change. People must not make such a change by hand. */
 export const isRefusedByGuard = ({ why }: FailedAdjustment): boolean => GUARD_CODES.some((code) => code === why.code);
 
 export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): GuardRefusal | undefined {
@@ -70,12 +70,12 @@ export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): Gu
   if (kind === 'stop-worker') return undefined;
   if (kind === 'fence') return checkFence(change.intentHolder, region, facts);
   if (kind === 'reopen') return checkReopening(facts);
-  // Where people have taken the application, Muster may still give back what it took away.
+  // After a move outside Muster, allow changes only in the application's new region, and never lower capacity.
   const externalMove = findExternalMove(facts);
   if (externalMove !== undefined && (kind === 'lower-capacity' || region !== externalMove.to)) {
     return refuse('moved', `the application was moved to ${externalMove.to} outside Muster`);
   }
-  // Before its first move, an application belongs at home. A rollback starts nothing there behind a writer that has left.
+  // If Muster has never moved the application but the writer is in the standby, a rollback must start nothing at home.
   const hasWriterLeftHome = intentHolder === undefined && getWriterRegion(placement) === app.standby;
   if (hasWriterLeftHome && region === app.home && (kind === 'keep-capacity' || kind === 'start-worker'))
     return refuse('moved', `the writer was moved to ${app.standby} outside Muster`);
@@ -91,7 +91,10 @@ export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): Gu
   }
 }
 
-/** An operation that waits for people holds up only what would take its capacity away. */
+/**
+ * Returns whether a change would interfere with a running operation. An operation that still awaits approval blocks
+ * only changes that would remove its capacity.
+ */
 function conflictsWithOperation({ kind, region }: GuardedChange, operation: Operation, { at }: Placement): boolean {
   const isTargetRegion = operation.plan.to === region;
   if (kind === 'stop-worker')
@@ -120,14 +123,20 @@ function checkRegionUnused(region: string, placement: Placement): GuardRefusal |
   return writerRegion === null ? WRITER_UNKNOWN_REFUSAL : undefined;
 }
 
-/** A bake begins with a database that follows. People who detach it may be about to send users there. */
+/**
+ * Refuses to lower capacity after a bake if the old region's database no longer replicates. It did when the bake began,
+ * so a person has detached it and may be about to send users there.
+ */
 export function checkBakeEnd({ kind, region }: GuardedChange, { writer }: Placement): GuardRefusal | undefined {
   return kind === 'lower-capacity' && writer?.known === true && writer.value.hasNoFollower
     ? refuse('no-follower', `no database in ${region} follows the writer`)
     : undefined;
 }
 
-/** Users follow the writer. They may wait for a region to start only if they cannot write where they are either. */
+/**
+ * Allows routing users only to the writer's region. That region must already serve, unless users are there already or
+ * cannot write anywhere.
+ */
 function checkRoute(region: string, placement: Placement): GuardRefusal | undefined {
   const writerRegion = getWriterRegion(placement);
   if (writerRegion === null) return WRITER_UNKNOWN_REFUSAL;
@@ -136,7 +145,7 @@ function checkRoute(region: string, placement: Placement): GuardRefusal | undefi
   const [canWriteThere, access] = [canWriteIfRoutedTo(placement, region), getUserAccess(placement)];
   const canNoOneWrite = access.known && access.value.canWrite === 'none';
   const areUsersThere = listPossibleUserRegions(placement).join() === region;
-  // Behind a closed load balancer without target health, running tasks are all that Muster will ever see.
+  // If the load balancer is closed to Muster and gives no target health, accept running tasks as evidence.
   const mayServeUnseen =
     !canWriteThere.known &&
     canWriteThere.code === CLOSED_CODE &&
@@ -159,7 +168,7 @@ function checkStoppedInOtherRegion(
     const isWorkerOff = 'isEnabled' in value ? !value.isEnabled : value.desired === 0 && value.running === 0;
     return isWorkerOff ? undefined : refuse('runs-elsewhere', `it still runs in ${otherRegion}`);
   }
-  // The reconciler stops the worker there as soon as that region answers.
+  // Allow the start if the other region is fenced and lost. The reconciler stops its worker once it answers again.
   const isFencedAndLost =
     intentHolder !== undefined &&
     getIntent(intentHolder).fenced.region === otherRegion &&
@@ -168,8 +177,8 @@ function checkStoppedInOtherRegion(
 }
 
 /**
- * A fence may close a region that has users, because their writes would be lost. It may close one that has the writer only
- * while its move replaces that writer.
+ * Returns why the region must not be fenced, or undefined. A region with users may be fenced, because their writes
+ * would be lost. A region with the writer may be fenced only while the move replaces that writer.
  */
 function checkFence(intentHolder: Operation, region: string, facts: GuardFacts): GuardRefusal | undefined {
   const { at, writer } = facts.placement;
@@ -179,14 +188,15 @@ function checkFence(intentHolder: Operation, region: string, facts: GuardFacts):
   }
   if (writer?.known === true && writer.value.region === region && !isReplacingOldWriter(intentHolder, at))
     return refuse('writer-there', `the writer may be in ${region}`);
-  // No one brings an application back to a database that a detach has left behind.
+  // Skip the interruption check if the region's database is stale. No one would move the application back to it.
   const hasStaleDatabase = writer?.known === true && writer.value.oldRegion === region;
   if (intentHolder.ended === undefined && !hasStaleDatabase && findInterruption(intentHolder, at) !== undefined)
     return refuse('unobserved', `Muster stood still, and people may have brought the application to ${region}`);
   if (writer === undefined) return checkFenceWithoutDatabase(intentHolder, region, facts);
   if (!writer.known && mayWriterHaveBeenForcedBack(intentHolder, region, facts.placement))
     return WRITER_UNKNOWN_REFUSAL;
-  // A stale writer that wakes up takes writes that are lost. So a silent API does not hold up the fence of a finished move.
+  // Once the writer has moved, fence even if RDS does not answer. A stale writer that recovers would accept writes that
+  // are then lost.
   return writer.known || isReplacingOldWriter(intentHolder, at) || hasReachedGoal(intentHolder, 'promote-database')
     ? undefined
     : WRITER_UNKNOWN_REFUSAL;
@@ -197,7 +207,10 @@ const checkReopening = ({ app, intentHolder, placement }: GuardFacts): GuardRefu
     ? undefined
     : refuse('cannot-write', 'its services are not seen to reach the writer');
 
-/** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
+/**
+ * Returns whether people may have forced the writer back: users are in the old region again, and the new region fails
+ * its health check. The standby's database and application can fail while Muster still runs there.
+ */
 function mayWriterHaveBeenForcedBack(intentHolder: Operation, region: string, placement: Placement): boolean {
   const { frontDoor } = getRegionPlacement(placement, intentHolder.plan.to);
   const areUsersBack =
@@ -205,10 +218,10 @@ function mayWriterHaveBeenForcedBack(intentHolder: Operation, region: string, pl
   return areUsersBack && frontDoor.known && frontDoor.value.result !== 'ok';
 }
 
-/** People move the writer or start the capacity first, and users follow some minutes later. */
+/** How long Muster allows for a manual move. People move the writer or start capacity minutes before users follow. */
 export const EXTERNAL_MOVE_GRACE_S = 6 * 60;
 
-/** Without a writer, only the users show that people have moved the application. */
+/** Checks a fence for an application without a database, where only the routing of users reveals a manual move. */
 function checkFenceWithoutDatabase(
   intentHolder: Operation,
   region: string,
@@ -218,7 +231,7 @@ function checkFenceWithoutDatabase(
   const refusal = mayUsersHaveDrifted(intentHolder, app, placement) ? undefined : checkRegionUnused(region, placement);
   const verdict = getLatestFenceVerdict(intentHolder);
   if (refusal !== undefined || verdict?.isFromReconciler !== true) return refusal;
-  // The reconciler records this refusal as its verdict, which starts the time.
+  // The grace period starts when the reconciler first records this refusal as its fence verdict.
   const isInGracePeriod =
     verdict.atWork?.includes('moved') === true &&
     secondsSince(verdict.at, Date.parse(placement.at)) < EXTERNAL_MOVE_GRACE_S;
@@ -227,13 +240,13 @@ function checkFenceWithoutDatabase(
     : undefined;
 }
 
-/** What left the region where a finished move put it. */
+/** The parts of an application that were moved outside Muster after its last finished move. */
 export interface ExternalMove {
   readonly to: string;
   readonly movedParts: readonly ('writer' | 'users')[];
 }
 
-/** Returns what people or another tool have moved since the intent was reached, or undefined if nothing was. Pure. */
+/** Returns the parts that people or another tool have moved since Muster's last move, or undefined. Pure. */
 export function findExternalMove({
   app,
   intentHolder,
@@ -253,8 +266,8 @@ export function findExternalMove({
 }
 
 /**
- * Returns whether users may be outside the intended region without anyone's doing: by a health check, or by a TTL. After an
- * interruption, people may have decided that they stay there.
+ * Returns whether a health check or a DNS TTL, rather than a person, could explain users outside the intended region.
+ * False after an interruption, because people may have decided to leave them there.
  */
 export function mayUsersHaveDrifted(intentHolder: Operation, app: ApplicationConfig, { at }: Placement): boolean {
   const { home, traffic } = app;

@@ -5,9 +5,9 @@ import type { Operation } from '../engine/operation.ts';
 import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
 
 /**
- * Returns whether Muster would undo a move home that it has missed. So does a promote that runs. Without a database, so
- * does one that has left record sets, for as long as the reconciler tries to move them. Users at home then show no move by
- * people. Pure.
+ * Returns whether this operation would undo a manual move home that Muster did not observe. True for a running promote.
+ * Without a database, also true for an ended promote while the reconciler retries its remaining record sets, because
+ * users at home then do not prove a manual move. Pure.
  */
 export const wouldUndoMissedMoveHome = (operation: Operation, now: string): boolean =>
   needsInterruptionCheck(operation) &&

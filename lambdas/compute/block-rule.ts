@@ -21,7 +21,7 @@ import { getComputeClient } from './kinds.ts';
 /** The rules that turn an application's users away from a region that is left. */
 export interface BlockRuleClient {
   observe(listenerArn: string): Promise<ListenerBlockState>;
-  /** From now on every user of the application gets a 503. */
+  /** Creates listener rules that answer every request for the application with a 503. */
   createBlockRules(listenerArn: string): Promise<void>;
   hasBlockRule(listenerArn: string): Promise<boolean>;
   /** Deletes Muster's rules, if there are any. A repeated call has no effect. */
@@ -31,7 +31,7 @@ export interface BlockRuleClient {
 const formatBlockBody = (appHost: string): string =>
   `This region is closed while the service moves to another. Please try again in a few minutes. (${FENCE_MARKER} ${appHost})`;
 
-/** `otherAppsTargetGroups` is required to create rules, so that their users are not turned away. */
+/** Creating rules requires `otherAppsTargetGroups`, so that other applications' users are not blocked. */
 export function createBlockRuleClient(
   region: string,
   clientOptions: ClientOptions,

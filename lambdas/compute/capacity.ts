@@ -6,13 +6,13 @@ import type { Side } from '../../core/base/side.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { getComputeClient } from './kinds.ts';
 
-/** Services of one side of an application, of any kind, in that side's region. */
+/** Reads and sets the capacity of an application's services in one region, for every kind of service. */
 export interface CapacityClient {
   observe(service: ServiceConfig): Promise<ServiceObserved>;
   /**
-   * Observes a service in the region that users are moved to. ECS or EC2 must answer; `unreadParts` names what scaling
-   * and the load balancer did not tell. `previous` is an observation from a moment ago. It saves reading the bounds of
-   * scaling again, which only Muster or a person changes.
+   * Observes a service in the target region. ECS or EC2 must answer, while failed reads of scaling or the load balancer
+   * are listed in `unreadParts`. Pass a recent observation as `previous` to reuse its scaling bounds, which only Muster
+   * or a person changes.
    */
   observeCount(service: ServiceConfig, previous?: ServiceObserved): Promise<ServiceObserved>;
   /**
@@ -25,9 +25,9 @@ export interface CapacityClient {
    * scaling from undoing the change. A repeated call has no effect.
    */
   set(service: ServiceConfig, capacity: Capacity): Promise<void>;
-  /** Sends no count, because scaling may just have raised it. */
+  /** Sets only min and max. It leaves the desired count alone, because auto scaling may just have raised it. */
   setBounds(service: ServiceConfig, bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
-  /** The scheduled actions of its scaling. */
+  /** Returns the service's scheduled scaling actions. */
   listScheduledActions(service: ServiceConfig): Promise<readonly ScheduledActionObserved[]>;
   /** Returns the last scaling activity since that time, in AWS's words, or undefined if there was none. */
   findLastScalingCause(service: ServiceConfig, since_ms: number): Promise<string | undefined>;
@@ -45,7 +45,8 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
     findLastScalingCause: async (service, since_ms) => {
       const activities = await getClient(service).listActivities(MAX_ACTIVITIES);
       const recentActivities = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
-      // Both services return the newest first. An activity that only carried out another's bounds explains less.
+      // Both scaling APIs list the newest first. Prefer an activity that names its trigger to one that only applied
+      // bounds.
       const causingActivity =
         recentActivities.find((activity) => /scheduled action|alarm|policy|user request/i.test(activity.Cause ?? '')) ??
         recentActivities[0];
@@ -56,5 +57,5 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
   };
 }
 
-/** Enough to find what came after a step that ended minutes ago. */
+/** How many scaling activities to read. This covers the minutes since a step ended. */
 const MAX_ACTIVITIES = 10;

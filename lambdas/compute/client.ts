@@ -4,7 +4,7 @@ import { observeTargets } from '../aws/targets.ts';
 import { type ClientOptions, withShortTimeout } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 
-/** What differs between the kinds of services: the calls for one of them, on one side of an application. */
+/** The API calls for one service in one region. Each kind of service implements this interface. */
 export interface ComputeClient {
   observe(scope: ObservationScope, previous?: ServiceObserved): Promise<ServiceObserved>;
   /** Observes at least the counts, with one call for all services that share `batches`, if the API allows it. */
@@ -12,24 +12,24 @@ export interface ComputeClient {
   set(capacity: Capacity): Promise<void>;
   setBounds(bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
   listScheduledActions(): Promise<readonly ScheduledActionObserved[]>;
-  /** The newest activities of its scaling, the newest first. */
+  /** Returns the service's latest scaling activities, newest first. */
   listActivities(maxCount: number): Promise<readonly ScalingActivity[]>;
   /** Returns why the newest start of a task or instance since that time failed, in AWS's words. */
   findStartFailure(since_ms: number): Promise<string | undefined>;
   /** Null if no deployment moves the service out of the target group that muster.yaml names. */
   readonly deployments: {
     listTargetGroups(): Promise<readonly string[]>;
-    /** Returns the groups between which deployments move it, and whether they need each of them in the listener. */
+    /** Returns the target groups that deployments alternate between, and whether the listener must name them all. */
     findAlternateTargetGroups(
       configuredArn: string,
     ): Promise<{ readonly groupArns: readonly string[]; readonly needsAllInListener: boolean }>;
   } | null;
 }
 
-/** The open batches of one region and account, by a key of the kind's choice. */
+/** The pending batched reads of one region and account. Each kind of service chooses its own keys. */
 export type ComputeBatches = Map<string, unknown>;
 
-/** A task that ECS keeps. Draining or stopping tasks are not listed. */
+/** A task that ECS intends to keep running. Draining or stopping tasks are not listed. */
 export interface TaskObserved {
   readonly arn: string;
   readonly isRunning: boolean;
@@ -49,7 +49,7 @@ export interface TaskClient {
   observe(): Promise<TasksObserved>;
   /** A rolling replacement of all tasks, within the service's own bounds. */
   redeploy(): Promise<void>;
-  /** The service starts another in its place. */
+  /** Stops one task. The service starts a replacement. */
   stop(taskArn: string, reason: string): Promise<void>;
 }
 
@@ -60,12 +60,12 @@ interface ScalingActivity {
 }
 
 /**
- * How much must be told of a service: everything, its count, or what is left of it. With `left`, a service that wants
- * nothing has `running: 0` only when every task or instance has ended.
+ * How much of a service to observe: everything, its count, or what still runs after a stop. With `left`, a service with
+ * a desired count of 0 has `running: 0` only when every task or instance has ended.
  */
 export type ObservationScope = 'all' | 'count' | 'left';
 
-/** Answers of other services about an ECS service or a group. Only where everything is needed does a missing one throw. */
+/** Creates a reader for a service's scaling bounds and target health. A failed read throws only in the scope `all`. */
 export function createServicePartReader(scope: ObservationScope) {
   const failuresByPart: { bounds?: string; health?: string } = {};
   return {
@@ -81,7 +81,7 @@ export function createServicePartReader(scope: ObservationScope) {
   };
 }
 
-/** A count must not wait long for the load balancer. */
+/** Reads target health. The scope `count` uses a short timeout, so that a slow load balancer API does not delay it. */
 export const observeServiceTargets = (
   region: string,
   clientOptions: ClientOptions,
@@ -90,6 +90,6 @@ export const observeServiceTargets = (
 ): ReturnType<typeof observeTargets> =>
   observeTargets(region, scope === 'count' ? withShortTimeout(clientOptions) : clientOptions, targetGroupArns);
 
-/** Whether a capacity was set but for the bounds of its scaling: tasks start and stop without them. */
+/** Returns whether the count was set and only the scaling bounds failed. Tasks start and stop without the bounds. */
 export const hasOnlyBoundsFailed = (error: unknown): boolean =>
   (error as { readonly lacksOnlyBounds?: true } | undefined)?.lacksOnlyBounds === true;

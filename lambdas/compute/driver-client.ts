@@ -6,7 +6,7 @@ import type { ClientOptions } from '../base/clients.ts';
 import { observeCountDriver, setDriver } from '../drivers/invoke.ts';
 import { type ComputeClient, createServicePartReader, observeServiceTargets } from './client.ts';
 
-/** The client of every kind whose count a driver's functions observe and set. They run in the service's region. */
+/** Creates the client for a service that a driver manages. The driver's Lambda functions run in the service's region. */
 export function createDriverClient(
   functions: DriverFunctions,
   service: DriverService,

@@ -19,7 +19,7 @@ const COMPUTE_CLIENTS: HandlersByKind<ServiceConfig, 'kind', ComputeClient, Clie
   function: (service, ...args) => createDriverClient(service.function, service, ...args),
 };
 
-/** Apart from the clients above, so that only the steps' bundle has these calls. Null if the rules list no restart. */
+/** Separate from `COMPUTE_CLIENTS`, so that only the steps' bundle has these calls. Null if a kind cannot restart. */
 const TASK_CLIENTS: HandlersByKind<ServiceConfig, 'kind', TaskClient | null, ClientArguments> = {
   ecs: createEcsTaskClient,
   ec2: () => null,

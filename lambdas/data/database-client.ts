@@ -18,57 +18,57 @@ import type { ConnectionSamples, DatabaseShape } from '../../core/data/shape.ts'
 import type { MetricSeriesList, SeriesSelector } from '../aws/series.ts';
 import type { ClientOptions } from '../base/clients.ts';
 
-/** Answers of earlier calls, which may stand in for one that RDS is too busy to give. */
+/** A cache of earlier responses, used as a fallback when RDS throttles or fails a call. */
 export interface CallCache {
   callOrUseLast<T>(key: string, call: () => Promise<T>): Promise<T>;
 }
 
-/** What the clients of many applications share, so that one call answers for all. */
+/** Batched readers that the clients of many applications share, so that one call serves them all. */
 export type DatabaseBatches = Map<string, unknown>;
 
 export interface DatabaseObserveOptions {
-  /** Left out: the lag is not read. */
+  /** The current time, for the lag metrics. If omitted, the lag is not read. */
   readonly now_ms?: number | undefined;
   readonly lagTimeout_ms?: number | undefined;
-  /** Left out: home is not asked. */
+  /** Client options for the home region. If omitted, home is not queried. */
   readonly home?: ClientOptions | undefined;
-  /** Left out: the old writer's region is not asked how much it has sent. */
+  /** Client options for reading the old writer's slot lag and connections. If omitted, they are not read. */
   readonly oldWriter?: ClientOptions | undefined;
 }
 
-/** Why the standby does not follow, and the next action. */
+/** Why the standby is not replicating, and how to fix that. */
 interface ReplicationFault {
   readonly says: string;
   readonly fix: string;
-  /** It has caught up since the watch's read before, and fell behind again. */
+  /** True if the standby caught up after the watch's previous read, and then fell behind again. */
   readonly isNew?: true;
 }
 
 /** One application's database in AWS. An observation is undefined if the kind has nothing to observe. */
 export interface DatabaseClient {
-  /** Observes it through the standby's endpoints. */
+  /** Observes the database through the standby's endpoints. */
   observe(
     clientOptions: ClientOptions,
     options?: DatabaseObserveOptions,
   ): Promise<Observed<DatabaseObserved> | undefined>;
-  /** The same while an accepted move is polled, with as few calls as possible. */
+  /** Like `observe`, but with as few calls as possible, for polling a move that AWS has accepted. */
   pollMove(
     clientOptions: ClientOptions,
     responseCache: CallCache | undefined,
   ): Promise<Observed<DatabaseObserved> | undefined>;
   observeMembers(region: string, clientOptions: ClientOptions): Promise<GlobalClusterMembership | undefined>;
   observePart(part: DatabasePart, clientOptions: ClientOptions): Promise<ClusterObserved>;
-  /** The standby's. */
+  /** Returns the standby's replication lag. */
   observeLag(clientOptions: ClientOptions, now_ms: number): Promise<Observed<LagPoint>>;
-  /** The call that cannot be undone. `readShape` returns how home's part was set up, if the ledger has that. */
+  /** Promotes the database, which cannot be undone. `readShape` returns home's settings, if the ledger has them. */
   promote(
     plan: DatabasePlan,
     clientOptions: ClientOptions,
     readShape?: () => Promise<DatabaseShape | undefined>,
   ): Promise<void>;
-  /** Reads a change's present value in the form in which it was recorded. Undefined if it is not the database's. */
+  /** Reads the current value of a changed resource, in its recorded form. Undefined if the resource is not this database. */
   readBack(change: Change, clientOptions: ClientOptions): Promise<unknown> | undefined;
-  /** For the watch: whether the standby has stopped following, and its metrics, which are read with the stores'. */
+  /** Tells the watch why the standby has stopped replicating. The watch reads `lagMetrics` with the stores' metrics. */
   findReplicationFault(clientOptions: ClientOptions): Promise<ReplicationFault | undefined>;
   readonly lagMetrics: readonly {
     readonly selectors: readonly SeriesSelector[];
@@ -81,24 +81,24 @@ export interface DatabaseClient {
 
 /** Creates and deletes the instance of `database.addInstance`. It never modifies one. */
 export interface AddedInstanceClient {
-  /** The standby's. */
+  /** Observes the standby's cluster. */
   observeCluster(): Promise<ClusterObserved>;
   /** Returns false if an instance of the region has that name already. */
   tryCreate(instance: AddedInstance, cluster: ClusterObserved, operation: string): Promise<boolean>;
   delete(id: string): Promise<void>;
 }
 
-/** Home's part, with everything that deleting it and creating it again need to know. */
+/** Home's cluster or instance, with the details needed to delete and recreate it. */
 export interface ClusterDetails {
   readonly arn: string;
-  /** RDS's own id. A new one with the same name has a different one. */
+  /** The RDS resource id. A recreated database with the same name gets a different id. */
   readonly id: string;
   readonly status: string;
-  /** The global cluster that it says it is in, or the instance that it follows. */
+  /** The global cluster that this cluster belongs to, or the source that this instance replicates from. */
   readonly memberOf: string | undefined;
-  /** Its read replicas beside the standby. */
+  /** The instance's read replicas other than the standby. */
   readonly otherReplicas?: readonly string[] | undefined;
-  /** An instance outside Aurora has the tag that names the writer as its successor. */
+  /** True if this non-Aurora instance has the tag that names the current writer as its successor. */
   readonly isTaggedAsStale?: boolean;
   readonly hasDeletionProtection: boolean;
   readonly hasManagedPassword?: boolean;
@@ -129,12 +129,13 @@ export const toChangeDecision = (act: Act, apply: RebuildCall['apply']): Rebuild
 export type ActiveDatabase = DatabaseObserved & { readonly writer: ClusterObserved };
 
 /**
- * Keeps, deletes and creates home's part. The steps hold the guards and the approval, and each has rights for its own
- * calls only. A `plan` method calls nothing, and returns undefined when nothing is left to do.
+ * Snapshots, deletes and recreates home's database. The calling steps enforce the guards and the approval, and each has
+ * permissions only for its own calls. A `plan...` method makes no call, and returns undefined when nothing is left to
+ * do.
  */
 export interface RebuildClient {
   readonly homeDatabaseName: string;
-  /** Returns undefined if there is none. */
+  /** Returns undefined if home has no database. */
   observeHome(): Promise<ClusterDetails | undefined>;
   observeWriter(): Promise<ClusterObserved>;
   observeConnections(since_ms: number, now_ms: number): Promise<ConnectionSamples>;
@@ -144,31 +145,31 @@ export interface RebuildClient {
   observeKeyState(snapshot: SnapshotObserved | undefined): Promise<string | undefined>;
   takeSnapshot(id: string, operation: string): Promise<void>;
   /**
-   * Returns why home's part could not be deleted whole, or created again, with the next action. `deployedConfig` is what the
-   * roles were made for.
+   * Returns why home's database could not be fully deleted or recreated, with the next action. `deployedConfig` is the
+   * configuration that Muster's IAM roles were deployed with.
    */
   findRebuildBlocker(
     home: ClusterDetails,
     engineVersion: string,
     deployedConfig: DatabaseConfig | undefined,
   ): Promise<string | undefined>;
-  /** Returns the next calls that delete it, in AWS's order. */
+  /** Returns the next calls that delete home's database, in the order that AWS requires. */
   listNextDeletionCalls(home: ClusterDetails): readonly RebuildCall[];
-  /** Removes what is left after the deletion. */
+  /** Plans the removal of resources that remain after the deletion, such as the old global cluster. */
   planCleanUp(activeDatabase: ActiveDatabase): RebuildDecision | undefined;
-  /** Lets the writer have a follower. */
+  /** Plans the change that lets the writer be replicated, such as a new global cluster. */
   planReplicationSource(activeDatabase: ActiveDatabase): RebuildDecision | undefined;
   /** Creates the follower. Without a `shape`, it only waits for one that exists. */
   planFollowerCreation(
     activeDatabase: ActiveDatabase,
     home: ClusterDetails | undefined,
     shape: DatabaseShape | undefined,
-    /** Requests the operation again. */
+    /** The command that requests the operation again, for the text of a pause. */
     command: string,
   ): RebuildDecision | undefined;
-  /** Returns a shape that its creation alone gives the follower. Its `left` names what else `created` lacks. */
+  /** Reduces `shape` to the settings that the create call applies. Its `left` lists other settings that `created` lacks. */
   readonly leaveModifications?: (shape: DatabaseShape, created: DatabaseShape | undefined) => DatabaseShape;
-  /** AWS's own snapshots of an old writer. Null if it takes none. */
+  /** Returns the client for the snapshots that AWS takes of an old writer. Null if AWS takes none for this kind. */
   readonly getRescueClient: ((side: Side) => RescueSnapshotClient) | null;
 }
 

@@ -21,7 +21,7 @@ const DATABASE_CLIENTS: HandlersByKind<
   none: () => NO_DATABASE_CLIENT,
 };
 
-/** A table of its own, so that a bundle that only observes has no code that deletes. */
+/** Separate from `DATABASE_CLIENTS`, so that a read-only bundle contains no code that deletes databases. */
 const REBUILD_CLIENTS: HandlersByKind<DatabaseConfig, 'kind', RebuildClient | null, [AppRegions, ClientOptions]> = {
   'aurora-global': createAuroraRebuildClient,
   'rds-replica': createReplicaRebuildClient,
@@ -42,7 +42,7 @@ const ADDED_INSTANCE_CLIENTS: HandlersByKind<
 export const getDatabaseClient = (app: ApplicationConfig, batches?: DatabaseBatches): DatabaseClient =>
   dispatchByKind(DATABASE_CLIENTS, 'kind', app.database, app, batches);
 
-/** `app` is as in muster.yaml, never with its sides exchanged. */
+/** `app.home` is the side to rebuild, so pass a step's `configuredApp`. */
 export const getRebuildClient = (app: ApplicationConfig, clientOptions: ClientOptions): RebuildClient | null =>
   dispatchByKind(REBUILD_CLIENTS, 'kind', app.database, app, clientOptions);
 

@@ -3,7 +3,7 @@ import { OPERATION_TAG, type SnapshotObserved } from '../../core/aws/snapshots.t
 import { readKmsKeyState } from '../aws/key-state.ts';
 import type { ClientOptions } from '../base/clients.ts';
 
-/** A cluster's snapshot has the same members as an instance's, five of them under other names. */
+/** Converts an instance snapshot. Cluster snapshots use it too, after renaming the five fields that differ. */
 export const toSnapshotObservation = (snapshot: DBSnapshot): SnapshotObserved => ({
   id: snapshot.DBSnapshotIdentifier ?? '',
   arn: snapshot.DBSnapshotArn ?? '',

@@ -21,12 +21,12 @@ import { countFailedCopies, createFailedCopiesSelector } from './s3-bucket/faile
 type BucketConfig = Extract<StoreConfig, { kind: 's3-bucket' }>;
 
 interface ObserveStoresOptions {
-  /** For calls to the region that is left, which may be lost. */
+  /** The timeout for calls to the source region, which may be lost. */
   readonly sourceTimeout_ms: number;
   readonly targetRetry: RetryPolicy;
-  /** A store that has not answered by then is reported as not seen. */
+  /** The deadline in Unix milliseconds. A store that has not answered by then is reported as unknown. */
   readonly deadline_ms: number;
-  /** Failed copies of a bucket count for two weeks, or since then if that is longer. */
+  /** Counts a bucket's failed copies from this time on, if it is earlier than the default of two weeks ago. */
   readonly failedCopiesSince_ms?: number | undefined;
 }
 

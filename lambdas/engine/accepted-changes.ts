@@ -2,18 +2,18 @@ import type { Act } from '../../core/aws/acts.ts';
 import { CHANGE_SHOWS_WITHIN_S } from '../../core/engine/set-back.ts';
 
 const MAX_ENTRIES = 5_000;
-/** Route 53 lists a change long before its name servers answer with it. */
+/** Seconds until Route 53's API lists a changed record. That is much sooner than its name servers serve it. */
 const RECORD_SHOWS_WITHIN_S = 5;
 
 /**
- * When each change was first accepted. It lives as long as the execution environment, because a ledger entry for each call would
- * delay every move. After a loss, Muster notices a tool one round later.
+ * When AWS first accepted each change. Kept in memory, because a ledger write per call would delay every move. After a
+ * cold start, Muster needs one more attempt to notice that another tool reverts a change.
  */
 const acceptedAtByKey_ms = new Map<string, number>();
 
 const toKey = (scope: string, act: Act): string => JSON.stringify([scope, { ...act, says: undefined }]);
 
-/** `scope` names a span of an operation in which Muster itself does not reverse the change. */
+/** Records that AWS accepted a change. `scope` identifies a phase in which Muster itself does not reverse it. */
 export function rememberAccepted(scope: string, act: Act, now_ms: number): void {
   if (acceptedAtByKey_ms.size >= MAX_ENTRIES) acceptedAtByKey_ms.clear();
   const key = toKey(scope, act);

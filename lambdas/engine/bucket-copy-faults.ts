@@ -4,7 +4,7 @@ import { listStoresOfKind } from '../../core/data/stores.ts';
 import { getCopyFaultsStreamName } from '../../core/engine/known-faults.ts';
 import type { Ledger } from './ledger.ts';
 
-/** Returns what the watch last knew of the copies out of home's buckets. A watch that is off keeps nothing up to date. */
+/** Returns the replication faults of home's buckets that the watch last recorded. Empty if the watch is off. */
 export async function readBucketCopyFaults(
   ledger: Pick<Ledger, 'readNewest' | 'watch'>,
   application: string,

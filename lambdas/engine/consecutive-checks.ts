@@ -3,20 +3,23 @@ import type { NewEvent } from '../../core/engine/ledger.ts';
 import { getLastDecisionTime } from '../../core/engine/waiting.ts';
 import type { StepContext } from './runner/step.ts';
 
-/** Checks that take longer do not fit into one call of a function. */
+/** The longest series of health checks that fits into one Lambda invocation. */
 const MAX_INLINE_STREAK_S = 45;
 
 /** From the first check of `verify.inARow` to the last, in seconds. */
 export const getCheckStreakDuration_s = ({ verify }: Pick<ApplicationConfig, 'verify'>): number =>
   (verify.inARow - 1) * verify.every_s;
 
-/** Each call makes one check then, and the ledger has since when all of them passed. */
+/**
+ * Returns whether the series is too long for one invocation. Each invocation then makes one check, and the ledger
+ * records since when the checks have passed.
+ */
 export const isStreakSpreadOverInvocations = (app: Pick<ApplicationConfig, 'verify'>): boolean =>
   getCheckStreakDuration_s(app) > MAX_INLINE_STREAK_S;
 
 type StreakContext = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>;
 
-/** Since when every check has passed, Unix milliseconds. A pause in which none was made ends the row. */
+/** Returns since when every check has passed, in Unix milliseconds. A pause of the step resets the series. */
 function findPassingSince_ms({ operation, state }: Pick<StreakContext, 'operation' | 'state'>): number | undefined {
   const lastNote = operation.notes.findLast(
     ({ step, at }) => step === 'verify' && at >= getLastDecisionTime(operation, state),
@@ -30,7 +33,7 @@ export function countConsecutivePasses(context: StreakContext): number {
   return 1 + Math.floor((context.now_ms - since_ms) / (context.app.verify.every_s * 1000));
 }
 
-/** Returns a note only for a change: since when checks pass, or that one failed. */
+/** Returns a ledger note if the checks have just begun to pass or to fail, and otherwise nothing. */
 export function listStreakEvents(problem: string | undefined, context: StreakContext): readonly NewEvent[] {
   const wasPassing = findPassingSince_ms(context) !== undefined;
   if (!isStreakSpreadOverInvocations(context.app) || wasPassing === (problem === undefined)) return [];

@@ -3,12 +3,12 @@ import type { Placement } from '../../core/plan/placement.ts';
 import type { Environment } from '../base/environment.ts';
 import type { Ledger } from './ledger.ts';
 
-/** What each entry point in `functions` makes once, and passes to the modules that it connects. */
+/** The dependencies that each entry point in `functions` creates once and passes to its modules. */
 export interface Dependencies {
   readonly config: Config;
   readonly environment: Environment;
   readonly ledger: Ledger;
-  /** Left out, AWS is asked and time passes. */
+  /** Overrides observation and the clock. The default queries AWS and uses real time. */
   readonly observer?: Observer;
 }
 

@@ -7,14 +7,14 @@ import { readPlacements } from './placement-history.ts';
 import { getLatestReadiness, readReadinessHistory } from './readiness-history.ts';
 
 const RECENT_MS = 300_000;
-/** Five minutes of an outage: a record each minute, and the samples that confirmed it. */
+/** Enough records for five minutes of an outage: one per minute, plus the samples that confirmed the outage. */
 const RECENT_RECORD_COUNT = 10;
 
-/** The findings of the checks in core/traffic that say that the switch would move no users. */
+/** Returns whether a finding of the checks in core/traffic means that a traffic switch would move no users. */
 const isUnmovable = ({ id, verdict }: ReadinessFinding): boolean =>
   verdict === 'fail' && /^(not-movable|private-zone|not-inverted|not-calculated)( |$)/.test(id);
 
-/** Returns what the watch and readiness know, for the assessment of a move. It leaves out what the ledger does not give. */
+/** Returns recent results of the watch and of readiness, for assessing a move. Omits any whose ledger read fails. */
 export async function readEarlierEvidence(ledger: Ledger, application: string): Promise<EarlierEvidence> {
   const [placementsResult, readinessResult] = await Promise.all([
     tryCall(readPlacements(ledger, application, RECENT_RECORD_COUNT)),

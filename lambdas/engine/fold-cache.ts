@@ -10,7 +10,7 @@ interface Fold {
   readonly result: Operation | undefined | Error;
 }
 
-/** By an operation's first event, so that a fold is dropped with its stream (stream-cache.ts). */
+/** The last fold of each operation. The key is its first event, so it is freed with the cached stream (stream-cache.ts). */
 const lastFolds = new WeakMap<LedgerEvent, Fold>();
 
 const areSame = (events: Events, others: Events = []): boolean =>

@@ -3,7 +3,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { type Ledger, loadOperations } from './ledger.ts';
 import { readNewestOperationId } from './recent-operations.ts';
 
-/** Returns a group's operations in its order. One that could not be requested is a draft, or has ended as refused. */
+/** Returns a group's operations in member order. A member that could not be requested is a draft or ended as refused. */
 export async function loadGroupOperations(ledger: Ledger, { members }: GroupRequest): Promise<readonly Operation[]> {
   const ids = members.map(({ operation }) => operation);
   return (await loadOperations(ledger, ids)).filter((operation) => operation !== undefined);

@@ -11,7 +11,7 @@ import { parseStoredEvent } from '../../core/engine/stored.ts';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 
-/** An item of the table, as far as DynamoDB returned it. */
+/** A raw DynamoDB item, in which any attribute may be missing. */
 export type TableItem = Readonly<Record<string, { readonly S?: string | undefined; readonly N?: string | undefined }>>;
 
 interface StreamPosition {
@@ -21,11 +21,11 @@ interface StreamPosition {
 
 /** The ledger's table in one region. Every read is consistent. */
 export interface LedgerTable {
-  /** Returns all records of a stream from this place on, in order. */
+  /** Returns all records of a stream from this sequence number on, in order. */
   readFrom(position: StreamPosition): Promise<readonly LedgerRecord[]>;
-  /** Returns a stream's newest records, at most `count`, oldest first. With `beforeSeq`, only those ahead of it. */
+  /** Returns a stream's newest `count` records, oldest first. With `beforeSeq`, only records with a lower number. */
   readNewest(stream: Stream, count: number, beforeSeq?: number): Promise<readonly LedgerRecord[]>;
-  /** Returns the items at these places, in no order, and the streams of which DynamoDB did not read all places. */
+  /** Returns the items at these positions, unordered, and the streams for which DynamoDB left keys unprocessed. */
   readAt(
     positions: readonly StreamPosition[],
   ): Promise<{ readonly items: readonly TableItem[]; readonly unreadStreams: ReadonlySet<string> }>;
@@ -108,7 +108,7 @@ export function createLedgerTable({
         return undefined;
       } catch (error) {
         if (!isConditionFailure(error)) throw error;
-        // An append whose answer was lost and that the SDK tried again finds its own event.
+        // A conflict with this very event is a success: the first response was lost, and the SDK retried the write.
         return error.Item?.['id']?.S === event.id ? undefined : (error.Item ?? {});
       }
     },

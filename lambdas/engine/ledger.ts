@@ -18,13 +18,13 @@ export interface Ledger extends StreamNames {
   /** All records of a stream, in order; a consistent read. */
   read(stream: Stream): Promise<readonly LedgerRecord[]>;
   /**
-   * Reads several streams. One call to DynamoDB is enough for all known streams with little news. It rejects a stream
-   * with an event of a newer version, unless `versionMode` allows it (core/engine/newer-version.ts).
+   * Reads several streams. Cached streams with few new records share one DynamoDB call. Rejects if a stream has an
+   * event of a newer version, unless `versionMode` allows it (core/engine/newer-version.ts).
    */
   readAll(streams: readonly Stream[], versionMode?: 'newer-too'): Promise<readonly (readonly LedgerRecord[])[]>;
   /**
-   * Returns the newest records of a stream, at most `count`, oldest first, with a consistent read. With `beforeSeq`, only
-   * those ahead of that place. `versionMode` is as for `readAll`.
+   * Returns a stream's newest `count` records, oldest first, with a consistent read. With `beforeSeq`, only records
+   * with a lower sequence number. `versionMode` works as in `readAll`.
    */
   readNewest(
     stream: Stream,
@@ -46,10 +46,10 @@ export interface Ledger extends StreamNames {
   ): Promise<{ readonly records: readonly LedgerRecord[]; readonly appended: LedgerRecord | undefined }>;
 }
 
-/** The longest pause after a lost race. A person may be waiting for the answer. */
+/** The longest backoff after a write conflict. It is short because a person may be waiting for the response. */
 const MAX_BACKOFF_MS = 400;
 
-/** Fifty people who press at once need fifty rounds at worst. More than twice as many mean a different fault. */
+/** Fifty concurrent votes need at most fifty attempts. More than twice that indicates a fault other than contention. */
 const MAX_APPEND_ATTEMPTS = 120;
 
 const getKmsClient = cachePerRegion((region, retryPolicy) => new KMSClient(createClientConfig(region, retryPolicy)));
@@ -82,7 +82,8 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
         readMode === undefined ? remember(stream, records) : records;
       let knownRecords = cache.get(stream);
       for (let attempt = 0; attempt < MAX_APPEND_ATTEMPTS; attempt += 1) {
-        // The condition on the place proves of what is appended that nothing came between. Nothing proves it of what is not.
+        // Appending from cached records is safe, because the conditional write fails if they are stale. A decision not
+        // to append has no such check, so it is confirmed with a fresh read.
         let records = requireSupportedVersion(
           knownRecords ?? (await (readMode === undefined ? read(stream) : table.readNewest(stream, 1))),
         );
@@ -100,11 +101,12 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
         if (winningItem === undefined) {
           return { records: cacheRecords([...records, newRecord]), appended: newRecord };
         }
-        // After its first lost race, a writer goes on from the record that won. After more, it reads to the end of the
-        // stream, which is faster than meeting each winner.
+        // After the first conflict, continue from the record that won. After further conflicts, read the stream to its
+        // end, which is faster than conflicting with each new record in turn.
         const hasWinnerBody = attempt === 0 && winningItem['body'] !== undefined;
         knownRecords = hasWinnerBody ? cacheRecords([...records, parseLedgerRecord(stream, winningItem)]) : undefined;
-        // Without a random pause, all losers would return at the same instant, and all but one would lose again.
+        // Back off with jitter. Otherwise all conflicting writers would retry at once, and all but one would fail
+        // again.
         await sleep(Math.random() * Math.min(MAX_BACKOFF_MS, 20 * 2 ** attempt));
       }
       throw new Error(
@@ -114,7 +116,7 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
   };
 }
 
-/** A fold that leaves out what it does not know would be a wrong state. */
+/** Throws if a record has a newer event version, because ignoring unknown events would produce a wrong state. */
 function requireSupportedVersion(records: readonly LedgerRecord[]): readonly LedgerRecord[] {
   const versionProblem = findNewerVersionProblem(toEvents(records));
   if (versionProblem !== undefined) throw new Error(versionProblem);
@@ -137,7 +139,7 @@ export async function loadOperations(
   });
 }
 
-/** Returns the same, but with an error in place of an operation that this version cannot read. */
+/** Like `loadOperations`, but returns an Error in place of each operation that this version cannot read. */
 export async function tryLoadOperations(
   ledger: Ledger,
   ids: readonly string[],

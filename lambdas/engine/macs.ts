@@ -16,20 +16,20 @@ export async function signEventBody(kms: KMSClient, keyId: string, body: string)
   return Buffer.from(answer.Mac).toString('base64url');
 }
 
-/** Was exactly this text signed with this key? Throws when KMS does not say. */
+/** Returns whether exactly this text was signed with this key. Throws if the KMS call fails. */
 export async function verifyMac(
   kms: KMSClient,
   keyId: string,
   { body, mac }: Pick<LedgerRecord, 'body' | 'mac'>,
 ): Promise<boolean> {
   const Mac = Buffer.from(mac, 'base64url');
-  // KMS refuses an empty one as malformed, and no text has it.
+  // An empty MAC is never valid, and KMS would reject it as malformed.
   if (Mac.length === 0) return false;
   try {
     const command = new VerifyMacCommand({ KeyId: keyId, MacAlgorithm: ALGORITHM, Message: hashBody(body), Mac });
     return (await kms.send(command)).MacValid === true;
   } catch (error) {
-    // "An HMAC verification fails" (KMS API reference, VerifyMac). Errors cross bundles, so the name identifies it.
+    // KMS throws this error for a wrong MAC (API reference, VerifyMac). Match by name, because errors cross bundles.
     if ((error as { name?: unknown } | null)?.name === 'KMSInvalidMacException') return false;
     throw error;
   }

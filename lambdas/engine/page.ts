@@ -20,7 +20,7 @@ interface PageText {
   readonly text: string;
 }
 
-/** What a pager shows. The function's entry point passes it in, because it is made like the messages in Slack. */
+/** Formats pager messages. The entry point injects it, because it shares code with the Slack messages. */
 interface PageFormatter {
   formatDuePage(
     operation: Operation,
@@ -36,7 +36,7 @@ export type PagingDependencies = StepDependencies & { readonly pageFormatter: Pa
 
 export interface DuePage {
   readonly round: number;
-  /** From 1. */
+  /** The escalation stage, counted from 1. */
   readonly stage: number;
   readonly stages: number;
   readonly why: string;
@@ -76,14 +76,17 @@ export function findDuePage(
   return { round: round.round, stage, stages: stageMinutes.length, why: armedPages?.why ?? why };
 }
 
-/** A request that can wait needs only one page that SNS has accepted, however often it is repeated. */
+/** Limits a non-urgent request to one successfully sent page, however often the request is repeated. */
 function limitToOnePage(page: DuePage, { rounds }: Operation): DuePage | undefined {
   if (listUnansweredRounds(rounds, rounds.at(-1)).some(({ sentPageStages }) => sentPageStages?.length))
     return undefined;
   return { ...page, stages: page.stage, why: `${page.why}. This failback can wait, so Muster pages only once` };
 }
 
-/** Muster pages for its own request at once. If it then holds, it pages again, and the usual stages begin. */
+/**
+ * Returns the paging schedule for a promote that Muster requested itself. It pages at once, and again if it puts the
+ * promote on hold. The usual stages count from that hold, or else from the end of the veto window.
+ */
 function planArmedPages(operation: Operation, round: ApprovalRound, rule: ApprovalConfig) {
   const vetoEndsAt = getVetoWindowEnd(operation, round);
   if (vetoEndsAt === undefined) return undefined;
@@ -115,7 +118,7 @@ const shouldPageAtOnce = (operation: Operation, round: ApprovalRound): boolean =
   isApprovedByMuster(operation) ||
   operation.rounds.find((earlier) => earlier.round === round.round - 1)?.decision?.outcome === 'expired';
 
-/** A request is in the channel within seconds. */
+/** How long a request may take to appear in Slack before that counts as a problem. It normally takes seconds. */
 const POST_GRACE_MS = 20_000;
 
 /** Returns why the channel does not show the request for approval, or undefined if it does or still may. */
@@ -153,12 +156,12 @@ async function tryRecordPage(
 }
 
 /**
- * Pages the approvers, once per stage. The event is written before sending, so a crash cannot cause a second page.
- * After a failure it is written afterwards, so a page that is still under way lets no one approve alone.
+ * Pages the approvers, once per stage. The event is normally written before sending, so a crash cannot cause a second
+ * page. After a failed page it is written after sending, so that an undelivered page cannot allow a solo approval.
  */
 export async function pageIfDue(operation: Operation, deps: PagingDependencies, canWait = false): Promise<void> {
   const topicArn = deps.config.paging?.topicArn;
-  // The self-test has an alarm of its own, and perhaps another channel.
+  // Never page for the self-test, which has its own alarm and may post to another channel.
   if (topicArn === undefined || KIND_TRAITS[operation.plan.kind].isInternal) return;
   const stagePage = findDuePage(
     operation,
@@ -207,7 +210,7 @@ async function loadMembersIfGroupRound(operation: Operation, { ledger }: StepDep
   return group && isGroupRound(operation, getCurrentRound(operation)) ? loadGroupOperations(ledger, group) : undefined;
 }
 
-/** An approved operation must not wait for SNS. */
+/** One short attempt, so that SNS cannot delay an approved operation. */
 export const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, isBestEffort: false };
 
 /** Returns whether people were paged for the last decision, or for the unanswered requests before it. Pure. */

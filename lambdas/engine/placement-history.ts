@@ -57,8 +57,8 @@ export async function readOutageStartTimes(
   if (recorded === undefined) return undefined;
   const { outage } = recorded;
   const homeLostAt = recorded.lostSince[home];
-  // Without an outage the watch records only changes, so a gap in its observations would not show. But a current record
-  // of a home that answered is within the metrics' window.
+  // Without an outage the watch records only changes, so gaps in its observations are invisible. Still, a current
+  // record in which home answered shows that home served within the metrics' window.
   if (outage === undefined) return homeLostAt === undefined ? { wasHomeServingRecently: true } : undefined;
   const wasHomeServingRecently =
     outage.isUnobservedBefore !== true &&
@@ -67,14 +67,14 @@ export async function readOutageStartTimes(
 }
 
 /**
- * When this execution environment last observed each application. The ledger shows no gap between two heartbeats. Losing
- * it makes the downtime of an outage that begins in the same minute a lower bound.
+ * When this Lambda environment last observed each application. The ledger cannot show whether the watch ran between two
+ * heartbeats. After a cold start, an outage that begins in the same minute gets only a lower bound of downtime.
  */
 const lastObservedAtByApp = new Map<string, string>();
 
 /**
- * Records a placement unless it says nothing new, and returns it with its history. Of an armed application it records
- * every check that finds a region lost, also while users are served.
+ * Records a placement if it has changed, and returns it with its history. For an armed application, records every check
+ * that finds a region lost, even while users are served.
  */
 export async function recordPlacement(
   ledger: Ledger,
@@ -113,7 +113,10 @@ export async function recordPlacement(
   return recorded;
 }
 
-/** Without the watch's records, a name that turns Muster away is an outage. Only the watch itself needs none for its first check. */
+/**
+ * Creates the lookup of whether an allow list may be blocking Muster, which is assumed if the health endpoint has never
+ * passed. Without watch records, a rejected request counts as an outage, except in the watch's own first check.
+ */
 export const createAllowListSource =
   ({ applications }: Config, isWatch = false): AllowListSource =>
   async ({ traffic, verify: { healthUrl } }) => {

@@ -5,7 +5,7 @@ import type { Ledger } from './ledger.ts';
 /** The stream that records the checks of all applications. No application can have this name. */
 export const READINESS_RUNS_KEY = '_runs';
 
-/** This many changes show which findings flap within a day, and a trend. */
+/** How many readiness changes to read: enough to show a trend, and the findings that flap within a day. */
 export const READINESS_HISTORY_LENGTH = 40;
 
 /** Returns the newest recorded states of an application, oldest first. */

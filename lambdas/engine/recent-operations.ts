@@ -15,7 +15,7 @@ import { type Ledger, tryLoadOperations } from './ledger.ts';
 export interface ReconcilerDependencies extends Dependencies {
   /** Unix milliseconds. */
   readonly now_ms: number;
-  /** Takes work that lasts for most of the minute, so that no other duty waits for it. */
+  /** Runs work that takes most of the minute in the background, so that it delays no other duty. */
   readonly runInBackground?: (work: Promise<void>) => void;
 }
 
@@ -31,7 +31,7 @@ export interface RecentOperations {
   readonly lockedAt: string | undefined;
 }
 
-/** One application as the ledger has it. */
+/** An application with its recent operations from the ledger. */
 export interface ApplicationHistory extends RecentOperations {
   readonly name: string;
   readonly app: ApplicationConfig;
@@ -45,8 +45,8 @@ interface LockEntry {
 }
 
 /**
- * Returns the newest operations that took the lock, newest first. With `beforeSeq`, only those ahead of that place in
- * the stream.
+ * Returns the newest operations that took the lock, newest first. With `beforeSeq`, only entries with a lower sequence
+ * number.
  */
 export async function readLockEntries(
   ledger: Ledger,
@@ -54,7 +54,7 @@ export async function readLockEntries(
   maxCount: number,
   beforeSeq?: number,
 ): Promise<LockEntry[]> {
-  // The lock's stream holds nothing else, so the newest of it are the newest operations.
+  // The lock's stream holds only `operation-started` events, so its newest records are the newest operations.
   const entries = (await ledger.readNewest(ledger.app(application), maxCount, beforeSeq)).flatMap(({ event }) =>
     event.type === 'operation-started' ? [{ id: event.data.operation, at: event.at, seq: event.seq }] : [],
   );
@@ -62,8 +62,8 @@ export async function readLockEntries(
 }
 
 /**
- * Returns `newerOperations` and then these, newest first. An operation that cannot be read does not matter if a newer one
- * decided where the application runs.
+ * Returns `newerOperations` followed by the operations of `lockEntries`, newest first. Skips an unreadable operation if
+ * a newer one decided where the application runs, and otherwise throws.
  */
 async function loadStartedOperations(
   ledger: Ledger,
@@ -96,18 +96,23 @@ export async function readOperationIndex(ledger: Ledger, application: string): P
 }
 
 const LOCK_ENTRIES_PER_READ = 500;
-/** One call to DynamoDB checks the cached streams of so many operations (stream-cache.ts). */
+/** How many operations' cached streams one DynamoDB call can check (stream-cache.ts). */
 export const OPERATIONS_PER_READ = 16;
-/** The last passed drill is the first one, or follows a pipeline's. The last two moves follow a few requests. */
+/**
+ * How many indexed operations to load at a time. The last passed drill is usually the first entry, or the second after
+ * a pipeline's drill. The last two moves may lie behind a few other requests.
+ */
 const INDEXED_PER_READ = { drills: 2, state: 8 };
 
 /**
- * The older operations that a reader needs. `state`: those that the index names, without rehearsals. `drills`: those that
- * may be the last passed drill. `requests`: all but rehearsals, so the reader must stop at a time.
+ * Which older operations to load.
+ * - `state`: the indexed operations, without drills.
+ * - `drills`: the candidates for the last passed drill.
+ * - `requests`: everything except drills. The caller must limit how far back it reads.
  */
 type HistoryScope = 'state' | 'drills' | 'requests';
 
-/** Yields the operations ahead of a place in the lock's stream, newest first, as many at a time as are worth reading. */
+/** Yields the operations before `beforeSeq` in the lock's stream, newest first, in batches sized for one read. */
 async function* listOlderEntries(
   ledger: Ledger,
   application: string,
@@ -162,8 +167,8 @@ export async function loadOperationsBackTo(
 }
 
 /**
- * Returns whether the application still belongs to this operation. Call it right before a change, because a new request
- * may take the lock meanwhile.
+ * Returns whether the newest operation of `history` still holds the application's lock. Call it right before a change,
+ * because a new request may have taken the lock.
  */
 export async function isOperationStillNewest(ledger: Ledger, history: ApplicationHistory): Promise<boolean> {
   const id = await readNewestOperationId(ledger, history.name);

@@ -3,26 +3,26 @@ import type { LedgerRecord } from '../../core/engine/ledger.ts';
 import { type LedgerTable, parseLedgerRecord } from './ledger-table.ts';
 
 /**
- * The records of each stream that were already read. Streams only grow and have no gaps, so only the places after them
- * are read. An empty next place proves, with a consistent read, that the stream is complete.
+ * The records already read from each stream. Streams are append-only and have no gaps, so only later sequence numbers
+ * are read. If a consistent read finds the next number unused, the cached stream is complete.
  */
 export type StreamCache = Map<Stream, readonly LedgerRecord[]>;
 
 type StreamRecords = readonly LedgerRecord[];
 
 /**
- * Number of next places to read at once, which covers the events of some seconds. Each place costs a read, and one call
- * takes 100 (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_BatchGetItem.html).
+ * How many sequence numbers to read ahead per stream, which covers a few seconds of events. Each costs a read, and one
+ * call takes 100 keys (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_BatchGetItem.html).
  */
 const READ_AHEAD_COUNT = 2;
 const MAX_BATCH_KEYS = 100;
 
-/** Reads streams from the table, and from what is known of them. */
+/** Reads streams from the table, fetching only the records that are not cached. */
 export interface StreamReader {
   read(stream: Stream): Promise<StreamRecords>;
-  /** One call to DynamoDB is enough for all known streams with little news. */
+  /** Reads several streams. Cached streams with few new records share one DynamoDB call. */
   readAll(streams: readonly Stream[]): Promise<readonly StreamRecords[]>;
-  /** Returns the longer one of these records and the known ones, and keeps it. Two reads may run at the same time. */
+  /** Caches `records`, unless a concurrent read has cached more. Returns the longer of the two lists. */
   remember(stream: Stream, records: StreamRecords): StreamRecords;
 }
 
@@ -41,7 +41,7 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
 
   /** Returns the known streams with their new records. Leaves out a stream if DynamoDB did not return all of it. */
   const readTails = async (streams: readonly Stream[]): Promise<StreamCache> => {
-    // Another read may fill the cache meanwhile. The answer says nothing about the places after those records.
+    // Snapshot the cache first. A concurrent read may extend it, and this response covers only the requested positions.
     const cacheBeforeRead = new Map(streams.map((stream) => [stream, cache.get(stream) ?? []]));
     const positions = [...cacheBeforeRead].flatMap(([stream, records]) => {
       const firstUnreadSeq = getNextSeq(records);
@@ -52,8 +52,7 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
     for (const [stream, knownRecords] of cacheBeforeRead) {
       const records = [...knownRecords];
       const streamItems = items.filter((item) => item['stream']?.S === stream);
-      // DynamoDB does not read the places at one instant. A record behind an empty place came later, and the next read
-      // finds it.
+      // BatchGetItem is not atomic, so ignore a record that follows a gap. The next read finds both records.
       for (const item of streamItems.toSorted((a, b) => Number(a['seq']?.N) - Number(b['seq']?.N))) {
         if (Number(item['seq']?.N) === getNextSeq(records)) records.push(parseLedgerRecord(stream, item));
       }

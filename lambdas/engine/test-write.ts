@@ -22,7 +22,7 @@ type OperationSource =
   | { readonly operations: readonly Operation[] }
   | { readonly ledger: Ledger; readonly name: string };
 
-/** People wait for a first answer. A write that takes longer is left to the second check. */
+/** The short timeout for a test write while a person waits for a first response. The second check waits longer. */
 const QUICK_WAIT_MS = 600;
 
 /** Returns the placement with the result of a write, if one is due and safe. Never rejects. */
@@ -35,7 +35,7 @@ export async function addTestWrite(
   return isTestWriteDue(placement) ? addWriteIfSafe(placement, app, source, timeout_ms) : placement;
 }
 
-/** The same, and also tries a writer whose region looks lost. Only a success is news then, and no one must wait long for it. */
+/** Like `addTestWrite`, but also tries a writer whose region looks lost. That try is short, and only a success counts. */
 export async function addTestWriteEvenIfLost(
   placement: Placement,
   app: ApplicationConfig,
@@ -66,7 +66,7 @@ async function addWriteIfSafe(
   return { ...placement, write };
 }
 
-/** Returns an observer for plans and status that also tries a write in doubt. */
+/** Returns an observer for plans and status that adds a test write when it is unclear whether writes work. */
 export const withTestWrite =
   (observe: ObserveTopology, source: OperationSource): ObserveTopology =>
   async (name, app, limits) => {
@@ -76,7 +76,7 @@ export const withTestWrite =
     return { ...topology, ...(write && { write }) };
   };
 
-/** Quotes no body of an answer, because the result goes into the ledger and to Slack. */
+/** Sends one test write. The result omits the response body, because it goes into the ledger and to Slack. */
 async function tryWrite(app: ApplicationConfig, timeout_ms: number): Promise<Observed<TestWrite>> {
   const request = await sendWriteRequest(app, timeout_ms);
   if (!request.isSent) return unknown(request.why);
@@ -87,7 +87,7 @@ async function tryWrite(app: ApplicationConfig, timeout_ms: number): Promise<Obs
       ? known({ isAccepted: status < 300, detail: `HTTP ${status}` })
       : unknown(`verify.writeUrl answers HTTP ${status}`);
   }
-  // A certificate or a closed port of that address says nothing about the database.
+  // A certificate error or a refused connection says nothing about the database, so the result is unknown.
   if (!result.failure.text.startsWith('no answer'))
     return unknown(`a test write did not arrive (${result.failure.text})`);
   const detail = 'no answer';

@@ -7,10 +7,10 @@ import { loadRecentOperations, type RecentOperations } from './recent-operations
 
 export type ReadVerdictRecords = (application: string) => Promise<VerdictRecords>;
 
-/** The newest self-test may still run. */
+/** Two self-tests are read, because the newest may still be running. */
 const SELF_TEST_COUNT = 2;
 
-/** Returns a reader for one answer. It reads the records that all applications share only once. */
+/** Returns a reader to use for a single response. It reads the records that all applications share only once. */
 export function createVerdictReader(ledger: Ledger, pendingSelfTests?: Promise<RecentOperations>): ReadVerdictRecords {
   let pendingShared: Promise<[string | undefined, RecentOperations]> | undefined;
   return async (application) => {

@@ -4,9 +4,12 @@ import { formatBatchJobCommand, formatReplicationRuleCommand } from '../../data/
 import { causesMissingObjects, formatObjectCount, listCopyFaults } from '../../data/s3-bucket/coverage.ts';
 import { formatCopyFaults } from '../../data/store.ts';
 
-/** What shows whether the objects that users wrote away from home are copied, beside the metrics of new ones. */
+/** Evidence that the objects written in the standby have been copied home. S3's metrics cover only new objects. */
 export interface BackfillEvidence {
-  /** S3 measured every rule that decides before users left home. When a rule was created cannot be read. */
+  /**
+   * True if every relevant replication rule has metrics from before users left home. This stands in for the rule's
+   * creation time, which S3 does not expose.
+   */
   readonly doRulesPredateMove: Observed<boolean>;
   /** The newest job for this bucket and operation. Undefined if there is none. */
   readonly job: Observed<CopyJob | undefined>;
@@ -15,10 +18,10 @@ export interface BackfillEvidence {
 }
 
 interface CopyContext {
-  /** The region that has the objects, and the one that lacks some. */
+  /** `from` is the region that has the objects, and `to` is the region that may lack some. */
   readonly from: string;
   readonly to: string;
-  /** Since when users may have written there, UTC, ISO 8601. Undefined if that is not known. */
+  /** The earliest time at which users may have written in `from`, UTC, ISO 8601. Undefined if unknown. */
   readonly earliestWriteAt: string | undefined;
   readonly operationId: string;
   readonly accountId: string;
@@ -31,8 +34,8 @@ interface CopyGap {
 }
 
 /**
- * Returns why objects that users wrote away from home may be missing there, or undefined if a rule or a job has copied
- * them all. A rule copies only what is written after it.
+ * Returns why home may lack objects that users wrote in the standby, or undefined if a replication rule or a batch job
+ * has copied them all. A rule copies only objects that are written after its creation.
  */
 export function findCopyGap(
   bucket: BucketObserved,

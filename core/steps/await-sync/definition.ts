@@ -17,7 +17,7 @@ export const awaitSync: StepDefinition<'await-sync'> = {
   comment: 'Waits until home has the data of the database and of every store, for minutes or hours.',
   side: 'to',
   permissions: ['read-database:to', 'read-tables:to', 'read-replication:to', 'read-bucket-keys:to', 'read-lock'],
-  // A volume is copied for hours; then people are asked.
+  // Copying a database volume can take hours, so the step waits a day before it asks people.
   overdueAfter_minutes: 24 * 60,
   describe: (plan, app) => {
     const { to, database } = plan;

@@ -10,13 +10,16 @@ export interface RetakenSnapshot {
   readonly at: string;
 }
 
-/** Returns the snapshots that `delete-stale` has requested because of clients, oldest first. */
+/** Returns the extra snapshots that `delete-stale` requested because clients had connected, oldest first. */
 export const listRetakenSnapshots = ({ steps }: Operation): readonly RetakenSnapshot[] =>
   (steps.get('delete-stale')?.acts ?? []).flatMap(({ act, at }) =>
     act.kind === 'take-snapshot' ? [{ snapshot: act.snapshot, at }] : [],
   );
 
-/** Returns the newest verified snapshot of home's old database: the one that people were last asked about, or the first. */
+/**
+ * Returns the newest verified snapshot of home's old database. This is the snapshot named in the latest request to
+ * approve the deletion, or else the one from `snapshot-stale`.
+ */
 export function getLatestVerifiedSnapshot(operation: Operation): StaleSnapshotData | undefined {
   const firstSnapshot = getStepData(operation, snapshotStale);
   const deletion = operation.rounds.flatMap(({ plan }) => getDatabaseDeletion(plan) ?? []).at(-1);
@@ -32,8 +35,8 @@ export const wasDeletedDespiteClients = ({ rounds }: Operation, snapshot: string
   });
 
 /**
- * A data point bears the start of its minute, and may be measured at any second of it. So a client that it counts may
- * have stayed until the end of the next minute.
+ * The time that one connection sample covers. CloudWatch stamps a data point with the start of its minute, but may
+ * measure at any second of it. A counted client may therefore have stayed until the end of the next minute.
  */
 export const CONNECTION_SAMPLE_SPAN_MS = 120_000;
 

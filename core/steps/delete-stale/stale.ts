@@ -18,8 +18,8 @@ export const DISCONNECT_TIMEOUT_MINUTES = 45;
 const METRIC_DELAY_MINUTES = 2;
 
 /**
- * Returns who may still use the cluster, in words. Undefined if no client has been connected for a while. A missing
- * data point does not count as zero. Pure.
+ * Returns why the cluster may still be in use, or undefined if no client has connected for
+ * `IDLE_BEFORE_DELETE_MINUTES`. A missing data point does not count as zero connections. Pure.
  */
 export function findReasonClusterNotIdle(samples: ConnectionSamples): string | undefined {
   const recentSamples = samples.filter(
@@ -42,8 +42,8 @@ export function withDeletion(plan: Plan, deletion: DatabaseDeletion): Plan {
 }
 
 /**
- * Returns the report's notes on home's old database: what only its snapshot has, and how to compare that with the live
- * one. Pure.
+ * Returns the report's notes on home's old database: which writes exist only in its snapshot, and how to compare the
+ * snapshot with the live database. Pure.
  */
 export function formatSnapshotNotes(
   data: StaleSnapshotData | undefined,
@@ -86,7 +86,7 @@ export function findDeletionBlocker(observation: DeletionObservation, operation:
   return findActiveClusterProblem(observation, operation) ?? findSnapshotBlocker(observation, operation);
 }
 
-/** The cluster that serves users must be a different one and healthy, because it is the only other copy. */
+/** Checks that the active cluster is healthy and is not the one to delete. It holds the only other copy of the data. */
 function findActiveClusterProblem(
   { homeCluster, activeDatabase }: DeletionObservation,
   { plan, request }: Operation,

@@ -16,7 +16,7 @@ import { areSwitchesSettling, findStuckNameFailure } from './switches.ts';
 type TimedUsers = UsersObserved & { readonly at_ms: number; readonly until_ms: number };
 type DoubtRule = (users: TimedUsers, move: Operation, milestones: Milestones) => boolean;
 
-/** Guesses: AWS documents neither. */
+/** Both durations are estimates. AWS documents neither. */
 const OLD_WRITER_STOPS_WITHIN_MS = 45_000;
 const MOVE_SETTLES_WITHIN_MS = 120_000;
 
@@ -25,7 +25,10 @@ const isWithin = (at_ms: number, from_ms: number, length_ms: number): boolean =>
 
 const lacksWriter = ({ canWrite, writer }: UsersObserved): boolean => canWrite === 'none' && writer === null;
 
-/** Muster infers writes from health pages, DNS and the writer that AWS names. In these cases that misleads. */
+/**
+ * Muster infers whether users can write from health endpoints, DNS and the writer that AWS reports. Each rule here
+ * detects a case in which that inference may be wrong.
+ */
 const DOUBTS = {
   /** AWS shows a switchover before it stops the old writer. */
   'switchover-starting': (users, { plan }, { writerCalled_ms }) =>
@@ -34,7 +37,7 @@ const DOUBTS = {
     !needsWritesStopped(plan) &&
     // An observation takes some seconds, so it may have begun before the call.
     Math.abs(users.at_ms - writerCalled_ms) < OLD_WRITER_STOPS_WITHIN_MS,
-  /** AWS still shows the move when the new writer takes writes. */
+  /** AWS may still report the move as in progress when the new writer already accepts writes. */
   'move-settling': (users, { plan }, { writerMoved_ms, writeVerified_ms }) =>
     lacksWriter(users) &&
     users.routedTo.includes(plan.to) &&
@@ -51,16 +54,16 @@ const DOUBTS = {
     writer === move.plan.to &&
     regions.includes(move.plan.from) &&
     hasReachedGoal(move, 'recreate-home') &&
-    // Users stay in both regions then, so the doubt would never end.
+    // Skip this doubt if both regions serve after the failback. Users never leave then, so it would never clear.
     getStepData(move, switchTraffic)?.isShared !== true,
-  /** A home whose APIs are silent cannot be fenced, and writes to the database that was left behind. */
+  /** Muster cannot fence home while home's APIs do not answer, so its tasks may still write to the stale database. */
   'stale-writer-unfenced': ({ canWrite, routedTo }, move) =>
     canWrite === 'none' &&
     routedTo.includes(move.plan.from) &&
     getMoveRules(move.plan).oldDatabaseAfterMove === 'stale' &&
     move.home.lastObservation?.verdict === 'impaired' &&
     getLatestFenceVerdict(move)?.fence === 'unreachable',
-  /** A home that was lost has missed the order to stop writing. Once awake, it may write until the writer has moved. */
+  /** A lost home never received the fence. If it recovers, it may accept writes until the writer has moved. */
   'old-writer-awake': (users, { facts, home }, { noReturn_ms, writerMoved_ms }) =>
     lacksWriter(users) &&
     users.at_ms <= writerMoved_ms &&
@@ -69,7 +72,7 @@ const DOUBTS = {
     home.lastObservation !== undefined &&
     home.lastObservation.verdict !== 'lost' &&
     Date.parse(home.lastObservation.at) <= users.until_ms,
-  /** Aurora's own fence is best effort. In a home that Muster could not stop, the old writer may have missed it too. */
+  /** Aurora's write fencing is best effort. If Muster could not fence home, the old writer may still accept writes. */
   'old-writer-unfenced': (users, move, { writerCalled_ms, writerMoved_ms }) => {
     const { lastObservation: last } = move.home;
     const { verdict } = last !== undefined && Date.parse(last.at) <= users.until_ms ? last : move.facts;
@@ -78,7 +81,7 @@ const DOUBTS = {
   },
   /** A switch shows its new setting while tasks still use the old one. */
   'switch-settling': (users, move) => users.canWrite === 'all' && areSwitchesSettling(users, move),
-  /** A silent resolver may keep the old answer for a TTL after the others have the new one. */
+  /** A resolver that does not respond may serve the old DNS answer for one TTL after the others have changed. */
   'resolver-silent': ({ at_ms, canWrite, hasSilentResolver, routedTo }, move, { usersRouted_ms }) =>
     hasSilentResolver === true &&
     canWrite === 'all' &&
@@ -89,10 +92,10 @@ const DOUBTS = {
 
 type Doubt = keyof typeof DOUBTS;
 
-/** What Muster may say of users. With a doubt, `canWrite` is unknown. */
+/** An observation of users, corrected for `DOUBTS`. If `doubt` is set, `canWrite` is `unknown`. */
 type UsersDiagnosis = UsersObserved & { readonly doubt?: Doubt };
 
-/** Returns what an observation means during or after a move. It stands for the time up to `until_ms`. */
+/** Interprets an observation of users made during or after a move. The observation applies until `until_ms`. */
 export function diagnoseUsers(users: UsersObserved, move: Operation | undefined, until_ms = Infinity): UsersDiagnosis {
   if (move === undefined) return users;
   const writeFailure = findStuckNameFailure(users, move);

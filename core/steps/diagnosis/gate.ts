@@ -15,7 +15,10 @@ import { isRegionLost } from '../../plan/placement.ts';
 import { isMove, isMoveFromHome, type Plan } from '../../plan/plan.ts';
 import { getWriterRegion } from '../guard.ts';
 
-/** Returns the steps of which one makes the first change that users notice. Early traffic follows the writer's call. */
+/**
+ * Returns the steps that can make the first change that users notice. `early-traffic` is not listed, because it follows
+ * the call that moves the writer.
+ */
 export const listNoticedSteps = (plan: Plan): readonly StepId[] => [
   ...(plan.forced || needsWritesStopped(plan) ? (['fence'] as const) : []),
   'promote-database',
@@ -23,11 +26,11 @@ export const listNoticedSteps = (plan: Plan): readonly StepId[] => [
   'switch-traffic',
 ];
 
-/** One Skip overrules every objection and blocker of the move. */
+/** Returns whether a person has skipped the gate in any step. One Skip overrules all objections and blockers. */
 const isGateSkipped = ({ steps }: Operation): boolean =>
   steps.get('preflight')?.outcome === 'skipped' || [...steps.values()].some((step) => step.isGateSkipped);
 
-/** Returns whether a move may still be held back. After a total loss, users have nothing to stay for. */
+/** Returns whether the gate may still stop the move. It never does if home is lost, since waiting helps no user. */
 export const canHoldMove = (operation: Operation): boolean =>
   isMove(operation.plan) &&
   operation.noReturn === undefined &&
@@ -51,20 +54,23 @@ export const isTargetCold = ({ plan }: Operation, app: ApplicationConfig): boole
   (findOwnStep('capacity', app, plan) !== undefined ||
     listLoadBalancedServices(app).some((service) => service.idle.desired === 0 && !isWorkerService(service)));
 
-/** Returns the needs that the gate asks about. The steps of a failback wait for their own APIs while users are served. */
+/**
+ * Returns the API dependencies that the gate still checks. A failback checks fewer, because its steps can wait for
+ * their APIs while users are served.
+ */
 export const listOpenNeeds = ({ facts, plan, steps }: Operation, app: ApplicationConfig): readonly Need[] =>
   listNeeds(plan, app, facts.earlier).filter((need) => {
-    // `preflight` asks each driver itself, with more time, and also about its other problems.
+    // Check switch drivers only after `preflight`, which probes each driver more thoroughly and with more time.
     if (need.api === 'switch-driver') return steps.get('preflight')?.status === 'done';
     const isScaledOut = need.region === plan.to && steps.get('scale-out')?.status === 'done';
     return need.api === 'route-53' || (isMoveFromHome(plan) && !isScaledOut);
   });
 
-/** Returns the assessment with only those objections that stop the move now. `app` is as muster.yaml has it. Pure. */
+/** Returns the assessment with only the objections that stop the move now. `app` must not be reversed. Pure. */
 export function assessAtGate(operation: Operation, app: ApplicationConfig, evidence: Evidence): Assessment {
   const { facts, plan, steps } = operation;
   const { placement } = evidence;
-  // A failback has always required that home passes before it gets the writer.
+  // In a failback, home must always pass its health checks before it gets the writer.
   const passedWhilePassive = isMoveFromHome(plan) ? (facts.earlier?.passedWhilePassive ?? []) : [plan.to];
   const earlier = { ...facts.earlier, ...evidence.earlier, passedWhilePassive };
   const { users, target, objections } = assessMove(
@@ -76,7 +82,7 @@ export function assessAtGate(operation: Operation, app: ApplicationConfig, evide
     return { users, target, objections: [] };
   const isScaledOut = steps.get('scale-out')?.status === 'done';
   const hasScalingBegun = steps.get('preflight')?.status === 'done';
-  // A forced move does not wait for `scale-out`. It waits for a first task only while that spares users.
+  // A forced move does not wait for `scale-out`. It waits for the first task only while some users are still served.
   const shouldAwaitTask = hasScalingBegun && !isScaledOut && users.known && users.value.ok > 0;
   const missingTask: readonly Objection[] =
     shouldAwaitTask && !target.known && target.code === NO_TASK_CODE
@@ -85,7 +91,7 @@ export function assessAtGate(operation: Operation, app: ApplicationConfig, evide
   const ignoredCodes: readonly Objection['code'][] = [
     'records-not-movable',
     ...(isTargetCold(operation, app) && !isScaledOut && !shouldAwaitTask ? (['target-fails'] as const) : []),
-    // People have approved the move in spite of these.
+    // Ignore the objections that the approvers saw and accepted.
     ...(facts.assessment?.objections ?? []).map(({ code }) => code),
   ];
   return {

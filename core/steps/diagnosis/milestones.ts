@@ -7,18 +7,18 @@ import { verify } from '../verify/definition.ts';
 
 /** When a move passed each point, in Unix milliseconds. Infinity if it has not, so `at_ms < point_ms` means "before". */
 export interface Milestones {
-  /** Muster's changes that users may notice, oldest first. */
+  /** When Muster made changes that users may notice, oldest first. */
   readonly changes_ms: readonly number[];
   readonly noReturn_ms: number;
-  /** The last call that moves the writer. */
+  /** When Muster last made the call that moves the writer. */
   readonly writerCalled_ms: number;
-  /** Muster found the writer in the new region, whoever moved it. */
+  /** When Muster saw the writer in the new region, even if a person moved it. */
   readonly writerMoved_ms: number;
-  /** The resolvers led to the new region. */
+  /** When the DNS resolvers pointed to the new region. */
   readonly usersRouted_ms: number;
-  /** A write through the users' name succeeded. That needs `verify.writeUrl`. */
+  /** When a test write through the public host name succeeded. Requires `verify.writeUrl`. */
   readonly writeVerified_ms: number;
-  /** All checks of `verify` passed. */
+  /** When all checks of `verify` passed. */
   readonly verified_ms: number;
 }
 

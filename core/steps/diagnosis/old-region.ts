@@ -9,7 +9,7 @@ export interface Interval {
   readonly to_ms: number;
 }
 
-/** What others than the move itself have seen. */
+/** Observations that the move's own ledger events do not contain. */
 export interface OutsideEvidence {
   /** The watch's records, oldest first. */
   readonly placements: readonly RecordedPlacement[];
@@ -17,14 +17,14 @@ export interface OutsideEvidence {
   readonly homeAnsweredAt?: string | undefined;
 }
 
-/** Returns when the old region may have served users although no observation shows it, because the move hides it. */
+/** Returns the intervals in which the old region may have served users unobserved, because the move masked it. */
 export function listHiddenRecoveries(move: Operation, evidence: OutsideEvidence): readonly Interval[] {
   const {
     changes_ms: [firstChange_ms = Infinity],
     writerMoved_ms,
   } = getMilestones(move);
   const states = listOldRegionStates(move, evidence).map(({ at, state }) => ({ at_ms: Date.parse(at), state }));
-  // A lost home wakes with its old writer. Tasks of either region may write to that, whatever RDS shows.
+  // A lost home recovers with its old writer still running. Tasks of either region may write to it, whatever RDS shows.
   const wakings = states.flatMap(({ at_ms, state }, index) => {
     const previous = states[index - 1];
     if (previous?.state !== 'lost' || state === 'lost' || at_ms <= firstChange_ms) return [];
@@ -59,7 +59,7 @@ function listOldRegionStates(
       const isFenced = frontDoor?.known === true && frontDoor.value.result === 'fenced';
       return { at, state: plan.from in lostSince ? 'lost' : isFenced ? 'fenced' : 'awake' };
     }),
-    // The reconciler calls home lost also if only the fence's calls get no answer.
+    // The reconciler also records `lost` when only its fence calls time out. Trust that state only if the plan agrees.
     ...home.states.filter(({ state }) => state !== 'lost' || facts.verdict === 'lost'),
     ...(homeAnsweredAt === undefined ? [] : [{ at: homeAnsweredAt, state: 'awake' }]),
   ].toSorted(compareByTime);

@@ -5,32 +5,32 @@ import { summarizeUsers, type UsersObserved } from '../../plan/users.ts';
 import { diagnoseUsers } from './doubts.ts';
 import { getMilestones } from './milestones.ts';
 
-/** `down`: some or all users cannot write. */
+/** Whether users can write. `down` means that some or all of them cannot. */
 export type Access = 'served' | 'down' | 'unknown';
 
 /** What is known of users at one instant. */
 export interface Reading {
   readonly at_ms: number;
   readonly access: Access;
-  /** Users depend on nothing in the region that the move leaves. */
+  /** True if users no longer depend on the region that the move leaves. */
   readonly hasArrived?: boolean;
 }
 
 /** Muster observes at some second of every minute, so two observations are at most this far apart. */
 export const OBSERVATION_GAP_MS = 150_000;
-/** A step ends up to so long after its goal was reached: a pause, a question and a write to the ledger. */
+/** The longest delay between a step's goal and its recorded end: one poll interval, one read and one ledger write. */
 const STEP_DELAY_MS = 6_000;
 
 const ACCESS = { all: 'served', some: 'down', none: 'down', unknown: 'unknown' } as const;
 
-/** Returns what the watch, the plans, the reconciler and the steps found until the verified write, oldest first. */
+/** Returns the readings from the watch, plans, reconciler and steps up to the verified write, oldest first. */
 export function listReadings(move: Operation, placements: readonly RecordedPlacement[]): readonly Reading[] {
   const { writeVerified_ms } = getMilestones(move);
   const readings: readonly Reading[] = [
     ...listWatchReadings(move, placements),
     ...listUserObservations(move).map((users) => toReading(users, move)),
     ...listCheckReadings(move),
-    // The watch observes what these only infer.
+    // Use the steps' end times only if the watch recorded no placement. Its readings are more exact.
     ...(placements.length === 0 ? listStepEndReadings(move) : []),
     { at_ms: writeVerified_ms, access: 'served', hasArrived: true },
   ];
@@ -57,7 +57,7 @@ function listWatchReadings(move: Operation, placements: readonly RecordedPlaceme
     if (next?.unchangedUntil !== undefined) return [reading, { ...reading, at_ms: Date.parse(next.unchangedUntil) }];
     return next !== undefined && isGapInOutage(record, next) ? [reading, { ...reading, access: 'unknown' }] : [reading];
   });
-  // The oldest record knows the start of its outage, however long ago that was.
+  // The oldest record stores when its outage began, even if that was long before the record.
   const outage = placements[0]?.outage;
   if (outage === undefined) return readings;
   const start_ms = Date.parse(outage.since);
@@ -68,13 +68,19 @@ function listWatchReadings(move: Operation, placements: readonly RecordedPlaceme
   ];
 }
 
-/** A watch that runs records every minute of an outage. A region that is lost on both sides bridges a gap. */
+/**
+ * Returns whether the watch missed part of an outage, during which it normally records every minute. A gap does not
+ * count if the same region is lost in both records.
+ */
 const isGapInOutage = (before: RecordedPlacement, after: RecordedPlacement): boolean =>
   before.outage !== undefined &&
   Date.parse(after.placement.at) - Date.parse(before.placement.at) > OBSERVATION_GAP_MS &&
   !Object.keys(before.lostSince).some((region) => region in after.lostSince);
 
-/** Muster asks the health page just before its first call that stops users. One answer does not speak for two regions. */
+/**
+ * Returns the reading from the health check that Muster makes just before its first call that stops users. If users are
+ * routed to two regions, that single check proves nothing, so the reading is `unknown`.
+ */
 function listCheckReadings(move: Operation): readonly Reading[] {
   const { at = '', wereUsersServed } = findFirstUserStoppingAct(move) ?? {};
   if (wereUsersServed === undefined) return [];
@@ -87,7 +93,10 @@ function listCheckReadings(move: Operation): readonly Reading[] {
   ];
 }
 
-/** Users who fail, and whom DNS still leads to the old region, go on failing until the writer and DNS have moved. */
+/**
+ * Infers readings from the steps' end times. Users who cannot write, and whom DNS still routes to the old region, stay
+ * down until the writer and DNS have moved.
+ */
 function listStepEndReadings(move: Operation): readonly Reading[] {
   const { writerMoved_ms, usersRouted_ms } = getMilestones(move);
   return [writerMoved_ms, usersRouted_ms].flatMap((end_ms) => {

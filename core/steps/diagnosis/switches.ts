@@ -6,8 +6,8 @@ import type { UsersObserved } from '../../plan/users.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';
 
 /**
- * Returns why writes fail if the move has yet to take the database's name from a lost region. Route 53's API may be lost
- * with that region, so that no observation shows where the name leads.
+ * Returns why writes fail while the database's DNS name still points to a lost region, or undefined. This is inferred
+ * from the move's progress, because Route 53's API may be down with that region.
  */
 export function findStuckNameFailure({ at, lostRegion, writer }: UsersObserved, move: Operation): string | undefined {
   const { ended, notes, plan, steps } = move;
@@ -23,7 +23,7 @@ export function findStuckNameFailure({ at, lostRegion, writer }: UsersObserved, 
   return hostName && `${hostName} still leads to ${plan.from}, which does not answer`;
 }
 
-/** Returns whether Muster had set a switch by then, and its old answer had not expired yet. */
+/** Returns whether, at the time of the observation, a switch was set but its old value could still be cached. */
 export function areSwitchesSettling({ at }: UsersObserved, { ended, steps }: Operation): boolean {
   const state = steps.get('set-switches');
   const [setAt, endedAt] = [state?.acts[0]?.at, state?.endedAt ?? ended?.at];

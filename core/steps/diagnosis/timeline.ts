@@ -7,7 +7,7 @@ export interface Span extends Interval {
   readonly access: Access;
 }
 
-/** Returns what is known of users, without gaps, from their last service before the plan until the verified write. */
+/** Returns a gapless timeline of user access, from the last served reading before the plan to the verified write. */
 export function buildTimeline(move: Operation, evidence: OutsideEvidence): readonly Span[] {
   const { changes_ms } = getMilestones(move);
   const requested_ms = Date.parse(move.request.requestedAt ?? move.request.draftedAt);
@@ -17,7 +17,7 @@ export function buildTimeline(move: Operation, evidence: OutsideEvidence): reado
     const after = readings[index + 1] ?? before;
     const { at_ms, access, hasArrived = false } = before;
     const isUnchanged = access === after.access && (access === 'down' || hasArrived === (after.hasArrived ?? false));
-    // From the request on, the reconciler would have recorded an earlier change.
+    // After the request, the reconciler observes every minute, so a change happened at most one gap before `after`.
     const lastSeen_ms = after.at_ms - OBSERVATION_GAP_MS > requested_ms ? after.at_ms - OBSERVATION_GAP_MS : at_ms;
     // Muster's own changes may stop users between two observations, and take a while to do so.
     const hiddenOutages = changes_ms
@@ -45,7 +45,7 @@ function markUnknown(span: Span, intervals: readonly Interval[]): readonly Span[
   }));
 }
 
-/** An outage that was over before the plan is not the move's, unless Route 53 ended it by moving the users. */
+/** Drops the readings of outages that ended before the plan. Keeps an outage that Route 53 ended by moving the users. */
 function dropEarlierReadings(readings: readonly Reading[], { plan, request }: Operation): readonly Reading[] {
   const lastBeforePlan = readings.findLastIndex(
     ({ at_ms, hasArrived }) => at_ms <= Date.parse(request.draftedAt) && !(plan.forced && hasArrived),
@@ -60,7 +60,7 @@ function dropEarlierReadings(readings: readonly Reading[], { plan, request }: Op
   );
 }
 
-/** Returns the downtime until an instant. A share of 0 of the unknown time gives the lower bound, and 1 the upper one. */
+/** Returns the downtime up to `until_ms`. An `unknownShare` of 0 gives the lower bound, and 1 the upper bound. */
 export function sumDowntime_s(timeline: readonly Span[], unknownShare: number, until_ms = Infinity): number {
   const shares = { served: 0, unknown: unknownShare, down: 1 };
   const total_ms = timeline.reduce(

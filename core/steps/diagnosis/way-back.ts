@@ -5,13 +5,13 @@ import { isAskingAboutStall } from '../../engine/stall.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';
 
 /**
- * Returns how a stalled move can return to the old region, together with its writer. Undefined while that region is
- * silent, and while Abort is the way back.
+ * Returns how a stalled move can bring the application and its writer back to the old region. Undefined while that
+ * region is lost, or while Abort can still undo the move.
  */
 export function findWayBack(move: Operation): 'opposite-move' | 'rebuild' | undefined {
   const { noReturn, plan, steps } = move;
   if (noReturn === undefined || ![...steps.values()].some(isAskingAboutStall)) return undefined;
-  // Muster itself runs in the standby.
+  // Only home needs this check. Muster runs in the standby, so the standby is reachable.
   if (KIND_TRAITS[plan.kind].sides.to === 'standby' && isHomeLost(move)) return undefined;
   return isStandbyDetachedBy(move) ? 'rebuild' : 'opposite-move';
 }

@@ -21,8 +21,8 @@ export interface EarlyTrafficData {
 }
 
 /**
- * Moves users while Aurora works, because the move of the traffic itself (health check, TTL, resolvers) takes 40 to 100
- * s. Users lose nothing by it. Home is silent, or takes no writes while Aurora switches over.
+ * Moves users while Aurora is still moving the writer, because the traffic change (health check, TTL, resolvers) takes
+ * 40 to 100 s. This costs users nothing: home is either unreachable, or accepts no writes during the switchover.
  */
 export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
   ...STEP_DEFAULTS,
@@ -48,15 +48,15 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
   },
 };
 
-/** A page of the standby's load balancer stands between users and everything that could write. */
+/** Returns whether the standby's load balancer shows a maintenance page, which keeps early users from writing. */
 export const hasMaintenancePage = (
   { forced }: Pick<Plan, 'forced'>,
   { listener }: Pick<ApplicationConfig, 'listener'>,
 ): boolean => forced && listener?.page === true;
 
 /**
- * Returns why users must not move before the writer, according to the plan and muster.yaml alone. Undefined if they
- * may. In a planned move, it halves the time in which writes fail, if tasks write to their own region's cluster.
+ * Returns why the plan or muster.yaml forbids moving users before the writer, or undefined. In a planned move, early
+ * traffic halves the time in which writes fail, if tasks write to their own region's cluster.
  */
 function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefined {
   const { forced, database, oneRegion } = plan;
@@ -74,7 +74,7 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   return findOwnReadyStepObstacle(plan, app);
 }
 
-/** Before the team's step `ready`, users may see a page and nothing else. */
+/** Returns an obstacle if the team has its own step `ready`. Until it ends, users may only get a maintenance page. */
 export function findOwnReadyStepObstacle(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
   const step = findOwnStep('ready', app, plan);
   return step && `users come after "${step.title}"`;

@@ -51,7 +51,8 @@ export function findUnmetEarlyTrafficCondition(
   if (ownCapacityBlocker !== undefined) return ownCapacityBlocker;
   const { database } = plan;
   if (membership === undefined) return 'the database was not seen';
-  // AWS can still cancel an accepted move before that (RDS API reference, FailoverState: `pending` is being verified).
+  // Wait for `switching-over` or `failing-over`. While the state is `pending`, AWS is still verifying the move and can
+  // cancel it (RDS API reference, FailoverState).
   const { failover } = membership;
   const isWriterMoving =
     database.method === 'switchover'
@@ -64,8 +65,8 @@ export function findUnmetEarlyTrafficCondition(
 }
 
 /**
- * Returns where the users are who were moved before the writer, as far as the ledger knows. Undefined if none were, or
- * if `switch-traffic` has taken over. Pure.
+ * Returns where the users that `early-traffic` moved are now, according to the ledger. Undefined if it moved none, or
+ * if `switch-traffic` has started. Pure.
  */
 export function getEarlyTrafficState({
   steps,
@@ -81,13 +82,13 @@ export function getEarlyTrafficState({
   return areUsersBackHome ? 'home-again' : 'away';
 }
 
-/** Returns whether AWS gave the move up. Then home alone is the writer again, and nothing is under way. */
+/** Returns whether AWS has cancelled the move: home is the writer again, and no move is in progress. */
 export function hasAwsCancelledMove(
   { plan, database }: Operation,
   membership: GlobalClusterMembership | undefined,
   now_ms: number,
 ): boolean {
-  // This takes two checks some time apart. The first one is promote-database's, which is in the ledger.
+  // Require two observations some time apart: the one that `promote-database` recorded, and `membership`.
   if (
     database?.writer !== plan.from ||
     !isMoveAbandoned(database, now_ms) ||
@@ -99,8 +100,8 @@ export function hasAwsCancelledMove(
 }
 
 /**
- * Returns whether a forced move is to follow the one that AWS gave up: people are asked because home is lost, or they have
- * approved it and RDS does not show it yet. Pure.
+ * Returns whether a forced move will follow the move that AWS cancelled. Either it awaits approval because home is
+ * lost, or it is approved and RDS does not show it yet. Pure.
  */
 export function isForcedMovePending(operation: Operation): boolean {
   const round = getCurrentRound(operation);

@@ -13,7 +13,7 @@ import { listPossibleUserRegions, type Placement } from '../../plan/placement.ts
 export const isOpenForUsers = (operation: Operation): boolean =>
   operation.home.fence === undefined ? shouldFenceSpareUsers(operation) : operation.home.fence.isOpenForUsers === true;
 
-/** Returns whether the move of the users waits for an API or for people, or has ended without them. */
+/** Returns whether the traffic switch is waiting for an API or a person, or has ended without moving the users. */
 export function isTrafficStuck(operation: Operation): boolean {
   const { ended, steps } = operation;
   if (hasReachedGoal(operation, 'switch-traffic')) return false;
@@ -28,7 +28,7 @@ export function isTrafficStuck(operation: Operation): boolean {
   );
 }
 
-/** Returns whether users are left in the fenced region. Once it is open, it stays so until DNS caches have expired. Pure. */
+/** Returns whether users remain in the fenced region. A reopened region has users until DNS caches expire. Pure. */
 export function areUsersStranded(operation: Operation, app: ApplicationConfig, placement: Placement): boolean {
   const mayUsersBeThere = listPossibleUserRegions(placement).includes(operation.plan.from);
   if (!isOpenForUsers(operation)) return mayUsersBeThere && isTrafficStuck(operation);
@@ -65,7 +65,10 @@ export function shouldFenceSpareUsers(operation: Operation): boolean {
   return !hasSingleWriter && (mayUsersStay || canServeUntilSwitch(operation, app));
 }
 
-/** A cache has one primary, and the team's own steps may move a writer that Muster does not know. */
+/**
+ * Returns whether a partly working home can keep serving until traffic moves. False with caches, which have one
+ * primary, and with the team's own steps, which may move a writer that Muster does not know.
+ */
 function canServeUntilSwitch({ facts, plan }: Operation, app: ApplicationConfig): boolean {
   const mayMoveWriter =
     (app.caches ?? []).length > 0 || (['capacity', 'ready'] as const).some((point) => findOwnStep(point, app, plan));

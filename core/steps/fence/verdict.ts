@@ -12,11 +12,11 @@ import { shouldFenceSpareUsers } from './stranded-users.ts';
 
 export interface FenceVerdict {
   readonly fence: FenceState;
-  /** In words, with what was seen. */
+  /** A readable description of what Muster observed. */
   readonly detail: string;
   /** UTC, ISO 8601. */
   readonly at: string;
-  /** As `decideFence` names it. */
+  /** The parts of the region that are still running, as `decideFence` lists them. */
   readonly atWork?: readonly string[];
   readonly unread?: string;
   readonly isFromReconciler: boolean;
@@ -49,7 +49,7 @@ export function getLatestFenceVerdict(operation: Operation): FenceVerdict | unde
     : stepVerdict;
 }
 
-/** Returns when home was seen stopped, if it has fallen silent since. Muster cannot tell whether it still is. */
+/** Returns when home was last seen fenced, if it is unreachable now. Muster cannot tell whether the fence still holds. */
 export function findFencedTimeBeforeUnreachable(operation: Operation): string | undefined {
   const verdict = getLatestFenceVerdict(operation);
   if (verdict?.fence !== 'unreachable' || !verdict.isFromReconciler) return undefined;
@@ -63,7 +63,7 @@ export function findUnreadServices(operation: Operation): string | undefined {
   const verdict = getLatestFenceVerdict(operation);
   if (verdict?.fence !== 'unreachable') return verdict?.unread;
   const homeVerdict = operation.home.lastObservation?.verdict ?? operation.facts.verdict;
-  // A silent Kubernetes API leaves its pods running.
+  // If home is only impaired, its services may still run. For example, pods outlive a Kubernetes API outage.
   return homeVerdict === 'impaired' && findFencedTimeBeforeUnreachable(operation) === undefined
     ? 'its services (their API does not answer)'
     : undefined;
@@ -97,7 +97,7 @@ function getFenceStepVerdict(operation: Operation): FenceVerdict | undefined {
   const gap = findFenceGap(operation);
   if (gap !== undefined) return { fence: 'unknown', detail: gap, at: step.endedAt, isFromReconciler: false };
   if (step.outcome === 'not-needed') return undefined;
-  // A step that was skipped or gave up saw nothing.
+  // A step that was skipped or gave up has no data, so the fence is unknown unless a person confirmed the stop.
   return {
     fence: getStepData(operation, fence)?.fence ?? (isStopConfirmed(operation) ? 'fenced' : 'unknown'),
     detail: step.detail,
@@ -139,10 +139,13 @@ export const wasFenceBroken = ({ notes }: Operation): boolean => notes.some(({ n
 export const wasStopRequested = ({ steps }: Operation): boolean =>
   steps.get('fence')?.acts.some(({ act }) => act.kind === 'ask-to-stop-writes') === true;
 
-/** Returns whether a person has confirmed that nothing writes there any more. */
+/** Returns whether a person has confirmed that nothing writes in the old region any more. */
 const isStopConfirmed = (operation: Operation): boolean =>
   needsStopConfirmed(operation.plan) && operation.steps.get('fence')?.outcome === 'done';
 
-/** Returns whether the region may still write, and only people can stop that. Stopped workers do not settle it. */
+/**
+ * Returns whether only a person can stop the old region's writes, and none has confirmed doing so. Stopping the workers
+ * is not enough.
+ */
 export const isStopLeftToPeople = (operation: Operation): boolean =>
   lacksServices(getApprovedApp(operation)) && !isStopConfirmed(operation);

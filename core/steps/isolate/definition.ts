@@ -15,7 +15,7 @@ import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 const IsolateData = v.object({ result: v.picklist(['passed', 'stopped', 'not-measured']) });
 export type IsolateData = v.InferOutput<typeof IsolateData>;
 
-/** Returns what people approve, or undefined if this plan cuts nothing off. */
+/** Describes the network isolation for the approvers. Returns undefined if the plan isolates nothing. */
 export function formatIsolationPlan(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
   const minutes = app?.drill?.isolate?.for_minutes;
   if (minutes === undefined || getRunMode(plan) !== 'live drill' || !isMoveFromHome(plan)) return undefined;

@@ -7,7 +7,7 @@ import {
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-/** Muster closes home's listeners only. */
+/** Returns the listeners to reopen in `to`. Empty for the standby, because Muster closes only home's listeners. */
 export const listListenersToOpen = (to: string, app: ApplicationConfig): readonly string[] =>
   app.home === to ? (app.fence?.listeners ?? []) : [];
 

@@ -15,7 +15,7 @@ export type OwnStepDefinition<Point extends OwnStepPoint = OwnStepPoint> = StepD
   readonly ownStepPoint: Point;
 };
 
-/** A health check acts by itself, so no step can hold its users back. */
+/** Returns the plan's note that users wait for this step, unless a health check fails them over automatically. */
 const formatUsersWaitNote = (traffic: TrafficConfig): string =>
   `users come after it, unless ${hasZone(traffic) ? 'homeCheckId or a health check on the records lets Route 53 move them earlier' : 'the traffic switch fails over by itself'}`;
 
@@ -31,7 +31,7 @@ const defineOwnStep = <Point extends OwnStepPoint>(
   comment,
   side: 'to',
   permissions: [`run-own-${ownStepPoint}`],
-  // Above the largest `within_minutes`.
+  // Longer than the largest `within_minutes` that muster.yaml allows.
   overdueAfter_minutes: 65,
   describe: (plan, app) => {
     const step = findOwnStep(ownStepPoint, app, plan);

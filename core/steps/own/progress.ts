@@ -3,7 +3,7 @@ import { getStepRules, type StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 
-/** Returns why the team's own capacity is still missing, or undefined. Whatever waits for `scale-out` waits for it too. */
+/** Returns a reason to wait while `own-capacity` is not done. Steps that wait for `scale-out` also wait for it. */
 export function findOwnCapacityBlocker(operation: Operation): string | undefined {
   const step = findOwnStep('capacity', getApprovedApp(operation), operation.plan);
   return step === undefined || operation.steps.get('own-capacity')?.status === 'done'

@@ -13,7 +13,7 @@ export function listHomeReadinessDoubts(operation: Operation, app: ApplicationCo
   const skippedTitles = STEPS_THAT_MAKE_HOME_READY.filter(
     (step) => operation.steps.get(step)?.outcome === 'skipped',
   ).map((step) => `"${getStepTitle(step, operation)}"`);
-  // The thread has the whole ARNs and the commands.
+  // Shorten the settings here. The Slack thread has the full ARNs and the commands.
   const lostSettings = (getStepData(operation, recreateHome)?.left ?? []).map(shortenLeftSetting);
   return [
     ...(app !== undefined && isServedOnlyByWorkers(app)

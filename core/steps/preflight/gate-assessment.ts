@@ -19,17 +19,17 @@ import { assessAtGate, isTargetCold } from '../diagnosis/gate.ts';
 import { shouldFenceSpareUsers } from '../fence/stranded-users.ts';
 import { getWriterRegion } from '../guard.ts';
 
-/** Within this time, people have approved with the present state before them. */
+/** The gate ignores a recovery this soon after the approval, because the approvers saw the current state. */
 const RECOVERY_COUNTS_AFTER_S = 60;
 
-/** Returns the move as users notice it. A fence that spares them is that of a planned move. */
+/** Returns the move as users experience it: a forced move counts as planned if its fence keeps serving them. */
 export const toNoticedMove = (operation: Operation): Operation =>
   shouldFenceSpareUsers(operation) ? { ...operation, plan: { ...operation.plan, forced: false } } : operation;
 
 const wasPlannedInOutage = ({ facts, plan }: Operation): boolean =>
   isMoveFromHome(plan) && facts.users !== undefined && isOutage(facts.users);
 
-/** Returns whether users lose more in each minute of the move than in each minute before it. */
+/** Returns whether at least half of the plan's health checks passed. The move then hurts more than waiting does. */
 function wereMostUsersServed(operation: Operation): boolean {
   const users = operation.facts.assessment?.users;
   return users?.known === true && doHalfOfChecksPass(users.value);
@@ -65,8 +65,9 @@ export function assessBeforeChange(operation: Operation, app: ApplicationConfig,
 }
 
 /**
- * Without `verify.needsWriter`, a page that never passed is not checked. It still counts if nothing is left that it could
- * lack, or if the watch could never see it and most users would lose their service to it.
+ * Returns the target's failure if its health endpoint has never passed and `verify.needsWriter` is unset. The gate
+ * normally ignores such a failure. It counts if the target is fully set up, or if the target was cold (so the watch
+ * could not check it) and most users are still served.
  */
 function findUnprovenFailure(
   move: Operation,
@@ -75,22 +76,22 @@ function findUnprovenFailure(
   { target }: Assessment,
 ): string | undefined {
   const { frontDoor } = getRegionPlacement(evidence.placement, move.plan.from);
-  // Otherwise the load balancers may only be closed to Muster.
+  // Require a passing check in the old region. Without one, both load balancers may just be closed to Muster.
   const canChecksPass = frontDoor.known && getChecks(frontDoor.value).ok > 0;
   if (target.known || app.verify.needsWriter !== undefined || !canChecksPass) return undefined;
   const isComplete = isTargetComplete(move);
   if (!isComplete && !(isTargetCold(move, app) && wereMostUsersServed(move))) return undefined;
   const { objections } = assessAtGate(move, { ...app, verify: { ...app.verify, needsWriter: false } }, evidence);
   const says = objections.find(({ code }) => code === 'target-fails')?.says;
-  // A question shows only its first sentences.
+  // Insert the hint after the first sentence, because the question in Slack shows only the first sentences.
   return isComplete ? says : says?.replace(/\. |$/, '. If its page needs the writer, choose Skip$&');
 }
 
-/** If a tenth of the requests pass, a third of the samples see none of them. So earlier samples count too. */
+/** Also considers earlier samples, because a third of all samples see no success when a tenth of the requests pass. */
 const areSomeUsersServed = (move: Operation, { users }: Assessment): boolean =>
   (users.known && users.value.ok > 0) || listUserObservations(move).some(({ canWrite }) => canWrite === 'some');
 
-/** A Skip of `scale-out` accepts few tasks, and never none. */
+/** Returns why the target has too little capacity, or undefined. Even a skipped `scale-out` needs one running task. */
 function findMissingCapacity(
   move: Operation,
   app: ApplicationConfig,
@@ -117,13 +118,14 @@ function findMissingCapacity(
     : `${plan.to} runs too few ${formatCountNouns({ services: listLoadBalancedServices(app) })} so far: ${shortfalls.join(', ')}`;
 }
 
-/** Returns that the failures which people approved the move for have ended while it waited. */
+/** Returns an objection if the outage that led to the approval has since ended, or undefined. */
 function findRecovery(move: Operation, { earlier, placement }: Evidence): string | undefined {
   const { facts, plan, rounds } = move;
   const approvedAt = rounds.at(-1)?.decision?.at;
   if (!wasPlannedInOutage(move) || approvedAt === undefined) return undefined;
   if (secondsSince(approvedAt, Date.parse(placement.at)) < RECOVERY_COUNTS_AFTER_S) return undefined;
-  // The health page shows the end only of an outage that it showed. Not every gate may ask RDS.
+  // The health endpoint proves a recovery only if it showed the outage. Exclude database failures, because some steps
+  // that run the gate have no permission to read RDS.
   const failedParts = (facts.home?.parts ?? []).flatMap(({ part, since }) => (since === null ? [] : part));
   if (!failedParts.includes('frontDoor') || failedParts.includes('database')) return undefined;
   if (

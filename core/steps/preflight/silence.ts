@@ -3,7 +3,10 @@ import { getStepData } from '../../engine/step-data.ts';
 import { findHomeSilentSince } from '../../plan/loss.ts';
 import { preflight } from './definition.ts';
 
-/** Returns since when home was silent in two checks: around the approval, or for a plan that replaced the first one. */
+/**
+ * Returns since when home has been unreachable, if two checks confirm it. Uses the result of `preflight`, or the newer
+ * facts if the plan was replaced after that step.
+ */
 export function findConfirmedHomeSilentSince(operation: Operation): string | undefined {
   const { facts, steps } = operation;
   const wasPlanReplaced =

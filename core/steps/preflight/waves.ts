@@ -7,12 +7,15 @@ import type { Placement } from '../../plan/placement.ts';
 import { isMove } from '../../plan/plan.ts';
 import { summarizeUsers } from '../../plan/users.ts';
 
-/** If no earlier application gets to serve for so long, people decide whether the later ones go on waiting. */
+/** If earlier waves make no progress for this long, the step pauses and asks people whether to keep waiting. */
 const MAX_WAVE_WAIT_MINUTES = 10;
 
 export type WaveDecision = { readonly do: 'release' } | { readonly do: 'wait' | 'pause'; readonly why: string };
 
-/** Returns the awaited applications for which no `verify` has spoken or will speak. Only an observation can release them. */
+/**
+ * Returns the earlier waves' applications that have neither a passed nor a pending `verify`. The caller must observe
+ * whether they serve users.
+ */
 export const listUnverifiedApplications = (
   operation: Operation,
   earlierWaveOperations: readonly Operation[],
@@ -34,8 +37,8 @@ export function isServedOnlyFrom(placement: Placement, region: string): boolean 
 }
 
 /**
- * Decides whether an operation of a later wave may go on. `earlierWaveOperations` has the newest operation of what it waits for.
- * `recoveredApps` were observed to serve, although no `verify` says so.
+ * Decides whether an operation of a later wave may continue. `earlierWaveOperations` has the newest operation of each
+ * awaited application. `recoveredApps` were observed serving users without a passed `verify`.
  */
 export function decideWave(
   operation: Operation,
@@ -57,7 +60,7 @@ export function decideWave(
     ...servingOperations.map(({ steps }) => steps.get('verify')?.endedAt),
   ];
   const isOverdue = secondsSince(progressTimes.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAVE_WAIT_MINUTES;
-  // Retry means that people expect it to recover.
+  // Do not pause again after Retry, which means that people expect the stopped move to recover.
   const shouldPause = stoppedApps.length > 0 && preflightState?.resumedAt === undefined;
   const reasonPrefix = `An earlier wave does not serve users in ${operation.plan.to}`;
   if (shouldPause)
@@ -68,7 +71,7 @@ export function decideWave(
   return { do: 'pause', why: `${waitReason}${causeSentence}` };
 }
 
-/** Returns what the running steps of an awaited move last said that they wait for, each as a further sentence. */
+/** Returns the latest progress of each running step of an awaited move, as sentences to append to the pause reason. */
 function listWaitCauseSentences(move: Operation): readonly string[] {
   if (hasTargetServedUsers(move) || hasEndedOrPaused(move) || isAwaitingWave(move)) return [];
   return [...move.steps.values()].flatMap(({ status, progress, resumedAt = '' }) =>
@@ -78,7 +81,7 @@ function listWaitCauseSentences(move: Operation): readonly string[] {
   );
 }
 
-/** A pause of `preflight` for a still earlier wave counts too: nothing goes on there without people. */
+/** Returns whether a move has ended or needs a person. That includes a `preflight` paused for an even earlier wave. */
 const hasEndedOrPaused = ({ abort, ended, steps }: Operation): boolean =>
   ended !== undefined ||
   abort !== undefined ||

@@ -19,14 +19,15 @@ export const prewarm: StepDefinition<'prewarm'> = {
   permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to', 'read-instance-cluster', 'add-instance'],
   describe: (plan, app) => {
     if (!app.prewarm) return describeUnneededStep('switched off in muster.yaml');
-    // A failback may have stopped its tasks for a promotion in the other region. They would write beside that one.
+    // Do not prewarm here. A failback may have stopped these tasks to promote the other region's database, and starting
+    // them would create a second writer.
     if (plan.database.method === 'adopt' && getMoveRules(plan).oldDatabaseAfterMove === 'stale')
       return describeUnneededStep(
         `the database in ${plan.to} takes writes already, so its ${formatCountNouns(app)} start after the approval`,
       );
     const instanceCalls = findPlannedInstance(plan, 'before-move') === undefined ? [] : ['rds:CreateDBInstance'];
     if (app.services.length + instanceCalls.length === 0) return describeUnneededStep(NO_SERVICES_REASON);
-    // A second worker while the other region's still works is not harmless.
+    // Leave workers out, because they must not run in both regions at once.
     const calls = [...listCapacityCalls(app.services.filter((service) => !isWorkerService(service))), ...instanceCalls];
     if (calls.length === 0)
       return describeUnneededStep('the application has only workers, which run in one region at a time');

@@ -14,7 +14,7 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
   id: 'promote-caches',
   comment: 'Lets the caches of the region that takes over take writes.',
   side: 'to',
-  // The ledger knows where another application that uses the cache runs.
+  // `read-lock` lets the step look up in the ledger where other applications that share the cache run.
   permissions: ['promote-caches', 'read-lock'],
   sharedResources: {
     kinds: ['Global Datastore'],

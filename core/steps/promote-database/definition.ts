@@ -17,21 +17,21 @@ export interface PromoteDatabaseData {
   /** The call that moved the writer. Null if this operation made none. */
   readonly by: 'switchover' | 'failover' | 'detach' | null;
   /**
-   * Until when the new writer certainly had everything at the time of the call. UTC, ISO 8601. Null if that was not
+   * The time up to which all writes had been replicated when the call was made. UTC, ISO 8601. Null if it was not
    * measured.
    */
   readonly copiedUntil: string | null;
-  /** Why it was not measured. Empty if it was. */
+  /** Why `copiedUntil` was not measured. Empty if it was. */
   readonly why: string;
-  /** The new writer's own endpoint, where the cluster's address changes. */
+  /** The new writer's endpoint. Set if the move changes the database's address. */
   readonly endpoint?: string | undefined;
-  /** The cluster was detached, so the application needs that endpoint. The global one points elsewhere. */
+  /** True if the cluster was detached. The application must then use `endpoint` instead of the global endpoint. */
   readonly standalone?: boolean | undefined;
-  /** RDS's id of the new writer. A new database with the same name has another. */
+  /** The new writer's RDS resource id. A recreated database with the same name gets a different id. */
   readonly resourceId?: string | undefined;
-  /** RDS's name of the new writer's engine. Not before version 6 of the ledger. */
+  /** The new writer's RDS engine name. Missing in ledger events before version 6. */
   readonly engine?: string | undefined;
-  /** For how long Aurora can restore the new writer to the time of the move. Not before version 6 of the ledger. */
+  /** How long Aurora can restore the new writer to the time of the move. Missing in ledger events before version 6. */
   readonly backupRetention_days?: number | undefined;
 }
 
@@ -41,7 +41,7 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
   id: 'promote-database',
   comment: 'Makes the cluster of the region that takes over the writer.',
   side: 'to',
-  // A fallback that becomes a forced move stops home first.
+  // Includes the fence's permissions, because a fallback to a forced move fences home first.
   permissions: [
     ...PLAN_PERMISSIONS,
     'read-lock',

@@ -6,7 +6,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { promoteDatabase } from './definition.ts';
 
-/** Returns the database that the intent in force has made the writer, or undefined if there is none. Pure. */
+/** Returns the database that Muster's latest effective move made the writer, or undefined if there is none. Pure. */
 export function findLastWriter(operationsNewestFirst: readonly Operation[]): LastWriter | undefined {
   const move = findIntentHolder(operationsNewestFirst);
   if (move === undefined || !isWriterMove(move.plan)) return undefined;
@@ -15,7 +15,8 @@ export function findLastWriter(operationsNewestFirst: readonly Operation[]): Las
   const step = steps.get('promote-database');
   const followsAtOnce = !plan.forced && getMoveRules(plan).oldDatabaseAfterMove === 'follows' && !data?.standalone;
   const hasFollowed = followsAtOnce || home.fenceLifted?.cause === 'rejoined';
-  // A promote that only leads users back must not erase what happened at home since the first one.
+  // Keep the earlier move's record, so that a promote that only reroutes users does not hide changes at home since
+  // then.
   const earlier = plan.database.choice === undefined ? facts.lastWriter : undefined;
   return {
     side: KIND_TRAITS[plan.kind].sides.to,

@@ -4,7 +4,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { getPreviousCapacity } from '../../engine/undo.ts';
 
-/** Returns whether people have skipped the pause about other clients of the old database. A Skip at the closed gate answers another question. */
+/** Returns whether a person skipped the pause about other database clients. A Skip at the closed gate does not count. */
 export function areOtherClientsAccepted({ notes, steps }: Operation): boolean {
   const skippedAt = steps.get('promote-database')?.gateSkippedAt;
   if (skippedAt === undefined) return false;
@@ -25,7 +25,7 @@ function mayTargetHaveRunEarly({ steps }: Operation): boolean {
   return wasStoppedAgain || outcome === 'skipped' || outcome === 'unconfirmed';
 }
 
-/** Returns why Muster's own switchover may have lost writes, although it waited for those until the fence. */
+/** Returns why Muster's own switchover may have lost writes, although it waited for all writes made before the fence. */
 export function findSwitchoverLossDoubt(operation: Operation): string | undefined {
   const { facts, plan } = operation;
   if (!needsWritesStopped(plan) && !(plan.database.method === 'adopt' && keepsOldWriterRunning(plan))) return undefined;

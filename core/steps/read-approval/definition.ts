@@ -7,6 +7,6 @@ export const readApproval: StepDefinition<'read-approval'> = {
   ...STEP_RULES['read-approval'],
   id: 'read-approval',
   comment: 'Reads the votes in the ledger; nothing else decides.',
-  // Asked once more, people are shown what is there then.
+  // The plan permissions let a repeated approval request show the current state.
   permissions: ['page-people', 'read-view', ...PLAN_PERMISSIONS],
 };

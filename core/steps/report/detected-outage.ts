@@ -3,13 +3,13 @@ import type { LedgerEvent } from '../../engine/ledger.ts';
 /** The number of newest events to read. A flapping home writes fewer in a quarter of an hour. */
 export const WATCH_HISTORY_EVENT_COUNT = 30;
 
-/** The outage that the watch saw and that lasts at an instant: its first check, and when people were told. Pure. */
+/** An outage that the watch detected: the time of its first failed check, and when people were alerted. */
 export interface DetectedOutage {
   readonly since: string;
   readonly notifiedAt: string;
 }
 
-/** Returns the outage that lasted at that time, from events of watch#. Undefined if people were not told of one. */
+/** Returns the outage in progress at `at`, from the ledger stream watch#. Undefined if no one was alerted to one. */
 export function findDetectedOutage(history: readonly LedgerEvent[], at: string): DetectedOutage | undefined {
   const changes = listAvailabilityChanges(history).filter(({ data }) => data.since <= at);
   const lastServedIndex = changes.findLastIndex(({ data }) => data.service !== 'not-served');

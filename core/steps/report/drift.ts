@@ -3,14 +3,14 @@ import type { Change } from '../../aws/changes.ts';
 import { getResourceKey, type ResourceKind } from '../../base/resources.ts';
 import type { Report } from '../../engine/report.ts';
 
-/** Resources that no infrastructure code names: replaced tasks and kept snapshots. The call of an own step is none either. */
+/** Resource kinds that infrastructure code does not manage, so they cannot drift. Own steps' calls are excluded too. */
 const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot'];
 
 /** Returns each resource once, from the state before its first change to the state after its last one. Pure. */
 export function mergeChangesByResource(changes: readonly Change[]): readonly Change[] {
   const changeByResource = new Map<string, Change>();
   for (const change of changes) {
-    // A database has one writer, whichever region took the call that moved it.
+    // Merge writer changes across regions, because a database has one writer whichever region received the call.
     const key = getResourceKey(getWriter(change.after) === undefined ? change : { ...change, region: 'global' });
     changeByResource.set(key, { ...change, before: changeByResource.get(key)?.before ?? change.before });
   }
@@ -20,8 +20,8 @@ export function mergeChangesByResource(changes: readonly Change[]): readonly Cha
 }
 
 /**
- * Returns what differs from the infrastructure code now, and not what was attempted. `currentValues` has the values at
- * the end, by `getResourceKey`. If a value is missing there, the one of the last change is used. Pure.
+ * Returns how the changed resources differ from the infrastructure code now. `currentValues` has the values observed at
+ * the end, keyed by `getResourceKey`. A resource that is missing there keeps the value of its last change. Pure.
  */
 export function computeDrift(changes: readonly Change[], currentValues: ReadonlyMap<string, unknown>): Report['drift'] {
   return mergeChangesByResource(changes).map((change) => {
@@ -47,7 +47,7 @@ export function isSameResourceValue(previousValue: unknown, currentValue: unknow
 export const isCapacity = (value: unknown): value is Capacity =>
   typeof value === 'object' && value !== null && 'desired' in value;
 
-/** Between its bounds the count is scaling's business, which no infrastructure code knows. */
+/** Ignores the desired count if there are scaling bounds, because auto scaling sets it and infrastructure code does not. */
 function isSameCapacity(before: Capacity, after: Capacity): boolean {
   const joinSuspended = (capacity: Capacity): string => (capacity.suspended ?? []).toSorted().join();
   if (joinSuspended(before) !== joinSuspended(after) || before.isResting !== after.isResting) return false;

@@ -8,12 +8,13 @@ import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { needsTrafficApiIn } from '../../traffic/kinds.ts';
 
-/** A shorter wait for DNS is not worth a change of the application. */
+/** The shortest DNS wait that gets a hint. Saving less is not worth changing the application. */
 const MIN_SAVING_S = 20;
 
 /**
- * Returns how muster.yaml could let users travel while Aurora fails over (core/steps/early-traffic/early.ts), or undefined if
- * that would gain nothing. The end of an operation records it, so that the reports of earlier operations keep their hash.
+ * Returns a hint on how muster.yaml could let users move during Aurora's failover (core/steps/early-traffic/early.ts),
+ * or undefined if that would save nothing. The hint is recorded when an operation ends, so older reports keep their
+ * hash.
  */
 export function findEarlyTrafficHint(operation: Operation): string | undefined {
   const app = getApprovedApp(operation);

@@ -33,13 +33,13 @@ export function listOperationsSinceMoveAway(
 export const hasNoStandby = ({ ended, home }: Pick<Operation, 'ended' | 'home'>): boolean =>
   ended?.report?.noStandbySince != null && home.fenceLifted?.cause !== 'rejoined';
 
-/** Returns since when an application is away from home, by its users or else its writer. */
+/** Returns when the application left home: when its users moved, or else when its writer did. */
 export const getAwayFromHomeSince = ({ steps, ended, request: { draftedAt } }: Operation): string =>
   steps.get('switch-traffic')?.endedAt ?? steps.get('promote-database')?.endedAt ?? ended?.at ?? draftedAt;
 
 /**
- * Returns the account of a failback: how long there was no standby, which data was kept and lost, and where the rest
- * is. Pure.
+ * Returns the summary of a failback: how long there was no standby, which data was lost, and which snapshots were kept.
+ * Pure.
  */
 export function summarizeFailback(
   operation: Operation,
@@ -71,7 +71,7 @@ function findResyncTime({ steps, notes }: Operation, { home: { fenceLifted } }: 
   return [rejoinedAt, syncedAt].filter((at) => at !== undefined).toSorted()[0];
 }
 
-/** The plan's method proves nothing, because people may have moved the writer by hand. */
+/** Judges by the call that moved the writer, not by the plan's method, because people may have moved it by hand. */
 const mayHaveLostDatabaseWrites = (operation: Operation): boolean =>
   getMoveRules(operation.plan).losslessReason !== null && getStepData(operation, promoteDatabase)?.by !== 'switchover';
 
@@ -111,7 +111,7 @@ function formatMoveAwayLoss(moveAway: Operation): string {
   return `at most the last ${formatDuration(Math.ceil(report.rpo_s))} of writes`;
 }
 
-/** An earlier failback may have taken the snapshot and deleted the old database. Undefined if there is no such snapshot. */
+/** Describes the kept snapshot of the old database, or returns undefined. An earlier failback may have taken it. */
 function formatStaleSnapshot(
   operation: Operation,
   { plan }: Operation,

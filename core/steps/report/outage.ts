@@ -12,10 +12,10 @@ export interface WatchRecords extends OutsideEvidence {
   readonly notifiedAt?: string | undefined;
 }
 
-/** The middle of a wider range is no estimate. */
+/** The widest range of downtime whose midpoint is reported as an estimate. */
 const MAX_ESTIMATED_RANGE_S = 240;
 
-/** The share of the unknown time that the phases count. */
+/** For each kind of bound, the share of unobserved time that counts as downtime. */
 const UNKNOWN_SHARES = { 'at-least': 0, seen: 0.5, 'at-most': 1 } as const;
 
 /** Returns how long users could not write, and where the time went. Null if no write was verified, or no one was stopped. */
@@ -39,14 +39,14 @@ export function measureOutage(operation: Operation, records: WatchRecords = { pl
   return { ...outage, aws_s: getAwsWait_s(operation, outage) };
 }
 
-/** A move of the writer or a stop interrupts users, even if that falls between two observations. */
+/** Returns whether users were never interrupted. A writer move or a stop always interrupts them, even if unobserved. */
 const isUninterrupted = (operation: Operation, timeline: readonly Span[]): boolean =>
   !isWriterMove(operation.plan) &&
   !operation.plan.forced &&
   findFirstUserStoppingAct(operation) === undefined &&
   timeline.every(({ access }) => access !== 'down');
 
-/** Returns when the outage began that this move ends, and which figure of its range the phases add up to. */
+/** Returns when the move's outage began, and whether its duration is a lower bound, an estimate or an upper bound. */
 export function findOutageStart(
   operation: Operation,
   timeline: readonly Span[] = buildTimeline(operation, { placements: [] }),
@@ -62,7 +62,7 @@ export function findOutageStart(
   return { since, bound: range_s <= MAX_ESTIMATED_RANGE_S ? 'seen' : 'at-least' };
 }
 
-/** Returns whole seconds that add up to the whole. Later questions to people count as approval too. */
+/** Splits the downtime into phases whose whole seconds add up to the total. Later approval rounds count as approval. */
 function splitOutageIntoPhases(
   { request: { requestedAt }, rounds }: Operation,
   { since, until }: Pick<Outage, 'since' | 'until'>,
@@ -70,10 +70,10 @@ function splitOutageIntoPhases(
   notifiedAt: string | undefined,
 ): Pick<Outage, 'noticing_s' | 'deciding_s' | 'approval_s' | 'muster_s'> {
   const untilRequest_s = getDowntimeUntil_s(requestedAt ?? since);
-  // A requester who was faster than the watch had noticed the outage already.
+  // If the request came before the watch's alert, the noticing phase ends at the request.
   const noticing_s = notifiedAt === undefined ? 0 : Math.min(getDowntimeUntil_s(notifiedAt), untilRequest_s);
   const approval_s = rounds.reduce((sum_s, { round, askedAt, decision }) => {
-    // If an approval of a fallback was not given, the question cost no time, because AWS went on meanwhile.
+    // A fallback round that was not approved cost no time, because AWS continued the move meanwhile.
     if (round > 1 && decision?.outcome !== 'approved') return sum_s;
     const from = round === 1 ? (requestedAt ?? askedAt) : askedAt;
     return sum_s + getDowntimeUntil_s(decision?.at ?? until) - getDowntimeUntil_s(from);

@@ -7,7 +7,7 @@ import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';
 
-/** Returns the writes that a forced failover left behind. `failbackCopyId` is one that a failback has made. */
+/** Returns the snapshot of writes that a forced failover left behind. `failbackCopyId` is a failback's copy of it. */
 export function findRescueSnapshot(operation: Operation, failbackCopyId: string | null): RescueSnapshot | undefined {
   const { id, home, plan } = operation;
   const method = getStepData(operation, promoteDatabase)?.by;

@@ -15,7 +15,7 @@ export function areUsersLeftBehind(operation: Operation): boolean {
   return routedTo.length === 0 ? getEarlyTrafficState(operation) !== 'away' : routedTo.join() !== plan.to;
 }
 
-/** Returns why such an operation has failed. */
+/** Returns the failure reason for an operation that left users in the old region. */
 export function formatUsersLeftBehind(operation: Operation): string {
   const { application, plan, steps } = operation;
   const wasChangeRequested =

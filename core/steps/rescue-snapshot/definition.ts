@@ -3,7 +3,7 @@ import { describeDatabaseTask, STEP_DEFAULTS, type StepDefinition } from '../../
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export interface RescueData {
-  /** The manual copy. Null if there is none. */
+  /** The id of Muster's manual copy of the rescue snapshot. Null if there is none. */
   readonly copy: string | null;
 }
 

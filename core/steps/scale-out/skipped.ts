@@ -19,7 +19,7 @@ export const areWorkersLeftBehind = ({ notes, plan, steps }: Operation): boolean
 export const isLeftBehind = (service: ServiceConfig, move: Operation): boolean =>
   isWorkerService(service) && areWorkersLeftBehind(move);
 
-/** Returns the services that the move went on without, until the reconciler has seen their capacity run. */
+/** Returns the services whose start the move skipped, and which the reconciler has not yet seen at full capacity. */
 export function listSkippedServices(move: Operation): readonly ServiceConfig[] {
   const app = getApprovedApp(move);
   const switchStep = move.steps.get('set-switches');

@@ -7,9 +7,9 @@ import { isClosed } from '../../plan/closed.ts';
 import type { HealthAnswer } from '../../plan/placement.ts';
 import { toClusterPlacement, toWriterPlacement } from '../../plan/to-placement.ts';
 
-/** What is asked right before the pin changes. */
+/** The health of both regions and the database's state, observed right before the pin changes. */
 export interface RotationEvidence extends Readonly<Record<Side, Observed<HealthAnswer>>> {
-  /** As the standby's RDS describes it. Undefined if there is none. */
+  /** The database as RDS in the standby describes it. Undefined if the application has none. */
   readonly database: Observed<DatabaseObserved> | undefined;
 }
 
@@ -41,7 +41,7 @@ export function findRotationObstacle(
   const { database } = evidence;
   if (database === undefined) return undefined;
   if (!isOut) return findFollowerProblem(app, database);
-  // The standby's RDS may be a part of what fails there.
+  // An unreadable database does not block a take-out, because RDS may be part of the standby's failure.
   return database.known && toWriterPlacement(database.value, app).region !== app.home
     ? `the database’s writer is not in ${app.home}`
     : undefined;

@@ -11,7 +11,7 @@ import { listFenceCalls } from '../../plan/capacity-calls.ts';
 import { canTargetWriteToOldDatabase } from '../../plan/switches.ts';
 import { listRestartedServices } from './restart.ts';
 
-/** Runs beside `promote-database` and `scale-out`, and waits for them where it must. */
+/** Runs in parallel with `promote-database` and `scale-out`, and waits for them where the order matters. */
 export const setSwitches: StepDefinition<'set-switches'> = {
   ...STEP_DEFAULTS,
   ...STEP_RULES['set-switches'],

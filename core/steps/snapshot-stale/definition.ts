@@ -14,7 +14,7 @@ export interface StaleSnapshotData {
   readonly snapshot: string | null;
   /** When the snapshot was started, UTC, ISO 8601. It contains the old cluster's data up to then. */
   readonly at: string | null;
-  /** Until when the writer has everything that the old cluster had. Null if that was not measured. */
+  /** The time up to which the current writer has all of the old cluster's data. Null if it was not measured. */
   readonly since: string | null;
   /** How the old cluster was set up, so that Muster can recreate it. */
   readonly shape: DatabaseShape | null;

@@ -13,7 +13,7 @@ export interface TrafficData {
   readonly pinned: boolean;
   /** Route 53's API did not answer, so record sets still lead home. The reconciler moves them. Left out if none do. */
   readonly recordsLeft?: true | undefined;
-  /** After a failback, the record sets or the dials lead users to both regions, as before the move. */
+  /** True if a failback has routed users to both regions again, by record sets or traffic dials. */
   readonly isShared?: true | undefined;
 }
 
@@ -36,7 +36,7 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
       trafficMove === undefined
         ? describeUnneededStep('no traffic is moved')
         : describeReversibleStep(trafficMove.region, trafficMove.calls, trafficMove.changeText);
-    // Without a database, this change decides which region serves.
+    // Without a database, the traffic switch decides which region serves, so it is the point of no return.
     return description.applies
       ? { ...description, isIrreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }
       : description;

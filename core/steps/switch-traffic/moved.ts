@@ -13,8 +13,8 @@ import { switchTraffic } from './definition.ts';
 export const RECORDS_MOVED_NOTE: Note = { kind: 'records-moved' };
 
 /**
- * Returns whether users may stay at home, so that a late change of traffic would harm them. An unfence brings no writer
- * back, so it is enough only for an application without a database.
+ * Returns whether home may be serving users again, so that a late traffic change would harm them. An unfence does not
+ * move the writer back, so it counts only for an application without a database.
  */
 const canHomeServeAgain = (operation: Operation): boolean =>
   isBackHomeWithoutFailback(operation) ||
@@ -28,8 +28,8 @@ export const hasRecordSetsLeadingHome = (operation: Operation): boolean =>
   !operation.notes.some(({ note }) => isSameIgnoringWording(note, RECORDS_MOVED_NOTE));
 
 /**
- * Returns where the newest finished move holds users, or undefined if none does. A rehearsal that runs meanwhile moves
- * nothing. Pure.
+ * Returns where the newest finished move routed users, or undefined if no move still applies. Drills are ignored,
+ * because they move nothing. Pure.
  */
 export function findLastMove(newestFirst: readonly Operation[]): Topology['lastMove'] {
   const lastMove = findDecidingOperation(newestFirst.filter(({ plan }) => isMove(plan)));
@@ -45,7 +45,7 @@ export function findLastMove(newestFirst: readonly Operation[]): Topology['lastM
   };
 }
 
-/** The reconciler has seen the pin hold. */
+/** The note that the reconciler records once it has confirmed that the health check is pinned. */
 export const HEALTH_CHECK_PINNED_NOTE: Note = { kind: 'health-check-pinned' };
 
 /**
@@ -53,7 +53,7 @@ export const HEALTH_CHECK_PINNED_NOTE: Note = { kind: 'health-check-pinned' };
  */
 export function lacksConfirmedPin(operation: Operation): boolean {
   const { ended, notes, plan, steps } = operation;
-  // Users were moved home, so no pin has to hold them.
+  // A move home lifts the flag and needs no pin.
   if (plan.traffic.flag === 'lifted') return false;
   const step = steps.get('switch-traffic');
   if (ended === undefined || step === undefined || canHomeServeAgain(operation)) return false;

@@ -17,7 +17,7 @@ interface UnswitchedWorker {
 
 const UnswitchedWorkers = v.array(v.object({ worker: v.string(), why: v.string() }));
 
-/** Workers that may still run at home, and those that run nowhere. */
+/** `stranded` workers may still run in the old region. `idle` workers run in neither region. */
 export interface WorkersData {
   readonly stranded: readonly UnswitchedWorker[];
   readonly idle: readonly UnswitchedWorker[];

@@ -23,7 +23,7 @@ export const listStrandedWorkers = (operation: Operation): WorkersData['stranded
 export const formatStrandedWorkers = (operation: Operation): readonly string[] =>
   listStrandedWorkers(operation).map(({ worker, why }) => `the worker ${worker} in ${operation.plan.from} (${why})`);
 
-/** Empty after a forced move, whose fence covers these workers. */
+/** Returns a to-do for each worker left running in the old region. Empty after a forced move, whose fence stops them. */
 export const listWorkerStopToDos = (operation: Operation): readonly string[] =>
   operation.plan.forced ? [] : formatStrandedWorkers(operation).map((worker) => `disable ${worker}`);
 

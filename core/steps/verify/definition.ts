@@ -9,8 +9,8 @@ import { STEP_RULES } from '../../engine/steps.ts';
 import { listCapacityCalls } from '../../plan/capacity-calls.ts';
 
 /**
- * `writtenAt` is when a write was first served through the new answer, UTC. Null if no write address is configured, or
- * no write was served.
+ * `writtenAt` is when the first test write succeeded through the new DNS answer, UTC. Null if `verify.writeUrl` is not
+ * set, or no write succeeded.
  */
 export interface VerifyData {
   readonly writtenAt: string | null;
@@ -19,11 +19,11 @@ export interface VerifyData {
   readonly starting: readonly string[];
   /** Parts of the goal that Muster could not check again. */
   readonly unseen: readonly string[];
-  /** Resolvers that did not always answer: the others agreed. */
+  /** DNS resolvers that sometimes did not answer. The remaining resolvers agreed. */
   readonly silent: readonly string[];
   /** Scaling bounds that are still missing; the reconciler sets them. */
   readonly bounds: readonly string[];
-  /** The users' name is closed to Muster, so no health check has passed. */
+  /** True if the public host name is closed to Muster's requests, so no health check has passed. */
   readonly isClosed?: true | undefined;
 }
 
@@ -54,7 +54,7 @@ export const verify: StepDefinition<'verify', VerifyData> = {
     starting: v.array(v.string()),
     unseen: v.array(v.string()),
     silent: v.array(v.string()),
-    // Events of earlier versions have none.
+    // Ledger events of earlier versions lack this field.
     bounds: v.optional(v.array(v.string()), []),
     isClosed: v.optional(v.literal(true)),
   }),

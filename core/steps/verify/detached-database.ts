@@ -16,11 +16,14 @@ export function isStandbyDetachedBy(operation: Operation): boolean {
     : promotionData.standalone === true;
 }
 
-/** Returns whether the database that was left can follow the new writer, by the call that really moved it. */
+/** Returns whether the old database can replicate from the new writer, judged by the call that moved the writer. */
 export const canOldDatabaseFollow = (operation: Operation): boolean =>
   getMoveRules(operation.plan).oldDatabaseAfterMove !== 'unchanged' && !isStandbyDetachedBy(operation);
 
-/** Returns whether `verify` has written through the standby since its detach. Only that shows the tasks' endpoint. Pure. */
+/**
+ * Returns whether `verify` has written through the standby since its detach. Only such a write proves that the tasks
+ * use the new endpoint. Pure.
+ */
 export function isDatabaseEndpointVerified(newestFirst: readonly Operation[]): boolean {
   const intentHolder = findIntentHolder(newestFirst);
   return (

@@ -70,8 +70,8 @@ export function createEc2Client(
     const { suspended } = capacity;
     const toSuspend = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === true);
     const toResume = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === false);
-    // Name the processes in both calls, because an empty list means all of them. Suspend what would undo the change
-    // before it, and resume the rest afterwards.
+    // Name the processes in both calls, because an empty list means all of them. Suspend processes before the update,
+    // so that they cannot undo it, and resume the others afterwards.
     if (toSuspend.length > 0)
       await autoScaling.send(new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toSuspend }));
     await autoScaling.send(

@@ -23,7 +23,10 @@ export const getEcsClient = cachePerRegion(
 /** https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_DescribeServices.html */
 const MAX_SERVICES_PER_CALL = 10;
 
-/** Events have no code. https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-event-messages-list.html */
+/**
+ * Matches the message of a failed start, because ECS service events have no error code.
+ * https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-event-messages-list.html
+ */
 const START_FAILURE = /unable to|failed|is unhealthy/;
 
 export function createEcsClient(
@@ -38,7 +41,7 @@ export function createEcsClient(
   const describeServices = async (services: readonly string[]): Promise<readonly Service[]> =>
     (await ecs.send(new DescribeServicesCommand({ cluster: ref.cluster, services: [...services] }))).services ?? [];
 
-  /** Lists tasks only when the counts say that none is left, so that the call that stops a service never waits for it. */
+  /** Counts the service's tasks. Lists stopping tasks only once all counts are 0, so that listing never delays a stop. */
   const countTasks = async (ecsService: Service, scope: ObservationScope): Promise<number> => {
     const { desiredCount = 0, runningCount = 0, pendingCount = 0 } = ecsService;
     if (scope !== 'left') return runningCount;
@@ -86,7 +89,8 @@ export function createEcsClient(
   const set: ComputeClient['set'] = async (capacity) => {
     // Set the bounds first, in both directions. Scaling undoes a desired count outside them.
     const [boundsResult] = await Promise.allSettled([scaling.setBounds(ref, capacity)]);
-    // Tasks start and stop without them, and the next look shows that they are missing.
+    // Set the count even if the bounds failed. Tasks start and stop without bounds, and the next poll finds them
+    // missing.
     await ecs.send(
       new UpdateServiceCommand({
         cluster: ref.cluster,

@@ -1,7 +1,10 @@
 import { DescribeTasksCommand, type ECSClient, paginateListTasks, type Task } from '@aws-sdk/client-ecs';
 import type { EcsServiceRef } from './scaling.ts';
 
-/** A page has at most 100 tasks, which is also the most that one call describes (ECS API reference, DescribeTasks). */
+/**
+ * Lists and describes a service's tasks. ListTasks returns at most 100 at a time, which is also the limit of one
+ * DescribeTasks call (ECS API reference).
+ */
 export async function listTasks(
   ecs: ECSClient,
   { cluster, service }: EcsServiceRef,

@@ -18,11 +18,11 @@ export interface EcsServiceRef {
   readonly service: string;
 }
 
-/** The scaling of ECS services in one region. ECS alone starts and stops tasks, so no call waits long for it. */
+/** Application Auto Scaling for ECS in one region. Calls use a short timeout, because tasks start and stop without it. */
 export interface EcsScalingClient {
   /** Returns undefined if the service has no scaling target. */
   describeTarget(serviceRef: EcsServiceRef): Promise<ScalableTarget | undefined>;
-  /** Does nothing where the capacity names no bounds. */
+  /** Registers the scaling bounds. Does nothing if `capacity` lacks min or max. */
   setBounds(serviceRef: EcsServiceRef, capacity: Omit<Capacity, 'desired'>): Promise<void>;
   listScheduledActions(serviceRef: EcsServiceRef): Promise<readonly ScheduledAction[]>;
   /** Newest first. */
@@ -69,6 +69,6 @@ const toScalableTargetKey = ({ cluster, service }: EcsServiceRef) =>
     ScalableDimension: 'ecs:service:DesiredCount',
   }) as const;
 
-/** All three are said: what is left out would stay as it is. */
+/** Sets all three flags explicitly, because AWS leaves an omitted flag unchanged. */
 const toSuspendedState = (suspended: readonly string[]): SuspendedState =>
   Object.fromEntries(ECS_SUSPEND_FLAGS.map((name) => [name, suspended.includes(name)]));

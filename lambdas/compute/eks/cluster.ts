@@ -23,7 +23,7 @@ const DescribeClusterResponse = v.object({
 });
 type ClusterDescription = v.InferOutput<typeof DescribeClusterResponse>['cluster'];
 
-/** It lasts as long as the cluster. So a warm function does not need the API of EKS, which may fail in an outage. */
+/** The cached DescribeCluster result. With it, a warm function does not need the EKS API, which may fail in an outage. */
 let lastDescription: ClusterDescription | undefined;
 
 export async function connectToCluster(target: EksCluster): Promise<CallKubernetes> {
@@ -39,12 +39,12 @@ export async function connectToCluster(target: EksCluster): Promise<CallKubernet
       authorization: `Bearer ${token}`,
       accept: 'application/json',
       'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
-      // Kubernetes names the writer of a field after it.
+      // Kubernetes uses the user agent as the field manager's name in `managedFields`.
       'user-agent': 'muster',
     };
     const url = new URL(path, description.endpoint);
     const answer = await requestJson({ server, method, url, headers, ca, ...(body && { body }) }).catch((error) => {
-      // The cluster may have been made anew, with another endpoint.
+      // Describe the cluster again next time, because it may have been recreated with another endpoint.
       isDescriptionInDoubt = true;
       throw addAuthenticationHint(error, description);
     });
@@ -91,7 +91,7 @@ function createSigner(service: string, region: string): SignatureV4 {
 const getAwsHost = (service: string, region: string): string =>
   `${service}.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
 
-/** The only call of EKS is made without its SDK, so that the function starts sooner. */
+/** Calls DescribeCluster without the EKS SDK, which keeps the function's cold start short. */
 async function describeCluster({ region, cluster }: EksCluster): Promise<ClusterDescription> {
   const url = new URL(
     `/clusters/${cluster}`,
@@ -101,7 +101,7 @@ async function describeCluster({ region, cluster }: EksCluster): Promise<Cluster
   const signer = createSigner('eks', region);
   const { headers } = await signer.sign({ method: 'GET', protocol, hostname, path, headers: { host } });
   const answer = await requestJson({ server: 'EKS', method: 'GET', url, headers }).catch((error) => {
-    // No access entry cures a refusal of IAM.
+    // Drop the code `AccessDenied`. It leads to advice about access entries, which cannot fix an IAM denial.
     const { code, ...failure } = toDriverFailure(error);
     throw code === 'AccessDenied' ? createDriverError(failure) : error;
   });

@@ -47,7 +47,7 @@ const listAutoscalers = async (call: CallKubernetes, target: Target): Promise<re
     isAutoscalerOf(target.deployment, autoscaler),
   );
 
-/** With `isCheck`, it also fails if the cluster would refuse a `set` that the mode allows. */
+/** Observes a Deployment. With `isCheck`, also throws if the mode allows scaling but the cluster would refuse it. */
 export async function observeDeployment(
   call: CallKubernetes,
   target: Target & Pick<EksDeployment, 'mayScale'>,
@@ -63,7 +63,7 @@ export async function observeDeployment(
     readScaleAndPods(),
     call('GET', getDeploymentPath(target), DeploymentSchema),
     listAll(call, getAutoscalersPath(target), AutoscalerSchema).catch((error) => {
-      // A move can start and stop pods without this right.
+      // Ignore a denied list of autoscalers outside a check, because a move can start and stop pods without it.
       if (isCheck || toDriverFailure(error).code !== 'AccessDenied') throw error;
       return [];
     }),
@@ -82,7 +82,7 @@ export async function observeDeployment(
   return isCheck ? { ...observation, containers: describeContainers(deployment) } : observation;
 }
 
-/** A dry run passes authorization and admission as a real change does, and is not stored. The patch is empty too. */
+/** Checks the permission to scale with empty dry-run patches, which pass authorization and admission but store nothing. */
 async function requireRightsToSet(
   call: CallKubernetes,
   target: Target,
@@ -126,11 +126,12 @@ export async function setDeployment(
     }
   };
   if (desired === 0) {
-    // At 0 the autoscaler rests, so a stop need not wait for it.
+    // Set the count first for a stop. The autoscaler is inactive at 0 replicas, so its bounds can follow.
     await setCount();
     await setBounds();
     return;
   }
-  // The autoscaler would undo a count outside its bounds. If they cannot be set, some pods are better than none.
+  // Set the bounds first, because the autoscaler would undo a count outside them. Set the count even if that fails,
+  // because some pods are better than none.
   await setBounds().finally(setCount);
 }

@@ -3,7 +3,7 @@ import https from 'node:https';
 import type { DriverFailure } from '../../../core/drivers/protocol.ts';
 import { createAgentsWithTimeout } from '../../base/connections.ts';
 
-/** An error that the driver answers with. */
+/** Wraps a failure in an Error, so that the driver's handler can return it as its response. */
 export const createDriverError = (error: DriverFailure['error']): Error =>
   Object.assign(new Error(error.detail), { driverFailure: error });
 
@@ -13,11 +13,11 @@ export const toDriverFailure = (error: unknown): DriverFailure['error'] =>
     detail: String(error),
   };
 
-/** Muster waits 10 s for the standby, and an observation makes two calls in a row. */
+/** The timeout of one call. Muster waits 10 s for the standby, and an observation makes two calls in a row. */
 const CALL_TIMEOUT_MS = 4_000;
 
 interface JsonRequest {
-  /** Who is asked, for people. */
+  /** The server's name in error messages. */
   readonly server: string;
   readonly method: string;
   readonly url: URL;
@@ -30,7 +30,7 @@ interface JsonRequest {
 /** Returns the parsed answer. Throws a driver's error, whose code is `AccessDenied` after HTTP 401 or 403. */
 export async function requestJson(request: JsonRequest): Promise<unknown> {
   const { status, text } = await send(request).catch((error: Error & { code?: string }) => {
-    // A server with a wrong certificate has answered.
+    // A certificate error means that the server answered, so it counts as `failing` rather than `silent`.
     const kind = /CERT|SIGNATURE/.test(error.code ?? '') ? 'failing' : 'silent';
     throw createDriverError({ kind, detail: `${request.server}: ${error.message}` });
   });
@@ -39,7 +39,7 @@ export async function requestJson(request: JsonRequest): Promise<unknown> {
   const message = (json as { readonly message?: unknown } | undefined)?.message ?? '';
   const detail = `${request.server} answers HTTP ${status} ${String(message)}`.trim();
   if (status === 429) throw createDriverError({ kind: 'throttled', detail });
-  // A conflict with another writer passes.
+  // HTTP 409, a conflict with a concurrent update, is temporary, so it is not a refusal.
   if (status < 400 || status >= 500 || status === 409) throw createDriverError({ kind: 'failing', detail });
   const code = status === 404 ? 'NotFound' : status === 401 || status === 403 ? 'AccessDenied' : undefined;
   throw createDriverError({ kind: 'refused', detail, ...(code === undefined ? {} : { code }) });

@@ -20,7 +20,7 @@ import {
 /** RDS lists at most 100 at once, and takes as many in a filter (RDS API reference, DescribeDBClusters, MaxRecords). */
 const MAX_CLUSTERS_PER_CALL = 100;
 
-/** Returns the reader that all applications of an account share in this region. It reads lists. */
+/** Returns the reader that all applications of an account share in this region. It batches their reads into list calls. */
 export function getBatchedAuroraReader(
   region: string,
   clientOptions: ClientOptions,

@@ -38,7 +38,8 @@ export function createAuroraClient(
       const result = await tryCall(client.readGlobalCluster(globalCluster));
       if (!result.ok) return unknown(result.failure.text);
       const observation = result.value && { globalCluster, ...result.value, ...NOT_OBSERVED_DURING_MOVE };
-      // While the writer moves, the other calls have no news. So Muster makes one call a second instead of three.
+      // Read only the global cluster while the writer moves, since nothing else changes. That is one call a second, not
+      // three.
       if (
         observation &&
         getWriterMovement(observation) !== 'settled' &&
@@ -114,7 +115,8 @@ function createLagMetric(
           fix,
         };
       }
-      // A peak of some minutes may be in two reads, and then it is over in one of these.
+      // Use the lower of the two newest points, so that a short spike does not count in two consecutive reads by the
+      // watch.
       const lag_s = Math.min(newest.value, previous?.value ?? newest.value) / 1000;
       const says = `${formatDuration(lag_s)} of writes are not in ${region}. muster.yaml accepts ${formatDuration(maxLoss_s)}`;
       if (lag_s <= maxLoss_s) return undefined;

@@ -7,7 +7,7 @@ import type { ClusterDetails } from '../database-client.ts';
 import { describeClusterAndInstances, toClusterObservation } from './region-client.ts';
 import { toDatabaseShape } from './shape.ts';
 
-/** Returns undefined if there is none by that name. */
+/** Returns undefined if no cluster has that name. */
 export async function describeClusterDetails(
   region: string,
   options: ClientOptions,
@@ -33,7 +33,7 @@ export async function describeClusterDetails(
 
 const CONNECTIONS_METRIC = { namespace: 'AWS/RDS', name: 'DatabaseConnections', statistic: 'Maximum' } as const;
 
-/** Those of all its instances, a data point a minute (Aurora User Guide, "Instance-level metrics"). */
+/** Reads the connections of the cluster's instances, one point a minute (Aurora User Guide, "Instance-level metrics"). */
 export async function readConnectionCounts(
   region: string,
   options: ClientOptions,

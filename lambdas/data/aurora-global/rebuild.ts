@@ -70,10 +70,10 @@ export function createAuroraRebuildClient(
       const writer = await describeClusterDetails(app.standby, options, database.standby);
       if (writer?.hasManagedPassword)
         return formatManagedPasswordBlocker({ type: 'cluster', region: app.standby, name: database.standby });
-      // A writer outside the global cluster needs a new one under the old name.
+      // A detached writer needs a new global cluster with the old name, so the old global cluster must be deletable.
       if (writer?.memberOf === undefined && (await isGlobalClusterProtected(homeRds, database.globalCluster)))
         return `the old global cluster ${database.globalCluster} is protected from deletion, and the new one needs its name. Protect the new one later, and run: aws rds modify-global-cluster --region ${app.home} --global-cluster-identifier ${database.globalCluster} --no-deletion-protection`;
-      // If people or their code create the cluster, they check this themselves.
+      // Skip the checks of the region's capabilities and quotas if people or their own code recreate the cluster.
       if (database.recreate === 'by-hand' || typeof database.recreate === 'object') return undefined;
       const capabilities = await readRegionCapabilities(app.home, options, shape, version);
       const growth = { DBClusters: 0, DBInstances: shape.instances.length - instances.length };
@@ -133,12 +133,12 @@ function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonl
       apply: () => client.send(new DeleteDBInstanceCommand({ DBInstanceIdentifier: id })),
     }));
   }
-  // The step has seen a snapshot, so no final one is needed.
+  // Skip the final snapshot, because the step has already verified Muster's own snapshot.
   const deleteCommand = new DeleteDBClusterCommand({ DBClusterIdentifier: cluster, SkipFinalSnapshot: true });
   return [{ act: { kind: 'delete-cluster', cluster }, apply: () => client.send(deleteCommand) }];
 }
 
-/** Deletes the rest of the old global cluster, because the new one needs its name. */
+/** Plans the deletion of the old, empty global cluster, because the new one needs its name. */
 function planGlobalClusterDeletion(client: RDSClient, database: ActiveDatabase): RebuildDecision | undefined {
   const { globalCluster, status, members, writer } = database;
   if (status === NO_GLOBAL_CLUSTER_STATUS || findMember(database, writer.arn) !== undefined) return undefined;
@@ -173,7 +173,8 @@ function planClusterCreation(
 ): RebuildDecision {
   const input = {
     ...omitDefaultGroups(cluster),
-    // A secondary needs both, or AWS refuses it (CloudFormation reference, AWS::RDS::DBCluster, `KmsKeyId`).
+    // AWS refuses a secondary that has `KmsKeyId` without `StorageEncrypted` (CloudFormation reference,
+    // AWS::RDS::DBCluster, `KmsKeyId`).
     ...(cluster['KmsKeyId'] === undefined ? {} : { StorageEncrypted: true }),
     DBClusterIdentifier: clusterName,
     GlobalClusterIdentifier: database.globalCluster,

@@ -37,7 +37,7 @@ import { markStale } from '../mark-stale.ts';
 
 /** Aurora Global Database, seen and changed through one region's endpoint. */
 export interface AuroraRegionClient {
-  /** Returns undefined if there is none by that name. */
+  /** Returns undefined if no global cluster has that name. */
   readGlobalCluster(id: string): Promise<GlobalClusterMembership | undefined>;
   readCluster(id: string): Promise<ClusterObserved>;
   readLag(clusterId: string, now_ms: number): Promise<Observed<LagPoint>>;
@@ -82,7 +82,7 @@ export async function describeClusterAndInstances(rds: RDSClient, id: string, ca
   return [clusters.DBClusters?.[0], instances.DBInstances ?? []] as const;
 }
 
-/** Throws where the answer has no such cluster. */
+/** Throws if RDS's response does not contain the cluster. */
 export function toClusterObservation(
   region: string,
   id: string,
@@ -126,7 +126,7 @@ export function toGlobalClusterMembership(globalCluster: GlobalCluster): GlobalC
   return {
     status: globalCluster.Status ?? 'unknown',
     globalVersion: globalCluster.EngineVersion,
-    // The object is empty where nothing is under way (RDS API reference, GlobalCluster).
+    // `FailoverState` is an empty object if no move is in progress (RDS API reference, GlobalCluster).
     failover:
       state?.Status === undefined
         ? undefined
@@ -140,7 +140,7 @@ export function toGlobalClusterMembership(globalCluster: GlobalCluster): GlobalC
   };
 }
 
-/** No real account has `maxPages` pages of databases. */
+/** Reads a paginated RDS list. `maxPages` is a safety limit that no real account's databases reach. */
 export async function readAllPages<Page extends { readonly Marker?: string | undefined }>(
   readPage: (cursor: { readonly Marker?: string }) => Promise<Page>,
   maxPages = 20,
@@ -152,7 +152,7 @@ export async function readAllPages<Page extends { readonly Marker?: string | und
   return pages;
 }
 
-/** Each lag is two metrics. */
+/** Each cluster's lag takes two metrics, so one call covers half as many clusters as metrics. */
 export const MAX_LAGS_PER_CALL = MAX_METRICS_PER_CALL / 2;
 
 /**
@@ -179,7 +179,7 @@ export async function readClusterLags(
   });
 }
 
-/** A data point proves only what was copied by its time (core/plan/loss.ts). */
+/** Adds a data point's age to its lag, because the point says nothing about later writes (core/plan/loss.ts). */
 const getLossBound_s = ({ value, age_s }: MetricPoint): number => value / 1000 + age_s;
 
 /**
@@ -194,7 +194,7 @@ const createLagSelector = (name: string, clusterId: string): MetricSelector => (
   searchExpression: `SEARCH('{AWS/RDS,DBClusterIdentifier,SourceRegion} MetricName="${name}" DBClusterIdentifier="${clusterId}"', 'Maximum', 60)`,
 });
 
-/** The call that the plan names. `AllowDataLoss` and `Switchover` never go together (AWS facts). */
+/** Makes the call for the plan's method. AWS does not accept `AllowDataLoss` together with `Switchover` (AWS facts). */
 async function promoteCluster(rds: RDSClient, { method, globalCluster, targetArn }: DatabasePlan): Promise<void> {
   const globalInput = { GlobalClusterIdentifier: globalCluster };
   const targetInput = { ...globalInput, TargetDbClusterIdentifier: targetArn };
@@ -212,14 +212,15 @@ const LAG_NOT_ASKED = Promise.resolve(unknown('not asked'));
 export const getArnRegion = (arn: string): string => arn.split(':')[3] ?? '';
 
 /**
- * For steps that users wait for. CloudWatch only measures. Without it the lag is unknown, and RDS's answers are enough.
+ * The default timeout for reading the lag. It is short because users may be waiting, and a step can continue on RDS's
+ * answers alone, with an unknown lag.
  */
 const LAG_TIMEOUT_MS = 1_500;
 
 /**
- * Observes what a plan and the promote-database step need, through the standby's endpoints, and home best effort. The
- * lag is not read if `now_ms` is undefined. A missing global cluster is an observation and no failure, because a
- * standby that was detached by hand may have outlived it.
+ * Observes the database for a plan or for `promote-database`, through the standby's endpoints and, best effort, home's.
+ * Skips the lag if `now_ms` is undefined. A missing global cluster is not an error, because a manually detached standby
+ * may have outlived it.
  */
 export async function observeAuroraDatabase(
   standbyReader: AuroraRegionReader,

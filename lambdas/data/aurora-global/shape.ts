@@ -15,7 +15,7 @@ type WithUndefinedValues<T> = { readonly [K in keyof T]: T[K] | undefined };
  * reference, DBCluster and CreateDBCluster, DBInstance and CreateDBInstance).
  */
 export function toDatabaseShape(cluster: DBCluster, instances: readonly DBInstance[]): DatabaseShape {
-  // Aurora's own scaling adds its replicas again, once it is registered for the new cluster.
+  // Leave out auto-scaled replicas. Aurora Auto Scaling adds them again once it is registered for the new cluster.
   const fixedInstances = instances.filter(({ DBInstanceIdentifier: id = '' }) => !isAutoscaledReplica(id));
   const unrestoredScaling =
     fixedInstances.length === instances.length ? [] : ['the scaling of its replicas (Application Auto Scaling)'];

@@ -16,7 +16,7 @@ import type { ClientOptions } from '../../base/clients.ts';
 import { toSnapshotObservation } from '../snapshots.ts';
 import { readAllPages } from './region-client.ts';
 
-/** The cluster snapshots of one region, as far as Muster has to do with them. */
+/** Reads, creates and copies Aurora cluster snapshots in one region. */
 export interface ClusterSnapshotClient {
   /** Returns the snapshots of a cluster: rescue snapshots, and those that Muster made. */
   list(cluster: string): Promise<readonly SnapshotObserved[]>;

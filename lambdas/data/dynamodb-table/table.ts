@@ -20,7 +20,10 @@ export async function describeTable(region: string, options: ClientOptions, name
   };
 }
 
-/** The region that writes publishes both, and only while something is written (Developer Guide, "Monitoring global tables"). */
+/**
+ * Selects a table's replication latency and write volume. The writing region publishes both metrics, and only while
+ * there are writes (Developer Guide, "Monitoring global tables").
+ */
 export const listTableSeriesSelectors = (
   name: string,
   { to }: Pick<ReplicationDirection, 'to'>,

@@ -51,7 +51,10 @@ export async function readStandbyMetric(
   return (await readMetricSeries(getMetricsClient(standby, options), [selector], now_ms)).flat(2);
 }
 
-/** Home may have been silent for hours. A replication that is broken for longer needs coarser points of two weeks. */
+/**
+ * Reads three hours of `ReplicaLag`, because home may have been down for hours. If replication was broken all that
+ * time, adds coarser points from the last two weeks.
+ */
 async function readLags(app: ReplicaApp, options: ClientOptions, now_ms: number): Promise<readonly MetricPoint[]> {
   const recentPoints = await readStandbyMetric(app, options, 'ReplicaLag', 180, now_ms);
   if (recentPoints.some(({ value }) => value >= 0)) return recentPoints;
@@ -59,7 +62,7 @@ async function readLags(app: ReplicaApp, options: ClientOptions, now_ms: number)
   return [...recentPoints, ...twoWeekPoints.filter(({ age_s }) => age_s > 180 * 60)];
 }
 
-/** CloudWatch only measures. Users do not wait longer for it. */
+/** The default timeout for reading the lag. It is short because users may be waiting, and the lag is optional. */
 const LAG_TIMEOUT_MS = 1_500;
 
 async function observeReplica(
@@ -152,7 +155,7 @@ export function createReplicaClient(
       return membership;
     // Only a replica's own region says whether it replicates.
     const followerResult = await tryCall(describeInstance(reverseReplicaApp(orientedApp), options));
-    // The tag says that the follower's promotion was called. Only that region can show that it came to nothing.
+    // The successor tag means that the replica's promotion was requested. Only its own region can show that it failed.
     const mayHaveSuccessor =
       instance !== undefined &&
       findSuccessorArn(orientedApp, instance) !== undefined &&
@@ -168,7 +171,8 @@ export function createReplicaClient(
       const observed = await observeReplica(describeInstance, app, options);
       if (!observed.known || !observed.value.standbyCluster.known || observed.value.status !== 'modifying')
         return observed;
-      // RDS may drop the source before it reboots the instance.
+      // Report `promoting` while the status is `modifying`, because RDS may drop the source before it reboots the
+      // instance.
       return known({
         ...observed.value,
         standbyCluster: known({ ...observed.value.standbyCluster.value, status: 'promoting' }),
@@ -200,7 +204,8 @@ export function createReplicaClient(
         ? undefined
         : { says: `${database.standby}: ${says}`, fix, ...(problem?.isNew && { isNew: true }) };
     },
-    // The verdict on the lag depends on the engine, so `findReplicationFault` reads both.
+    // Empty because the lag's meaning depends on the engine, so `findReplicationFault` reads the instance and lag
+    // together.
     lagMetrics: [],
   };
 }

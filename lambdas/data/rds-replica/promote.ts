@@ -12,7 +12,10 @@ import { isRetryableRefusal } from '../../base/retryable.ts';
 import { markStale } from '../mark-stale.ts';
 import { describeStandbyInstance } from './instance.ts';
 
-/** Promotes the instance on `app`'s standby side. A planned move also tags the old writer as stale. An adopted one loses that tag. */
+/**
+ * Promotes the instance on `app`'s standby side. A planned move also tags the old writer as stale. If the plan adopts
+ * an instance that is already promoted, this removes that instance's stale tag.
+ */
 export async function promoteReplica(
   app: ReplicaApp,
   plan: DatabasePlan,
@@ -22,10 +25,12 @@ export async function promoteReplica(
   const { method, targetArn, writerArn } = plan;
   const staleArn = findDatabaseToMarkStale(plan);
   if (staleArn !== undefined) {
-    // A refusal lets people abort, so none may follow the tag that makes the other database deletable.
+    // Untag the target first. A refused call lets people abort, which must not happen once the other database is tagged
+    // as stale and can be deleted.
     await removeTags(app.standby, targetArn, options);
     await markStale(staleArn, targetArn, options);
-    // The script's tag is evidence until here. If it stays, it only disputes the next promote.
+    // Remove the manual script's tag last, because it is evidence until now. Ignore a refusal: a leftover tag only
+    // makes the next promote question which database is the writer.
     return removeTags(app.standby, targetArn, options, [FORCED_HOME_TAG]).catch((error: unknown) => {
       if (toCallFailure(error).kind !== 'refused') throw error;
     });
@@ -40,10 +45,11 @@ export async function promoteReplica(
   const tagOldWriterAsStale = async (): Promise<void> => {
     if (isPlanned) await markStale(writerArn, targetArn, options);
   };
-  // The tag comes first, because the call's answer may get lost. A call that AWS is going to refuse leaves none.
+  // Tag the old writer before the promotion, whose response may get lost. If the replica is not available, AWS will
+  // probably refuse, so tag only after a success.
   const isReplicaAvailable = replica.DBInstanceStatus === 'available';
   if (isReplicaAvailable) await tagOldWriterAsStale();
-  // A source without backups can have no replica, and the failback needs one.
+  // Keep backups on. RDS cannot create a replica of an instance without backups, and the failback needs a replica.
   const retention_days = (writer ?? shape?.cluster)?.BackupRetentionPeriod ?? replica.BackupRetentionPeriod ?? 0;
   const command = new PromoteReadReplicaCommand({
     DBInstanceIdentifier: app.database.standby,
@@ -55,7 +61,7 @@ export async function promoteReplica(
       const isOldWriterTagged =
         writer !== undefined && (isReplicaAvailable || findSuccessorArn(reverseReplicaApp(app), writer) !== undefined);
       if (isOldWriterTagged) await tryCall(untagIfRefused(app, writer.DBInstanceArn, error, options));
-      // AWS's refusal does not name the status.
+      // Add the replica's status, which AWS's error message omits.
       if (!isReplicaAvailable) error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
       throw error;
     });
@@ -63,8 +69,9 @@ export async function promoteReplica(
 }
 
 /**
- * After a refusal people can abort, and the old writer serves again. With the tag, it would look stale as soon as its
- * replica is gone. The tag stays if another call may have been accepted: a stale instance without it looks like the writer.
+ * Removes the old writer's stale tag if AWS refused the promotion. People can then abort, and the tag would make the
+ * serving writer look stale once its replica is gone. Keeps the tag if another attempt may have been accepted, because
+ * an untagged stale instance looks like the writer.
  */
 async function untagIfRefused(
   app: ReplicaApp,

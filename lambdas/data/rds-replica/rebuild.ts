@@ -89,7 +89,7 @@ export function createReplicaRebuildClient(
     findRebuildBlocker: (home, version) => findReplicaRebuildBlocker(app, options, home, version),
     listNextDeletionCalls: ({ hasDeletionProtection }) => {
       const unprotectCommand = new ModifyDBInstanceCommand({ DBInstanceIdentifier, DeletionProtection: false });
-      // The step has seen a snapshot, so no final one is needed. Automated backups stay until they expire.
+      // Skip the final snapshot, because the step has verified its own. Automated backups stay until they expire.
       const deleteCommand = new DeleteDBInstanceCommand({
         DBInstanceIdentifier,
         SkipFinalSnapshot: true,
@@ -134,7 +134,7 @@ export function createReplicaRebuildClient(
   };
 }
 
-/** Gives the new replica the settings that its creation does not take. No user is there yet, so the reboot harms none. */
+/** Plans the settings that the create call does not accept. The new replica has no users yet, so a reboot is harmless. */
 function planLaterSettings(
   rds: RDSClient,
   instance: string,

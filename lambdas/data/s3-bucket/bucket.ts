@@ -59,7 +59,10 @@ export async function readBucketKmsKeyArn(
   return `arn:aws:kms:${region}:${account}:${key.startsWith('alias/') ? key : `key/${key}`}`;
 }
 
-/** S3 publishes these only for rules with metrics or Replication Time Control (S3 User Guide, "Using S3 Replication metrics"). */
+/**
+ * Selects a replication metric per rule. S3 publishes these metrics only for rules that enable metrics or Replication
+ * Time Control (S3 User Guide, "Using S3 Replication metrics").
+ */
 export const createRuleSeriesSelector = (
   { source, destination }: BucketReplicationPair,
   metricName: string,
@@ -72,13 +75,16 @@ export const createRuleSeriesSelector = (
   statistic,
 });
 
-/** These are in the destination's region. */
+/** Selects the latency and backlog metrics, which S3 publishes in the destination's region. */
 export const listBucketSeriesSelectors = (pair: BucketReplicationPair): readonly SeriesSelector[] => [
   createRuleSeriesSelector(pair, 'ReplicationLatency', 'Maximum'),
   createRuleSeriesSelector(pair, 'OperationsPendingReplication', 'Maximum'),
 ];
 
-/** Reads the answers to `listBucketSeriesSelectors`. CloudWatch does not say which rule a series belongs to, and each must be well. */
+/**
+ * Pairs the results of `listBucketSeriesSelectors` by position. CloudWatch does not say which rule a series belongs to,
+ * which does not matter because every rule must be healthy.
+ */
 export const groupMetricsByRule = ([
   latency = [],
   pending = [],

@@ -14,8 +14,8 @@ const METRIC_SEARCH_WINDOW_MS = 14 * 86_400_000;
 const MINUTE_MS = 60_000;
 
 /**
- * S3 publishes this one in the source's region (S3 User Guide, "Using S3 Replication metrics"). `since_ms` makes the
- * window longer.
+ * Selects the metric of failed replications, which S3 publishes in the source's region (S3 User Guide, "Using S3
+ * Replication metrics"). The window is two weeks, or reaches back to `since_ms` if that is earlier.
  */
 export const createFailedCopiesSelector = (
   pair: BucketReplicationPair,
@@ -32,7 +32,7 @@ interface SourceContext {
   readonly region: string;
   readonly clientOptions: ClientOptions;
   readonly now_ms: number;
-  /** Copies failed earlier, perhaps before the window. */
+  /** True if copies are known to have failed earlier, perhaps before the metric window. */
   readonly hadFailedCopies?: boolean;
 }
 
@@ -55,7 +55,7 @@ export async function countFailedCopies(
   const jobs = await tryCall(listBatchJobs(region, getAccountId(app, readEnvironment()), clientOptions));
   const job = jobs.ok ? findNewestSuccessfulJob(jobs.value, sourceBucket) : undefined;
   if (job === undefined || job.createdAt_ms < (selector.since_ms ?? 0)) return allFailures;
-  // The job had no failure, so the cause was gone in its first minute.
+  // Count only failures after the job's first minute. The job copied everything, so the cause was fixed by then.
   const since_ms = Math.ceil(job.createdAt_ms / MINUTE_MS) * MINUTE_MS;
   if (since_ms >= now_ms) return known({ count: 0, hasRecopyJob: true });
   const failuresSinceJob = await tryCall(

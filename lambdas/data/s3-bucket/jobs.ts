@@ -44,7 +44,7 @@ export function findNewestCopyJob(
   return { id: JobId, status: Status, createdAt_ms: CreationTime?.getTime() ?? 0, attemptedCount, failedCount };
 }
 
-/** Returns the newest job of a bucket that found objects and copied all of them, of any operation or none. */
+/** Returns the bucket's newest job that found objects and copied them all, whichever operation it belongs to. */
 export function findNewestSuccessfulJob(jobs: readonly JobListDescriptor[], sourceBucket: string): CopyJob | undefined {
   const completeJobs = jobs.filter(
     ({ Description = '', Status, ProgressSummary: { NumberOfTasksSucceeded = 0, NumberOfTasksFailed = 0 } = {} }) =>

@@ -3,7 +3,7 @@ import type { BucketReplicationPair } from '../../../core/aws/stores.ts';
 import { readMetricData } from '../../aws/metric-data.ts';
 
 const DAY_MS = 86_400_000;
-/** CloudWatch keeps minutes for 15 days, five minutes for 63 days, and then hours (user guide, "Metrics retention"). */
+/** Returns the finest period that CloudWatch still has for data of this age (user guide, "Metrics retention"). */
 const choosePeriod_s = (age_ms: number): number => (age_ms <= 15 * DAY_MS ? 60 : age_ms <= 63 * DAY_MS ? 300 : 3_600);
 
 /**
@@ -18,7 +18,7 @@ export async function hadReplicationMetrics(
 ): Promise<boolean> {
   const start_ms = instant_ms - DAY_MS;
   const Period = choosePeriod_s(now_ms - start_ms);
-  // A period that contains the instant may have a value from after it.
+  // End before the period that contains the instant, because that period may include later values.
   const end_ms = Math.floor(instant_ms / (Period * 1_000)) * Period * 1_000;
   const results = await readMetricData(cloudWatch, {
     StartTime: new Date(start_ms),

@@ -52,13 +52,13 @@ async function continueAfterCrash(
     case 'stop':
       return { status: 'stop', wait_s: 1 };
     case 'ask':
-      // The step asked before its function died. The next call reports that.
+      // The step requested an approval before its function crashed. The next invocation reports that.
       return repeatIn(1);
     case 'wait':
       return repeatIn(wait_s);
     case 'done': {
-      // The step wrote its end before its function died. The next call reports that, unless the function fails every
-      // time.
+      // The step recorded its end before its function crashed, and the next invocation reports that. Back off after a
+      // minute, in case the function crashes every time.
       const endedAt = operation.steps.get(input.step)?.endedAt;
       return repeatIn(secondsSince(endedAt, now_ms) < 60 ? 1 : wait_s);
     }

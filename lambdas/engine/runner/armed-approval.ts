@@ -12,8 +12,8 @@ interface ArmedObjection {
 }
 
 /**
- * Returns why Muster's own approval no longer holds, or undefined if it does or people have approved. It asks home and
- * the resolvers itself, unless a check `wasHomeJustChecked`. So false records of the watch move no database.
+ * Returns why Muster's automatic approval no longer holds, or undefined if it holds or people approved. Probes home and
+ * the DNS resolvers again unless `wasHomeJustChecked`, so that wrong watch records alone cannot move a database.
  */
 export async function findArmedObjection(
   { configuredApp: app, operation }: Pick<StepContext, 'configuredApp' | 'operation'>,

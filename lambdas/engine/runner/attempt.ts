@@ -10,24 +10,24 @@ import type { StepDependencies } from './dependencies.ts';
 import type { PauseOptions, PreviousObservation, Step, StepContext } from './step.ts';
 import { finishStep, pauseStep } from './step-events.ts';
 
-/** One try of a step to come nearer to its end: it observes, decides and acts, with the operation as the ledger has it. */
+/** The inputs of one attempt of a step, in which the step observes, decides and acts once. */
 export interface Attempt {
   readonly step: Step;
   readonly input: StepInput;
   readonly deps: StepDependencies;
   readonly operation: Operation;
-  /** When it began, Unix milliseconds. */
+  /** When the attempt began, in Unix milliseconds. */
   readonly now_ms: number;
   readonly previousObservation?: PreviousObservation | undefined;
 }
 
-/** `approvedApp` is the application as the operation's terms have it. */
+/** `approvedApp` is the application's configuration as it was recorded with the request. */
 export function createStepContext(
   { step, deps, operation, now_ms }: Attempt,
   approvedApp: ApplicationConfig,
 ): StepContext {
   const state = operation.steps.get(step.definition.id);
-  // The time that people took to approve is not the step's, nor is a wait without a limit.
+  // The step's elapsed time excludes waiting for an approval, and waits that have no time limit.
   const runningSince = [state?.resumedAt ?? state?.startedAt, state?.waitEndedAt]
     .flatMap((at) => at ?? [])
     .sort()
@@ -35,14 +35,14 @@ export function createStepContext(
   const elapsed_s = getStepElapsed_s(operation, secondsSince(runningSince, now_ms), now_ms);
   const { plan } = operation;
   const configuredApp = orientAppForRebuild(approvedApp, plan);
-  // A reprotect sees the application as a failback to the rebuilt side does.
+  // In a reprotect, orient the application as for a failback to the side that is being rebuilt.
   const app = isRebuildOnly(plan)
     ? orientAppForMove(configuredApp, { from: configuredApp.standby })
     : applyPlanToApp(plan, configuredApp);
   return { ...deps, app, configuredApp, operation, now_ms, elapsed_s, state };
 }
 
-/** Returns false if people are asked at the step's limit. */
+/** Returns whether the step ends as unconfirmed at its time limit, instead of pausing for a person. */
 export const isBestEffort = ({ step, operation }: Attempt): boolean =>
   step.atLimit === 'go-on' && step.needsDecisionAtLimit?.(operation) !== true;
 
@@ -55,8 +55,8 @@ export function pauseOrEndUnconfirmed(attempt: Attempt, why: string, options?: P
 }
 
 /**
- * Returns why AWS refuses access to the application's account, which waiting does not change. Undefined for a
- * best-effort step, which ends with what it saw.
+ * Returns why AWS denies access to the application's account, which waiting will not fix. Undefined for a best-effort
+ * step, which ends with its own result instead.
  */
 export const findAccessBlocker = (attempt: Attempt, { account }: StepContext['app']): string | undefined =>
   isBestEffort(attempt) ? undefined : findAssumeRoleRefusal(account);

@@ -7,19 +7,19 @@ export interface StepDependencies extends Dependencies {
   readonly getNow_ms: () => number;
   /** Returns a UUID that is impossible to guess. */
   readonly createNonce: () => string;
-  /** Left out: every poll asks everything again. */
+  /** Earlier responses to fall back on when a call fails. If omitted, a poll uses only fresh responses. */
   readonly responseCache?: ResponseCache;
-  /** An observation that is not over by then has failed. Left out: it has no limit but the function's. */
+  /** The deadline for an observation, in Unix milliseconds. If omitted, only the Lambda timeout applies. */
   readonly observeUntil_ms?: number;
-  /** A change that is decided later is left to the next invocation. */
+  /** The deadline for starting a change, in Unix milliseconds. A later change is left to the next invocation. */
   readonly changeUntil_ms?: number;
-  /** Called after each attempt, with the operation from before it. */
+  /** Updates the page about a stalled step. Called after each attempt, with the operation as it was before the attempt. */
   readonly updateStallPage?: (operation: Operation, result: StepResult) => Promise<void>;
 }
 
-/** For functions that check more than once. */
+/** Extra dependencies of functions that poll within one invocation. */
 export interface PollDependencies extends StepDependencies {
   readonly sleep: (delay_ms: number) => Promise<void>;
-  /** From 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly getRandom: () => number;
 }

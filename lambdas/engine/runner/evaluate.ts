@@ -25,11 +25,11 @@ import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP_RESULT 
 const RETRY_OBSERVATION_S = 2;
 
 export type AttemptResult = StepResult & {
-  /** What it saw. Set only if it made no change and wrote no event. */
+  /** The attempt's observation, for reuse by the next poll. Set only if the attempt made no change and wrote no event. */
   readonly reusable?: { readonly observation: unknown };
-  /** The step is paused, and a decision by people takes minutes. */
+  /** True if the step is paused. People take minutes to decide, so the invocation stops polling. */
   readonly isPaused?: true;
-  /** The least time from the beginning of this call to the next, in seconds. Only with `again`. */
+  /** The minimum seconds from the start of this invocation to the next. Set only with the status `again`. */
   readonly minInterval_s?: number;
 };
 
@@ -40,10 +40,11 @@ export async function runAttempt(attempt: Attempt): Promise<AttemptResult> {
   const configuredApp = getApprovedApp(operation);
   if (configuredApp === undefined)
     throw new Error(`muster.yaml no longer has the application ${operation.application}`);
-  // The plan that people approved used the same rule.
+  // `describe` decides whether the step applies, exactly as it did for the approved plan.
   const description = step.definition.describe(operation.plan, configuredApp);
-  // The start is written in parallel with the first observation. The step does not act on that before the start is in
-  // the ledger. Parallel steps append in turn while users wait, so an idle one writes it only to name the old region.
+  // Write `step-started` in parallel with the first observation. The step acts only once that write has finished.
+  // Appends of parallel steps queue up while users wait, so an unneeded step writes the event only if it must name the
+  // old region.
   const needsStartEvent = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
   const pendingStart = needsStartEvent ? recordStepStart(attempt) : undefined;
   if (!description.applies) {
@@ -59,7 +60,7 @@ export async function runAttempt(attempt: Attempt): Promise<AttemptResult> {
     evaluation = await observeAndDecide(attempt, context, pendingStart);
   } catch (error) {
     await pendingStart;
-    // Reading the error also counts that AWS throttled the call.
+    // As a side effect, `toCallFailure` counts throttled calls for the backoff.
     const { text } = toCallFailure(error);
     if (isInUnlimitedWait(context)) {
       await endUnlimitedWait(attempt, context);
@@ -81,7 +82,7 @@ export async function runAttempt(attempt: Attempt): Promise<AttemptResult> {
 
 const isInUnlimitedWait = ({ state }: StepContext): boolean => state?.progress?.waitsFor !== undefined;
 
-/** Records the end of the wait, which may have taken hours. Returns the context in which the step has its full time. */
+/** Records the end of an unlimited wait, which may have taken hours. Returns a context with the time limit restarted. */
 async function endUnlimitedWait(attempt: Attempt, { configuredApp }: StepContext): Promise<StepContext> {
   const { step, deps, operation } = attempt;
   const { id } = step.definition;
@@ -122,7 +123,7 @@ async function applyDecision(
         const { closesRound, ...change } = decision;
         const reloaded = await tryCloseRound(deps, operation, closesRound);
         if (reloaded === undefined) return repeatIn(1);
-        // The same observation counts: if the next one failed, people would have neither the change nor a question.
+        // Act on this observation. If a new one failed, the round would be closed without the change being made.
         return applyDecision(
           { ...attempt, operation: reloaded },
           { ...context, operation: reloaded },
@@ -181,13 +182,13 @@ async function applyWait(
     ...(isStalled && { isStalled }),
   });
   const repeat = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : getNextPollDelay_s(context)));
-  // The first attempt has written the start of the step, too.
+  // Without `context.state` this is the first attempt, which wrote `step-started` and so needs a reload too.
   const needsReload = hasWrittenEvents || hasWrittenProgress || context.state === undefined || waitsForStep === true;
   const result = every_s === undefined ? repeat : { ...repeat, minInterval_s: every_s };
   return needsReload ? result : { ...result, reusable: { observation } };
 }
 
-/** Asks people about a stall that has lasted, or that meets a limit. Returns undefined if no question is due. */
+/** Pauses for people if a stall has lasted `ASK_AFTER_STALL_S` or hit a time limit. Otherwise returns undefined. */
 function askIfStalled(attempt: Attempt, context: StepContext, why: string): Promise<StepResult> | undefined {
   const { app, elapsed_s, now_ms, operation, state } = context;
   const stall_s = getStall_s(operation, state, now_ms);
@@ -200,21 +201,21 @@ function askIfStalled(attempt: Attempt, context: StepContext, why: string): Prom
 export const isPastStepLimit = ({ step, operation }: Attempt, { app, elapsed_s }: StepContext): boolean =>
   elapsed_s >= step.getTimeLimit_s(app, operation);
 
-/** A limit only serves to ask people, so a step that asks them already has none. */
+/** False while the step already asks people about a stall, because the limits exist only to trigger that question. */
 const isPastStepOrOutageLimit = (attempt: Attempt, context: StepContext): boolean =>
   !isAskingAboutStall(context.state) &&
   (isPastStepLimit(attempt, context) ||
     (attempt.step.delaysUsers?.(context.operation) === true &&
       isOutageLimitExceeded(context.operation, context.state, context.now_ms)));
 
-/** Returns why the step no longer waits, or undefined if it does. `formatTimeout` says it after the time limit. */
+/** Returns why the step stops waiting, or undefined if it waits on. `formatTimeout` gives the reason for a timeout. */
 function findReasonToGiveUp(attempt: Attempt, context: StepContext, formatTimeout: () => string): string | undefined {
   return (
     findAccessBlocker(attempt, context.app) ?? (isPastStepOrOutageLimit(attempt, context) ? formatTimeout() : undefined)
   );
 }
 
-/** People need no seconds of a quarter of an hour. */
+/** Formats the step's elapsed time, rounded to whole minutes from two minutes on. */
 const formatElapsed = ({ elapsed_s }: StepContext): string =>
   formatDuration(elapsed_s < 120 ? elapsed_s : 60 * Math.round(elapsed_s / 60));
 
@@ -248,7 +249,7 @@ async function recordProgressIfDue(
   return true;
 }
 
-/** Records that AWS accepted an act and gave it up. It then no longer prevents an abort. */
+/** Records that AWS accepted a call and later cancelled it, so that the call no longer prevents an abort. */
 export async function recordIfAbandonedByAws(
   { step, deps, operation }: Attempt,
   {

@@ -11,7 +11,7 @@ import { appendUnlessEnded, finishStep, pauseStep, repeatIn } from './step-event
 
 export const HOLD_WAIT_RESULT = repeatIn(5);
 
-/** Carries out the first hold that stops the step. Returns undefined if the step may go on. */
+/** Applies the first hold, a condition that makes the step wait, pause, replan or end. Undefined if none applies. */
 export async function applyHold(
   { step, deps, operation, now_ms }: Attempt,
   context: StepContext,
@@ -21,7 +21,7 @@ export async function applyHold(
   const withheldReason = findWithheldReason(operation, deps.config);
   if (withheldReason !== undefined) {
     await pendingStart;
-    // A drill and a pre-warm end without a question. A move must not pass over any of its other steps.
+    // A drill's steps and the prewarm end as unconfirmed. Other steps pause, because a move must not skip them.
     if (getRunMode(operation.plan) === 'rehearsal' || (runsWithoutApproval && step.definition.isRolledBack))
       return finishStep(deps, operation, id, 'unconfirmed', withheldReason);
     if (context.state?.pause !== undefined && !isAskingAboutStall(context.state)) return HOLD_WAIT_RESULT;
@@ -42,7 +42,7 @@ export async function applyHold(
       return HOLD_WAIT_RESULT;
     }
     if (hold.do === 'pause') {
-      // With the writer back, an abort is possible again.
+      // If the writer is back in the old region, withdraw the points of no return, so that an abort is possible again.
       for (const { act } of hold.flags.isWriterBack ? operation.standingNoReturns : [])
         await withdrawNoReturn(deps, operation, id, act, 'the writer is not there any more');
       return pauseStep(deps, operation, id, hold.why, now_ms, hold.flags);

@@ -26,12 +26,12 @@ export async function tryPassNoReturn(
   const { records } = await ledger.append(ledger.abort(operation.id), (abortRecords) => {
     const events = toEvents(abortRecords);
     const { isOperationEnding, abort } = foldAbort(events);
-    // A second try takes a place too. The first may still run in another invocation, which must not withdraw both when
-    // AWS refuses its own call. A third place would say nothing new.
+    // Record a retry as a second entry. The first try may still run in another invocation, which must not withdraw both
+    // calls if AWS refuses its own. A third entry would add nothing.
     const isRecorded =
       cause === 'ended' ? isOperationEnding : countNoReturnEntries(events, act) >= (cause === 'called' ? 2 : 1);
-    // A first try always takes a place of its own, even if another invocation's call has one. The invocation that
-    // withdraws its call then finds this place.
+    // Always record a first try, even if another invocation has recorded the same call. An invocation that wants to
+    // withdraw its call then sees this entry.
     if (abort !== undefined || isBarredByEnd(cause, isOperationEnding) || (isRecorded && !isFirstTry)) return undefined;
     return { type: 'no-return', by: `step:${step}`, data: { step, act, how: cause } };
   });
@@ -39,13 +39,13 @@ export async function tryPassNoReturn(
   return abort === undefined && !isBarredByEnd(cause, isOperationEnding);
 }
 
-/** After the end of the operation, an invocation that still runs calls nothing. */
+/** Once the operation is ending, an invocation that still runs must not pass another point of no return. */
 const isBarredByEnd = (cause: NoReturnCause, isOperationEnding: boolean): boolean =>
   cause !== 'ended' && isOperationEnding;
 
 /**
- * Withdraws a call that certainly had no effect from the order of abort and point of no return. An abort is possible
- * again, unless another entry stands. This is written before the step's own events.
+ * Withdraws the point of no return of a call that certainly had no effect. An abort is then possible again, unless the
+ * abort stream has another such entry. Call this before writing the step's own events.
  */
 export async function withdrawNoReturn(
   deps: StepDependencies,
@@ -82,9 +82,9 @@ export async function withdrawIneffectiveCall(
 }
 
 /**
- * Withdraws a call that AWS refused. Returns whether it no longer prevents an abort. Only the refusal of a sole try is
- * certain. If the step runs twice at the same time, AWS may have accepted the other call and refused this one because
- * of it. The other call has its own entry, or its own place if it read this call's entry.
+ * Withdraws a call that AWS refused, and returns whether it no longer prevents an abort. A refusal is conclusive only
+ * if there was a single try: with two concurrent invocations, AWS may refuse this call because it accepted the other.
+ * The other call shows as a second entry in the step's acts or in the abort stream.
  */
 export async function withdrawRefusedCall(
   deps: StepDependencies,
@@ -109,8 +109,8 @@ export async function withdrawRefusedCall(
 }
 
 /**
- * Treats a writer that another tool moved as a point of no return. It takes its place in the order when a step first
- * relies on it, and loses the place when the writer moves elsewhere. Returns false if an abort came first.
+ * Treats a writer that another tool moved as a point of no return. Records it in the abort stream when a step first
+ * relies on it, and withdraws it if the writer moves elsewhere. Returns false if an abort came first.
  */
 export async function tryRecordObservedWriterMove(
   deps: StepDependencies,
@@ -130,8 +130,8 @@ export async function tryRecordObservedWriterMove(
 }
 
 /**
- * Returns whether AWS accepted one of these calls and no step has withdrawn it. Reads the ledger again, because the
- * round may have begun earlier.
+ * Returns whether AWS accepted one of these calls and no step has withdrawn it. Reloads the operation, because the
+ * attempt's copy may be stale.
  */
 export async function wasAnyCallAccepted(
   deps: StepDependencies,

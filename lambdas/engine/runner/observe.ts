@@ -7,14 +7,14 @@ import { appendUnlessEnded, requireOperation } from './step-events.ts';
 
 export interface StepEvaluation {
   readonly decision: Decision;
-  /** The ledger got events that the operation of this attempt does not have. */
+  /** True if events were written, so that this attempt's copy of the operation is stale. */
   readonly hasWrittenEvents: boolean;
   readonly observation: unknown;
 }
 
 /**
- * Observes and decides. News is in the ledger before the step acts on it, and has its place before or after an abort.
- * `pendingStart` settles when the start of the step is in the ledger.
+ * Observes and decides. New findings are recorded before the step acts on them, and a moved writer is ordered against
+ * any abort. `pendingStart` settles when the step's start is in the ledger.
  */
 export async function observeAndDecide(
   { step, deps, operation, previousObservation }: Attempt,

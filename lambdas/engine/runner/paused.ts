@@ -32,9 +32,9 @@ export async function applyPauseVerdict(
       ? ({ outcome: 'skipped', detail: `skipped by ${deciderName}: ${vote.reason ?? ''}` } as const)
       : pause?.cause === 'question' &&
         ({ outcome: 'done', detail: `confirmed by ${deciderName}: ${pause.why}` } as const);
-  // An end is a single event. Between two events, another invocation could run the step.
+  // Record a decision that ends the step as one event. Between two events, another invocation could run the step.
   const isWaveRelease = choice === 'skip' && pause?.cause === 'wave';
-  // The gate is the last thing that `preflight` does.
+  // Skipping the gate resumes the step. `preflight` ends instead, because the gate is its last action.
   const isGateRelease = pause?.cause === 'gate' && step !== 'preflight';
   const decisionEvent: NewEvent = isWaveRelease
     ? { type: 'wave-released', by: vote.identity, data: { step } }
@@ -47,10 +47,10 @@ export async function applyPauseVerdict(
   return appended?.event.type === 'step-done' ? DONE_RESULT : repeatIn(1);
 }
 
-/** A paused step is called every minute, and a call may be late. */
+/** How long it may take to apply a vote. A paused step is invoked every minute, and an invocation may be late. */
 const MAX_VOTE_APPLY_DELAY_S = 180;
 
-/** Returns whether Muster may have stood still again since the vote, which then says nothing about where the application is. */
+/** Returns whether Muster may have been interrupted again since the vote, so that the application may have moved. */
 const isVoteStale = (votedAt: string, operation: Operation, now_ms: number): boolean =>
   secondsSince(votedAt, now_ms) >
   getMinInvocationInterval_s(getAgeAndRetries(operation, now_ms)) + MAX_VOTE_APPLY_DELAY_S;

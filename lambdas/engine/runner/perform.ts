@@ -60,7 +60,8 @@ export async function performChanges(
     if (blockingResult !== undefined) return blockingResult;
   }
   const wereUsersServed = shouldCheckUsersBefore(operation, id) ? await step.checkUsersServed?.(context) : undefined;
-  // Without a database, these changes are the point of no return. Their steps cannot ask home, so the ledger tells.
+  // Without a database, these changes are the point of no return, so recheck an automatic approval. These steps cannot
+  // probe home, so the check uses only the ledger.
   if (operation.noReturn === undefined && changes.some(({ closesAbort }) => closesAbort === true)) {
     const objection = await findArmedObjection(context, true);
     if (objection !== undefined) return finishStep(deps, operation, id, 'failed', formatArmedHold(objection.why));
@@ -136,7 +137,7 @@ async function handleFailedChange(
   const tryWithdrawCall = (): Promise<boolean> =>
     withdrawRefusedCall(deps, operation, id, stepChange.act, failure.text, { isFirstTry });
   if (handling?.allowsAbortUntilRetry) await tryWithdrawCall();
-  // AWS is busy with something else there. The next round tries again, up to the step's limit.
+  // The resource is busy with another change. The next attempt retries, up to the step's time limit.
   if (handling === undefined && isRetryableRefusal(failure)) {
     if (isOrderedWithAbort(stepChange) && isFirstTry) await tryWithdrawCall();
     return undefined;
@@ -160,9 +161,9 @@ async function handleFailedChange(
 }
 
 /**
- * Returns whether the changes may still be made. An abort and a reversible change may cross. Each writes first and
- * reads afterwards, so at least one sees the other. An irreversible change takes its place before or after the abort,
- * and gives way to an earlier one.
+ * Returns whether the changes may still be made. A reversible change may race with an abort. Both write to the ledger
+ * before they read it, so at least one sees the other. An irreversible change is appended to the abort stream, where
+ * the first entry wins.
  */
 async function tryClaimChanges(
   stepId: StepId,

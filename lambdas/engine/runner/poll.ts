@@ -8,19 +8,22 @@ import { runStep } from './run.ts';
 import type { PreviousObservation, Step } from './step.ts';
 import { requireOperation } from './step-events.ts';
 
-/** One invocation begins no check and no pause after so long. The longest of either still fits into the function's limit. */
+/** After this time, an invocation starts no further poll or sleep. The longest of either still fits the Lambda timeout. */
 const MAX_POLLING_MS = 50_000;
-/** Slow calls in a row can take longer than the function's 110 s. The rest is for the ledger. */
+/** Ends slow observations before the Lambda timeout of 110 s, which leaves time to write to the ledger. */
 const OBSERVE_DEADLINE_MS = 100_000;
-/** A call with all its tries takes up to 50 s. An invocation's first check may always call, or a slow one never would. */
+/**
+ * After this time, an invocation starts no change, because a call with its retries takes up to 50 s. The first poll is
+ * exempt, or a step with slow observations would never make its change.
+ */
 const CHANGE_DEADLINE_MS = 55_000;
-/** Parts that cannot end the wait are read again after so long. */
+/** How long a poll may reuse the parts of an earlier observation that cannot end the wait. */
 const OBSERVATION_TTL_MS = 10_000;
-/** The longest pause between two checks, unless the step or the pace says otherwise. */
+/** The longest interval between two polls, unless the step or the shared rate limits need a longer one. */
 const MAX_DEFAULT_INTERVAL_S = 5;
-/** In a pause, the ledger is read at least this often. */
+/** While the function sleeps between polls, it reads the ledger at least this often. */
 const LEDGER_POLL_INTERVAL_S = 2.5;
-/** For longer waits, which may take hours, the state machine waits instead of the function. */
+/** The longest wait inside the function. The state machine does longer waits, which may take hours. */
 const MAX_SLEEP_S = 20;
 
 /**
@@ -60,7 +63,8 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     if (reusable === undefined) lastFullObservation = undefined;
     else if (previousObservation === undefined)
       lastFullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
-    // The execution's history limits how soon the next call may come. This call's time counts.
+    // Keep the minimum interval between invocations, which protects the execution's history limit. The time that this
+    // invocation has used counts towards it.
     const reinvokeIn = (desired_s: number): StepResult => {
       const remaining_s = (result.minInterval_s ?? 1) - (deps.getNow_ms() - invokedAt_ms) / 1000;
       return { status, wait_s: Math.max(desired_s, Math.ceil(remaining_s)) };
@@ -72,7 +76,8 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     const backoff_s =
       throttleCount === 0 ? 0 : getThrottleBackoff_s(throttleCount, deps.getRandom(), step.pollInterval_s === 1);
     const sleep_s = Math.max(defaultInterval_s, minInterval_s, backoff_s);
-    // A slow check leaves no time for the pause. Users whom Muster has stopped wait for no second one between two invocations.
+    // Return to the state machine once the time is used up. While Muster has stopped users, return instead of sleeping
+    // past that time, so that they do not wait for both the sleep and the next invocation.
     const areUsersStopped = step.pollInterval_s === 1 && needsWritesStopped(operation.plan);
     if (isOutOfTime(areUsersStopped ? sleep_s : 0)) return reinvokeIn(Math.ceil(sleep_s));
     await sleepUntilLedgerChanges(sleep_s, operation, deps);

@@ -1,11 +1,11 @@
 import { toCallFailure } from '../../base/errors.ts';
 
-/** An older answer says nothing of now. Aurora takes longer than that to move a writer. */
+/** The maximum age of a usable response. Aurora takes longer than this to move a writer. */
 const MAX_AGE_MS = 60_000;
 
 /**
- * What AWS answered during one call of a step's function. An API that throttles most calls seldom answers several questions in one
- * look; together with the looks before it does.
+ * Caches AWS's responses during one invocation of a step. A heavily throttled API rarely answers all calls of one poll,
+ * so responses from earlier polls fill the gaps.
  */
 export class ResponseCache {
   readonly #lastResponses = new Map<string, { readonly value: unknown; readonly at_ms: number }>();
@@ -15,7 +15,7 @@ export class ResponseCache {
     this.#getNow_ms = getNow_ms;
   }
 
-  /** Returns the answer to a question. If AWS gives none now, returns its last one, unless that is too old. */
+  /** Makes the call. If it fails without a refusal, returns the last response for `key`, unless that is too old. */
   async callOrUseLast<T>(key: string, call: () => Promise<T>): Promise<T> {
     try {
       const value = await call();

@@ -74,7 +74,7 @@ export async function requestNewApproval(
   return stepId === 'preflight' ? ASK_RESULT : repeatIn(2);
 }
 
-/** For so long, what `preflight` saw of home also stands for a call on Muster's own approval. */
+/** How long the check of home in `preflight` spares an automatically approved move from probing home again. */
 const MAX_PREFLIGHT_AGE_S = 10;
 
 /**
@@ -98,18 +98,19 @@ export async function askAgainIfApprovalStale(
   if (why === undefined) return undefined;
   // People are still deciding another question. Wait for that first.
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);
-  // Only a first try is recorded. The last one may have been just before the approval ended, and not show yet.
+  // Wait until an unanswered call would be visible in AWS. The ledger records only its first try, and a retry may have
+  // been made just before the approval ended.
   const hasUnacceptedTry =
     state?.acts.some((entry) => entry.noReturn === true && entry.acceptedAt === undefined) === true;
   if (hasUnacceptedTry && !hadApprovalEndedBy(operation, id, now_ms - CALL_EFFECT_VISIBLE_WITHIN_S * 1000)) {
-    // The ledger tells when an approval expires. Any other end needs a record of its time.
+    // An expiry time follows from the ledger. If the approval lapsed for another reason, record when.
     if (!hadApprovalEndedBy(operation, id, now_ms)) {
       const round = findApprovedRound(operation)?.round ?? 0;
       await recordStepNote(deps, operation, id, { kind: 'approval-lapsed', round, says: why });
     }
     return repeatIn(2);
   }
-  // The call had no effect in all that time, so it no longer prevents an abort.
+  // An unanswered call has had no effect by now, so withdraw it. It then no longer prevents an abort.
   for (const act of irreversibleActs) {
     const actEntry = state?.acts.find((entry) => isSameAct(entry.act, act));
     if (actEntry === undefined || actEntry.acceptedAt !== undefined) continue;
@@ -118,7 +119,7 @@ export async function askAgainIfApprovalStale(
   return replanAndAsk(step, deps, context, why);
 }
 
-/** A lapse is final for its approval, even if its cause passes. So no try is later than the record. */
+/** Returns the recorded lapse of the current approval. It is final even if its cause clears, so no call follows it. */
 function findRecordedLapse(
   operation: Operation,
   stepId: StepId,
@@ -174,13 +175,13 @@ export async function replanAndAsk(
   if (lostRegion === undefined) return requestNewApproval(deps, operation, id, question);
   if (!plan.forced) return undefined;
   if (facts.verdict === 'lost') return requestNewApproval(deps, operation, id, question);
-  // The ledger is up to a minute behind. With APIs that answer, the step finds out itself whether it can switch over.
+  // The ledger's state of the region is up to a minute old. If its APIs answer now, let the step try the switchover.
   if (!facts.home?.parts.some(({ part, verdict }) => part === 'controlPlane' && verdict === 'lost')) return undefined;
   const apiFailureReason = `the AWS APIs in ${lostRegion} still fail, and the planned move needs them`;
   return requestNewApproval(deps, operation, id, { ...question, why: apiFailureReason });
 }
 
-/** Writes down what the votes say of the round that people are asked in, once. */
+/** Records the decision of the open approval round once the votes or the deadline settle it. Idempotent. */
 export async function recordRoundIfDecided(deps: StepDependencies, operation: Operation): Promise<Operation> {
   const openRound = getCurrentRound(operation);
   if (openRound === undefined || openRound.decision !== undefined || operation.ended !== undefined) return operation;

@@ -43,7 +43,7 @@ import { verifyApprovals } from './verify-votes.ts';
 type RunResult = AttemptResult & {
   /** The operation as the ledger had it when this attempt began. Only with `again`. */
   readonly operation?: Operation;
-  /** AWS throttled something that it asked. */
+  /** True if AWS throttled any call of this attempt. */
   readonly isThrottled?: true;
 };
 
@@ -75,21 +75,21 @@ export async function runStep(
     ...result,
     operation,
     ...(getThrottleCount() > initialThrottleCount ? { isThrottled: true } : {}),
-    // A step that waits for hours by its nature says its own pace.
+    // A step that normally waits for hours sets its own interval.
     minInterval_s:
       result.minInterval_s ??
       scaleWaitByOpenSteps_s(getMinInvocationInterval_s(getAgeAndRetries(operation, attempt.now_ms)), operation),
   };
 }
 
-/** Checks only if the ledger allows it: what people decided, and what came before, has its turn first. */
+/** Runs the attempt only if the ledger allows it. People's decisions and the results of earlier steps come first. */
 async function runIfAllowed(attempt: Attempt): Promise<AttemptResult> {
   const { step, deps, operation, now_ms } = attempt;
   const { id, runsWithoutApproval } = step.definition;
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
   const waveResult = verdict.do === 'run' || verdict.do === 'wait' ? await holdForEarlierWaves(attempt) : undefined;
   if (waveResult !== undefined) return waveResult;
-  // Also if the ledger says that the step is done or skipped, which may be forged too.
+  // Verify the votes even if the ledger says that the step is done or skipped, because that record could be forged too.
   const mustVerify = ['run', 'done', 'resume'].includes(verdict.do) && step.needsVerifiedVotes?.(operation) === true;
   const verificationFailure = mustVerify ? await verifyApprovals(deps, operation, id, now_ms) : undefined;
   if (verificationFailure !== undefined) return verificationFailure;
@@ -119,7 +119,7 @@ async function runIfAllowed(attempt: Attempt): Promise<AttemptResult> {
   }
 }
 
-/** An operation that waits for its wave asks about a lost region at once. So one question covers all waves. */
+/** Waits for earlier waves. Applies holds first, so that all waves ask about a lost region in one question. */
 async function holdForEarlierWaves(attempt: Attempt): Promise<StepResult | undefined> {
   const { step, deps, operation } = attempt;
   const app = getApprovedApp(operation);
@@ -128,8 +128,8 @@ async function holdForEarlierWaves(attempt: Attempt): Promise<StepResult | undef
 }
 
 /**
- * Checks, and does so again right after an accepted act, because the change often shows at once. Then it reads the
- * ledger again, because the operation from before does not have the act.
+ * Runs an attempt, and a second one right after an accepted change, because changes often show at once. Reloads the
+ * operation in between, so that the second attempt sees the recorded change.
  */
 async function attemptAndRecheck(attempt: Attempt): Promise<AttemptResult> {
   const result = await runAttempt(attempt);
@@ -148,7 +148,7 @@ async function attemptAndRecheck(attempt: Attempt): Promise<AttemptResult> {
   return recheckResult;
 }
 
-/** Returns whether the plan has the approved hash, and the configuration is the plan's. A step runs with no other. */
+/** Returns whether the plan and its configuration match the approved hashes. If not, the step must not run. */
 const matchesApprovedPlan = (
   { definition }: { readonly definition: StepDefinition },
   { plan, ...operation }: Operation,
@@ -173,12 +173,12 @@ async function recheckPausedStep(attempt: Attempt): Promise<StepResult | undefin
     const result = await runAttempt({ ...attempt, previousObservation: undefined });
     return result.status === 'again' && result.minInterval_s === undefined ? undefined : result;
   }
-  // What a region says of itself right after it wakes up must not end that pause.
+  // Only a person may end a pause after an interruption. A region that has just recovered may report stale state.
   if (context.state?.pause?.cause === 'interrupted') return undefined;
-  // People who have moved the application home must not be left with a question about something else.
+  // Apply holds during a pause too, so that a manual move home replaces a question that no longer matters.
   const holdResult = await applyHold(attempt, context);
   if (holdResult !== undefined) return holdResult === HOLD_WAIT_RESULT ? undefined : holdResult;
-  // People decide when the move begins.
+  // A pause at the gate never ends by itself. A person decides when the move begins.
   if (context.state?.pause?.cause === 'gate') return undefined;
   const isPausedBeforeLimit = step.delaysUsers?.(operation) === true && !isPastStepLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isPausedBeforeLimit) return undefined;
@@ -194,7 +194,7 @@ async function recheckPausedStep(attempt: Attempt): Promise<StepResult | undefin
     if (decision.do !== 'done') return undefined;
     return await finishStep(deps, operation, id, decision.outcome, decision.detail, decision.data);
   } catch {
-    // People are already asked, and the next check comes soon.
+    // Ignore a failed recheck. The step is paused anyway, and the next check follows soon.
     return undefined;
   }
 }

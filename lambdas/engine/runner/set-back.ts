@@ -8,7 +8,10 @@ import { type Attempt, isBestEffort, pauseOrEndUnconfirmed } from './attempt.ts'
 import type { StepChange, StepContext } from './step.ts';
 import { recordStepNote } from './step-events.ts';
 
-/** Muster itself reverses a count when it restores home, or restarts the target behind a switch. */
+/**
+ * Returns the scope in which an undone change points to another tool. The scope changes whenever Muster itself reverses
+ * a count: when it restores home, or restarts the target after a switch.
+ */
 function getScope(step: StepId, { operation: { id, home, notes }, state }: StepContext, act: Act): string {
   const switchSeenAt =
     act.kind === 'set-capacity' &&

@@ -12,7 +12,7 @@ import type { PauseOptions } from './step.ts';
 export const repeatIn = (wait_s: number): StepResult => ({ status: 'again', wait_s });
 export const DONE_RESULT: StepResult = { status: 'done', wait_s: 1 };
 export const STOP_RESULT: StepResult = { status: 'stop', wait_s: 1 };
-/** People are asked before it goes on. */
+/** Tells the state machine to get a new approval before the operation continues. */
 export const ASK_RESULT: StepResult = { status: 'ask', wait_s: 1 };
 
 /** A paused step waits this many seconds for people. Then the operation ends as failed. */

@@ -19,13 +19,14 @@ import type { ResponseCache } from './response-cache.ts';
 export interface StepContext {
   readonly config: Config;
   /**
-   * The application as the approved plan uses it. `home` is the side that is left, and `standby` the side that takes
-   * over (core/plan/targets.ts).
+   * The application, oriented for the approved plan: `home` is the side that is left, and `standby` the side that takes
+   * over (core/plan/targets.ts). In a failback, `app.home` is therefore the configured standby.
    */
   readonly app: ApplicationConfig;
   /**
-   * The application in muster.yaml when the plan was made. It is for parts that belong to home only, and for the next
-   * plan.
+   * The application as muster.yaml had it when the plan was made. Use it for settings that only the real home has, and
+   * for replanning. A failback does not reverse it. A reprotect of the standby does, so that `home` is the side being
+   * rebuilt.
    */
   readonly configuredApp: ApplicationConfig;
   readonly operation: Operation;
@@ -35,9 +36,9 @@ export interface StepContext {
   readonly now_ms: number;
   /** Seconds since the step started, the last Retry, or people last approved how it goes on. */
   readonly elapsed_s: number;
-  /** This step so far. */
+  /** This step's state in the ledger. Undefined until the step has recorded its start. */
   readonly state: StepState | undefined;
-  /** AWS's answers in the earlier checks of this call. Left out if none are kept. */
+  /** AWS's responses from earlier polls of this invocation. Undefined if none are cached. */
   readonly responseCache?: ResponseCache;
 }
 
@@ -46,25 +47,25 @@ export interface PreviousObservation<Observation = unknown> {
   readonly at_ms: number;
 }
 
-/** One absolute change, as data. The ledger records it before it is made. */
+/** One idempotent change, as data. The ledger records it before it is made. */
 export interface StepChange<Action = unknown> {
   readonly action: Action;
-  /** The same change is always the same act in the ledger. */
+  /** Identifies the change in the ledger. A retry of the change must have an equal `act`. */
   readonly act: Act;
-  /** Undoing and the drift list read it. */
+  /** The resource's state before and after, for the rollback and the report's drift list. */
   readonly change?: Change;
-  /** The old state cannot be restored. */
+  /** True for a point of no return, after which the old state cannot be restored. */
   readonly noReturn?: boolean;
   /**
-   * A resource is gone for good, although the operation may still be aborted. Like a point of no return, this needs a
-   * recent and genuine approval.
+   * True if the change permanently deletes a resource, although the operation may still be aborted. Like a point of no
+   * return, it needs a recent, verified approval.
    */
   readonly destroysResource?: true;
-  /** The change can be undone, but it may move users. So an abort comes before it, or is not accepted. */
+  /** True for a reversible change that may move users. Muster accepts no abort after it. */
   readonly closesAbort?: boolean;
-  /** The tool that the observation names. People read it if the change is set back. */
+  /** The tool that manages the resource, if one was observed. Muster names it if the change gets reverted. */
   readonly managedBy?: string;
-  /** Scaling bounds that Muster cannot read may undo it, which is no sign of another tool. */
+  /** True if scaling bounds that Muster cannot read may undo the change. A revert then does not point to another tool. */
   readonly mayBeCapped?: true;
 }
 
@@ -74,7 +75,7 @@ export const PARTLY_ACCEPTED = 'partly-accepted';
 export const isOrderedWithAbort = ({ noReturn, closesAbort }: StepChange): boolean =>
   noReturn === true || closesAbort === true;
 
-/** What people may also do about a pause, or need for it. */
+/** Options of a pause: its cause, whether it can be skipped, and the commands to show. */
 export type PauseOptions = Pick<
   EventData['step-paused'],
   | 'canSkip'
@@ -92,8 +93,8 @@ export type PauseOptions = Pick<
 /** What a step decides after an observation. */
 export type Decision<Action = unknown, Data = unknown> =
   /**
-   * Changes run in parallel. Then the step checks again. `closesRound` is an open round that they make needless. They
-   * are made only if it is closed before people decide it.
+   * Makes the changes in parallel, then observes again. `closesRound` is an open approval round that the changes make
+   * unnecessary. They are made only if Muster closes that round before people decide it.
    */
   | {
       readonly do: 'change';
@@ -110,7 +111,7 @@ export type Decision<Action = unknown, Data = unknown> =
       readonly do: 'wait';
       readonly why: string;
       readonly isUnobserved?: true;
-      /** People might end this wait, so they are asked long before the limit (core/engine/stall.ts). */
+      /** True if a person could end this wait. Muster then asks long before the time limit (core/engine/stall.ts). */
       readonly isStalled?: boolean;
       readonly waitsForStep?: true;
       /** Seconds until the next check, if the work normally takes hours. */
@@ -125,8 +126,9 @@ export type Decision<Action = unknown, Data = unknown> =
    */
   | { readonly do: 'pause'; readonly why: string; readonly cancelled?: Act; readonly options?: PauseOptions }
   /**
-   * AWS accepted this act and gave it up, while another one is approved. It no longer prevents an abort. Then the step
-   * checks again. With `isUnanswered`, AWS never answered the call, and it had no effect.
+   * Records that AWS accepted and then cancelled this act, while another act is already approved. The cancelled act no
+   * longer prevents an abort, and the step observes again. With `isUnanswered`, AWS never answered the call, and it had
+   * no effect.
    */
   | { readonly do: 'cancelled'; readonly cancelled: Act; readonly why: string; readonly isUnanswered?: true }
   /** The approval does not cover what has to be done, so people are asked about this plan. */
@@ -136,14 +138,14 @@ export type Decision<Action = unknown, Data = unknown> =
       readonly plan: Plan;
       readonly facts: PlanFacts;
       /**
-       * People approve this round from scratch. The request does not count as an approval, and the round does not count
-       * towards the limit.
+       * True if people must approve from scratch. The request does not count as an approval, and the round does not
+       * count towards `MAX_ROUNDS`.
        */
       readonly isRenewal?: true;
     }
   | { readonly do: 'stop' };
 
-/** The plan that people are asked about now, or why there is none. */
+/** The new plan to approve, or the reason why replanning failed. */
 export type RenewalResult = Result<PlanWithFacts, string>;
 
 /**
@@ -162,30 +164,27 @@ export type RefusalHandling = { readonly allowsAbortUntilRetry?: true } & (
  */
 export interface Step<Observation = unknown, Action = unknown, Data = unknown> {
   readonly definition: StepDefinition<StepId, Data>;
-  /** Seconds from its start (or the last Retry) after which it no longer tries on its own. */
+  /** Returns how many seconds the step keeps trying, counted from its start or the last Retry. */
   getTimeLimit_s(app: ApplicationConfig, operation: Operation): number;
   /**
-   * Users may wait for this step. It then ends its wait before its limit (core/engine/outage-limit.ts). After such an early
-   * pause it continues its checks until the limit.
+   * Returns whether users are waiting for this step. If so, the step pauses before its time limit
+   * (core/engine/outage-limit.ts), and keeps polling until that limit.
    */
   readonly delaysUsers?: (operation: Operation) => boolean;
   /** At the time limit or after a final refusal, the step pauses for people, or ends without its goal (best effort). */
   readonly atLimit: 'pause' | 'go-on';
-  /**
-   * Returns whether this operation asks people, although the step is otherwise best effort. Left out if none does.
-   * Pure.
-   */
+  /** Returns whether this best-effort step must pause at its time limit in this operation. Defaults to false. Pure. */
   needsDecisionAtLimit?(operation: Operation): boolean;
   /**
-   * `previous` is what an earlier check of this call saw, and when. It serves for parts that cannot end the wait and
-   * need not be read each time.
+   * Reads the current state. `previous` is an earlier observation of this invocation. Reuse it for parts that cannot
+   * end the wait and need not be read on every poll.
    */
   observe(context: StepContext, previous?: PreviousObservation<Observation>): Promise<Observation>;
   /** Waits for the earlier waves of a group before the step begins. Returns undefined only to leave a pause as it is. */
   awaitEarlierWaves?(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined>;
-  /** Returns whether the step lets the operation pass only on votes that KMS has verified. Pure. */
+  /** Returns whether KMS must verify the votes before the operation may pass this step. Pure. */
   needsVerifiedVotes?(operation: Operation): boolean;
-  /** Pure. */
+  /** Decides what to do next from the observation. Pure. */
   decide(observation: Observation, context: StepContext): Decision<Action, Data>;
   perform(action: Action, context: StepContext): Promise<unknown>;
   /** Returns whether users are served now, for the downtime's bound. Required if a change may stop them. Never rejects. */

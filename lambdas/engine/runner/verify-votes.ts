@@ -47,7 +47,7 @@ export async function verifyApprovals(
   }
 }
 
-/** Returns the record that is not as it was signed, or undefined if all are. Throws if KMS does not answer. */
+/** Describes the first forged or altered record, or returns undefined if all are genuine. Throws if KMS fails. */
 async function findForgery({ ledger, config }: StepDependencies, operation: Operation): Promise<string | undefined> {
   const [opRecords = [], voteRecords = []] = await ledger.readAll([ledger.op(operation.id), ledger.vote(operation.id)]);
   const fault = findEvidenceFault({ opRecords, voteRecords });
