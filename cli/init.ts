@@ -39,7 +39,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
   --mode      what Muster may do to all applications: observe, drill or move. The question proposes observe.
               Without a terminal or this flag, the file has no mode, which means move
   --email     the address that gets pages and alarms
-  --runbook-url  where your people can read Muster's page operate.md. Alarms and messages link to its sections
+  --runbook-url  where your people can read Muster's operate.md. Alarms and messages link to its sections
   --writes-through  the endpoint of Aurora that all applications write to: their own region's cluster, or the global one
   --replace-standby  let /dr reprotect replace a read replica that a failback has left stale
   --team      the Slack workspace's id

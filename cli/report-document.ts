@@ -5,7 +5,7 @@ import { renderReportMarkdown } from '../core/features/report/markdown.ts';
 import { requireWritableOutput } from './files.ts';
 import { UsageError } from './usage.ts';
 
-const DOCUMENT_OPTIONS_HELP = `  --html FILE      write the report as a page that needs nothing else: open it in a browser
+const DOCUMENT_OPTIONS_HELP = `  --html FILE      write the report as a web page that needs nothing else: open it in a browser
   --markdown       print it as Markdown
   --force          overwrite FILE
 `;

@@ -22,7 +22,7 @@ const USAGE = `usage: muster sandbox [--config FILE] [--speed N] [--port-base PO
   --talk            Slack in this terminal: type, press buttons, act as different people
   --json            print the ports as one JSON object and nothing else
   --browser         show the incident channel and both regions in your browser; opens no other ports
-  --port PORT       the port of that page, or 0 for a free one (default 4600)
+  --port PORT       the port of that web page, or 0 for a free one (default 4600)
 
 Ctrl-C ends it. exit status: 0 ended by you, 1 a port is taken, 2 wrong usage`;
 

@@ -21,7 +21,7 @@ const USAGE = `usage: muster audit (--home REGION --standby REGION [--tfstate FI
   --config FILE          audit the applications of this muster.yaml, which may be a draft
   --standby-url APP=URL  ask the standby's health endpoint at this address; once for each application
   --json                 print one JSON object and nothing else
-  --html FILE            also write the result as one page
+  --html FILE            also write the result as one web page
   --allow-unknown        exit with 0 if an application was found, and none is "not ready"
   --any-region           accept region names that this version does not know
   --demo                 audit a simulated account with typical faults, without credentials; exits with 0

@@ -57,12 +57,12 @@ export function countTargetChecks(
     return unknown(`${idleService.name} has no ${getComputeRules(idleService).countNoun} there`, NO_TASK_CODE);
   if (!answer.known) return unknown(answer.why, isClosed(answer) ? CLOSED_CODE : undefined);
   const { needsWriter } = app.verify;
-  if (needsWriter === true) return unknown('its health page needs the writer, as verify.needsWriter says');
+  if (needsWriter === true) return unknown('its health endpoint needs the writer, as verify.needsWriter says');
   // A page that lacks the writer fails every time.
   if (getChecks(answer.value).ok > 0) return known(getChecks(answer.value));
   if (needsWriter === undefined && !passedWhilePassive.includes(to) && !isTargetHealth(answer))
     return unknown(
-      'its health page fails, and may need the writer. If it does not, set verify.needsWriter to false',
+      'its health endpoint fails, and may need the writer. If it does not, set verify.needsWriter to false',
       MAY_NEED_WRITER_CODE,
     );
   if (
@@ -71,7 +71,7 @@ export function countTargetChecks(
       (seen) => isFailingBesideWriter(seen, to) && findServicesWithoutTask(app, seen, to).length === 0,
     )
   )
-    return unknown('its health page may fail only because the writer does', WRITER_FAILS_CODE);
+    return unknown('its health endpoint may fail only because the writer does', WRITER_FAILS_CODE);
   return known(getChecks(answer.value));
 }
 

@@ -243,7 +243,7 @@ export const allowExportRunbooks = (deployment: DeploymentTarget): readonly Gran
     resources: [...new Set([deployment.region, ...listHomeRegions(deployment)])].map((region) =>
       buildGlobalArn('s3', `${getRunbookBucketName(deployment.prefix, ACCOUNT_ID, region)}/*`),
     ),
-    wildcardReason: 'a page and three scripts for each application',
+    wildcardReason: 'a runbook and three scripts for each application',
   },
 ];
 

@@ -9,7 +9,7 @@ const CHECK_TIMEOUT_MS = 1_000;
 export async function checkUsersServed({ app }: Pick<StepContext, 'app'>): Promise<boolean> {
   const result = await tryCallWithin(
     CHECK_TIMEOUT_MS,
-    'the health page',
+    'the health endpoint',
     probeHealth(app, undefined, CHECK_TIMEOUT_MS),
   );
   return result.ok && result.value.known && result.value.value.result === 'ok';

@@ -26,7 +26,7 @@ test('a draft without Slack’s ids gets its applications checked, and then its 
   expect(verdict.reasons.map(({ what }) => what)).toEqual(
     ['slack.team_id', 'slack.app_id', 'slack.channel', 'people'].map((key) => expect.stringContaining(key)),
   );
-  expect(verdict.notChecked.join()).toContain('the health page');
+  expect(verdict.notChecked.join()).toContain('the health endpoint');
 });
 
 test('doctor shows what the watch has seen of the standby', async () => {
@@ -36,7 +36,7 @@ test('doctor shows what the watch has seen of the standby', async () => {
   expect(findings.filter(({ area, status }) => area.startsWith('application') && status === 'unknown')).toEqual([
     expect.objectContaining({
       area: 'application shop',
-      what: expect.stringContaining('the health page in us-west-2 fails'),
+      what: expect.stringContaining('the health endpoint in us-west-2 fails'),
       todo: expect.stringContaining('verify.needsWriter'),
     }),
   ]);

@@ -46,7 +46,12 @@ describe('after a move, promote-dr.sh', () => {
 
   test.each<readonly [string, Answers, number, string]>([
     ['verifies through the CDN', answerAt(DROP, DROP, 'echo 200'), 0, 'a write was taken'],
-    ['says what an allow-list hides', answerAt(DROP, DROP, 'echo 403'), 0, 'NOT CHECKED: the health page and a write'],
+    [
+      'says what an allow-list hides',
+      answerAt(DROP, DROP, 'echo 403'),
+      0,
+      'NOT CHECKED: the health endpoint and a write',
+    ],
     ['fails if only the standby refuses', answerAt('echo 200', 'echo 403', 'echo 403'), 1, 'not served well'],
   ])('%s', (_, answers, code, text) => {
     expect(finish(answers, BEHIND_CDN)).toMatchObject({ code, said: expect.stringContaining(text) });

@@ -4,7 +4,7 @@ export const VERIFY_DESCRIPTIONS = {
   keys: {
     healthUrl: 'Answers 2xx when the application is healthy.',
     needsWriter:
-      '`true` if `healthUrl` fails in a region without the writer. Its failures in the standby then stop no move. With `false` they do. Without the key they count once the watch has seen the page pass in the standby.',
+      '`true` if `healthUrl` fails in a region without the writer. Its failures in the standby then stop no move. With `false` they do. Without the key they count once the watch has seen the health endpoint pass in the standby.',
     writeUrl:
       'A POST that makes a real, harmless write to the database. Muster sends it after a move, and whenever it doubts that users can write. Without it the recovery time is "not measured".',
     headers: 'Headers that let Muster through a closed load balancer, or that `writeUrl` demands.',
@@ -14,7 +14,7 @@ export const VERIFY_DESCRIPTIONS = {
       'Addresses of resolvers that your users use, such as `1.1.1.1`. Traffic has moved when all that answer say so.',
     regionHeader:
       'The response header in which the application names its region, such as `x-region`. Needed behind a CDN, or if the addresses of the load balancer change. Optional with the strategy `accelerator`.',
-    inARow: 'How often in a row the health address must answer.',
+    inARow: 'How often in a row the health endpoint must answer.',
     every_s: 'Seconds between two checks.',
     within_minutes:
       'After this time without success, people are asked, and after 2 minutes if the application answers errors. If the checks in a row take more than 45 s, their time is added.',

@@ -6,7 +6,7 @@ export const renderChooseMethodBash = (): string => bash`
 ADVICE_IF_REFUSED="If engine versions differ or it hangs, there is one way left, which changes the database endpoint: bash $SCRIPT detach"
 ADVICE_IF_CANCELLED="Home is the writer still. Give it back what was stopped there: bash failback.sh. Or run this script again."
 
-# A health page may pass without the database. Fails if two writes get a server error, or time out (curl's exit code 28).
+# A health endpoint may pass without the database. Fails if two writes get a server error, or time out (curl's exit code 28).
 may_source_write() {
   local attempt
   PROGRESS="$SOURCE_EVIDENCE. No write is confirmed, so try one yourself"

@@ -57,7 +57,7 @@ export function judgeHealthPage(
   ];
   const { target, objections } = assessMove(app, { from: home, to: standby, needs: [] }, { placement, earlier });
   const answer = getApplicationAnswer(placement, standby);
-  const failure = `the ${isTargetHealth(answer) ? 'application' : 'health page'} in ${standby} fails (${answer.known ? answer.value.detail : answer.why})`;
+  const failure = `the ${isTargetHealth(answer) ? 'application' : 'health endpoint'} in ${standby} fails (${answer.known ? answer.value.detail : answer.why})`;
   const objection = objections.find(({ code }) => code === 'target-fails');
   if (objection !== undefined) return toReason('fail', objection.says);
   if (target.known) {
@@ -86,9 +86,9 @@ export function judgeHealthPage(
         ),
       );
   if (!answer.known && answer.code === NO_RESOLVER_CODE)
-    return toReason('unknown', `Muster cannot ask the health page: ${answer.why}`, 'check verify.resolvers');
+    return toReason('unknown', `Muster cannot ask the health endpoint: ${answer.why}`, 'check verify.resolvers');
   if (answer.known && areUsersServedPastBothDoors(placement))
-    return [{ notChecked: `the health page in ${standby}, because both load balancers are closed to Muster` }];
+    return [{ notChecked: `the health endpoint in ${standby}, because both load balancers are closed to Muster` }];
   if (target.code === MAY_NEED_WRITER_CODE)
     return toReason(
       'unknown',

@@ -66,7 +66,7 @@ export function judgeReadiness(app: ApplicationConfig, evidence: VerdictEvidence
   const earlier = evidence.earlier ?? { passedWhilePassive: watched?.passedWhilePassive ?? [] };
   const unseen = isWatchLate
     ? reportLateFunction('watch', watched.placement.at)
-    : { notChecked: `the health page (${app.verify.healthUrl})` };
+    : { notChecked: `the health endpoint (${app.verify.healthUrl})` };
   return joinVerdict([
     ...judgePromote(evidence.promote),
     ...listColdServices(app, placement, evidence.operationsSinceDrill),

@@ -43,7 +43,7 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
     return describeReversibleStep(
       trafficMove.region,
       trafficMove.calls,
-      `${formatTrafficNames(plan.traffic)}, ${hasMaintenancePage(plan, app) ? `at once if home was silent in two looks: ${plan.to} shows a page until the application is ready` : condition}; undone if ${awsServiceName} gives up`,
+      `${formatTrafficNames(plan.traffic)}, ${hasMaintenancePage(plan, app) ? `at once if home was silent in two looks: ${plan.to} shows a maintenance page until the application is ready` : condition}; undone if ${awsServiceName} gives up`,
     );
   },
 };
@@ -70,7 +70,7 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   if (hasMaintenancePage({ forced }, app)) return undefined;
   const obstacle = getDatabaseRules(app).findEarlyTrafficObstacle(forced);
   if (obstacle !== undefined) return obstacle;
-  if (app.listener !== undefined) return 'the standby’s listener shows them another page until it is switched';
+  if (app.listener !== undefined) return 'the standby’s listener shows them something else until it is switched';
   return findOwnReadyStepObstacle(plan, app);
 }
 

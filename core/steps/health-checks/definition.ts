@@ -6,7 +6,7 @@ export const healthChecks: StepDefinition<'health-checks', DrillStepCheckData> =
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['health-checks'],
   id: 'health-checks',
-  comment: 'Asks the application’s health address at the standby’s load balancer, ten times in a row.',
+  comment: 'Asks the application’s health endpoint at the standby’s load balancer, ten times in a row.',
   permissions: ['read-switches', 'read-traffic-driver', 'check-means', 'check-rights'],
   describe: (plan, { verify }) =>
     describeReadOnlyStep(plan.to, `ten requests to ${verify.healthUrl}, sent to the standby’s load balancer`),

@@ -37,6 +37,6 @@ function findEarlyTrafficRemedy(app: ApplicationConfig): string | undefined {
   // Users cannot move early while the API that moves them is lost with home.
   const canMoveEarly = hasZone(traffic) && !hasSwitches(app) && traffic.early && !needsTrafficApiIn(home, traffic);
   if (!canMoveEarly || listener?.page === true) return undefined;
-  const staticPageAdvice = 'let the standby’s listener show a fixed page (listener.page in muster.yaml)';
+  const staticPageAdvice = 'let the standby’s listener show a maintenance page (listener.page in muster.yaml)';
   return getDatabaseRules(app).findEarlyTrafficRemedy(staticPageAdvice, listener !== undefined);
 }

@@ -34,4 +34,4 @@ export async function findClosedRegionFault(
 }
 
 export const formatUncheckedRequests = (app: ApplicationConfig, wasWriteServed: boolean): string =>
-  `the health page${wasWriteServed ? '' : ' and a write'} (${formatClosedName(app)})`;
+  `the health endpoint${wasWriteServed ? '' : ' and a write'} (${formatClosedName(app)})`;

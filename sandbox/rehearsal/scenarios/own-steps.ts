@@ -76,7 +76,7 @@ export const OWN_STEP_SCENARIOS: readonly Scenario[] = [
   {
     ...homeLost,
     name: 'own-step-page',
-    says: 'users see the standby’s page until the team’s step is done',
+    says: 'users see the standby’s maintenance page until the team’s step is done',
     config: (config) => withSteps({ ready: OWN_STEPS.ready })(pageWhileMoving.config?.(config) ?? config),
     changes: {
       ...pageWhileMoving.changes,

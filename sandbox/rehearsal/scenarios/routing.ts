@@ -66,13 +66,13 @@ export const cnameHomeLost = blogLost(
 export const staticPageHomeLost = blogLost(
   'static-page-home-lost',
   'failover-page',
-  'home is lost, and SECONDARY is a static page: PRIMARY leads to the standby, without home’s failing health check',
+  'home is lost, and SECONDARY is a maintenance page: PRIMARY leads to the standby, without home’s failing health check',
 );
 
 export const weightedPageHomeLost = blogLost(
   'weighted-page-home-lost',
   'weighted-page',
-  'home is lost, and a static page has the weight 0: home’s set leads to the standby, without its failing health check',
+  'home is lost, and a maintenance page has the weight 0: home’s set leads to the standby, without its failing health check',
 );
 
 const shopLost = (name: string, shape: RecordShape, says: string): Scenario => ({
@@ -148,7 +148,7 @@ export const pairWithFlag: Scenario = {
 
 export const pageWhileMoving: Scenario = {
   name: 'page-while-moving',
-  says: 'home is lost: users see a page of the standby right after the approval, and are let in as soon as it is ready',
+  says: 'home is lost: users see the standby’s maintenance page right after the approval, and are let in as soon as it is ready',
   application: 'shop',
   config: (config) =>
     changeShop(config, (shop) => {

@@ -39,6 +39,6 @@ test.each(EARLIER_STEPS)('without a database, a switch waits for %s', async (ope
 test('a maintenance page lets no user move before the switches', () => {
   const app: ApplicationConfig = { ...shop(), listener: { arn: 'listener', activeTargetGroupArn: 'web', page: true } };
   const { plan } = planned('lost', { app });
-  expect(JSON.stringify(earlyTraffic.describe(plan, app))).toContain('shows a page');
+  expect(JSON.stringify(earlyTraffic.describe(plan, app))).toContain('shows a maintenance page');
   expect(JSON.stringify(earlyTraffic.describe(plan, { ...app, switches }))).toContain('users come after the switches');
 });

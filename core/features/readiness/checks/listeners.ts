@@ -21,7 +21,7 @@ const ListenerSchema = v.object({ DefaultActions: v.optional(v.array(DefaultActi
 export const listenerCheck: ReadinessCheck = {
   id: 'listener',
   title: 'The standby’s listener that a promote switches',
-  why: 'Without it or its target group, users keep seeing what the standby shows now. Without its page, they are led there only when the database is on its way.',
+  why: 'Without it or its target group, users keep seeing what the standby shows now. Without its maintenance page, they are led there only when the database is on its way.',
   unreadInDoctor: 'unknown',
   run: async ({ app: { listener, standby: region }, read, isIntendedInStandby, isScaleInPending }) => {
     if (listener === undefined) return [];

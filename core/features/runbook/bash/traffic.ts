@@ -140,7 +140,7 @@ is_verified() {
   [ "$LAST_CHECK" != routing ] && [ "$TURNED_AWAY" = yes ] || return 1
   if [ "$LAST_CHECK" = health ]; then
     is_closed_to_caller && are_user_services_up || return 1
-    PROGRESS="NOT CHECKED: the health page and a write. $HEALTH_HOST leads to $TO, and turns this computer away ($HTTP_STATUS). Try it now from where users are"
+    PROGRESS="NOT CHECKED: the health endpoint and a write. $HEALTH_HOST leads to $TO, and turns this computer away ($HTTP_STATUS). Try it now from where users are"
   else
     [ -n "$HEADERS_SECRET" ] && [ -z "$SECRET_HEADERS" ] || return 1
     PROGRESS="the health endpoint passes. NOT CHECKED: a write, which needs the secret $HEADERS_SECRET. Try one yourself"
