@@ -14,7 +14,7 @@ import { type DesiredSetting, fillMissingValues, getPreviousCapacity } from '../
 import { isWorkerService } from '../plan/capacity-calls.ts';
 import { getMilestones, hasPassed } from '../steps/diagnosis/milestones.ts';
 
-/** The old side still has its capacity, so that a move back needs no scale-out. */
+/** The period after a planned move in which the old region keeps its capacity, so that a move back needs no scale-out. */
 export interface Bake {
   readonly operation: Operation;
   /** UTC, ISO 8601. */
@@ -28,9 +28,9 @@ export interface Bake {
 export function findBake(newestFirst: readonly Operation[], app: ApplicationConfig): Bake | undefined {
   const operation = findIntentHolder(newestFirst);
   if (operation?.ended === undefined || operation.plan.forced) return undefined;
-  // A skipped verification proves nothing, and the old side may be the one that still serves.
+  // Require a passed verification. If it was skipped, the old region may still serve users and must not be scaled in.
   if (operation.ended.outcome !== 'succeeded' || !hasPassed(getMilestones(operation).verified_ms)) return undefined;
-  // A stale side stays fenced. It gets its idle capacity when it has a database that follows.
+  // A region with a stale database stays fenced. It returns to idle capacity when its database replicates again.
   if (getMoveRules(operation.plan).oldDatabaseAfterMove === 'stale') {
     const fenceLift = operation.home.fenceLifted;
     return fenceLift?.cause === 'rejoined' ? { operation, endsAt: fenceLift.at } : undefined;
@@ -40,8 +40,8 @@ export function findBake(newestFirst: readonly Operation[], app: ApplicationConf
 }
 
 /**
- * Returns the services of the old side to set to their idle capacity. It raises only what the move itself stopped, so
- * that the old side can stand by. Pure.
+ * Plans the changes that return the old region's services to idle capacity. It scales up only services that the move
+ * itself stopped, so that the region can act as a standby again. Pure.
  */
 export function planIdleCapacity(
   operation: Operation,
@@ -50,7 +50,8 @@ export function planIdleCapacity(
   operationsNewestFirst: readonly Operation[] = [],
 ): readonly DesiredSetting[] {
   return app.services.flatMap((service, index): DesiredSetting[] => {
-    // The standby keeps its users, so it gets only its minimum back (lambdas/reconciler/idle-minimums.ts).
+    // With `serves: both`, the standby still has users, so only its minimum is restored
+    // (lambdas/reconciler/idle-minimums.ts).
     if (servesBoth(app) && operation.plan.from === app.standby && !isWorkerService(service)) return [];
     const observed = observedServices[index];
     if (!observed?.known) return [];
@@ -94,7 +95,7 @@ function getRestartCapacity(
   return isSameIgnoringWording(nextCapacity, toCapacity(effective)) ? undefined : nextCapacity;
 }
 
-/** Returns the minimum that the service's autoscaler had when Muster last woke it in this region. */
+/** Returns the minimum that the service's autoscaler had when Muster last scaled the service up from zero in this region. */
 function findRestingMin(newestFirst: readonly Operation[], service: ServiceConfig, region: string): number | undefined {
   const firstChanges = newestFirst
     .filter(({ plan }) => plan.to === region)
@@ -108,7 +109,10 @@ function findRestingMin(newestFirst: readonly Operation[], service: ServiceConfi
   return firstChanges.map(({ before }) => before as Capacity).find(({ isResting }) => isResting)?.min;
 }
 
-/** A standby that goes back to 0 gets the minimum of the team's manifest again, so that their next apply has no conflict. */
+/**
+ * When a standby service returns to zero, restores the autoscaler minimum from the team's manifest, so that their next
+ * apply has no conflict.
+ */
 function withRestingMin(
   planned: Capacity | undefined,
   observed: ServiceObserved,

@@ -1,4 +1,7 @@
-/** Flags of https://docs.slack.dev/reference/objects/conversation-object, and the error that a message then gets. */
+/**
+ * Channel flags that block posting, each with the error that Slack then returns
+ * (https://docs.slack.dev/reference/objects/conversation-object).
+ */
 const POST_BLOCKING_FLAGS = [
   { flag: 'is_archived', code: 'is_archived', stateText: 'is archived' },
   { flag: 'is_frozen', code: 'is_inactive', stateText: 'is frozen' },

@@ -9,11 +9,11 @@ import type { Result } from '../base/result.ts';
 export interface CommandInput {
   readonly command: string;
   readonly words: readonly string[];
-  /** The configured names. */
+  /** The application names in muster.yaml. */
   readonly applications: readonly string[];
 }
 
-/** The words of one command -> what they mean, or why they mean nothing. */
+/** Parses a command's words into its arguments, or returns a refusal that says what is wrong. */
 export type ArgumentParser<Args extends object> = (input: CommandInput) => Result<Args, Refusal>;
 
 const accept = <Args extends object>(value: Args) => ({ ok: true, value }) as const;
@@ -37,7 +37,7 @@ export const parseOptionalApplication: ArgumentParser<{ readonly application: st
     : accept({ application: match });
 };
 
-/** One application. Its name may be left out if there is only one. */
+/** Parses one application name, which may be omitted if only one application is configured. */
 export const parseOneApplication: ArgumentParser<{ readonly application: string }> = (input) => {
   const result = parseOptionalApplication(input);
   if (!result.ok) return result;
@@ -49,10 +49,7 @@ export const parseOneApplication: ArgumentParser<{ readonly application: string 
     : reject(refuse('application-missing', { command, known: applications.join(', ') }));
 };
 
-/**
- * One application, with or without its details, or a page of all applications. Names begin with a letter, so a number
- * is a page.
- */
+/** Parses `[application or page number] [details]`. Names begin with a letter, so a number is always a page number. */
 export const parseApplicationOrPage: ArgumentParser<{
   readonly application: string | undefined;
   readonly page?: number;
@@ -70,7 +67,10 @@ export const parseApplicationOrPage: ArgumentParser<{
   return result.ok && wantsDetails ? accept({ ...result.value, details: true }) : result;
 };
 
-/** An application, and a page of its list. All applications together have one page. */
+/**
+ * Parses `[application] [page number]`. A page number needs an application, because the list for all applications is
+ * not paginated.
+ */
 export const parseApplicationAndPage: ArgumentParser<{
   readonly application: string | undefined;
   readonly page: number;
@@ -88,7 +88,10 @@ export const parseApplicationAndPage: ArgumentParser<{
     : accept({ application, page: 1 });
 };
 
-/** With one application its name may be left out, but a near miss of that name is a typo, not a reason. */
+/**
+ * Parses `[application] [reason]`. The name may be omitted if there is only one application. A first word close to that
+ * name is refused as a typo, not read as the reason.
+ */
 export const parseApplicationAndReason: ArgumentParser<{ readonly application: string; readonly reason: string }> = (
   input,
 ) => {
@@ -107,7 +110,10 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
     : reject(refuseUnknownApplication(firstWord, applications));
 };
 
-/** `[application] <region> [reason]`. `region` is '' if it is missing: the handler knows the application's regions, and names them. */
+/**
+ * Parses `[application] <region> [reason]`. A missing region is returned as '', so that the handler can list the
+ * application's regions in its refusal.
+ */
 export const parseApplicationAndRegion: ArgumentParser<{
   readonly application: string;
   readonly region: string;
@@ -120,7 +126,8 @@ export const parseApplicationAndRegion: ArgumentParser<{
     matchTypedName(firstWord, applications) === undefined &&
     REGION_PATTERN.test(normalizeTypedName(firstWord));
   const [application, ...otherWords] = omitsApplication ? [...applications, ...words] : words;
-  // Any other word begins the reason, which refuses a flag or a second application.
+  // A word that is not a region starts the reason. The check of the reason later refuses a flag or a second
+  // application.
   const hasRegion = REGION_PATTERN.test(normalizeTypedName(otherWords[0] ?? ''));
   const [region = '', ...reasonWords] = hasRegion ? otherWords : ['', ...otherWords];
   const parsed = parseOneApplication({ ...input, words: application === undefined ? [] : [application] });
@@ -129,7 +136,10 @@ export const parseApplicationAndRegion: ArgumentParser<{
     : parsed;
 };
 
-/** The default moves no users. Its word is released and still accepted, but no text shows it. */
+/**
+ * `rehearsal` is the default, and moves no users. The word is accepted for backward compatibility, but the help does
+ * not show it.
+ */
 export const DRILL_MODES = ['rehearsal', 'live'] as const;
 
 /** `[application] [rehearsal|live] [reason]`. The application is read as for every command that takes a reason. */
@@ -172,8 +182,8 @@ export const matchDrillMode = (word: string): (typeof DRILL_MODES)[number] | und
   DRILL_MODES.find((mode) => mode === normalizeTypedName(word));
 
 /**
- * `personName` is a person's name as the caller typed it, or '' if there is none. With one application, every word belongs
- * to the name.
+ * Parses `[application] [person]`. `personName` is the name as typed, or '' if omitted. The application may be omitted
+ * if only one is configured.
  */
 export const parseApplicationAndPerson: ArgumentParser<{
   readonly application: string;
@@ -196,16 +206,19 @@ export const parseApplicationAndFollowUp: ArgumentParser<{
 };
 
 export interface OperationAndReason {
-  /** By its id. */
+  /** The operation's id, if the caller typed one. */
   readonly operation?: string;
-  /** By the application that it holds. If both are left out, it is the one that runs. */
+  /**
+   * The application whose running operation is meant. If this and `operation` are both absent, the one running
+   * operation is meant.
+   */
   readonly running?: string;
   readonly reason: string;
 }
 
 /**
- * Reads what to stop, and why. The caller need not copy an id, nor name the only application. With one application,
- * every other word belongs to the reason.
+ * Parses `[application or operation] [reason]`. If only one application is configured, the caller may name neither, and
+ * all words are then the reason.
  */
 export const parseOperationAndReason: ArgumentParser<OperationAndReason> = (input) => {
   const { applications, words } = input;
@@ -220,7 +233,10 @@ export const parseOperationAndReason: ArgumentParser<OperationAndReason> = (inpu
   return firstWord === '' ? accept({ reason }) : reject(refuseUnknownApplication(firstWord, applications));
 };
 
-/** An operation by its id, or the newest one of an application. With one application, the caller need not name it. */
+/**
+ * Parses an operation id, or an application name that stands for its newest operation. The name may be omitted if there
+ * is only one application.
+ */
 const parseOperationSelector: ArgumentParser<OperationSelector> = (input) => {
   const { applications, command, words } = input;
   const [firstWord, extraWord] = words;
@@ -236,7 +252,7 @@ const parseOperationSelector: ArgumentParser<OperationSelector> = (input) => {
     : reject(refuseUnknownApplication(firstWord, applications));
 };
 
-/** Without a word, it means the newest operation of any application. */
+/** Parses the arguments of `/dr report`. With no arguments, it selects the newest operation of any application. */
 export const parseReportArguments: ArgumentParser<OperationSelector> = (input) =>
   input.words.length === 0 && input.applications.length > 1 ? accept({}) : parseOperationSelector(input);
 
@@ -246,7 +262,8 @@ interface OperationSelector {
 }
 
 /**
- * Reads the same, and how much of it was already shown, as an earlier answer says. Then only later events are shown.
+ * Parses an operation id or application name, and an optional `upTo` cursor from an earlier answer. Only events after
+ * the cursor are shown.
  */
 export const parseWatchArguments: ArgumentParser<OperationSelector & { readonly upTo?: string }> = (input) => {
   const upTo = input.words.at(-1) ?? '';
@@ -255,10 +272,7 @@ export const parseWatchArguments: ArgumentParser<OperationSelector & { readonly 
   return parsed.ok ? accept({ ...parsed.value, upTo }) : parsed;
 };
 
-/**
- * Returns whether the word can be an operation's id. Ids are short and plain, and other words cost no read of the
- * ledger.
- */
+/** Returns whether a word has the format of an operation id. This avoids a ledger read for words that cannot be ids. */
 export const canBeOperationId = (word: string): boolean => /^[a-z0-9][a-z0-9-]{0,119}$/.test(word);
 
 /** Returns a typed word in a form that is safe to show: short, and without backticks. */

@@ -1,12 +1,15 @@
 import { normalizeTypedName } from '../base/name-matching.ts';
 import { findNearestWord } from '../base/nearest.ts';
 
-/** What other tools call a command, without spaces and hyphens. Muster names the command, and never runs it. */
+/**
+ * Other tools' names for Muster's commands, without spaces and hyphens. A synonym only produces a suggestion, and never
+ * runs the command.
+ */
 const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   failover: ['promote'],
   switchover: ['promote'],
   switchback: ['failback'],
-  // Before the point of no return, and after it.
+  // Undoing a move means `abort` before the point of no return, and `failback` after it.
   rollback: ['abort', 'failback'],
   undo: ['abort', 'failback'],
   revert: ['abort', 'failback'],
@@ -22,7 +25,10 @@ const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 
 const normalizeSpelling = (text: string): string => normalizeTypedName(text).replaceAll('-', '');
 
-/** Returns the commands that a typed name may mean, and the one or two words that make the name. */
+/**
+ * Returns the commands that the user may have meant, and the one or two typed words that were read as the command's
+ * name.
+ */
 export function suggestCommands(
   commands: readonly string[],
   [name = '', nextWord]: readonly string[],
@@ -30,7 +36,7 @@ export function suggestCommands(
   const bySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
-    // In a terminal, `rehearse` is a command of its own.
+    // Suggest `drill` for `rehearse` only in Slack. In a terminal, `rehearse` is a separate command.
     ...(commands.includes('rehearse') ? [] : ['rehearse', 'rehearsal'].map((word) => [word, ['drill']] as const)),
     ...(commands.includes('validate') ? ['check', 'lint'].map((word) => [word, ['validate']] as const) : []),
   ]);

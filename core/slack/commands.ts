@@ -41,32 +41,32 @@ export interface CommandSpec<Name extends string = string, Args extends object =
   readonly description: string;
   readonly role: RequiredRole;
   /**
-   * The help explains this command in a sentence, because people need it most in an outage or on a quiet day. It only
-   * names the others.
+   * Set for the most used commands, which the help overview explains in one sentence. It lists the other commands by
+   * name only.
    */
   readonly helpEntry?: { readonly section: keyof typeof HELP_SECTION_TITLES; readonly description: string };
   /**
-   * The kind of operation whose plan the command shows in a dialog. Both have the same name. The command asks for a
-   * change, so Slack must confirm the account as well.
+   * The kind of operation that the command requests in a dialog. It has the same name as the command. Because the
+   * command requests a change, Muster also verifies the user's account with Slack.
    */
   readonly operationKind?: OperationKind;
-  /** It changes something without a dialog, so Slack must confirm the account as well. */
+  /** Set if the command changes state without a dialog. Muster then also verifies the user's account with Slack. */
   readonly changesState?: true;
   /**
-   * The vote that it gives. `approve` judges it and checks the role, since refused votes are written down too. What counts
-   * from a confirmation alone (`needsConfirmationModal`) opens that.
+   * The vote that the command casts. The `approve` Lambda validates it and checks the role, so that refused votes are
+   * recorded too. A vote that needs confirmation (`needsConfirmationModal`) opens the confirmation dialog first.
    */
   readonly vote?: VoteChoice;
-  /** It takes a group where it takes an application. Every vote does. */
+  /** Set if the command accepts a group in place of an application. Commands with a `vote` always do. */
   readonly takesGroup?: true;
-  /** A mention or a direct message gets its answer too. Only for a command that reads. */
+  /** Set if a mention or a direct message can also run the command. Only read-only commands may set it. */
   readonly answersMessages?: true;
   /** Words that follow the application, each with its effect. The help of this command shows them. */
   readonly examples?: readonly (readonly [words: string, effect: string])[];
   readonly parse: ArgumentParser<Args>;
 }
 
-/** A row, and what it reads in the words behind its name. */
+/** Defines a row of `COMMANDS`. Adds `read`, which parses the command's arguments and tags them with its name. */
 function defineCommand<const Name extends string, Args extends object>(spec: CommandSpec<Name, Args>) {
   const { name, parse } = spec;
   const parseWords = (words: readonly string[], applications: readonly string[]) => {
@@ -82,7 +82,8 @@ export const COMMANDS = [
     usage: '/dr status [application or page] [details]',
     description:
       'shows where an application runs and whether it can move; `details` shows all facts; without a name it lists all applications',
-    // Guests and strangers can type commands too, and where things run is not for them.
+    // The role is `listed`, because guests and external users can also type commands, and must not learn where
+    // applications run.
     helpEntry: { section: 'outage', description: 'Who serves users, and can it move?' },
     role: 'listed',
     takesGroup: true,
@@ -305,7 +306,7 @@ export const COMMANDS = [
 
 type CommandDefinition = (typeof COMMANDS)[number];
 export type CommandName = CommandDefinition['name'];
-/** Every command as it was typed, with what its words mean. */
+/** The union of all parsed commands, each with its name and typed arguments. */
 type Command = Extract<ReturnType<CommandDefinition['read']>, { readonly ok: true }>['value'];
 export type CommandOf<Name extends CommandName> = Extract<Command, { readonly name: Name }>;
 
@@ -319,7 +320,7 @@ export const findCommand = (name: string): CommandDefinition | undefined =>
 export const findCommandByModal = (name: string): CommandDefinition | undefined =>
   COMMANDS.find((command) => command.operationKind === name);
 
-/** Returns the kind of operation if the text after `/dr` asks for its plan and has no word that could be a name. */
+/** Returns the kind of operation if the text after `/dr` requests one without naming an application. */
 export function findKindIfApplicationOmitted(input: string): OperationKind | undefined {
   const [name = '', firstArgument] = splitWords(input);
   const spec: CommandSpec | undefined = findCommand(name);
@@ -344,13 +345,15 @@ export function parseCommand(text: string, applications: readonly string[], grou
   if (spec === undefined) return { ok: false, failure: refuseUnknownCommand(name, words) };
   const group = matchTypedName(words[0] ?? '', Object.keys(groups));
   const takesGroup = spec.takesGroup === true || spec.vote !== undefined;
-  // With one application, its name may be left out.
+  // With a single application, add group names only if one was typed, so that the application's name can still be
+  // omitted.
   const acceptsGroupNames = group !== undefined || (takesGroup && applications.length > 1);
   const knownNames = acceptsGroupNames ? [...applications, ...Object.keys(groups)] : applications;
   if (spec.role !== 'anyone' && isHelpRequest(words, knownNames)) return parseCommand(`help ${spec.name}`, []);
   if (group !== undefined && !takesGroup && spec.role !== 'anyone')
     return { ok: false, failure: refuse('group-not-taken', { command: spec.name, group }) };
-  // `approve alone` is a command in two words, not an approval with a remark.
+  // Refuse `approve alone` as a misspelling of `approve-alone`, instead of reading it as an approval with the reason
+  // "alone".
   const [firstFreeWord = ''] = words.filter((word) => matchTypedName(word, knownNames) === undefined);
   if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeTypedName(firstFreeWord)}`))
     return { ok: false, failure: refuseUnknownCommand(name, [firstFreeWord]) };

@@ -10,14 +10,14 @@ export const SCOPE_BY_BOT_EVENT = {
   'message.im': 'im:history',
 } as const;
 
-/** A person's words to Muster. */
+/** A mention of Muster, or a direct message to it. */
 export interface MessageEvent {
   readonly kind: 'mention' | 'direct-message';
-  /** The same in each delivery of the event. */
+  /** Slack's event id, which stays the same when Slack retries the delivery. */
   readonly id: string;
   readonly user: string;
   readonly channel: string;
-  /** With Slack's markup. */
+  /** The message text, including Slack's markup. */
   readonly text: string;
   /** Undefined unless the message is a reply in a thread. */
   readonly threadTs: string | undefined;
@@ -25,7 +25,7 @@ export interface MessageEvent {
 
 export type SlackEvent = { readonly kind: 'home-opened'; readonly id: string; readonly user: string } | MessageEvent;
 
-/** Slack reports edits, deletions and notes of its own as messages too. Only these subtypes are a person's new words. */
+/** The subtypes of a new message from a person. Slack also sends edits, deletions and system notices as message events. */
 const WRITTEN_SUBTYPES = ['', 'file_share', 'thread_broadcast'];
 const SLACKBOT_USER = 'USLACKBOT';
 
@@ -52,7 +52,7 @@ export function parseSlackEvent(body: JsonObject): SlackEvent | undefined {
 }
 
 /**
- * Returns whether a signed body is JSON, as only events are. It must never be read as a form: it quotes what people
- * wrote, `&user_id=` included, and Slack's signature does not cover the content type.
+ * Returns whether a signed body is JSON, which only events use. Never parse such a body as a form: it contains user
+ * text that could inject `&user_id=`, and Slack's signature does not cover the content type.
  */
 export const isJsonBody = (body: string): boolean => body.trimStart().startsWith('{');

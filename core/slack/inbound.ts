@@ -1,8 +1,8 @@
 import type { ModalView } from '../engine/format/block-kit.ts';
 
 /**
- * A request as it arrived, so that the function that handles it can verify the signature again. Slack signs it, or a
- * person's AWS credentials on the command line (lambdas/slack/caller.ts).
+ * The raw request, kept so that the handling Lambda can verify the signature again. It is signed by Slack or, on the
+ * command line, with a person's AWS credentials (lambdas/slack/caller.ts).
  */
 export interface SignedRequest {
   /** The raw body, as signed. */
@@ -15,13 +15,19 @@ export interface SignedRequest {
   readonly sessionToken?: string;
 }
 
-/** Returns whether a button needs words, so that `command` fills its dialog. */
+/** Returns whether a button opens a dialog whose content the `command` Lambda renders. */
 export const opensInputModal = (actionId: string): boolean => actionId.startsWith('modal:');
 
-/** Returns whether `command` handles a button, with a dialog or at once. Every other button goes straight to `approve`. */
+/**
+ * Returns whether the `command` Lambda handles a button, with or without a dialog. All other buttons go to the
+ * `approve` Lambda.
+ */
 export const isCommandAction = (actionId: string): boolean => opensInputModal(actionId) || actionId.startsWith('run:');
 
-/** Choices that count only from a confirmation. `approve` builds it from the ledger, and only it contains the nonce. */
+/**
+ * Votes that count only when submitted from a confirmation dialog. The `approve` Lambda builds that dialog from the
+ * ledger, and only the dialog contains the nonce.
+ */
 const CHOICES_NEEDING_CONFIRMATION = ['approve', 'approve-alone', 'retry', 'skip'] as const;
 export type ChoiceNeedingConfirmation = (typeof CHOICES_NEEDING_CONFIRMATION)[number];
 export const needsConfirmationModal = (choice: string): choice is ChoiceNeedingConfirmation =>
@@ -38,12 +44,16 @@ export const CONFIRM_MODAL = 'confirm';
 export const REASON_MODAL = 'reason';
 export const isVoteModal = (callbackId: string): boolean => callbackId === CONFIRM_MODAL || callbackId === REASON_MODAL;
 
-/** Asks for a command's application. Its plan takes longer than Slack waits, so the submission is passed on as a command. */
+/**
+ * The dialog that asks which application a command is for. Planning takes longer than Slack's timeout, so the receiver
+ * forwards the submission as an asynchronous command.
+ */
 export const PICKER_MODAL = 'picker';
 
 /**
- * Answers a submission that lost the race for the lock, before the winner's confirmation exists. Slack would not wait for
- * that, so the receiver passes the submission on again, as a command that fills this dialog.
+ * The placeholder dialog for a request that lost the race for the application's lock. The winning request's
+ * confirmation is not ready within Slack's timeout, so the receiver forwards the submission again as a command, which
+ * fills this dialog.
  */
 export const JOINING_MODAL = 'joining';
 
@@ -63,7 +73,7 @@ export type InboundRequest =
       /** A button, for `command` (`isCommandAction`) or `approve`; invoked asynchronously. */
       readonly kind: 'action';
       readonly signed: SignedRequest;
-      /** A modal that the receiver opened as a loading view because the button needs words or a confirmation. */
+      /** The loading dialog that the receiver opened, if the button needs text input or a confirmation. */
       readonly viewId?: string;
     }
   | {
@@ -84,18 +94,18 @@ export type SubmissionResponse =
 export interface CliResponse {
   /** The last state of the dialog, either to fill in and submit, or only to read. */
   readonly view?: ModalView;
-  /** Slack's mrkdwn, in the order in which it was said. */
+  /** The reply messages in Slack's mrkdwn, in order. */
   readonly said: readonly string[];
-  /** The data of a command that only reads. */
+  /** The structured result of a read-only command. */
   readonly data?: object;
-  /** To a submission. */
+  /** The response to a submitted dialog. */
   readonly answer: SubmissionResponse;
 }
 
 /** The content of a reminder's buttons and their dialogs. Muster reads everything else from the ledger again. */
 export interface ReminderIds {
-  /** The application. */
+  /** The name of the application that the reminder is about. */
   readonly reminder: string;
-  /** The last rehearsal that had passed when it was sent. Null if there was none. */
+  /** The id of the last drill that had passed when the reminder was sent. Null if there was none. */
   readonly after: string | null;
 }

@@ -69,20 +69,20 @@ export interface ApplicationStatusInput {
   /** Newest first. */
   readonly recentOperations: readonly Operation[];
   readonly locks?: readonly PersonLock[];
-  /** Without those that people have dismissed. Left out: all of `recentOperations`. */
+  /** The follow-ups that people have not dismissed. Defaults to all follow-ups of `recentOperations`. */
   readonly followUps?: readonly FollowUp[];
   /** Link to the message of the newest operation. Undefined if there is none, or if Muster did not look for it. */
   readonly messageUrl?: string | undefined;
   readonly details?: DetailedObservation | undefined;
   readonly records?: StatusLedgerRecords | undefined;
-  /** A list reads only these. Left out: `records`. */
+  /** The records that the verdict needs. The status list reads only this subset. Defaults to `records`. */
   readonly verdictRecords?: Observed<VerdictRecords>;
   /** Why the ledger could not be read. Then `recentOperations` and `locks` are empty. */
   readonly ledgerError?: string | undefined;
   readonly now: string;
 }
 
-/** Read only if the caller asked about one application. */
+/** Extra observations, which are made only for the status of a single application. */
 export interface DetailedObservation {
   readonly dnsAnswers: readonly DnsAnswer[];
   readonly healthCheck: HealthCheckStatus | null;
@@ -124,7 +124,8 @@ export function buildApplicationStatus(
       : undefined;
   const recordedFenceHolder = findFenceHolder(recentOperations);
   const fencedRegion = recordedFenceHolder?.plan.from;
-  // Below `move`, the reconciler lifts no fence. People must not be told to stop a region that they have put back to use.
+  // In a mode below `move`, the reconciler never lifts a fence. Hide the fence once people have put its region back
+  // into use, so that the status does not tell them to stop that region.
   const isFenceOutdated =
     !mayMove(app) &&
     !twoWriters &&
@@ -197,7 +198,8 @@ export function buildApplicationStatus(
     fence: isFenceOutdated ? null : limitFenceToMode(buildFenceStatus(recordedFenceHolder, followUps), app),
     awaySince: findAwaySince(topology, app, decidingOperation),
     ...(shortServices.length > 0 && { shortServices }),
-    // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
+    // The ledger records a missing standby only at the end of an operation. Drop that follow-up if the database is
+    // replicating again, or is being rebuilt.
     followUps: followUps
       .filter(({ kind }) => kind !== 'standby' || (isReplicating(topology, app) !== true && !isRebuilding))
       .map((followUp) => (!twoWriters && mayRebuild(followUp) ? followUp : withoutRebuildAdvice(followUp))),
@@ -255,7 +257,7 @@ function getState({
   return verdict.answer === 'ready' ? 'ready' : 'not-ready';
 }
 
-/** Without access to the account nothing is known of home. */
+/** Builds home's status. The verdict is null if Muster could not access the application's account. */
 function buildHomeStatus({ home, accessError }: Topology, app: ApplicationConfig): HomeStatus {
   const facts = toHomeFacts(home);
   return accessError === undefined
@@ -285,7 +287,7 @@ function findAwaySince(
   app: ApplicationConfig,
   decidingOperation: Operation | undefined,
 ): string | null {
-  // People have undone that move by hand.
+  // A missing flag means that people have undone the promote by hand.
   if (flag?.known === true && !flag.value) return null;
   const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby';
   return isRoutedToStandby && decidingOperation?.plan.to === app.standby
@@ -303,7 +305,7 @@ function buildTrafficStatus(
   const answers = details?.dnsAnswers ?? [];
   if (!traffic.known) return { names, led: { to: null, why: traffic.why }, addresses: [], answers };
   const { answer, addresses } = traffic.value;
-  // Resolvers show only some users of two serving regions.
+  // If both regions serve, trust the placement over the DNS answer, which shows only where some users are sent.
   const isShared = hasZone(app.traffic) && resolvedTo !== undefined && dns.known && dns.value.length > 1;
   const routedTo = { home: app.home, standby: app.standby, mixed: 'both', neither: 'neither' }[
     isShared ? 'mixed' : answer

@@ -9,11 +9,11 @@ export const STATUS_DETAILS_ACTION = 'modal:status-details';
 export const OPEN_REQUEST_ACTION = 'modal:open-request';
 export const SHARE_STATUS_ACTION = 'run:share-status';
 
-/** The commands that a button can stand for. It opens the same dialog, and starts nothing by itself. */
+/** The commands that a button can open. The button shows the same dialog as the typed command, and starts nothing. */
 export const OPENABLE_KINDS = ['promote', 'failback', 'reprotect', 'put-back', 'drill'] as const;
 export type OpenableKind = (typeof OPENABLE_KINDS)[number];
 
-/** `application` may be a group. */
+/** Renders a button whose value names an application or a group. */
 export const renderApplicationButton = (action_id: string, text: string, application?: string): Button => ({
   type: 'button',
   action_id,
@@ -26,14 +26,14 @@ export const renderOpenButton = (kind: OpenableKind, application: string): Butto
   ...(kind === 'promote' && { style: 'primary' }),
 });
 
-/** Opens the confirmation of the application's open request, or else says how far its operation is. */
+/** Renders a button that opens the confirmation of the application's open request, or shows the progress if none is open. */
 export const renderOpenRequestButton = (application: string, text = 'Open the request ...'): Button =>
   renderApplicationButton(OPEN_REQUEST_ACTION, text, application);
 
 export const renderDetailsButton = (application: string): Button =>
   renderApplicationButton(STATUS_DETAILS_ACTION, 'Details', application);
 
-/** Without a name, it shares the list of all applications. */
+/** Renders the button that posts a status in the channel. Without a name, it posts the list of all applications. */
 export const renderShareButton = (applicationOrGroup: string | undefined): Button =>
   renderApplicationButton(SHARE_STATUS_ACTION, 'Share in the channel', applicationOrGroup);
 

@@ -13,9 +13,9 @@ import type { UsersObserved } from '../../plan/users.ts';
 import type { Availability } from '../watch/availability.ts';
 
 /**
- * The answer of `npx muster status --json`, from which `/dr status` is written too. Times are UTC, ISO 8601. A name
- * ends with its unit. An unknown value is null, never zero and never a guess, and `why` beside it gives the reason in
- * words. Values that are read only for a single application are null in the list of all.
+ * The output of `npx muster status --json`, from which `/dr status` is also rendered. Times are UTC, ISO 8601. Field
+ * names end with their unit. An unknown value is null, never zero or a guess, and the nearby `why` field gives the
+ * reason. Values that are read only for a single application are null when all applications are listed.
  */
 export interface StatusData {
   readonly at: string;
@@ -24,12 +24,12 @@ export interface StatusData {
   readonly selfTest: SelfTestStatus;
 }
 
-/** In the order of the list. Applications that need people come first. */
+/** The states of an application, in the sort order of the status list. States that need attention come first. */
 export const APPLICATION_STATES = [
-  /** Home was left, and may work again beside the standby. */
+  /** The application has left a region that is not confirmed as stopped, so both regions may write. */
   'unfenced',
   'home-lost',
-  /** Users cannot write, and not because home fails. */
+  /** Users cannot write, for a reason other than a failure of the home region. */
   'down',
   /** An operation waits for an approval or a decision. */
   'waiting',
@@ -37,11 +37,11 @@ export const APPLICATION_STATES = [
   'not-ready',
   /** Both regions should serve, and the standby is taken out. */
   'standby-out',
-  /** It runs in the standby, and no cluster follows the writer. */
+  /** The application runs in the standby, and no database replicates from its writer. */
   'no-standby',
   /** An operation is under way and needs no action. */
   'moving',
-  /** It runs in the standby. */
+  /** The application runs in the standby. */
   'away',
   'ready',
 ] as const;
@@ -52,12 +52,12 @@ type TrafficDestination = { readonly to: string | 'both' | 'neither' | null; rea
 
 export interface ApplicationStatus {
   readonly application: string;
-  /** Left out unless muster.yaml sets it. Below `move`, `promote` describes a move that only people can make. */
+  /** Absent unless muster.yaml sets `mode`. In a mode below `move`, `promote` describes a move that must be made by hand. */
   readonly mode?: Mode;
-  /** When Muster checked it. */
+  /** When Muster observed the application. */
   readonly at: string;
   readonly state: ApplicationState;
-  /** The answer in one sentence. */
+  /** The status in one sentence of plain text. */
   readonly says: string;
   /** Whether a promote would work. `promote.ready` says only that one can be requested. */
   readonly verdict: Verdict;
@@ -66,23 +66,35 @@ export interface ApplicationStatus {
     readonly region: string;
     /** Whether the other region follows the writer. Null if that is unknown, or if there is no database. */
     readonly follows: boolean | null;
-    /** Since when it does not, as far as Muster's own operations tell. */
+    /**
+     * Since when there has been no replica, according to Muster's own operations. Null if there is one, or if the time
+     * is unknown.
+     */
     readonly missingSince: string | null;
-    /** Only with `serves: both`. `failing`: it is not out, and fails while home works. */
+    /**
+     * Whether the standby gets traffic. Set only with `serves: both`. `failing` means that it is in rotation and fails
+     * while home works.
+     */
     readonly rotation?: 'in' | 'failing' | 'out';
   };
-  /** Since when it runs in the standby. Null if it does not, or if Muster did not move it there. */
+  /** Since when the application has run in the standby. Null if it is at home, or if Muster did not move it. */
   readonly awaySince: string | null;
-  /** The services below their active count, such as `jobs runs 0 of 2`. Left out unless a finished promote lacks only these. */
+  /**
+   * The services below their active count, such as `jobs runs 0 of 2`. Set only after a promote that is otherwise
+   * complete.
+   */
   readonly shortServices?: readonly string[];
   readonly traffic: TrafficStatus;
-  /** Left out unless only people can tell which database has the newest data. */
+  /** Set if Muster cannot tell which database has the newest data, so that people must choose. */
   readonly dispute?: { readonly why: string; readonly next: string };
-  /** Left out unless users' writes reach a database that has parted from the writer. */
+  /** A split-brain warning. Set if users' writes reach a database that has diverged from the writer. */
   readonly twoWriters?: string;
-  /** What moves have left to do, most dangerous first. */
+  /** The to-dos left by earlier moves, most dangerous first. */
   readonly followUps: readonly FollowUp[];
-  /** Whether users can write now, and where. `outageSince` is the watch's. `isUnconfirmed`: as for home. */
+  /**
+   * Whether users can write now, and in which regions. `outageSince` comes from the watch. `isUnconfirmed` means that
+   * the outage rests on a single unanswered check.
+   */
   readonly users: Pick<
     UsersObserved,
     'canWrite' | 'isNameClosed' | 'mayAllFail' | 'regions' | 'writeDoubt' | 'writeFailure'
@@ -95,10 +107,10 @@ export interface ApplicationStatus {
   readonly locks: readonly PersonLock[];
   /** What `/dr promote` would propose now. */
   readonly promote: PromoteStatus;
-  /** Null if the application has none. */
+  /** Null if the application has no database. */
   readonly database: DatabaseStatus | null;
   readonly services: readonly ServiceStatus[];
-  /** Scheduled actions that change the capacity of its services. */
+  /** Scheduled scaling actions that change the capacity of the application's services. */
   readonly schedules: readonly ScheduleStatus[];
   /** Regions whose scheduled actions Muster could not read. */
   readonly schedulesUnseen: readonly { readonly region: string; readonly why: string }[];
@@ -106,42 +118,42 @@ export interface ApplicationStatus {
   readonly healthCheck: HealthCheckStatus | null;
   /** Where each of `switches` leads. Left out if there are none, and in the list of all applications. */
   readonly switches?: readonly SwitchStatus[];
-  /** The fence that stands since home was left. Null if there is none. */
+  /** The active fence on the region that the application has left. Null if there is none. */
   readonly fence: FenceStatus | null;
-  /** What rehearsals left in the standby and Muster could not remove yet, one sentence each. */
+  /** Resources that drills left in the standby and that Muster has not yet removed, one sentence each. */
   readonly leftovers: readonly string[];
   /**
    * Why Muster could not read its ledger. Then no operation, fence or lock is known, but there may be some. Null if it
    * was read.
    */
   readonly unread: string | null;
-  /** Null in the list of all applications, like the two that follow. */
+  /** The last and the next drill. Null when all applications are listed, as are `readiness` and `watch`. */
   readonly drills: DrillsStatus | null;
   readonly readiness: ReadinessStatus | null;
-  /** Left out unless Muster may promote it by itself. */
+  /** The settings for automatic promotes. Absent unless the application is armed. */
   readonly armed?: { readonly veto_s: number; readonly maxLoss_s: number };
   /** Why Muster would not promote the armed application in any outage. Left out if no such reason is known. */
   readonly armedHold?: string;
-  /** What people were last told about the service for users. Also null if they were told nothing yet. */
+  /** The availability that the watch last reported. Null if it has reported none, or when all applications are listed. */
   readonly watch: WatchStatus | null;
   /**
-   * Moves to the standby that were measured, from the last approval until the move was verified. 0 runs if there were
-   * none.
+   * The durations of past moves to the standby, from the last approval to the verification. `runs` is 0 if none was
+   * measured.
    */
   readonly measured: { readonly runs: number; readonly p50_s: number | null; readonly p95_s: number | null };
 }
 
 export interface HomeStatus {
   readonly region: string;
-  /** Null if Muster could not check home. `why` says so. */
+  /** Null if Muster could not check home. `why` then gives the reason. */
   readonly verdict: HomeVerdict | null;
   readonly why: string | null;
   /** Home counts as impaired only because AWS denies Muster's calls. Left out otherwise. */
   readonly lacksRights?: true;
-  /** Its front door, database, control plane and capacity, as seen from the standby. */
+  /** Home's load balancer, database, control plane and capacity, as observed from the standby. */
   readonly parts: readonly HomePartObservation[];
   readonly lookedAt: readonly string[];
-  /** The verdict rests on one time-out, and a second answer follows. Left out otherwise. */
+  /** Set if the verdict rests on a single timeout. Muster then checks again and sends a second answer. */
   readonly isUnconfirmed?: true;
 }
 
@@ -155,9 +167,9 @@ export interface TrafficStatus {
 
 export interface SwitchStatus {
   readonly name: string;
-  /** Null if Muster could not read it. */
+  /** The regions that the switch points to. Null if Muster could not read the switch. */
   readonly leadsTo: readonly string[] | null;
-  /** Why it could not, or the switch's problems. */
+  /** Why the switch could not be read, or what is wrong with it. Null if there is no problem. */
   readonly why: string | null;
 }
 
@@ -175,33 +187,33 @@ export interface OperationStatus {
   readonly kind: OperationKind;
   readonly requester: string;
   readonly requestedAt: string;
-  /** What it does or waits for now, such as `waiting for 1 approval`. */
+  /** What the operation is doing or waiting for, such as `waiting for 1 approval`. */
   readonly now: string;
   readonly needsPeople: boolean;
-  /** Link to its message in Slack. Null if there is none yet. */
+  /** The link to the operation's Slack message. Null if there is none yet. */
   readonly url: string | null;
 }
 
 export type PromoteStatus = ({ readonly ready: true } & MoveEstimate) | ({ readonly ready: false } & RefusalData);
 
-/** The estimated cost of a move, from its plan. */
+/** The estimated downtime and data loss of a move, from its plan. */
 export interface MoveEstimate {
   readonly method: DatabaseMethod;
-  /** The method in the words of its kind of database. */
+  /** The display name of the method, which depends on the kind of database. */
   readonly methodTitle: string;
   readonly methodWhy: string;
   /** Why Muster proposes to stay. Null if it does not. */
   readonly stay: string | null;
-  /** What speaks against the move, also after a total loss. Left out if nothing does. */
+  /** The reasons against the move. They are listed even if home is completely lost. Absent if there are none. */
   readonly objections?: readonly Objection[];
   /** The largest measured loss. 0 only if neither the database nor a store loses anything. Null if it is unknown. */
   readonly loss_s: number | null;
   readonly lossWhy: string | null;
-  /** The loss of each store beside the database. Null if muster.yaml names none. */
+  /** The expected data loss of each table and bucket. Null if muster.yaml names none. */
   readonly data: readonly StoreLoss[] | null;
-  /** From the approval until the first served write. */
+  /** The estimated time from the approval until users can write again. */
   readonly downtime_s: readonly [low: number, high: number];
-  /** It may last longer, until an API answers that is silent now. */
+  /** Set if the downtime may exceed the estimate, because the move needs an API that is currently unreachable. */
   readonly isDowntimeOpen?: true;
   readonly notices: readonly string[];
 }
@@ -217,17 +229,17 @@ export interface DatabaseStatus {
   readonly globalCluster: string;
   /** The region of the writer. Null if RDS names none, or did not answer. */
   readonly writer: string | null;
-  /** The global cluster's, in AWS's words. */
+  /** The status of the global cluster, as RDS reports it. */
   readonly status: string | null;
   readonly why: string | null;
   /**
    * The state of the standby's cluster, in AWS's words. Null if Muster could not read it. Then `why` has the reason.
    */
   readonly standby: string | null;
-  /** A region that does not follow yet. */
+  /** The regions whose cluster is waiting to resynchronise with the writer (`pending-resync`). */
   readonly resynchronising: readonly string[];
   readonly lag_ms: number | null;
-  /** The age of the data point when it was read. */
+  /** The age of the replication lag's data point when Muster read it. */
   readonly lagAge_s: number | null;
   readonly lagWhy: string | null;
 }
@@ -235,12 +247,12 @@ export interface DatabaseStatus {
 export interface ServiceStatus {
   readonly name: string;
   readonly region: string;
-  /** What the counts count, in the singular: `task`, `pod`. */
+  /** The unit of the counts, in the singular, such as `task` or `pod`. */
   readonly countNoun: string;
   readonly running: number | null;
   readonly desired: number | null;
   readonly healthy: number | null;
-  /** The suspended parts of its scaling, by AWS's names. */
+  /** The AWS names of the service's suspended scaling processes. */
   readonly suspended: readonly string[];
   readonly why: string | null;
 }
@@ -265,9 +277,9 @@ export interface HealthCheckStatus {
 }
 
 export interface FenceStatus {
-  /** The operation whose fence it is. */
+  /** The id of the operation that set the fence. */
   readonly operation: string;
-  /** Home, or the standby if a failback has left its database stale. */
+  /** The fenced region: home, or the standby if a failback left the standby's database stale. */
   readonly region: string;
   /** `fenced`, `closed`, `draining`, `unreachable` or `unknown`. Null if there was no check yet. */
   readonly seen: string | null;
@@ -278,20 +290,20 @@ export interface FenceStatus {
   readonly isLeftToPeople?: true;
   /** Muster lets the region serve the users who have not left it. */
   readonly isOpenForUsers?: true;
-  /** No one holds it, because the mode was lowered. */
+  /** Set if Muster no longer enforces the fence, because the application's `mode` was lowered. */
   readonly isAbandoned?: true;
-  /** `/dr unfence` can end it, because the operation is over. */
+  /** Whether `/dr unfence` can end the fence. It is refused while the operation that set the fence is running. */
   readonly canEnd: boolean;
 }
 
-/** Days are those of the time zone that `drills` names in muster.yaml. */
+/** An application's drill schedule. Dates are in the time zone of `drills.timeZone` in muster.yaml. */
 export interface DrillsStatus {
   readonly today: Day;
   /** The last rehearsal or live drill that passed. Null if none is known. */
   readonly passed: { readonly operation: string; readonly on: Day } | null;
-  /** When the next one is due. Null if none is wanted. */
+  /** When the next drill is due. Null if drill reminders are turned off. */
   readonly due: Day | null;
-  /** The day that people have set for it. */
+  /** The day for which a person has scheduled the next drill. Null if it is not scheduled. */
   readonly planned: Day | null;
   /** Findings of drills that are not fixed yet, and how many of those are overdue. */
   readonly findings: number;
@@ -304,11 +316,11 @@ export interface ReadinessStatus {
   readonly isOutdated: boolean;
   /** Null if there was no check yet. */
   readonly lookedAt: string | null;
-  /** Checks that passed, and what did not. */
+  /** The number of checks that passed. `findings` is the number of problems found. */
   readonly passed: number;
   readonly findings: number;
   readonly worst: Pick<ReadinessFinding, 'verdict' | 'what' | 'fix'> | null;
-  /** What stops only an armed promote. `worst` counts it as a warning. */
+  /** A failure that blocks only an armed promote. `worst` treats it as a warning. */
   readonly armingFailure?: string;
 }
 
@@ -320,7 +332,7 @@ export interface WatchStatus {
 
 export interface SelfTestStatus {
   readonly state: 'passed' | 'failed' | 'overdue' | 'running' | 'never' | 'unknown';
-  /** When the last one ended. */
+  /** When the last self-test ended. */
   readonly at: string | null;
   readonly passedAt: string | null;
   readonly why: string | null;

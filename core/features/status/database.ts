@@ -43,7 +43,10 @@ function formatStandbyCluster(
   return `${status}, ${formatInstanceSummary(instances)}${isStandalone(state) ? ', in no global cluster' : ''}`;
 }
 
-/** Returns the lag of the cluster that follows now. The writer's own metric is from before it was promoted. */
+/**
+ * Returns the replication lag of the current secondary cluster. After a promote, the standby's own metric is out of
+ * date, so home's is used.
+ */
 function getFollowerLag(state: DatabaseObserved): DatabaseObserved['lag'] {
   const { standbyCluster, homeLag, lag } = state;
   const writerKind = standbyCluster.known ? getWriterKind(state, standbyCluster.value.arn) : undefined;

@@ -22,19 +22,23 @@ export function buildFenceStatus(
     seen: verdict?.fence ?? null,
     seenAt: verdict?.at ?? null,
     detail: verdict?.detail ?? '',
-    // People say that they have stopped it by dismissing the entry.
+    // If people must stop the region by hand, they confirm it by dismissing the `fence` follow-up.
     isConfirmed:
       isLeftToPeople && isStopLeftToPeople(fenceHolder)
         ? fenceHolder.ended !== undefined && followUps.every(({ kind }) => kind !== 'fence')
         : !lacksConfirmedFence(fenceHolder),
     ...(isLeftToPeople && { isLeftToPeople }),
-    // Refused while it runs: it decides what works at home.
+    // `/dr unfence` is refused while the operation runs (`canEnd`), because the operation still controls what runs at
+    // home.
     ...(isOpenForUsers(fenceHolder) && { isOpenForUsers: true }),
     canEnd: fenceHolder.ended !== undefined,
   };
 }
 
-/** The last check is as old as the deployment that lowered the mode, so it confirms nothing. */
+/**
+ * Marks a fence as abandoned and unconfirmed in a mode below `move`. Muster has not checked it since the mode was
+ * lowered.
+ */
 export function limitFenceToMode(fence: FenceStatus | null, app: ApplicationConfig): FenceStatus | null {
   if (fence === null || mayMove(app) || fence.isLeftToPeople) return fence;
   const { isOpenForUsers: _, ...rest } = fence;

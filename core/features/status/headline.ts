@@ -9,7 +9,7 @@ import type { ApplicationStatus } from './data.ts';
 import { formatRotationAdvice } from './rotation.ts';
 import { isAwayFromHome, isPromoteDueDuringOperation } from './sentence.ts';
 
-/** The two lines with which every status begins: whether users are served, and then what that rests on. */
+/** The fields needed for the first line of every status, which says whether users are served. */
 
 type UsersFacts = Pick<ApplicationStatus, 'application' | 'at' | 'awaySince' | 'users' | 'twoWriters'> & {
   readonly standby: { readonly region: string };
@@ -50,8 +50,8 @@ export function formatUsersLine({ application, at, awaySince, standby, twoWriter
 }
 
 /**
- * Returns the state of home, what is under way or could begin, and where users are sent. `isListFollowing` leaves out
- * what the list of things left to do says. Pure.
+ * Returns the second line of a status: the state of home, the running or possible operation, and where users are sent.
+ * With `isListFollowing`, omits facts that the to-do list below it states. Pure.
  */
 export function formatSituation(status: ApplicationStatus, isListFollowing: boolean): string {
   const { fence, followUps, operation, standby, unread: ledgerError } = status;
@@ -68,7 +68,7 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
     formatHomeState(status),
     formatMoveState(status),
     formatReadinessDuringOperation(status),
-    // Otherwise the refusal of the promote says it.
+    // Add the dispute only while the application is away. At home, the promote's refusal already explains it.
     isAwayFromHome(status) && status.dispute
       ? escapeEntities(`*${status.dispute.why}* ${status.dispute.next}`)
       : undefined,
@@ -85,7 +85,10 @@ export function formatSituation(status: ApplicationStatus, isListFollowing: bool
   return withManualAdvice(sentences.join(' '), status.application, status);
 }
 
-/** The reconciler starts the services that a move went on without. Another promote raises any other. */
+/**
+ * Names the services that run below their active count. Advises another promote to scale them up, unless the reconciler
+ * is already starting services that the move skipped.
+ */
 function formatShortServices({
   application,
   followUps,
@@ -98,7 +101,10 @@ function formatShortServices({
   return `*In ${standby.region}, ${formatList(shortServices, 3)}.*${advice}`;
 }
 
-/** One time-out is enough for a home that the application has left, because no move depends on it. */
+/**
+ * Returns whether the status rests on a single timeout and needs a recheck. Home needs no recheck while the application
+ * is away, because no move depends on its verdict.
+ */
 export const isAwaitingVerdict = (status: ApplicationStatus): boolean =>
   status.users.isUnconfirmed === true || (status.home.isUnconfirmed === true && !isAwayFromHome(status));
 
@@ -169,7 +175,7 @@ function formatRouting(status: ApplicationStatus): string | undefined {
   return isSaid ? undefined : `Users are sent to ${routedTo}.`;
 }
 
-/** Returns whether a second check has changed what a person would do. If not, it gets no second message. */
+/** Returns whether a recheck found anything that affects the reader's decision. If not, Muster sends no second message. */
 export function hasNews(before: ApplicationStatus, after: ApplicationStatus): boolean {
   const summarize = ({ home, promote, state, traffic, users, verdict }: ApplicationStatus): string =>
     JSON.stringify([

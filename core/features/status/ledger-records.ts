@@ -13,12 +13,15 @@ import { getRehearsalInterval } from '../reminders/round.ts';
 import type { WatchEvents } from '../watch/availability.ts';
 import type { DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 
-/** The ledger's other records of an application. They are read only if the caller asked about one application. */
+/**
+ * The ledger records of an application's readiness, drills and watch. They are read in full only for the status of a
+ * single application.
+ */
 export interface StatusLedgerRecords extends VerdictRecords {
   readonly drillEvents: readonly LedgerEvent[];
   /** The operations that may contain the last drill that passed, newest first. */
   readonly operations: readonly Operation[];
-  /** The watch's last record, written before people were told. Undefined if there is none. */
+  /** The watch's last `service-changed` event, which may not have been posted yet. Undefined if there is none. */
   readonly lastAvailabilityChange: WatchEvents['service-changed'] | undefined;
 }
 

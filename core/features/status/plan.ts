@@ -40,7 +40,7 @@ interface PlanStepData {
   /** AWS API calls that change something, as `service:Operation`. Empty if the step only reads. */
   readonly calls: readonly string[];
   readonly note: string;
-  /** After its first accepted call nothing brings the old state back. */
+  /** True if the step cannot be undone once AWS has accepted its first call. */
   readonly isNoReturn: boolean;
 }
 

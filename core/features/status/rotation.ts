@@ -5,7 +5,7 @@ import { formatStandbyOut } from '../../traffic/rotation.ts';
 import { findFailingRegion, formatTakeOutCommand } from '../watch/both-regions.ts';
 import type { ApplicationStatus } from './data.ts';
 
-/** Returns a field of the standby's status, which only an application with `serves: both` has. Pure. */
+/** Returns the `rotation` field of the standby's status, or {} unless the application has `serves: both`. Pure. */
 export function toRotationStatus(
   placement: Placement,
   app: ApplicationConfig,
@@ -16,7 +16,10 @@ export function toRotationStatus(
   return { rotation: failing?.region === app.standby && !failing.isServing ? 'failing' : 'in' };
 }
 
-/** Returns the command that the standby of two serving regions needs, as a clause. Undefined if it needs none. */
+/**
+ * With `serves: both`, returns a clause that advises taking a failing standby out, or putting it back. Undefined if
+ * neither applies.
+ */
 export function formatRotationAdvice(
   {
     application,

@@ -12,8 +12,8 @@ export const buildUnknownSelfTestStatus = (why: string): SelfTestStatus => ({
 });
 
 /**
- * Returns what the newest self-tests say. `recentSelfTests` is newest first. `commandAt` is the time of the last slash command,
- * which no self-test can replace. Pure.
+ * Summarises the recent self-tests, given newest first. `commandAt` is the time of the last slash command. It is
+ * included because a self-test cannot check that Slack delivers commands. Pure.
  */
 export function buildSelfTestStatus(
   recentSelfTests: readonly Operation[],

@@ -12,7 +12,10 @@ import { formatRotationAdvice } from './rotation.ts';
 
 type StatusFacts = Omit<ApplicationStatus, 'says'>;
 
-/** Returns the status in one sentence of plain text, for programs. People read headline.ts. Pure. */
+/**
+ * Returns the status as one plain sentence, for the JSON field `says`. The text for people is built in headline.ts.
+ * Pure.
+ */
 export function formatStatusSentence(status: StatusFacts): string {
   const { fence, home, operation, promote } = status;
   const fencedSide = fence?.region === home.region ? 'HOME' : 'STANDBY';
@@ -22,7 +25,7 @@ export function formatStatusSentence(status: StatusFacts): string {
       : fence.isOpenForUsers
         ? `${fence.region} stays open until its users have left`
         : `${fencedSide} ${fence.region} IS NOT FENCED`;
-  // A home that the application has left need not work.
+  // Do not warn of a failing home once the application has left it.
   const isHomeFailing =
     !isAwayFromHome(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');
   const checkedOnceNote = home.lookedAt.length === 1 ? ' (checked once)' : '';
@@ -66,14 +69,14 @@ export function formatStatusSentence(status: StatusFacts): string {
 function formatOutageClause(status: StatusFacts): string | undefined {
   const { home, users } = status;
   if (!isOutage(users)) return users.writeDoubt && `Muster cannot tell whether users can write (${users.writeDoubt})`;
-  // At home, its own verdict says that already.
+  // Omit this clause if the warning about home already says that there is no answer yet.
   if (users.isUnconfirmed)
     return home.isUnconfirmed && !isAwayFromHome(status) ? undefined : formatNoAnswerYet('the users’ address');
   const sinceText = users.outageSince === null ? '' : ` since ${formatUtc(users.outageSince)}`;
   return `${users.canWrite === 'some' ? 'some ' : ''}users are not served${sinceText}${users.writeFailure === undefined ? '' : ` (${users.writeFailure})`}`;
 }
 
-/** The application runs in the standby, and no operation moves it. */
+/** Returns whether the application runs in the standby, with no running operation that could move it. */
 export const isAwayFromHome = (status: StatusFacts): boolean => isLockOpenToPromote(status) && isPromoted(status);
 
 /** Returns whether another promote would move nothing. It may still add capacity. */
@@ -83,7 +86,10 @@ export const isPromoted = ({ promote, shortServices }: Pick<StatusFacts, 'promot
 const isLockOpenToPromote = ({ operation }: StatusFacts): boolean =>
   operation === null || KIND_TRAITS[operation.kind].yieldsLockTo === 'promote';
 
-/** Home fails during an operation that a promote would end, such as a reprotect, which may run for hours. */
+/**
+ * Returns whether home or the application fails during an operation that a promote would end, such as a reprotect,
+ * which may run for hours.
+ */
 export const isPromoteDueDuringOperation = (status: StatusFacts): boolean =>
   status.operation !== null &&
   isLockOpenToPromote(status) &&
@@ -116,7 +122,7 @@ function formatReadyOrAway(status: StatusFacts): string {
   ].join('; ');
 }
 
-/** `Switchover (planned), no data lost`. */
+/** Formats a move's method and data loss, such as `Switchover (planned), no data lost`. */
 export function formatMethodAndLoss({
   method,
   methodTitle,
@@ -143,7 +149,7 @@ function formatRouting(status: StatusFacts): string | undefined {
     : `users are sent to ${routedTo}`;
 }
 
-/** Returns what an armed application lets Muster do now. */
+/** Returns a sentence on whether Muster would currently promote an armed application by itself. */
 export function formatArmedStatus(status: ApplicationStatus): string {
   if (status.locks.length > 0) return '*Armed,* but the lock keeps Muster from promoting it.';
   if (status.armedHold !== undefined && !isAwayFromHome(status))

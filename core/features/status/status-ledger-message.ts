@@ -25,7 +25,10 @@ export const formatLedgerStatusLines = ({
   ...(awaySince === null ? formatRestOfVerdict(verdict) : []),
 ];
 
-/** The first line says whether users are served now. An alert adds its reason, unless a move has answered it. */
+/**
+ * Returns a line with the newest alert and its cause, which the headline lacks. Empty if users are served, or if the
+ * application has moved since the alert.
+ */
 function formatAlert(
   { service, since, fails: [firstFailure] }: WatchStatus,
   awaySince: string | null,
@@ -36,7 +39,7 @@ function formatAlert(
   return [`• *Newest alert:* ${stateText} since ${formatSlackDateTime(since)}${reasonText}.`];
 }
 
-/** The status begins with the worst reason. */
+/** Lists the verdict's further reasons, and what was not checked. Skips the worst reason, which the headline shows. */
 const formatRestOfVerdict = ({ notChecked, reasons }: Verdict): readonly string[] => [
   ...reasons.slice(1, 4).map(({ what }) => `• *Also:* ${quoteText(what, 200)}.`),
   `• *Not checked:* ${quoteText(notChecked.join('; '), 500)}.`,

@@ -6,11 +6,11 @@ import { formatSlackDateTime } from '../../engine/format/text.ts';
 import type { ApplicationState, ApplicationStatus } from './data.ts';
 import { formatSituation, formatUsersLine } from './headline.ts';
 
-/** People can read so many lines in one go. Slack folds longer messages. */
+/** The most applications in one message. Slack collapses longer messages, and they are hard to scan. */
 const MAX_LINES_PER_PAGE = 30;
-/** Characters for the text above and below the lines. */
+/** Characters reserved for the list's header and footer. */
 const RESERVED_CHARACTERS = 600;
-/** With the markup of its times and its link. */
+/** The length limit of one application's line, including the Slack markup of its times and link. */
 const MAX_LINE_LENGTH = 500;
 
 const NO_ACTION_STATES: readonly ApplicationState[] = ['moving', 'away', 'ready'];

@@ -18,7 +18,8 @@ import { formatSwitches } from './switches-line.ts';
 /** Returns `/dr status` of one application: the answer first, then the facts behind it, each with its age. Pure. */
 export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: string): string {
   const summaryLines = formatSummaryLines(status);
-  // A message has room for these commands only once, and the summary's are the newer ones.
+  // The commands that rebuild a replica fit in a message only once. Prefer the summary's copy, which is newer than the
+  // follow-up's.
   const hasCommands = summaryLines.some((line) => line.includes('create-db-instance-read-replica'));
   const lines = [
     ...summaryLines,
@@ -55,7 +56,10 @@ export function formatRecheckedDetails(status: ApplicationStatus, earlier: Appli
   return truncateMrkdwn(`Checked again. ${lines.filter((line) => line !== '').join('\n')}`, SLACK_LIMITS.text);
 }
 
-/** The first lines have said that it does not answer. That nothing else is known of it follows from that. */
+/**
+ * Returns whether the application has left a lost home. Home's details are then omitted: all would be unknown, and the
+ * headline already says that home does not answer.
+ */
 const hasLeftLostHome = (status: ApplicationStatus): boolean =>
   isAwayFromHome(status) && status.home.verdict === 'lost';
 
@@ -74,7 +78,7 @@ function formatSummaryLines(status: ApplicationStatus): readonly string[] {
   ];
 }
 
-/** A region that may start again and work beside the active one; a quiet one is said too. */
+/** Returns the line about the fence, which says whether the old region is confirmed as stopped or could start again. */
 function formatFence(fence: FenceStatus, { application, followUps, home }: ApplicationStatus): string {
   const { region, seen: fenceState, seenAt, canEnd, detail, isConfirmed } = fence;
   const checkedLabel = isConfirmed ? 'checked' : `${fenceState}, checked`;
@@ -95,7 +99,7 @@ function formatFence(fence: FenceStatus, { application, followUps, home }: Appli
       ? `• *${side} ${region} is stopped,* as a person has confirmed. Muster cannot check that.`
       : `• *${side} ${region} is not fenced:* stop what writes there. ${STOPS_NO_SERVICE_TEXT}`;
   }
-  // The entry of the list says what that means.
+  // Explain the risk of an unconfirmed fence only if the to-do list does not already.
   const meaning = followUps.some(({ kind }) => kind === 'fence')
     ? ''
     : ' Its services, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.';
@@ -122,7 +126,7 @@ function formatPromoteLines({
   ];
 }
 
-/** Home's control plane and the rest of it, as the standby sees them. */
+/** Returns the lines on the health of home's components, as observed from the standby. */
 function formatHome(status: ApplicationStatus): readonly string[] {
   const { database, home, standby, traffic } = status;
   if (hasLeftLostHome(status)) return [];
@@ -141,7 +145,7 @@ function formatDatabase({ database, home, standby }: ApplicationStatus): readonl
   if (database === null) return ['• *Database:* none.'];
   const { globalCluster, lag_ms, lagAge_s, lagWhy, resynchronising: resyncingRegions, status, why, writer } = database;
   const sinceText = standby.missingSince === null ? '' : ` since ${formatSlackDateTime(standby.missingSince)}`;
-  // RDS says so of a lost region too, where nothing happens.
+  // RDS also reports `pending-resync` for a lost region, where no resynchronisation is running.
   const isResyncing = resyncingRegions.length > 0 && home.verdict !== 'lost';
   const resyncNote = !isResyncing ? '' : `: ${formatList(resyncingRegions, 3)} resynchronises`;
   const standbyClusterText =
@@ -216,7 +220,7 @@ function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly 
   ];
 }
 
-/** Returns equal answers together, because the four name servers of a zone mostly agree. */
+/** Formats the DNS answers and merges identical ones, because a zone's four name servers usually agree. */
 const formatDnsAnswers = (answers: readonly DnsAnswer[]): readonly string[] =>
   [...groupBy(answers, (answer) => `${answer.kind} ${formatDnsAnswer(answer)}`).values()].flatMap((equalAnswers) => {
     const [firstAnswer] = equalAnswers;
@@ -233,7 +237,7 @@ function formatDnsAnswer({ addresses, ttl_s, why }: DnsAnswer): string {
   return `${formatList(addresses, 2) || 'no addresses'}${ttl_s === null ? '' : `, TTL ${ttl_s} s`}`;
 }
 
-/** Pinned, the health check keeps users in the standby whatever becomes of the flag. */
+/** Returns the line about the flag's health check. While it is pinned, users stay in the standby regardless of the flag. */
 function formatHealthCheck({ healthCheck }: ApplicationStatus): readonly string[] {
   if (healthCheck === null) return [];
   const { isPinned, seesFlag: checkersSeeingFlag, checkers: checkerCount, why } = healthCheck;

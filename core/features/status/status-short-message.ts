@@ -26,7 +26,7 @@ export function formatShortStatus(status: ApplicationStatus, config: Config, sel
     status.application,
     status,
   );
-  // Without access to the account everything is unknown, and of a lost home that users have left, nothing matters.
+  // Omit the lines for each region if Muster cannot access the account, or if the application has left a lost home.
   const hasRegionLines = home.verdict !== null && !(isAway && home.verdict === 'lost');
   const lines = [
     formatUsersLine(status),
@@ -54,7 +54,7 @@ export function formatRecheckedStatus(status: ApplicationStatus, earlier: Applic
   return truncateMrkdwn(`Checked again. ${newLines.join('\n')}`, SLACK_LIMITS.text);
 }
 
-/** Beside the answer, since a lock changes what people decide. */
+/** Formats the locks for the top of the status, because a lock affects the decision to move. */
 function formatLocks(config: Config, locks: ApplicationStatus['locks']): string {
   const [firstLock, ...otherLocks] = locks;
   if (firstLock === undefined) return '';
@@ -66,7 +66,7 @@ function formatPromoteLines(status: ApplicationStatus): readonly string[] {
   const { home, operation, promote } = status;
   if (operation !== null && !isPromoteDueDuringOperation(status)) return [];
   if (isAwayFromHome(status)) return [];
-  // The method, and with it the cost, follows from the verdict.
+  // Give no estimate until home's verdict is confirmed, because the verdict determines the method, downtime and loss.
   if (promote.ready && home.isUnconfirmed) return [];
   if (!promote.ready) return [`*Next:* ${escapeEntities(promote.next)}`];
   const { data: storeLosses, loss_s, lossWhy, downtime_s, stay: whyNotToMove } = promote;
@@ -100,7 +100,7 @@ function formatRegionLine(status: ApplicationStatus, region: string): string {
   return `*${region}* (${side}): ${parts.join(', ') || 'muster.yaml names no services'}${overflowNote}`;
 }
 
-/** CloudWatch shows a data point a minute or two late. */
+/** The lag's age is shown once its data point is this old. A CloudWatch delay of one or two minutes is normal. */
 const STALE_LAG_AGE_S = 300;
 
 function formatDatabaseRole({ database, home, standby }: ApplicationStatus, region: string): readonly string[] {
@@ -108,7 +108,7 @@ function formatDatabaseRole({ database, home, standby }: ApplicationStatus, regi
   if (database.writer === null) return ['database writer unknown'];
   if (database.writer === region) return ['database writer'];
   if (standby.follows === false) return ['no replica now'];
-  // The last data point is from before its region was lost.
+  // Show no lag for a lost home, because its last data point predates the loss.
   if (region === home.region && home.verdict === 'lost') return ['replica unknown'];
   const { lag_ms, lagAge_s } = database;
   if (lag_ms === null) return ['replica lag unknown'];
@@ -138,7 +138,7 @@ function listToDos(status: ApplicationStatus, selfTest: SelfTestStatus): readonl
     ...(readiness?.armingFailure === undefined || readiness.isOutdated
       ? []
       : [`Muster would not promote by itself. Run \`/dr readiness ${application}\``]),
-    // The details contain a self-test that passed.
+    // Mention the self-test only if it failed or is overdue. The detailed status also shows one that passed.
     ...(selfTest.state === 'failed' || selfTest.state === 'overdue'
       ? [
           `Muster may not work: its daily self-test ${selfTest.state === 'failed' ? 'failed' : 'did not run'}. See ${SELF_TEST_DOCS_SECTION}`,

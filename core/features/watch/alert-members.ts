@@ -19,11 +19,11 @@ export type AlertRef = Pick<PostedMessage, 'channel' | 'ts'>;
 export interface WatchedApplication {
   readonly name: string;
   readonly app: ApplicationConfig;
-  /** The newest events of its watch#. */
+  /** The newest events of the application's watch# stream. */
   readonly history: readonly LedgerEvent[];
 }
 
-/** One application in an alert. It is a member if a `watch-told` of its own names the alert's message. */
+/** An application that an alert covers. It is a member if one of its `watch-told` events refers to the alert's message. */
 export interface AlertMember {
   readonly name: string;
   readonly app: ApplicationConfig;
@@ -32,14 +32,14 @@ export interface AlertMember {
   /** Why Muster does not move an armed application by itself. */
   readonly armedLine?: string | undefined;
   readonly progress?: MoveProgress | undefined;
-  /** The alert that has continued this one for the application. */
+  /** A later alert that has replaced this alert for the application. */
   readonly newerAlert?: AlertRef | undefined;
 }
 
 export interface RecordedMember extends AlertMember {
   /** When the watch recorded `event`. */
   readonly recordedAt: string;
-  /** Of its `watch-told`. Undefined until Slack has accepted the event. */
+  /** The sequence number of the member's `watch-told` event. Undefined until Slack has accepted the message. */
   readonly toldSeq?: number;
 }
 
@@ -49,7 +49,7 @@ const listPosts = (history: readonly LedgerEvent[]) => history.filter((event) =>
 
 export const findLastAlert = (history: readonly LedgerEvent[]): AlertRef | undefined => listPosts(history).at(-1)?.data;
 
-/** Returns what the alert says of the application, or undefined if it is no member. Pure. */
+/** Returns the application's entry in the alert, or undefined if the alert does not cover it. Pure. */
 export function findMember({ name, app, history }: WatchedApplication, alert: AlertRef): RecordedMember | undefined {
   const post = listPosts(history).findLast(({ data }) => isSameAlert(alert, data));
   if (post === undefined) return undefined;
@@ -71,7 +71,10 @@ export function findMember({ name, app, history }: WatchedApplication, alert: Al
 export const getFailingRegion = ({ app, event }: AlertMember): string =>
   event.failingRegion?.region ?? (event.isAway ? app.standby : app.home);
 
-/** Returns a key that is equal for news that shares an alert. An outage never hides in an alert about a failing part. */
+/**
+ * Returns a grouping key: members with the same key share one alert. Outages and mere component failures get different
+ * keys, so that an outage is never hidden in a milder alert.
+ */
 export function getSharingKey(member: AlertMember): string {
   const { name, event } = member;
   return 'service' in event && !isRecovery(event) ? `${getFailingRegion(member)}/${isOutageUpdate(event)}` : name;
@@ -112,7 +115,8 @@ export function isAnsweredBy({ event, recordedAt, newerAlert }: RecordedMember, 
   if (requestedAt === undefined || newerAlert !== undefined) return false;
   if ('movedTo' in event) return ended !== undefined && ended.at <= recordedAt;
   if (ended !== undefined && ended.at < recordedAt) return false;
-  // A failback that was preparing home already may take hours, so people must not wait for it.
+  // Of operations that predate the alert, show only a move from home, a take-out or a put-back. A failback that is
+  // preparing home may take hours, so people must not wait for it.
   if (requestedAt < recordedAt) return isMoveFromHome(plan) || plan.rotation !== undefined;
   return 'service' in event ? !isRecovery(event) : Date.parse(requestedAt) - Date.parse(recordedAt) < ALERT_COOLDOWN_MS;
 }

@@ -1,16 +1,19 @@
 import type { Config } from '../../base/config/schema.ts';
 
-/** An alarm's or an incident tool's report about an application. It may draft a request, and never approves one. */
+/**
+ * A report about an application from a CloudWatch alarm or an incident tool. It can prompt a request, but never
+ * approves one.
+ */
 export interface Alert {
   readonly application: string;
-  /** Such as `PagerDuty`, or an alarm's name. */
+  /** The sender, such as `PagerDuty` or an alarm's name. */
   readonly by: string;
   readonly says: string;
   /** When the sender sent it, according to its signed content. */
   readonly sentAt: string;
 }
 
-/** CloudWatch User Guide, "Alarm events and EventBridge". */
+/** The EventBridge event for an alarm's change of state (CloudWatch User Guide, "Alarm events and EventBridge"). */
 interface AlarmEvent {
   readonly source: 'aws.cloudwatch';
   readonly time: string;
@@ -42,6 +45,6 @@ const isAlert = (event: unknown): event is Alert =>
 const isAlarmEvent = (event: unknown): event is AlarmEvent =>
   typeof event === 'object' && event !== null && 'source' in event && event.source === 'aws.cloudwatch';
 
-/** CloudWatch alarms that draft a request, each once. */
+/** Returns the names of the CloudWatch alarms that trigger an alert, sorted and without duplicates. */
 export const listWatchedAlarms = ({ applications }: Config): readonly string[] =>
   [...new Set(Object.values(applications).flatMap(({ alarms }) => alarms))].sort();

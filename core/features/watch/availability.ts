@@ -36,15 +36,15 @@ const MIN_AGREEING_SAMPLES = 4;
 export const WATCH_SAMPLE_INTERVAL_S = 10.5;
 
 /**
- * Returns what a placement says of the service, or undefined if it does not tell. `intendedRegion` is where the application
- * should run. An API that was throttled is no risk.
+ * Returns the availability that a placement shows, or undefined if it is inconclusive. `intendedRegion` is where the
+ * application should run. A throttled API call does not count as a failure.
  */
 export function evaluateAvailability(
   placement: Placement,
   app: ApplicationConfig,
   intendedRegion: string,
 ): Availability | undefined {
-  // While both regions serve, a failing one counts even if its health check may have moved its users.
+  // If both regions serve, count a failing region even though Route 53 may already have moved its users.
   const access = getPossibleUserAccess(placement);
   if (!access.known && access.code !== WRITE_DOUBT_CODE && access.code !== CLOSED_CODE) return undefined;
   if (access.known && access.value.canWrite !== 'all') return 'not-served';
@@ -53,17 +53,23 @@ export function evaluateAvailability(
     evaluateHomePart(part, probes),
   );
   if (partVerdicts.some((verdict) => verdict === 'lost' || verdict === 'impaired')) return 'at-risk';
-  // A closed load balancer never tells more, and an alert must be able to end.
+  // Count a load balancer that blocks Muster as `served`. No better evidence will come, and an open alert must be able
+  // to end.
   return access.known || access.code === CLOSED_CODE ? 'served' : undefined;
 }
 
-/** An outage of the first age was seen by an earlier run. Beyond the second, it justifies no further samples. */
+/**
+ * The age range of an outage that is recorded but not yet reported. From `min` on, an earlier run must have seen it.
+ * After `max`, the watch takes no extra samples to confirm it.
+ */
 const UNCONFIRMED_OUTAGE_AGE_S = { min: 60, max: 900 };
 
 /**
- * Returns what each sample of a run says, or nothing until one tells whether an outage that an earlier run found goes on.
- * A sample that tells nothing speaks for no change, unless another one confirms that outage, and users meet the same in
- * both. Otherwise a throttled API could delay the alert without limit. Pure.
+ * Returns the availability of each sample in a run. Returns [] to request more samples if all are inconclusive about an
+ * outage that an earlier run saw.
+ * An inconclusive sample counts as `believed`. It counts as `not-served` instead if another sample confirms the outage,
+ * with the same routing and the same result for users. Otherwise a throttled API could delay the alert indefinitely.
+ * Pure.
  */
 export function evaluateSamples(
   samples: readonly RecordedPlacement[],
@@ -104,7 +110,7 @@ function listAvailabilityProbes(
   });
   const regions = [...new Set([intendedRegion, ...routedTo])];
   const usersProbe = toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users);
-  // While a share of requests fails, a single one that passes proves nothing.
+  // Ignore a single successful request while a share of requests is failing, because it may have passed by chance.
   const isLuck =
     usersProbe.result === 'ok' && !usersProbe.checks && findFailedChecks(placement, intendedRegion) !== undefined;
   return [
@@ -119,7 +125,10 @@ function listAvailabilityProbes(
   ].filter(({ result }) => result !== 'untold');
 }
 
-/** Returns why a region's tasks do not reach the writer. After a detach their writes succeed, but stay where they are. */
+/**
+ * Returns a failed probe that explains why a region's tasks do not reach the writer. After a detach, their writes
+ * succeed on the old database but are not replicated.
+ */
 function buildFailedWriteProbe({ writer }: Placement, region: string, writerRegion: string | null): Probe {
   const failure = { part: 'database', result: 'failing' } as const;
   if (writer?.known === true && writer.value.oldRegion === region) {
@@ -159,7 +168,7 @@ export function debounceAvailability(reported: Availability, samples: readonly A
     : reported;
 }
 
-/** Returns a change as people are told of it. The evidence comes from the newest sample with the reported state. */
+/** Builds the `service-changed` event for an alert. The evidence comes from the newest sample with the reported state. */
 export function buildAvailabilityChange(
   app: ApplicationConfig,
   intendedRegion: string,
@@ -243,54 +252,75 @@ export interface WatchEvidence {
   readonly looked: string;
   /** Muster has moved the application to the standby. */
   readonly isAway?: true;
-  /** Only where both regions serve. */
+  /** The region that fails. Set only if both regions serve users. */
   readonly failingRegion?: FailingRegion;
   readonly isStandbyOut?: true;
-  /** All that fails are Muster's own calls, which AWS denies. */
+  /** Set if the only failures are Muster's own API calls, which AWS denies. */
   readonly lacksRights?: true;
-  /** What to do in place of a move. */
+  /** Advice to follow instead of a move, when writes fail or are in doubt (`findWriteAdvice`). */
   readonly writeAdvice?: string;
-  /** What has been undone of the promote. A second promote restores it. */
+  /** Describes a change of the promote that has since been reverted. A second promote restores it. */
   readonly setBack?: string;
-  /** The tool that manages it. */
+  /** The tool, such as external-dns, that manages the reverted resource. */
   readonly setBackTool?: string;
   /** The regions that a move could lead to, and that did not answer. Left out before version 4 of the ledger. */
   readonly silentTargets?: readonly string[];
   /** Why the databases allow no move: the standby's is stale, or only people can tell which one counts. */
   readonly dataAdvice?: string;
-  /** What speaks against a move to that region. After a total loss it is only a warning. Not before version 5. */
+  /**
+   * A reason not to move to the region `to`. If the current region is completely lost, it is only a warning and
+   * `shouldStay` is false. Absent before ledger version 5.
+   */
   readonly objection?: { readonly to: string; readonly says: string; readonly shouldStay: boolean };
 }
 
-/** watch#: of one application. */
+/** The events in one application's watch# stream. */
 export interface WatchEvents {
-  /** Written before people are told. `since` is the first check with this state. */
+  /**
+   * The availability has changed. Written before the alert is posted. `since` is the time of the first check with this
+   * state.
+   */
   'service-changed': WatchEvidence & {
     readonly service: Availability;
     readonly was: Availability;
     readonly since: string;
     /** Some checks found users served and others did not, so part of their requests fails. */
     readonly isPartial?: true;
-    /** The observation behind it. Left out before version 4 of the ledger. */
+    /** The observation of users on which this change is based. Absent before ledger version 4. */
     readonly users?: UsersObserved;
-    /** A move has ended since the last change, so the watch's last message is no longer the newest about users. */
+    /**
+     * Set if a move has ended since the last change. The move's message is then newer than the last alert, so a new
+     * alert is posted.
+     */
     readonly isAfterMove?: true;
     /** Muster moved the application to this region, which ended the outage. */
     readonly movedTo?: string;
-    /** People are paged for it. Left out before version 4 of the ledger. */
+    /** Set if this change must page the on-call engineer. Absent before ledger version 4. */
     readonly needsPage?: true;
-    /** Users are affected, but only the thread of an earlier alert says so. Left out before version 4 of the ledger. */
+    /**
+     * Set if users are affected, but flap damping keeps the change in an earlier alert's thread. Absent before ledger
+     * version 4.
+     */
     readonly isDamped?: true;
-    /** A damped outage has lasted, or a partial one has reached all users. The state may be that of the change before. */
+    /**
+     * Set if the change needs a new alert, because a damped outage has persisted or a partial outage now affects all
+     * users. `service` may be the same as in the previous change.
+     */
     readonly isLasting?: true;
   };
-  /** An alarm or an incident tool reported it first, and the watch checked once. Written before people are told. */
+  /**
+   * An alarm or an incident tool reported a problem before the watch did. The evidence is from one check. Written
+   * before the alert is posted.
+   */
   'alert-heard': WatchEvidence & Pick<Alert, 'by' | 'says' | 'sentAt'>;
-  /** The message in the channel that told people. Set as well if they were told in its thread. */
+  /** Records the alert's Slack message. Also written when an update went only to that message's thread. */
   'watch-told': { readonly channel: string; readonly ts: string; readonly service: Availability };
-  /** In a stream of its own. SNS has accepted a page for that `service-changed`, or for the application's group. */
+  /**
+   * SNS has accepted a page for the `service-changed` event `changeSeq`, or for the application's group. Stored in a
+   * separate stream.
+   */
   'outage-paged': { readonly changeSeq: number };
-  /** In a stream of the application's group. Written after SNS has accepted the page. */
+  /** SNS has accepted a page that covers the application's group. Stored in the group's own stream. */
   'group-paged': { readonly application: string };
 }
 

@@ -13,13 +13,19 @@ import { listRegionProbes } from '../../plan/users.ts';
 export interface FailingRegion {
   readonly region: string;
   readonly otherRegion: string;
-  /** Its users are still served, and only a part there fails. */
+  /** Set if the region still serves its users, and only one of its components fails. */
   readonly isServing?: true;
-  /** What runs in the other region, and what all users need. Left out if there is nothing to count, or AWS did not say. */
+  /**
+   * The capacity running in the other region, and the capacity needed for all users. Absent if there are no services,
+   * or their counts could not be read.
+   */
   readonly capacity?: { readonly running: number; readonly needed: number; readonly noun: string };
 }
 
-/** Returns undefined unless both regions have users, and exactly one fails. A part that fails at home asks for a promote. Pure. */
+/**
+ * Returns the failing region if both regions serve and exactly one fails. A component failure that does not affect
+ * users counts only in the standby, because at home it calls for a promote. Pure.
+ */
 export function findFailingRegion(placement: Placement, app: ApplicationConfig): FailingRegion | undefined {
   if (placement.resolvedTo === undefined || placement.isStandbyOut) return undefined;
   const failsUsers = (region: string): boolean => {
@@ -61,7 +67,7 @@ function countCapacity(
 export const formatTakeOutCommand = (name: string, { region }: Pick<FailingRegion, 'region'>): string =>
   `/dr take-out ${name} ${region}`;
 
-/** `*cart fails in us-west-2* since 03:10. us-east-2 runs 6 of the 12 tasks needed.` */
+/** Formats a headline such as `*cart fails in us-west-2* since 03:10. us-east-2 runs 6 of the 12 tasks needed.` */
 export function formatFailingRegion(
   name: string,
   { region, otherRegion, isServing, capacity }: FailingRegion,

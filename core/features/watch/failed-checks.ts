@@ -1,7 +1,7 @@
 import { areChecksMixed, getChecks } from '../../plan/checks.ts';
 import { getRegionPlacement, type Placement } from '../../plan/placement.ts';
 
-/** The requests for the health page that failed on the users' path, in one observation. */
+/** The failed requests to the health endpoint on the users' path, in one observation. */
 export interface FailedChecks {
   readonly at: string;
   readonly count: number;
@@ -11,7 +11,7 @@ export interface FailedChecks {
 
 declare module '../../engine/ledger.ts' {
   interface EventData {
-    /** watch#, in a stream of its own: of the first observation of a run. */
+    /** The failed checks in the first observation of a watch run. Stored in a separate watch# stream. */
     'checks-failed': FailedChecks;
   }
 }
@@ -24,7 +24,8 @@ export function findFailedChecks(placement: Placement, intendedRegion: string): 
     const { frontDoor } = getRegionPlacement(placement, region);
     return frontDoor.known ? [getChecks(frontDoor.value)] : [];
   });
-  // A load balancer that fails every check may only be closed to Muster. The users' own address tells of it.
+  // Count a load balancer only if its results are mixed. One that fails every check may just block Muster, and a real
+  // failure also shows at the users' address.
   const checks = [...(users.known ? [getChecks(users.value)] : []), ...loadBalancerChecks.filter(areChecksMixed)];
   const count = checks.reduce((sum, { ok, of }) => sum + of - ok, 0);
   return count === 0 ? undefined : { at, count, isShare: checks.some(areChecksMixed) };

@@ -6,12 +6,15 @@ import { collectWatchEvidence, evaluateAvailability } from './availability.ts';
 import type { FailedChecks } from './failed-checks.ts';
 import { type AvailabilityChange, areUsersAffected } from './notifications.ts';
 
-/** A share of failures lasts if half of the runs in so many minutes saw it. Blips are seen by one run each. */
+/** A partial failure counts as sustained if half of the watch runs in this window saw it. A blip appears in only one run. */
 export const SHARE_WINDOW_MINUTES = 10;
 const MIN_FAILING_RUNS = 5;
-/** An application that always fails one request in a hundred stays below this. */
+/** The fewest failed checks in the window that cause an alert. A steady error rate of 1% stays below it. */
 const MIN_FAILED_CHECKS = 8;
-/** If a tenth of the requests failed, the checks of this time would all pass once in 300 tries. */
+/**
+ * How long all checks must pass before a partial failure counts as over. At an error rate of 10%, that would happen by
+ * chance once in 300 times.
+ */
 const ALL_CLEAR_AFTER_S = 300;
 
 export interface FailingShareEvidence {
@@ -19,22 +22,22 @@ export interface FailingShareEvidence {
   readonly intendedRegion: string;
   /** The first check of this run. */
   readonly placement: Placement;
-  /** What people heard last. */
+  /** The last change that the watch reported. */
   readonly lastChange: AvailabilityChange | undefined;
-  /** Of the runs since the last recovery or move, oldest first, with this one's. */
+  /** The failed checks of the runs since the last recovery or move, oldest first, including the current run. */
   readonly failures: readonly FailedChecks[];
 }
 
 /**
- * One run cannot tell a lasting share of failures from a blip, nor its end from luck. Returns what people should hear, given
- * the `change` that this run has found by itself. Pure.
+ * Returns the change to report, by correcting this run's `change` with the failures of earlier runs. A single run
+ * cannot tell a sustained error rate from a blip, or a recovery from luck. Pure.
  */
 export function correctForFailingShare(
   change: AvailabilityChange | undefined,
   evidence: FailingShareEvidence,
 ): AvailabilityChange | undefined {
   const { app, intendedRegion, placement, lastChange } = evidence;
-  // The share differs from run to run, which is no news.
+  // Do not report a partial failure again just because its error rate varies between runs.
   const wasShareTold =
     lastChange !== undefined && areUsersAffected(lastChange) && evidence.failures.some(({ isShare }) => isShare);
   if (change?.isPartial && wasShareTold) return undefined;
@@ -47,8 +50,8 @@ export function correctForFailingShare(
     return isLasting && failures.at(-1)?.at === placement.at ? buildShareChange(evidence, failures) : change;
   }
   const newestFailures = listFailures(ALL_CLEAR_AFTER_S);
-  // An outage ends at once, unless a share of the requests goes on failing. Its alert does not ease meanwhile: near either
-  // end of the range, chance would change it every few minutes.
+  // Report a recovery at once, unless some requests still fail. Until then, do not downgrade the alert: at a very high
+  // or very low error rate, chance would flip it every few minutes.
   if (lastChange.service === 'not-served') return newestFailures.some(({ isShare }) => isShare) ? undefined : change;
   if (newestFailures.length > 0 || getElapsed_s(lastChange.since, placement.at) <= ALL_CLEAR_AFTER_S) return undefined;
   // Users are served again, while another part still fails.

@@ -8,10 +8,16 @@ import { collectWatchEvidence, evaluateAvailability } from './availability.ts';
 import { findFailedChecks } from './failed-checks.ts';
 import { type AvailabilityChange, areUsersAffected } from './notifications.ts';
 
-/** An outage that lasts so long is no flap. People who read of the recovery before it have stopped looking. */
+/**
+ * After this long, a damped outage no longer counts as flapping and gets a new alert. People who saw the earlier
+ * recovery have stopped following the thread.
+ */
 const MAX_DAMPED_OUTAGE_S = 180;
 
-/** Returns the changes of the present outage if it has lasted too long for a thread, and only a thread tells of it. */
+/**
+ * Returns the changes of the current outage if it has lasted `MAX_DAMPED_OUTAGE_S` and was reported only in a thread.
+ * Otherwise returns [].
+ */
 function listLastingDampedChanges(history: readonly LedgerEvent[], now: string): readonly AvailabilityChange[] {
   const changes = listAvailabilityChanges(history).map(({ data }) => data);
   const recoveryIndex = changes.findLastIndex((change) => !areUsersAffected(change));
@@ -20,7 +26,10 @@ function listLastingDampedChanges(history: readonly LedgerEvent[], now: string):
   return hasLasted && outageChanges.every(({ isDamped }) => isDamped) ? outageChanges : [];
 }
 
-/** Marks a change that continues a damped outage which has lasted. Pure. */
+/**
+ * Sets `isLasting` on a change that continues a damped outage past `MAX_DAMPED_OUTAGE_S`, so that it gets a new alert.
+ * Pure.
+ */
 export const markIfLasting = (
   change: AvailabilityChange,
   history: readonly LedgerEvent[],
@@ -30,7 +39,10 @@ export const markIfLasting = (
     ? { ...change, isLasting: true }
     : change;
 
-/** Returns a damped outage that has lasted, with the evidence of `placement`, if users still fail in that. Pure. */
+/**
+ * Returns a change that escalates a damped outage after `MAX_DAMPED_OUTAGE_S`, if `placement` shows that users still
+ * fail. Pure.
+ */
 export function findLastingOutage(
   history: readonly LedgerEvent[],
   placement: Placement,

@@ -7,25 +7,31 @@ import { findApprovedRound, getCurrentRound, type Operation } from '../../engine
 import { isMove } from '../../plan/plan.ts';
 import { formatPersonName, getPhase } from '../../slack/messages/state.ts';
 
-/** What an alert says of the operation that answers it. It changes only a few times, because each change is an edit. */
+/**
+ * The progress of an operation, as shown in the alert that led to it. It is coarse, because each change edits the Slack
+ * message.
+ */
 export interface MoveProgress {
-  /** `dropped`: it has ended without success, so the watch's advice holds again. */
+  /** `dropped` means that the operation ended without success, so the alert shows its advice again. */
   readonly stage: 'requested' | 'running' | 'waiting' | 'ended' | 'dropped';
-  /** It names no application, so the members of a group share it. */
+  /** The progress as a sentence. It names no application, so that the members of a group can share it. */
   readonly sentence: string;
   readonly needsApproval?: boolean;
   readonly kind: OperationKind;
   readonly to: string;
-  /** The group whose request people answer. */
+  /** The group's name, if the approval is requested for a whole group. */
   readonly group?: string | undefined;
-  /** Of the operation's message. */
+  /** The link to the operation's Slack message. */
   readonly url?: string | undefined;
 }
 
 export const isUnderway = (progress: MoveProgress | undefined): boolean =>
   progress !== undefined && progress.stage !== 'dropped';
 
-/** The watch reports nothing during a move, so its last words about users may be outdated. */
+/**
+ * Returns whether the move's progress replaces the alert's statement about users. The watch is silent during a move, so
+ * that statement may be out of date.
+ */
 export const hasMoveTakenOver = (progress: MoveProgress | undefined): boolean =>
   isUnderway(progress) && progress?.stage !== 'requested';
 

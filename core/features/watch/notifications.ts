@@ -7,32 +7,38 @@ export type ReceivedAlert = WatchEvents['alert-heard'];
 export type WatchUpdate = AvailabilityChange | ReceivedAlert;
 export type PostedMessage = WatchEvents['watch-told'];
 
-/** A change that comes so soon after another belongs to the same outage. */
+/** Two changes within this window belong to the same outage. */
 export const SAME_OUTAGE_WINDOW_MS = 900_000;
-/** The applications of a lost region fail within two runs of the watch. A later outage may be another one. */
+/**
+ * One page covers a group's outages for this long. The applications of a lost region fail within two watch runs, so a
+ * later outage may be unrelated.
+ */
 export const GROUP_PAGE_WINDOW_MS = 300_000;
-/** If Slack was down, the next runs retry the message for so long. That of an outage, as long as it lasts. */
+/**
+ * How long later runs retry a message that Slack did not accept. An outage alert is retried for as long as the outage
+ * lasts.
+ */
 const POST_RETRY_WINDOW_MS = 600_000;
-/** An alarm that comes and goes, or a tool that repeats itself, is a message an hour at most. */
+/** Limits a flapping alarm, or an incident tool that repeats itself, to one message an hour. */
 export const ALERT_COOLDOWN_MS = 3_600_000;
 
-/** Users are not served, or not all of them. */
+/** Returns whether some or all users are not served. */
 export const areUsersAffected = ({ service, isPartial }: AvailabilityChange): boolean =>
   service === 'not-served' || isPartial === true;
 
 export const isOutageUpdate = (update: WatchUpdate): boolean => 'service' in update && areUsersAffected(update);
 export const isRecovery = (update: WatchUpdate): boolean => 'service' in update && update.service === 'served';
 
-/** Failures for some users rank between a failing part and an outage. */
+/** Returns a change's severity. A failure for some users ranks between a failing component and a full outage. */
 const rankChange = ({ service, isPartial }: AvailabilityChange): number =>
   getSeverity(service) + (service === 'at-risk' && isPartial ? 0.5 : 0);
 
-/** Returns the state that people know, from the newest events of watch#. Pure. */
+/** Returns the last availability that the watch reported, from the newest events of watch#. Pure. */
 export function getReportedAvailability(history: readonly LedgerEvent[]): Availability {
   return listAvailabilityChanges(history).at(-1)?.data.service ?? 'served';
 }
 
-/** Returns the event that Slack has not taken yet. Undefined if people know everything, or if it is too old. */
+/** Returns the newest event if it still has to be posted to Slack. Undefined if it was posted, or is too old to retry. */
 export function findUnpostedWatchEvent(
   history: readonly LedgerEvent[],
   now_ms: number,
@@ -44,8 +50,8 @@ export function findUnpostedWatchEvent(
 }
 
 /**
- * Returns the state to compare `observed` with. If the message of a move that ended since the watch's last change says
- * the opposite of what is observed now, people believe that message. Pure.
+ * Returns the baseline to compare `observed` with: normally the last reported availability. If a move has ended since,
+ * and its message contradicts `observed`, that message is the baseline, because people read it last. Pure.
  */
 export function getBelievedAvailability(
   history: readonly LedgerEvent[],
@@ -57,7 +63,7 @@ export function getBelievedAvailability(
   return recentMove.isDown ? 'not-served' : 'served';
 }
 
-/** Returns the worst change since the service last worked, the first one of equals. Pure. */
+/** Returns the worst change since the last recovery. Of equally severe changes, returns the earliest. Pure. */
 export function findWorstAvailabilityChange(history: readonly LedgerEvent[]): AvailabilityChange | undefined {
   const changes = listAvailabilityChanges(history).map(({ data }) => data);
   const outageChanges = changes.slice(changes.findLastIndex(({ service }) => service === 'served') + 1);
@@ -68,8 +74,8 @@ export function findWorstAvailabilityChange(history: readonly LedgerEvent[]): Av
 }
 
 /**
- * Returns whether an alert is news to people. They must know of no outage, and must have heard of none shortly before
- * it was sent. The time of sending counts, so a repeated or copied alert is never news. Pure.
+ * Returns whether to post an external alert: only if no problem is open, and none was reported shortly before `sentAt`.
+ * The cooldown uses the time of sending, so a retried or replayed alert is never posted again. Pure.
  */
 export function shouldAnnounceAlert(sentAt: string, history: readonly LedgerEvent[]): boolean {
   const isPastCooldown = ({ type, at }: LedgerEvent): boolean =>
@@ -91,7 +97,7 @@ export function chooseWatchMessageDestination(
   if (!('service' in update) || update.isAfterMove === true || update.isLasting === true) return 'channel';
   const outageEvents = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
   const lastMessage = outageEvents.findLast((event) => event.type === 'watch-told');
-  // A move has ended that outage, so this is another one.
+  // Post a new alert if there is no recent one, or if a move ended the previous outage.
   if (lastMessage?.type !== 'watch-told' || listAvailabilityChanges(outageEvents).at(-1)?.data.movedTo !== undefined)
     return 'channel';
   const worstSeverity = Math.max(...listAvailabilityChanges(outageEvents).map(({ data }) => rankChange(data)));

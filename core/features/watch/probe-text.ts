@@ -9,7 +9,7 @@ const MAX_FAILURE_LINES = 5;
 export const findProbeRegion = (probeText: string): string | undefined =>
   / in (\S+)$/.exec(probeText.replace(/: .*$/s, ''))?.[1];
 
-/** Returns whether a check is of another region than the one where the application should run. */
+/** Returns whether the evidence includes a probe of the region where the application should not be running. */
 export const hasProbeOfOtherRegion = (
   { fails, works, isAway }: WatchEvidence,
   { home, standby }: ApplicationConfig,

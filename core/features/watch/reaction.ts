@@ -4,7 +4,7 @@ import type { Operation } from '../../engine/operation.ts';
 
 export const PAGE_REPEAT_MINUTES = 15;
 
-/** Returns whether a person has requested, answered, aborted or locked anything of the application since then. Pure. */
+/** Returns whether a person has made a request, voted, aborted or set a lock for the application since `since`. Pure. */
 export function hasPersonReacted(
   since: string,
   operations: readonly Operation[],

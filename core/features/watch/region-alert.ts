@@ -35,14 +35,17 @@ import {
   renderWatchMessage,
 } from './watch-message.ts';
 
-/** With the headline, the mentions and rows of two sections, these stay within Slack's 50 blocks. */
+/**
+ * These limits keep an alert within Slack's 50 blocks, allowing for the headline, the mentions and two sections for
+ * each row.
+ */
 const MAX_ROWS = 10;
 const MAX_BUTTONS = 25;
-/** More buttons of single applications would fill a phone's screen. */
+/** The most buttons for individual applications. More would fill a phone's screen. */
 const MAX_APPLICATION_BUTTONS = 5;
-/** A longer list would push the buttons off a phone's first screen. */
+/** With more applications than this, the buttons go above the list, so that they stay on a phone's first screen. */
 const MAX_NAMES_ABOVE_BUTTONS = 20;
-/** Stands for an application in the commands of a row with several. */
+/** The placeholder for the application's name in commands, when a row covers several applications. */
 const ANY_NAME = 'NAME';
 
 type Row = readonly AlertMember[];
@@ -133,7 +136,10 @@ function formatState({ event }: AlertMember): string {
     : 'Serving users, but a part fails';
 }
 
-/** Returns the lines of a row. `member` speaks for all of `row`, which is empty for a text that names no application. */
+/**
+ * Returns the lines of a row, using `member` as its representative. Pass an empty `row` to get the text without
+ * application names.
+ */
 function listRowLines(member: AlertMember, row: Row): readonly string[] {
   const { event, newerAlert, progress } = member;
   const names = listNames(row).join(', ');
@@ -167,7 +173,10 @@ function renderRow(row: Row): readonly Block[] {
   );
 }
 
-/** Returns the approvals, then the groups, the largest first, and then single applications if they are few. */
+/**
+ * Returns the alert's buttons in order: approvals, group promotes (largest group first), and a few individual
+ * applications.
+ */
 function listButtons(config: Config, members: Row): readonly Button[] {
   const current = members.filter(({ newerAlert }) => newerAlert === undefined);
   const toButtons = (some: Row): readonly Button[] => some.flatMap((member) => listAlertButtons(member, true));
@@ -205,7 +214,10 @@ export function hasNewApprovers(config: Config, news: Row, earlierMembers: Row):
   return listIds(news).some((id) => !mentionedIds.has(id));
 }
 
-/** Returns the reply about some members of a list. It mentions their approvers, because an edit notifies no one. */
+/**
+ * Returns a thread reply about the members whose state changed. It mentions their approvers, because editing the alert
+ * notifies no one.
+ */
 export function formatListReply(config: Config, news: Row, alert: AlertRef, now: string): string {
   const mentions = formatAlertMentions(config, listNames(news.filter(({ event }) => isOutageUpdate(event))));
   const lines = [...groupBy(news, formatState)].map(

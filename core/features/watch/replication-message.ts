@@ -11,10 +11,10 @@ import {
 import { toMessage } from '../../engine/format/message.ts';
 import type { LaggingReplica } from './replication.ts';
 
-/** A message has room for so many. */
+/** The most lagging replicas that fit in one message. */
 const MAX_LISTED_REPLICAS = 6;
 
-/** Returns the message about copies in the standby that do not follow, or that they follow again. */
+/** Returns the message about lagging replicas in the standby, or the recovery message if `replicas` is empty. */
 export function renderReplicationMessage(
   name: string,
   { home, standby }: ApplicationConfig,
@@ -27,7 +27,10 @@ export function renderReplicationMessage(
   return renderLaggingReplicas(headline, replicas, standby);
 }
 
-/** Returns the same about home's database, which follows while the application stays in the standby. */
+/**
+ * Returns the lag or recovery message for home's database, which is the replica while the application runs in the
+ * standby.
+ */
 export function renderCopyAtHomeMessage(
   name: string,
   { home, standby }: ApplicationConfig,
@@ -40,7 +43,10 @@ export function renderCopyAtHomeMessage(
   return renderLaggingReplicas(headline, replicas, standby);
 }
 
-/** Returns the message about failed copies from the standby to home, or that a job has copied them. */
+/**
+ * Returns the message about S3 objects that failed to replicate from the standby to home, or the recovery message if
+ * `failedCopies` is empty.
+ */
 export function renderCopiesToHomeMessage(
   name: string,
   { home, standby }: ApplicationConfig,

@@ -1,28 +1,31 @@
 import { REPLICATION_CHECK_INTERVAL_MINUTES } from '../../data/recent-lag.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 
-/** A database or a store whose copy in the standby does not follow. */
+/** A database, table or bucket whose replication is lagging or broken. */
 export interface LaggingReplica {
-  /** `table carts`. */
+  /** The replica's display name, such as `table carts`. */
   readonly what: string;
   readonly says: string;
   readonly fix: string;
   /** A long command that the fix refers to. */
   readonly command?: string;
-  /** It has caught up since the read before, and fell behind again. Left out before version 4 of the ledger. */
+  /** Set if the replica caught up after the previous check and then fell behind again. Absent before ledger version 4. */
   readonly isNew?: true;
 }
 
-/** In a stream of their own beside an application's watch#, because they say nothing of its users. */
+/**
+ * Replication events. They have a separate stream from the application's watch# events, because they do not concern its
+ * users.
+ */
 interface ReplicationEvents {
-  /** Written when the list changes. */
+  /** Written when the list of lagging replicas changes. */
   'copies-read': { readonly behind: readonly LaggingReplica[] };
-  /** The one message in the channel. With `isOver`, it says that the standby follows again. */
+  /** Records the Slack message about the lag. `isOver` is true once the message says that replication has recovered. */
   'copies-told': {
     readonly channel: string;
     readonly ts: string;
     readonly isOver: boolean;
-    /** The `what` of each copy that it names. Left out before version 4 of the ledger. */
+    /** The name (`what`) of each replica that the message lists. Absent before ledger version 4. */
     readonly shown?: readonly string[];
   };
 }
@@ -31,18 +34,21 @@ declare module '../../engine/ledger.ts' {
   interface EventData extends ReplicationEvents {}
 }
 
-/** Enough for the newest list and the newest message. */
+/** The number of events to read. It is enough to include the newest `copies-read` and the newest `copies-told`. */
 export const REPLICATION_HISTORY_LENGTH = 10;
 
 export interface ReplicationUpdate {
   readonly isLaggingListChanged: boolean;
-  /** Post a message, or edit the one that people have. Undefined if people know everything. */
+  /** The message to post, or to edit if `messageToEdit` is set. Undefined if there is nothing new to report. */
   readonly notification:
     | { readonly laggingReplicas: readonly LaggingReplica[]; readonly messageToEdit?: ReplicationEvents['copies-told'] }
     | undefined;
 }
 
-/** Returns what people were told is behind. It stays so until a read shows otherwise. */
+/**
+ * Returns the lagging replicas of the last check if a lag message is open. They count as lagging until a check shows
+ * otherwise.
+ */
 export function listReportedLaggingReplicas(history: readonly LedgerEvent[]): readonly LaggingReplica[] {
   const lastRead = history.findLast((event) => event.type === 'copies-read');
   const lastMessage = history.findLast((event) => event.type === 'copies-told');
@@ -51,12 +57,15 @@ export function listReportedLaggingReplicas(history: readonly LedgerEvent[]): re
     : [];
 }
 
-/** An older read says nothing of this fault. The watch may not have run in between. */
+/** Two checks count as consecutive only within this gap. After a longer gap, the watch may have missed a recovery. */
 const MAX_GAP_BETWEEN_READS_MS = 2.5 * REPLICATION_CHECK_INTERVAL_MINUTES * 60_000;
 
 const joinNames = (replicas: readonly LaggingReplica[]): string => replicas.map(({ what }) => what).join('\n');
 
-/** A message of an older version is taken to show the read before it. */
+/**
+ * Returns the replica names that a message lists. Older events lack `shown`, so the preceding `copies-read` is used for
+ * them.
+ */
 function joinShownNames(history: readonly LedgerEvent[], message: ReplicationEvents['copies-told']): string {
   if (message.shown !== undefined) return message.shown.join('\n');
   const messageIndex = history.findLastIndex(({ type }) => type === 'copies-told');
@@ -64,8 +73,8 @@ function joinShownNames(history: readonly LedgerEvent[], message: ReplicationEve
 }
 
 /**
- * Returns what is new in a read. A copy counts as behind only in the second read in a row, because a peak is over by
- * then. A second peak is a first read again. People get one message, which is edited. Pure.
+ * Decides what to record and post after a replication check. A replica is reported only if it lags in two consecutive
+ * checks, which filters out spikes. A new spike restarts the count. Later updates edit the same message. Pure.
  */
 export function findReplicationUpdate(
   history: readonly LedgerEvent[],

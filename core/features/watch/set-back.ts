@@ -19,8 +19,9 @@ import { verify } from '../../steps/verify/definition.ts';
 import { getTrafficRules } from '../../traffic/kinds.ts';
 
 /**
- * Returns what has been undone of a promote whose writer is still in the standby, or undefined if nothing has. Muster does not
- * restore it unasked, because it cannot tell a tool from a person who means it.
+ * Describes the changes of a promote that were reverted while the writer is still in the standby. Undefined if there
+ * are none. Muster does not restore them automatically, because it cannot tell a tool's revert from a person's
+ * deliberate change.
  */
 export function describeSetBack(placement: Placement, app: ApplicationConfig): string | undefined {
   const { standby } = app;
@@ -40,7 +41,7 @@ export function describeSetBack(placement: Placement, app: ApplicationConfig): s
   return findings.length === 0 ? undefined : findings.slice(0, 2).join(' ');
 }
 
-/** Returns the fields by which an outage's alert names the tool that manages what was set back. `move` is the newest one. */
+/** Returns the alert fields that name a reverted resource and the tool that manages it. `move` is the newest move. */
 export function findSetBackTool(
   placement: Placement,
   app: ApplicationConfig,
@@ -64,14 +65,18 @@ export function findSetBackTool(
   const listenerTool = app.listener && findTool(controllers, 'listener', app.listener.arn);
   if (listenerTool && showsPage?.known && showsPage.value)
     return { setBack: `The listener in ${standby} was set back.`, setBackTool: listenerTool };
-  // Route 53 also falls back to home if the standby fails.
+  // Count the record as reverted only if the standby is healthy, because Route 53 also falls back to home when the
+  // standby fails.
   const isRecordBack = dns.known && dns.value.includes(home) && frontDoor.known && frontDoor.value.result === 'ok';
   if (!isRecordBack || !move.notes.some(({ note }) => note.kind === 'record-change-accepted')) return {};
   const setBackTool = findTool(controllers, 'record');
   return { setBack: `The record ${traffic.record} was set back to ${home}.`, ...(setBackTool && { setBackTool }) };
 }
 
-/** Returns whether home serves users beside an active standby. An outage and two writers have their own alerts. */
+/**
+ * Returns whether DNS sends users home while the standby is still active, which suggests a reverted record. False
+ * during an outage or with two writers, which have their own alerts.
+ */
 export function mayRecordBeSetBack(placement: Placement, app: ApplicationConfig): boolean {
   const { dns, writer } = placement;
   if (!dns.known || !dns.value.includes(app.home) || getTrafficRules(app.traffic).rewrittenNames.length === 0)
@@ -85,7 +90,10 @@ export function mayRecordBeSetBack(placement: Placement, app: ApplicationConfig)
   });
 }
 
-/** Returns the text of the alert, or undefined if the move left the record alone, or the reconciler has told people. */
+/**
+ * Returns the alert text for a reverted DNS record. Undefined if the move did not change the record, or if the
+ * reconciler has already reported it.
+ */
 export function describeRecordSetBack(
   placement: Placement,
   app: ApplicationConfig,
@@ -110,7 +118,10 @@ interface LowCount {
   readonly managedBy?: string;
 }
 
-/** Returns the counts of a standby with all users that are lower than its own scaling would set them. An outage has its own alert. */
+/**
+ * While the standby serves all users, returns its services whose desired count is lower than auto scaling would set.
+ * Empty during an outage, which has its own alert.
+ */
 export function listLowCounts(
   placement: Placement,
   { services, standby: region }: ApplicationConfig,
@@ -136,7 +147,7 @@ export function describeLoweredCounts(
   const { application, ended, home, plan, steps } = move;
   if (ended?.outcome !== 'succeeded' || ended.at > observedAt) return undefined;
   const mayBeCapped = (getStepData(move, verify)?.bounds ?? []).length > 0;
-  // The reconciler's acts come last: it may have stopped a worker itself.
+  // Put the reconciler's acts last, so that a worker that the reconciler stopped is not reported as reverted.
   const acts = [...[...steps.values()].flatMap((step) => step.acts), ...home.fenceActs].map(({ act }) => act);
   const lowered = lowCounts.filter(({ service, region, desired, managedBy }) => {
     if (region !== plan.to || !hasReachedGoal(move, findServiceStartStep(service, plan))) return false;

@@ -7,8 +7,8 @@ import { buildAvailabilityChange, MAX_WATCH_SAMPLES } from './availability.ts';
 import type { AvailabilityChange } from './notifications.ts';
 
 /**
- * Returns the news that no user can write, if the channel last heard that only some cannot. Every check of a run must
- * agree, so it returns `again` until there are enough. Pure.
+ * Returns a change if an outage that was reported as partial now affects all users. Every sample of the run must agree,
+ * so it returns `again` until there are enough samples. Pure.
  */
 export function findOutageSpreadToAllUsers(
   history: readonly LedgerEvent[],

@@ -2,12 +2,18 @@ import { type Message, quoteText, section } from '../../engine/format/block-kit.
 
 declare module '../../engine/ledger.ts' {
   interface EventData {
-    /** watch#: in a stream of its own. The message that says that the standby's application fails, or no longer does. */
+    /**
+     * Records the Slack message about a failing standby. `isOver` is true after its recovery. Stored in a separate
+     * watch# stream.
+     */
     'standby-told': { readonly channel: string; readonly ts: string; readonly isOver: boolean };
   }
 }
 
-/** `objection` is undefined once the failure is over. Users are served, so the message mentions no one. */
+/**
+ * Renders the message about a failing standby, or about its recovery if `objection` is undefined. It mentions no one,
+ * because users are still served.
+ */
 export function renderStandbyMessage(name: string, objection: string | undefined, isOut = false): Message {
   const text =
     objection === undefined

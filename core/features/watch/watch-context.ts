@@ -6,17 +6,23 @@ import { isMove } from '../../plan/plan.ts';
 import { describeUsers } from '../../slack/messages/users.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 
-/** What operations add to an observation: where the application should be, and what their messages have told people. */
+/**
+ * The facts that the watch takes from recent operations: where the application should run, and what their messages have
+ * reported.
+ */
 export interface WatchContext {
   /** Where the application should run. A fault elsewhere is no risk to its users. */
   readonly intendedRegion: string;
-  /** People have declared home lost, or have approved an interruption. That operation's message tells about the users. */
+  /** True while a running move is forced or has passed preflight. The move's own message then reports on users. */
   readonly isMoveAffectingUsers: boolean;
   /** The application is away, and home's stale database has been rebuilt as a follower. */
   readonly isHomeRebuilt?: true;
-  /** The newest move, if it has ended. `isDown` is what its message says, and `movedAt` is set if it succeeded. */
+  /**
+   * The newest move, if it has ended. `isDown` is true if its message says that not all users can write. `movedAt` is
+   * set if it succeeded.
+   */
   readonly lastMove?: { readonly endedAt: string; readonly isDown: boolean; readonly movedAt?: string };
-  /** The newest move, for the diagnosis of users after its end. */
+  /** The newest move, if it has ended. It is an input to `diagnoseUsers`. */
   readonly endedMove?: Operation;
 }
 

@@ -21,7 +21,10 @@ export function listTestWriteProbes(placement: Placement): readonly Probe[] {
   ];
 }
 
-/** Returns what people should do if the health page passes, and nothing shows that a move would help. */
+/**
+ * Returns advice for when the health endpoint passes but writes fail or are in doubt, with no sign that a move would
+ * help.
+ */
 export function findWriteAdvice(placement: Placement, intendedRegion: string): string | undefined {
   const { write } = placement;
   const access = getPossibleUserAccess(placement);

@@ -5,7 +5,10 @@ import { isRefusedByGuard } from '../../steps/guard.ts';
 
 export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => why.code === 'in-use';
 
-/** People are asked to check only what has failed. They must not change what Muster holds back or still uses. */
+/**
+ * Returns whether people should repair an adjustment by hand. False if Muster's guard deferred it, or another operation
+ * uses the resource.
+ */
 export const needsRepairByHand = (adjustment: FailedAdjustment): boolean =>
   !isRefusedByGuard(adjustment) && !isLeftToOtherOperation(adjustment);
 
@@ -22,7 +25,7 @@ export function formatBakeEnd({ region, done, left }: Adjustments & { readonly r
   return `*The bake is over*: ${region} ${keepsCapacity ? 'keeps its capacity' : 'scales in to its idle capacity'}.${doneText}${formatFailedAdjustments(left, 'NOT set')}`;
 }
 
-/** Muster tries that once, so people must see to the rest. */
+/** Reports the restart of workers. Muster tries only once, so the text asks people to start the workers that stayed off. */
 export function formatWorkerRestart({ left }: Adjustments): string {
   if (left.length === 0) return 'Muster has started its workers there again.';
   const texts = left.map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300));

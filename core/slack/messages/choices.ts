@@ -12,7 +12,7 @@ import { getTrafficMove } from '../../traffic/kinds.ts';
 
 type EffectFormatter = (plan: Plan, countNouns: string) => string;
 
-/** The effect of Skip on users. All other steps are just left out. */
+/** Describes how skipping each step affects users. Steps that are not listed get a generic text. */
 const SKIP_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
   'await-sync': ({ to }) => `moves users to ${to}, where data may be missing.`,
   fence: (plan, nouns) =>
@@ -60,7 +60,7 @@ export function formatSkipEffect(
     'continues without this step.';
   if (plan.rotation === undefined && (step === 'scale-out' || step === 'switch-workers'))
     return `${effect} Muster adds the rest later.`;
-  // No step follows the check of users, which asks again where they are.
+  // Omit the warning where it does not apply: no step follows `verify`, and `verify` rechecks a skipped traffic switch.
   return step === 'verify' || (step === 'switch-traffic' && pause?.cause !== 'gate')
     ? effect
     : `${effect} Muster does not check it again.`;

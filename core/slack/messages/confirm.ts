@@ -27,8 +27,8 @@ import { formatPersonName } from './state.ts';
 import { renderModalView } from './view.ts';
 
 /**
- * Returns the question that an approval answers, built from the ledger for the open round. It shows the hash of the
- * plan that the vote is bound to. If the plan gives up data, people type its target.
+ * Renders the approval dialog for the open round, from the ledger. It shows the hash of the plan that the vote is bound
+ * to. If the plan can lose data, the approver must type a confirmation, such as the target region.
  */
 export function renderApprovalModal(
   operation: Operation,
@@ -74,8 +74,8 @@ export const APPROVE_ALONE_WARNING =
   ':warning: *YOU DECIDE ALONE, and it starts at once.* No one else has answered, so no one checks your decision. Muster pages all approvers and shows them your reason.';
 
 /**
- * Returns the dialog that says what Retry or Skip of a paused step does. Muster makes it from the ledger, for this very
- * pause. The same button in a message that Muster did not write decides nothing.
+ * Renders the confirmation dialog for Retry or Skip of a paused step. It is built from the ledger and bound to this
+ * pause, so a copy of the button in a forged message cannot decide anything.
  */
 export function renderPauseDecisionModal(
   operation: Operation,
@@ -111,7 +111,10 @@ export function renderPauseDecisionModal(
   return renderModalView(CONFIRM_MODAL, metadata, prefixIfDrill(plan, title), blocks, title);
 }
 
-/** Returns whether this approval is the last one, in words. `startText` words the approval that starts the operation. */
+/**
+ * Returns a sentence on how many approvals are needed after this one. `startText` replaces it if this approval starts
+ * the operation.
+ */
 export function formatQuorumNote(operation: Operation, config: Config, now: string, startText?: string): string {
   const round = getCurrentRound(operation);
   if (round === undefined) return '';

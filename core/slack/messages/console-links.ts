@@ -5,14 +5,17 @@ import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 
-/** A resource's page in AWS's console. AWS does not document these addresses (docs/internals/aws-checks.md). */
+/** A link to a resource in the AWS console. AWS does not document these URLs (docs/internals/aws-checks.md). */
 interface ConsoleLink {
   /** The resource's name, as plain text. */
   readonly name: string;
   readonly url: string;
 }
 
-/** The host names the region, so the page opens while another region is lost. Other partitions have other consoles. */
+/**
+ * Builds a link on the region's own console host, so that it works while another region is down. Returns [] for other
+ * AWS partitions, which have different consoles.
+ */
 function link(name: string, region: string, path: string, fragment?: string): readonly ConsoleLink[] {
   if (/^(cn-|us-gov-|us-iso|eusc-)/.test(region)) return [];
   const anchor = fragment === undefined ? '' : `#${fragment}`;
@@ -43,7 +46,7 @@ export const listServiceLinks: ListLinks = (app, region) =>
       : [];
   });
 
-/** Route 53 belongs to no region. */
+/** Links to the hosted zone. Route 53 is global, so `region` only selects the console host. */
 export const listTrafficLinks: ListLinks = ({ traffic }, region) =>
   'hostedZoneId' in traffic && traffic.hostedZoneId !== undefined
     ? link(traffic.record, region, 'route53/v2/hostedzones', `ListRecordSets/${encode(traffic.hostedZoneId)}`)
@@ -69,7 +72,7 @@ const listListenerLinks: ListLinks = ({ listener }) => {
 const listCacheLinks: ListLinks = (app, region) =>
   (app.caches ?? []).flatMap((cache) => link(cache[getSide(app, region)], region, 'elasticache/home'));
 
-/** What a step works on. A step that is not listed links to the database and the services. */
+/** The console links for each step's resources. A step that is not listed links to the database and the services. */
 const LINKS_BY_STEP: Readonly<Partial<Record<StepId, readonly ListLinks[]>>> = {
   'await-sync': [listDatabaseLinks, listStoreLinks],
   'check-buckets': [listStoreLinks],
@@ -113,7 +116,10 @@ export const formatConsoleLinks = (links: readonly ConsoleLink[], maxCount = 10)
     .map(({ name, url }) => `<${url}|${quoteText(name, 64).replaceAll('|', ' ')}>`)
     .join(', ');
 
-/** Returns `AWS console: orders, web` for a paused step, the fullest first. Empty if it has no resource. */
+/**
+ * Returns alternative link texts for a paused step, longest first, such as `AWS console: orders, web`. Empty if the
+ * step has no resource.
+ */
 export function listStepLinkTexts(operation: Operation, state: StepState | undefined): readonly string[] {
   const links = state === undefined ? [] : listStepLinks(operation, state);
   const [first] = links;
