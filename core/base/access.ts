@@ -13,15 +13,15 @@ export type AccountConfig = NonNullable<ApplicationConfig['account']>;
  */
 export const getFunctionRoleName = (functionName: string, region: string): string => `${functionName}-${region}`;
 
-/** `path` is `deployment.rolePath`. */
+/** Returns the ARN of a role. `path` is the IAM path from `deployment.rolePath`. */
 export const formatRoleArn = (partition: string, account: string, path: string | undefined, name: string): string =>
   `arn:${partition}:iam::${account}:role${path ?? '/'}${name}`;
 
-/** Tells a function the path of the roles that it assumes. */
+/** Returns the environment variable that tells a function the IAM path of the roles that it assumes. */
 export const getRolePathVariables = ({ deployment: { rolePath } }: Config): Readonly<Record<string, string>> =>
   rolePath === undefined ? {} : { MUSTER_ROLE_PATH: rolePath };
 
-/** The stack that makes these roles in the other account. */
+/** Returns the name of the stack that creates Muster's roles in another account. */
 export const getAccessStackName = (account: string): string => `Access-${account}`;
 
 export function listOtherAccounts(config: Config): readonly AccountConfig[] {

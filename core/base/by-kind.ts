@@ -1,6 +1,6 @@
 /**
- * A table with one row for each kind of `Config`, which `Key` names. A row gets the configuration of its own kind, and
- * the further arguments. A kind without a row does not compile.
+ * One handler for each member of the union `Config`, whose discriminant is `Key`. A handler receives the configuration
+ * of its own kind, followed by `ExtraArgs`. A missing handler is a compile error.
  */
 export type HandlersByKind<Config, Key extends keyof Config, Output, ExtraArgs extends readonly unknown[] = []> = {
   readonly [Kind in Config[Key] & string]: (
@@ -9,14 +9,14 @@ export type HandlersByKind<Config, Key extends keyof Config, Output, ExtraArgs e
   ) => Output;
 };
 
-/** Returns what the row of the configuration's kind makes of it. */
+/** Calls the handler for the configuration's kind, and returns its result. */
 export function dispatchByKind<Config, Key extends keyof Config, Output, ExtraArgs extends readonly unknown[]>(
   handlers: HandlersByKind<Config, Key, Output, ExtraArgs>,
   key: Key,
   config: Config,
   ...extraArgs: ExtraArgs
 ): Output {
-  // The compiler does not see that a row and a configuration with the same key belong together.
+  // The cast is needed because TypeScript cannot correlate the handler with the kind of `config`.
   const handle = handlers[config[key] as Config[Key] & string] as (config: Config, ...rest: ExtraArgs) => Output;
   return handle(config, ...extraArgs);
 }

@@ -38,7 +38,10 @@ const createDateFormat = (timeZone: string): Intl.DateTimeFormat =>
     minute: '2-digit',
   });
 
-/** Returns whether this is a name of the IANA database, such as `Europe/Lisbon`. An offset would ignore summer time. */
+/**
+ * Returns whether `name` is an IANA time zone, such as `Europe/Lisbon`. Fixed offsets are rejected, because they ignore
+ * daylight saving time.
+ */
 export function isTimeZone(name: string): boolean {
   try {
     return /^[A-Za-z]/.test(name) && createDateFormat(name).resolvedOptions().timeZone !== '';
@@ -52,7 +55,7 @@ const toUtcNoon_ms = (day: Day): number => Date.parse(`${day}T12:00:00Z`);
 export const addDays = (day: Day, dayCount: number): Day =>
   new Date(toUtcNoon_ms(day) + dayCount * DAY_MS).toISOString().slice(0, 10);
 
-/** From one to the other; negative: the other came before. */
+/** Returns the number of days from `from` to `to`, which is negative if `to` is earlier. */
 export const countDaysBetween = (from: Day, to: Day): number =>
   Math.round((toUtcNoon_ms(to) - toUtcNoon_ms(from)) / DAY_MS);
 
@@ -61,14 +64,14 @@ export const isDay = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(toUtcNoon_ms(text)) && addDays(text, 0) === text;
 
 export interface QuietHours {
-  /** `18:00`. The quiet time begins with this minute and ends before that of `to`. */
+  /** Start of the quiet hours, such as `18:00`. `from` is inclusive, and `to` is exclusive. */
   readonly from: string;
   readonly to: string;
 }
 
 /**
- * Returns whether people must not be disturbed now. It uses the local clock, so it also works in the hour that comes
- * twice.
+ * Returns whether a local time is within the quiet hours. Comparing clock times also works in the hour that repeats
+ * when daylight saving time ends.
  */
 export const isInQuietHours = ({ from, to }: QuietHours, time: string): boolean =>
   from <= to ? from <= time && time < to : from <= time || time < to;

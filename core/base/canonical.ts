@@ -16,7 +16,7 @@ export function toCanonicalJson(value: unknown): string {
   return JSON.stringify(value) ?? 'null';
 }
 
-/** Each read of the ledger writes all its events again, and they use few names. So their quoted forms are kept. */
+/** Caches quoted keys, because every ledger read serializes all events again and they share few keys. */
 const quotedKeyCache = new Map<string, string>();
 
 function quoteKey(name: string): string {
@@ -25,5 +25,8 @@ function quoteKey(name: string): string {
   return text;
 }
 
-/** Returns the SHA-256 of UTF-8 text, in lower-case hex. It is an argument, because `core/` imports nothing. */
+/**
+ * Returns the SHA-256 of UTF-8 text, in lower-case hex. Callers inject this function, because `core/` does not import
+ * Node's modules.
+ */
 export type Digest = (text: string) => string;

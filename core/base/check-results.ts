@@ -8,15 +8,15 @@ export interface DrillStepCheck {
   /** The subject of the check, such as `replication lag of shop-usw2`. */
   readonly name: string;
   readonly result: DrillStepCheckResult;
-  /** What the check saw, with the figure and its limit. Or why it saw nothing. */
+  /** The observation, with the measured value and its limit, or the reason why nothing was measured. */
   readonly says: string;
-  /** The figure itself, for programs. Left out if there is none. */
+  /** The measured value in machine-readable form, if there is one. */
   readonly figure?: { readonly value: number; readonly unit: 'ms' | 's' | 'count' | 'bytes' } | undefined;
-  /** Set if the check failed at something that a move would change, so that users would not meet it. */
+  /** Set if the failure has a cause that a real move removes, so that users would not be affected. */
   readonly cause?: 'closed-listener' | undefined;
 }
 
-/** The data that each step of a rehearsal records. */
+/** The data that each step of a drill records. */
 export const DrillStepCheckData = v.object({
   checks: v.array(
     v.object({

@@ -1,4 +1,4 @@
-/** Returns the bits of a range's prefix, behind its family: `10.0.0.0/8` is `4:00001010`. */
+/** Returns the IP version and the prefix bits of a CIDR range: `10.0.0.0/8` gives `4:00001010`. */
 function toPrefixBits(cidr: string): string {
   const [address = '', length] = cidr.split('/');
   const toBits = (parts: readonly string[], radix: number, width: number): string =>

@@ -4,13 +4,16 @@ export interface Controller {
   readonly part: 'count' | 'record' | 'switch' | 'listener' | 'test-record';
   /** The name of a service, record or switch in muster.yaml, or a listener's ARN. */
   readonly name: string;
-  /** Only of a count. */
+  /** The service's region. Set only if `part` is `count`. */
   readonly region?: string;
 }
 
 export const CONTROLLERS_GUIDE = 'docs/guides/controllers.md';
 
-/** Ends a driver's warning that it can neither confirm nor withdraw. Readiness keeps such a finding, and raises no new one. */
+/**
+ * The suffix of a driver warning that the driver can neither confirm nor withdraw. For such a warning, readiness keeps
+ * an existing finding but does not raise a new one.
+ */
 export const MANIFEST_DOUBT_SUFFIX = ', if its manifest still sets that';
 
 /** Returns the tool that manages a part. Without `name`, any part of that sort counts. */
@@ -22,7 +25,7 @@ export const findTool = (
 ): string | undefined =>
   controllers.find((one) => one.part === part && one.name === (name ?? one.name) && one.region === region)?.tool;
 
-/** Returns what to do about a part that was set back. Muster sees which tool manages it, and not who made the call. */
+/** Returns advice for a change that was reverted. Muster knows which tool manages the resource, but not who reverted it. */
 export const formatStopAdvice = (tool: string | undefined): string =>
   tool === undefined
     ? 'If a tool such as Terraform did that, stop that tool first'

@@ -1,6 +1,6 @@
 /**
- * Escapes text of others, so that it creates no markup, heading or column. An underscore or a colon within a word
- * needs no escape. Control characters would steer the terminal that prints it.
+ * Escapes untrusted text, so that it creates no markup, heading or table column. An underscore or a colon within a word
+ * needs no escape. Control characters become spaces, because a terminal would interpret them.
  */
 export const escapeMarkdown = (text: string): string =>
   text

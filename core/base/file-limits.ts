@@ -5,13 +5,13 @@ export const FILE_LIMITS = {
   config_bytes: 2 * MB,
   /** Keys and values of `muster.yaml`. An application has about 200. */
   valueCount: 200_000,
-  /** Characters of one value. A load balancer takes no longer request line. */
+  /** The maximum characters in one value. This is also the longest request line that a load balancer accepts. */
   textLength: 16_384,
   personNameLength: 1_000,
   terraformState_bytes: 256 * MB,
   /** One file of infrastructure code, for `muster drift`. */
   codeFile_bytes: 2 * MB,
-  /** Mappings and lists within each other. */
+  /** How deeply mappings and lists may be nested. */
   nestingDepth: 100,
 } as const;
 

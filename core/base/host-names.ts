@@ -21,10 +21,10 @@ function listRegionCodes(region: string): readonly string[] {
   return [region, ...[direction, initials].map((middle) => `${area}${middle}${digit}`)];
 }
 
-/** Returns the form in ElastiCache's endpoints, such as `usw2`. */
+/** Returns the short region code that ElastiCache endpoints use, such as `usw2`. */
 export const getShortRegionCode = (region: string): string => listRegionCodes(region).at(-1) ?? region;
 
-/** The labels before the registered domain, as words between dashes. */
+/** Joins the subdomain's labels with dashes: `app.usw2.example.com` gives `-app-usw2-`. */
 const toDashedSubdomain = (name: string): string => `-${name.toLowerCase().split('.').slice(0, -2).join('-')}-`;
 
 /** Returns whether a host name has a region in it, as `app-usw2.example.com` and `us-west-2.app.example.com` do. */
@@ -34,11 +34,14 @@ export const hasRegionCode = (name: string, region: string): boolean =>
 const LOCATION_LABEL_PATTERN =
   /-(?:(?:us|eu|ap|sa|ca|me|af|il|mx)-?[a-z]{1,9}-?\d|east|west|north|south|central|home|standby|primary|secondary|dr)(?=-)/g;
 
-/** Returns a host name without the words that say where it leads. The names of two regions are then equal. */
+/** Removes location words such as `usw2` or `standby`, so that the host names of two regions compare equal. */
 export const removeLocationLabels = (name: string): string =>
   `${toDashedSubdomain(name).replace(LOCATION_LABEL_PATTERN, '')}${name.toLowerCase().split('.').slice(-2).join('.')}`;
 
-/** "* matches 0 or more characters, ? matches exactly 1", in any case (Application Load Balancers, "Host conditions"). */
+/**
+ * Matches a host against the pattern of a listener rule, ignoring case: "* matches 0 or more characters, ? matches
+ * exactly 1" (Application Load Balancers, "Host conditions").
+ */
 export function matchesHostPattern(pattern: string, host: string): boolean {
   const escapedPattern = pattern.replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`);
   return new RegExp(`^${escapedPattern.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'i').test(host);

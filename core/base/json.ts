@@ -1,6 +1,6 @@
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** An array is an object too. */
+/** Returns true for any non-null object, including an array. */
 export const isObject = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null;
 
 export const asObject = (value: unknown): JsonObject | undefined =>

@@ -7,8 +7,8 @@ export interface LastWriter {
   readonly at: string;
   /** RDS's resource id. Older ledgers lack it. */
   readonly id?: string | undefined;
-  /** Since then, the other database has followed this one, or its region was allowed to write. */
+  /** What has happened to the other database since: it has replicated from this one, or its region was unfenced. */
   readonly otherSince?: 'followed' | 'unfenced' | undefined;
-  /** Approvers chose it by name. */
+  /** True if approvers explicitly chose this database as the one to keep. */
   readonly isChosen?: true | undefined;
 }

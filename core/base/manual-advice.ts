@@ -4,8 +4,9 @@ import { mapStrings } from './slash-command.ts';
 const MOVE_COMMAND = '/dr (promote|failback|reprotect|take-out|put-back|unfence)\\b';
 
 /**
- * Returns advice about one application, or data with such advice, in which the runbook replaces each command that the
- * mode refuses. Plans and checks thus need not know the mode. Do not pass text that people have written.
+ * Replaces each `/dr` move command in the advice with a pointer to the runbook, if the application's mode forbids
+ * moves. Plans and checks therefore need not know the mode. `advice` is a string or data that contains strings. Do not
+ * pass text that users have written.
  */
 export function withManualAdvice<T>(advice: T, application: string, app: HasMode | undefined): T {
   if (mayMove(app)) return advice;
@@ -27,11 +28,11 @@ export function withManualAdvice<T>(advice: T, application: string, app: HasMode
   );
 }
 
-/** For a view of several applications. */
+/** The hint about moving by hand, for a view that shows several applications. */
 export const MANUAL_MOVE_LINE =
   'Muster cannot move an application with `mode: observe` or `drill`. To move one by hand: `npx muster runbook NAME`.';
 
-/** Begins the runbook's section about a stale database. */
+/** Returns the opening line of the runbook's section about a stale database. */
 export const formatCanWait = (application: string, app: HasMode): string =>
   mayMove(app)
     ? `**This can wait for daylight, and for Muster:**\n\`/dr failback ${application}\` does all of it.`

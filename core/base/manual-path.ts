@@ -1,6 +1,6 @@
-/** A page of the manual, as texts name it. A person's own words seldom name a section or this page. */
+/** Matches Muster's own references to the manual. The pattern is narrow, so that it rarely matches text from users. */
 const MANUAL_PAGE_PATTERN = /(?<![\w/.-])docs\/(?:[\w/-]+\.md(?=, section ")|reference\/steps\.md)/g;
 
-/** Returns the text with the path at which the team's repository has the manual. Applied where texts leave for Slack. */
+/** Prefixes paths of the manual with its location in the team's repository. Applied to text that is sent to Slack. */
 export const withInstalledManual = (text: string): string =>
   text.replace(MANUAL_PAGE_PATTERN, 'node_modules/muster/$&');

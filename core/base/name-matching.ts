@@ -1,7 +1,7 @@
 /**
- * Returns a typed name in the form of muster.yaml and AWS. Keyboards begin with a capital, turn hyphens into dashes,
- * and add spaces. People add quotation marks and a full stop. Names contain only lower-case letters, digits and '-', so
- * different names stay different.
+ * Normalizes a name that a person typed. It undoes autocorrection (capitals, dashes for hyphens, extra spaces) and
+ * strips surrounding quotation marks and punctuation. Valid names contain only lower-case letters, digits and '-', so
+ * two different names never become equal.
  */
 export const normalizeTypedName = (input: string): string =>
   input

@@ -1,6 +1,6 @@
 /**
- * The names of a deployment's parts. They are known before the parts exist. The stacks create them, grants and
- * functions refer to them, and the command line looks for them.
+ * This file defines the names of Muster's deployed resources. They are predictable, so that stacks, IAM grants,
+ * functions and the command line can use them before the resources exist.
  */
 export const DEFAULT_PREFIX = 'muster';
 export const getDeployedFunctionName = (prefix: string, name: string): string => `${prefix}-${name}`;
@@ -8,7 +8,7 @@ export const getStateMachineName = (prefix: string, name: string): string => `${
 export const getLedgerTableName = (prefix: string): string => `${prefix}-ledger`;
 export const getLeaseTableName = (prefix: string): string => `${prefix}-leases`;
 export const getPagingTopicName = (prefix: string): string => `${prefix}-pages`;
-/** The topic for Aurora's events at home. A topic can also deliver to functions in other regions. */
+/** The SNS topic in the home region that receives Aurora's events. SNS can deliver them to a function in another region. */
 export const getAuroraTopicName = (prefix: string): string => `${prefix}-aurora`;
 /** Bucket names are global, so they contain the account. */
 export const getRunbookBucketName = (prefix: string, account: string, region: string): string =>

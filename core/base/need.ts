@@ -1,6 +1,6 @@
 /**
- * An API without which a move does not get users to the writer. Calls that are best effort are no need. Each kind of
- * compute, traffic and switch names its own in its table, and core/plan/needs.ts lists those of a move.
+ * An API that a move needs in order to connect users to the writer. Best-effort calls do not count. Each kind of
+ * compute, traffic and switch declares its needs in its rules, and core/plan/needs.ts collects them for a move.
  */
 export type Need = RegionNeed | DriverNeed;
 
@@ -14,6 +14,6 @@ export interface DriverNeed {
   readonly api: 'switch-driver';
   /** The switch's name in muster.yaml, or `TRAFFIC_SWITCH_NAME`. */
   readonly name: string;
-  /** What sets the switch, as people call it within a sentence. */
+  /** The display name of the service or driver that sets the switch, for use within a sentence. */
   readonly title: string;
 }

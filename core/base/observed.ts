@@ -6,7 +6,7 @@ export type Observed<T> = { readonly known: true; readonly value: T } | Unobserv
 
 export interface Unobserved {
   readonly known: false;
-  /** In words. */
+  /** Why the value could not be read, in human-readable form. */
   readonly why: string;
   /** The name of the error, such as `DBClusterNotFoundFault`. Left out if no decision needs it. */
   readonly code?: string;

@@ -16,7 +16,7 @@ export function listIdentities(config: Config): readonly Identity[] {
   return Object.entries(config.people).map(([id, person]) => ({ id, ...person }));
 }
 
-/** Returns the people who may approve the operations of an application. Its own list narrows them, and adds no one. */
+/** Returns the people who may approve an application's operations. Its `approvers` key can only narrow that set. */
 export function listApprovers(config: Config, application: string): readonly Identity[] {
   const ownIds = config.applications[application]?.approvers;
   return listIdentities(config).filter(({ id, approver }) => approver && ownIds?.includes(id) !== false);
@@ -28,8 +28,8 @@ export function findIdentity(config: Config, account: string): Identity | undefi
 }
 
 /**
- * Returns the accounts of all people for the receiver, which handles no others. A function's environment has 4 KB
- * (Lambda quotas). A longer list is left out, and then only the functions behind the receiver refuse.
+ * Returns the Slack user ids that the receiver accepts, separated by spaces. Returns '' if the list is too long for a
+ * function's 4 KB environment (Lambda quotas). Only the functions behind the receiver then reject unlisted users.
  */
 export function formatReceiverUserIds(config: Config): string {
   const slackUserIds = listIdentities(config)
@@ -41,7 +41,7 @@ export function formatReceiverUserIds(config: Config): string {
 /** Who may use a command: everyone who reaches Muster, the people in muster.yaml, or the approvers among them. */
 export type RequiredRole = 'anyone' | 'listed' | 'approver';
 
-/** The person, if they have the role, or why they may not. */
+/** Returns the person if they have the required role, or else a refusal. */
 export function checkRole(
   config: Config,
   role: Exclude<RequiredRole, 'anyone'>,
@@ -66,7 +66,7 @@ export const formatApproverNames = (config: Config): string =>
     .map((person) => person.name)
     .join(', ');
 
-/** Returns why this account may do nothing at all, or undefined if it may. Fails closed. */
+/** Returns a refusal if this Slack account may not use Muster at all, or else undefined. Fails closed. */
 export function checkSlackAccount(config: Config, account: SlackAccount): Refusal | undefined {
   const why = findIneligibilityReason(account, config.slack.team_id);
   if (why === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** Grants and their ARNs are written before the account is known. These stand for what a deployment fills in. */
+/** Placeholders in grants and ARNs, which are defined before the account is known. A deployment fills them in. */
 export const PLACEHOLDERS = { partition: '<partition>', account: '<account>', prefix: '<prefix>' } as const;
 
 /** Returns the text, or a copy of the JSON data, with these values in place of their placeholders. */

@@ -69,13 +69,19 @@ export const READINESS_CHECK_IDS = [
 ] as const;
 export type ReadinessCheckId = (typeof READINESS_CHECK_IDS)[number];
 
-/** They check Muster's own means. They hold no move: a simulation may be wrong, and Route 53 may move users without the flag. */
+/**
+ * Checks of Muster's own resources and permissions. They never block a move, because IAM's policy simulation may be
+ * wrong, and Route 53 may move users without the flag.
+ */
 export const MEANS_CHECK_IDS: readonly ReadinessCheckId[] = ['flag-endpoint', 'flag-bucket', 'own-parts', 'own-rights'];
 
-/** They compare how the regions are protected. They only warn, and never hold a move. */
+/** Checks that compare the security controls of the two regions. They only warn, and never block a move. */
 export const PROTECTION_CHECK_IDS: readonly ReadinessCheckId[] = ['web-acls', 'security-groups', 'audit-logs'];
 
-/** They compare muster.yaml with AWS. They never hold an armed promote, whose plan and steps judge what it needs. */
+/**
+ * Checks that compare muster.yaml with AWS. They never block an armed promote, because its plan and steps check the
+ * resources that it needs.
+ */
 export const NAMED_PART_CHECK_IDS: readonly ReadinessCheckId[] = [
   'global-cluster',
   'targets',

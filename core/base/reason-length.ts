@@ -1,6 +1,9 @@
 import { type Refusal, refuse } from './refusals.ts';
 
-/** Characters of a reason, wherever people write it. A plan holds the reasons of all locks, and an item of DynamoDB takes 400 KB. */
+/**
+ * The maximum length of a reason that a person types. A plan contains the reasons of all locks, and must fit into a
+ * DynamoDB item of 400 KB.
+ */
 export const MAX_REASON_LENGTH = 1_000;
 
 export const checkReasonLength = (text: string): Refusal | undefined =>

@@ -1,6 +1,4 @@
-/**
- * A value, or why there is none. It lives in memory only. What Muster reads in a region and may store is an `Observed`.
- */
+/** A value or a failure, for use in memory only. For a reading from a region that may be stored, use `Observed`. */
 export type Result<T, E> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: E };
 
 export const ok = <T>(value: T): Result<T, never> => ({ ok: true, value });

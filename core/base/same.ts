@@ -1,8 +1,8 @@
 import { isObject } from './json.ts';
 
 /**
- * Returns whether two events, or parts of them, say the same. Fields called `says` contain words for people. They are
- * shown, and no decision compares them.
+ * Deeply compares two events, or parts of them. Fields named `says` are ignored, because they hold display text on
+ * which no decision depends.
  */
 export function isSameIgnoringWording(left: unknown, right: unknown): boolean {
   if (!isObject(left) || !isObject(right)) return left === right;

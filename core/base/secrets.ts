@@ -1,8 +1,8 @@
-/** The deployment's secrets, by what follows its prefix. Each is one bare word, and each has readers of its own. */
+/** The names of Muster's secrets, after the deployment's prefix. Each holds one plain token, and is granted separately. */
 export const SECRET_NAME_SUFFIXES = {
   /** Proves that a request is Slack's. */
   signing: 'slack-signing-secret',
-  /** Posts in Slack. */
+  /** The token with which Muster posts in Slack. */
   botToken: 'slack-bot-token',
   /** Proves that a request is the daily self-test's. The deployment creates it. */
   selfTest: 'self-test-key',
@@ -13,9 +13,10 @@ export const getSecretName = (prefix: string, secret: SecretKind): string =>
   `${prefix}/${SECRET_NAME_SUFFIXES[secret]}`;
 
 /**
- * The secrets of the webhook's callers, one word each, separated by white space. It exists only if the webhook does.
+ * Returns the name of the secret that holds the tokens of the webhook's callers, separated by white space. The secret
+ * exists only if webhooks are enabled.
  */
 export const getWebhookSecretName = (prefix: string): string => `${prefix}/webhook-secrets`;
 
-/** A value that is JSON, quoted or several words was entered by mistake. */
+/** Returns whether a secret is one plain token. JSON, quotes or several words mean that it was entered wrongly. */
 export const isBareSecret = (text: string): boolean => /^[^\s"'`{}]+$/.test(text);

@@ -1,6 +1,6 @@
 /**
- * Returns one word for bash, whatever the value contains. Within single quotes, only the next quote has a meaning (Bash
- * reference manual, "Quoting"). It stays on one line, so that it cannot end a block of a page either.
+ * Quotes any value as a single bash word. Within single quotes, only the closing quote is special (Bash reference
+ * manual, "Quoting"). Newlines are escaped, so that a value cannot close a Markdown code block either.
  */
 export function shellQuote(value: string): string {
   if (!value.includes('\n')) return `'${value.replaceAll("'", "'\\''")}'`;
@@ -14,8 +14,8 @@ export const formatShellAssignments = (values: Readonly<Record<string, string | 
     .join(' ');
 
 /**
- * Returns bash as it is written. Only `$\{` needs an escape, because TypeScript would fill in its content. The template
- * takes no values.
+ * A template tag for literal bash. Write `$\{` for a parameter expansion, which TypeScript would otherwise interpolate.
+ * Nothing else needs escaping, and the template accepts no values.
  */
 export const bash = (text: TemplateStringsArray): string =>
   text.raw.join('').replaceAll('$\\{', '$'.concat('{')).trim();

@@ -1,11 +1,11 @@
-/** Its first group is the name of the resource. */
+/** Matches an ARN, and captures the name of the resource. */
 const ARN_PATTERN = /arn:[^:\s]*:[^:\s]*:[^:\s]*:[^:\s]*:(?:[\w-]+[/:])?([^\s,;]*\w)/g;
 
 export const replaceArnsWithNames = (text: string): string => text.replace(ARN_PATTERN, '$1');
 
 /**
- * IAM names the caller, the call and the resource first, and the cause last (IAM User Guide, "Troubleshoot access denied error
- * messages"). EC2 adds a coded message.
+ * Matches the caller, action and resource of an access-denied message. The cause follows them (IAM User Guide,
+ * "Troubleshoot access denied error messages"). EC2 also appends an encoded message.
  */
 const ACCESS_DENIED_PATTERN =
   /(?:\b\w+: )?(?:You are not authorized to perform this operation\. )?User: \S+ is not authorized to perform: (\S+)(?: on (?:this resource|resource: \S+))?(?=[ .;,)]|$)/g;
@@ -14,30 +14,33 @@ const ENCODED_MESSAGE_PATTERN = /\.? Encoded authorization failure message: \S+/
 export const simplifyAccessDenied = (text: string): string =>
   text.replace(ACCESS_DENIED_PATTERN, 'AWS denied $1').replace(ENCODED_MESSAGE_PATTERN, '');
 
-/** AWS's sentence follows the code of an error. */
+/** Matches an AWS error code, which shows that a text quotes an AWS error message. */
 const ERROR_CODE_PATTERN = /\b[A-Z]\w*(?:Exception|Fault|Error|Denied|Failure)\b/;
 
-/** At most `maxLength` UTF-16 units of a text that others wrote. Of what AWS said the cause is kept, which stands at the end. */
+/**
+ * Shortens external text to `maxLength` UTF-16 units. An AWS error is cut in the middle, because its cause is at the
+ * end.
+ */
 export function shortenKeepingCause(text: string, maxLength: number, truncate = truncateAtWord): string {
   if (text.length <= maxLength) return text;
   const simplified = replaceArnsWithNames(simplifyAccessDenied(text));
   if (simplified.length <= maxLength || !ERROR_CODE_PATTERN.test(text)) return truncate(simplified, maxLength);
-  // From a whole word on, unless there is only one.
+  // Start the ending at a word boundary, unless it is a single word.
   const ending = simplified.slice(-Math.floor(maxLength * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
   return `${truncate(simplified, maxLength - ending.length - 1)} ${ending}`;
 }
 
-/** Returns the same, but ends with a whole clause if nothing that AWS said is lost by it. */
+/** Like `shortenKeepingCause`, but cuts at the end of a clause where possible, unless the text quotes an AWS error. */
 export function shortenToClause(text: string, maxLength: number): string {
   if (text.length <= maxLength || ERROR_CODE_PATTERN.test(text)) return shortenKeepingCause(text, maxLength);
   const semicolonIndex = text.lastIndexOf('; ', maxLength);
   const clauseEndIndex = semicolonIndex >= MIN_CLAUSE_LENGTH ? semicolonIndex : text.indexOf(': ');
   if (clauseEndIndex < MIN_CLAUSE_LENGTH || clauseEndIndex > maxLength) return shortenKeepingCause(text, maxLength);
-  // Not within brackets.
+  // If the cut falls inside parentheses, drop the unclosed part.
   return text.slice(0, clauseEndIndex).replace(/ \([^()]*$/, '');
 }
 
-/** Characters. Less says too little. */
+/** A clause with fewer characters than this is too short to be useful by itself. */
 const MIN_CLAUSE_LENGTH = 30;
 
 /**

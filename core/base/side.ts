@@ -8,7 +8,7 @@ export const getOtherSide = (side: Side): Side => (side === 'home' ? 'standby' :
 export const getSide = ({ home }: { readonly home: string }, region: string): Side =>
   region === home ? 'home' : 'standby';
 
-/** Returns the same with its sides exchanged. Both have the same type. */
+/** Returns a copy with the `home` and `standby` fields swapped. Both fields must have the same type. */
 export function swapSides<Sided extends Readonly<Record<Side, unknown>>>(sided: Sided): Sided {
   return { ...sided, home: sided.standby, standby: sided.home };
 }

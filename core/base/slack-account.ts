@@ -37,7 +37,7 @@ export function parseSlackAccount(requestedId: string, user: JsonObject, appOrga
 
 export const OTHER_WORKSPACE_REASON = 'of another workspace';
 
-/** Returns why an account may do nothing in the workspace `teamId`, in words that follow "is". Undefined if it may. */
+/** Returns why an account may not use Muster in the workspace `teamId`, such as "a guest", or undefined if it may. */
 export function findIneligibilityReason(
   { teamIds, isInSameOrganisation, isDeactivated, isBot, isGuest }: SlackAccount,
   teamId: string,

@@ -1,15 +1,18 @@
-/** The slash command, unless `slack.command` of muster.yaml names another one. Texts are written with it. */
+/**
+ * The default for `slack.command`. All texts in the source use it, and `withSlashCommand` substitutes the configured
+ * one.
+ */
 export const DEFAULT_SLASH_COMMAND = '/dr';
-/** Not a part of a path or of an address. */
+/** Matches `/dr`, except within a file path or a URL. */
 const SLASH_COMMAND_PATTERN = /(?<![\w/.-])\/dr(?![\w/-])/g;
 
-/** Returns a text, or data with all its texts, that names the slash command of muster.yaml. Applied where texts leave Muster. */
+/** Replaces `/dr` with the configured command, in a string or in all strings of an object. Applied to outgoing text. */
 export function withSlashCommand<T>(content: T, command: string | undefined): T {
   if (command === undefined || command === DEFAULT_SLASH_COMMAND) return content;
   return mapStrings(content, (text) => text.replace(SLASH_COMMAND_PATTERN, command));
 }
 
-/** The first command of a line, in code, where nothing says yet where it is typed. */
+/** Matches a line up to its first `/dr` command in backticks that is not followed by "in the channel". */
 const FIRST_COMMAND_PATTERN = /^(.*?`\/dr(?![\w/-])[^`\n]*`)(?! in the channel)/gm;
 
 /** Adds where to type a command, because Slack accepts no slash command in a thread. */

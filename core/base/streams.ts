@@ -1,7 +1,8 @@
 /**
- * The kinds of streams: an operation, its votes, its abort or point of no return, its message in Slack, an
- * application's lock, the setup of its home database, its rehearsals and reminders, people's locks, its standby's
- * readiness, the service for its users, and where it is. Each kind has its own writers (infra/grants.ts).
+ * The kinds of ledger streams. An operation has `op` (its events), `vote`, `abort` (abort or point of no return) and
+ * `view` (its Slack message). An application has `app` (its operation lock), `shape` (the settings of its home
+ * database), `drill` (drills and reminders), `lock` (locks set by people), `ready` (readiness), `watch` (whether users
+ * are served) and `placement` (where it runs). Each kind has its own writers (infra/grants.ts).
  */
 const STREAM_SCOPES = {
   op: 'operation',
@@ -19,7 +20,7 @@ const STREAM_SCOPES = {
 export type StreamKind = keyof typeof STREAM_SCOPES;
 export const STREAM_KINDS = Object.keys(STREAM_SCOPES) as readonly StreamKind[];
 
-/** In app#, it follows the name of an application in the stream of its index (core/engine/operation-index.ts). */
+/** Appended to an application's `app#` stream to name the index of its operations (core/engine/operation-index.ts). */
 export const INDEX_STREAM_SUFFIX = '/index';
 
 export const isOperationStream = (kind: StreamKind): boolean => STREAM_SCOPES[kind] === 'operation';
@@ -31,11 +32,11 @@ export const isOperationStream = (kind: StreamKind): boolean => STREAM_SCOPES[ki
  */
 export type Stream = `${StreamKind}#${string}#${string}`;
 
-/** The streams that one region writes, by what they are of. */
+/** Builds the names of the streams that one region writes, with one method for each kind. */
 export interface StreamNames {
   op(operation: string): Stream;
   vote(operation: string): Stream;
-  /** Which came first, an abort or the point of no return (core/engine/abort.ts). */
+  /** The stream that decides whether an abort or the point of no return came first (core/engine/abort.ts). */
   abort(operation: string): Stream;
   view(operation: string): Stream;
   app(application: string): Stream;

@@ -1,4 +1,4 @@
-/** So few applications stay far below AWS's rates, so a small deployment reads all in the same minute. */
+/** The applications read in one minute. Five stay far below AWS's rate limits, so a small deployment reads all at once. */
 const APPLICATIONS_PER_TURN = 5;
 
 interface Cycle {

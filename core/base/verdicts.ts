@@ -1,13 +1,13 @@
-/** The verdicts of every check, as readiness stores them, with the released word of doctor and of a drill for each. */
+/** The check verdicts that readiness stores, mapped to the names that doctor and drills use in their released output. */
 export const VERDICTS = {
   pass: { doctor: 'ok', drill: 'pass' },
   warn: { doctor: 'warn', drill: 'warn' },
   fail: { doctor: 'bad', drill: 'fail' },
-  /** A check that could not see its subject has never passed. */
+  /** The check could not read its subject. This never counts as a pass. */
   unknown: { doctor: 'unknown', drill: 'not-measured' },
 } as const;
 export type ReadinessVerdict = keyof typeof VERDICTS;
 
-/** Returns the verdict behind a word of doctor or of a drill. A check that was skipped on purpose has found no fault. */
+/** Converts a status of doctor or of a drill to a verdict. A check that was skipped on purpose counts as a pass. */
 export const findVerdict = (speaker: 'doctor' | 'drill', word: string): ReadinessVerdict =>
   (['fail', 'unknown', 'warn'] as const).find((verdict) => VERDICTS[verdict][speaker] === word) ?? 'pass';

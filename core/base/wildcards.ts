@@ -1,4 +1,4 @@
-/** Returns a test for the names that a pattern of IAM covers. A narrower pattern passes it too. */
+/** Returns a predicate for the names that an IAM wildcard pattern matches. It also accepts a narrower pattern. */
 export function createWildcardMatcher(pattern: string): (name: string) => boolean {
   if (!pattern.includes('*')) return (name) => name === pattern;
   const expression = new RegExp(`^${pattern.replace(/[^\w*]/g, '\\$&').replaceAll('*', '.*')}$`);

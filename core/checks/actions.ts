@@ -58,17 +58,20 @@ export const READINESS_READ_ACTIONS = [
   'wafv2:GetWebACLForResource',
 ] as const;
 
-/** Only a deployment with an Auto Scaling group may make these (infra/grants/ec2.ts). */
+/** Actions that are granted only if muster.yaml names an Auto Scaling group (infra/grants/ec2.ts). */
 export const SCALING_GROUP_READ_ACTIONS = [
   'ec2:DescribeImages',
   'ec2:DescribeInstanceTypes',
   'ec2:DescribeLaunchTemplateVersions',
 ] as const;
 
-/** Only with the keys that need them (infra/grants/own-steps.ts, infra/grants/isolation.ts, infra/grants/database-kinds.ts). */
+/**
+ * Actions that are granted only if muster.yaml uses a feature that needs them (infra/grants/own-steps.ts,
+ * infra/grants/isolation.ts, infra/grants/database-kinds.ts).
+ */
 type ConfigDependentAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRouteTables' | 'cloudwatch:GetMetricData';
 
-/** Only if muster.yaml names such a part (infra/grants/named-parts.ts). */
+/** Actions that are granted only if muster.yaml names a resource of that type (infra/grants/named-parts.ts). */
 type NamedPartAction =
   | 'cloudwatch:DescribeAlarms'
   | 'codebuild:ListBuildsForProject'
@@ -78,23 +81,29 @@ type NamedPartAction =
   | 'scheduler:GetSchedule'
   | 'sns:GetTopicAttributes';
 
-/** Only a deployment with `database.addInstance` may make these (infra/grants/aurora-global-instance.ts). */
+/** Actions that are granted only with `database.addInstance` (infra/grants/aurora-global-instance.ts). */
 type AddedInstanceAction = 'rds:DescribeDBParameterGroups' | 'rds:DescribeOrderableDBInstanceOptions';
 
-/** Only with a driver, and on what muster.yaml names (infra/grants/switches.ts, infra/grants/count-drivers.ts). */
+/**
+ * Actions that are granted only if a driver is configured, and only on the resources that muster.yaml names
+ * (infra/grants/switches.ts, infra/grants/count-drivers.ts).
+ */
 type DriverAction =
   | 'globalaccelerator:DescribeEndpointGroup'
   | 'globalaccelerator:ListEndpointGroups'
   | 'lambda:InvokeFunction';
 
-/** For Muster's own parts and roles (infra/grants/means.ts), and the flag's bucket (infra/grants/stop.ts). */
+/**
+ * Actions that check Muster's own resources and roles (infra/grants/means.ts) and the flag's bucket
+ * (infra/grants/stop.ts).
+ */
 type MeansAction =
   | 'iam:SimulatePrincipalPolicy'
   | 'states:DescribeStateMachine'
   | 's3:GetBucketVersioning'
   | 's3:ListBucket';
 
-/** Only on the secret that `verify.headers` names (infra/grants/secret-headers.ts). */
+/** This action is granted only on the secret that `verify.headers` names (infra/grants/secret-headers.ts). */
 type SecretHeadersAction = 'secretsmanager:GetSecretValue';
 
 export type ReadAction =

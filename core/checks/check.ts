@@ -11,22 +11,22 @@ import type { ReadinessVerdict } from '../base/verdicts.ts';
 import type { ReadAction } from './actions.ts';
 import type { NeededRight } from './needed-right.ts';
 
-/** An AWS call that only reads, as data. A check says what it needs to know, and not how to ask for it. */
+/** Describes a read-only AWS call as data, so that checks do not depend on how the call is made. */
 export interface ReadRequest<T> {
   readonly action: ReadAction;
   readonly region: string;
-  /** The URL to call, for a service whose endpoints belong to a resource. Left out: the region's own. */
+  /** The URL to call, for a service with per-resource endpoints. The default is the regional endpoint. */
   readonly endpoint?: string;
   readonly input: Readonly<Record<string, unknown>>;
-  /** The required parts of the answer. An answer without them does not count, and no verdict relies on it. */
+  /** The required fields of the response. A response without them counts as a failed read. */
   readonly schema: GenericSchema<unknown, T>;
-  /** Asks once more, although the same question has an answer already. */
+  /** Makes a second call, even though the response to the same request is cached. */
   readonly isSecondTry?: boolean;
-  /** What people read if AWS has no such resource. Left out: a sentence with the first name in `input`. */
+  /** The finding to show if the resource does not exist. The default text quotes the first name in `input`. */
   readonly ifMissing?: { readonly what: string; readonly fix: string };
 }
 
-/** Rejects with `ReadError`. The same question of several checks is one call. */
+/** Reads from AWS, or rejects with `ReadError`. Identical requests from several checks share one call. */
 export type ReadAws = <T>(request: ReadRequest<T>) => Promise<T>;
 
 /**
@@ -35,11 +35,11 @@ export type ReadAws = <T>(request: ReadRequest<T>) => Promise<T>;
  */
 export type ReadFailureKind = 'absent' | 'elsewhere' | 'denied' | 'silent' | 'nonsense';
 
-/** AWS did not answer a question. The same cause always has the same message, without times and request ids. */
+/** A failed AWS read. The same cause always has the same message, without timestamps or request ids. */
 export class ReadError extends Error {
   override readonly name = 'ReadError';
   readonly why: ReadFailureKind;
-  /** The subject of the question. */
+  /** Identifies what could not be read. It becomes part of the finding's id. */
   readonly id: string;
   readonly fix: string;
   constructor(kind: ReadFailureKind, subjectId: string, message: string, fix: string) {
@@ -50,40 +50,43 @@ export class ReadError extends Error {
   }
 }
 
-/** The deployed Muster, for the checks of its own means. */
+/** Describes Muster's deployment, for the checks of its own resources and permissions. */
 export interface Means {
   readonly askedBy: 'readiness' | 'drill' | 'doctor';
   readonly partition: string;
   readonly account: string;
   readonly prefix: string;
-  /** Left out if the caller cannot reach the flag's endpoint. */
+  /** Probes the flag's endpoint. Undefined if the caller cannot reach it. */
   readonly askFlag?: AskFlag | undefined;
-  /** The rights to check now, or why there are none. */
+  /** The permissions to check in this run, or the reason why the check is skipped. */
   readonly rights: readonly NeededRight[] | 'passed-today' | 'not-due';
 }
 
-/** What the health endpoint has answered at the load balancers, and under the users' name. */
+/** The health endpoint's responses, directly from each load balancer and through the public host name. */
 export interface EndpointAnswers {
   /** The sides whose load balancer is closed to Muster. */
   readonly closedSides: readonly Side[];
   /** The HTTP status at each load balancer. Undefined without an answer. */
   readonly statuses: Readonly<Record<Side, number | undefined>>;
-  /** The response headers under the users' name. Undefined unless the endpoint passes there. */
+  /** The response headers through the public host name. Undefined unless the health endpoint passes there. */
   readonly frontHeaders: Readonly<Record<string, string>> | undefined;
 }
 
 export interface CheckContext {
-  /** Only the hourly run has them, behind a front or with `verify.headers`. A laptop may not reach what Muster reaches. */
+  /**
+   * The health endpoint's responses, for an application behind a front such as a CDN, or with `verify.headers`. Set
+   * only in the hourly run, because a laptop may not have the same network access as Muster.
+   */
   readonly endpointAnswers?: EndpointAnswers | undefined;
-  /** Left out before Muster is deployed. */
+  /** Muster's own deployment. Undefined before Muster is deployed. */
   readonly means?: Means | undefined;
   readonly appName: string;
   readonly app: ApplicationConfig;
-  /** All that may move on the same day. */
+  /** All applications that may have to move during the same outage. */
   readonly fleet: Config['applications'];
-  /** People have approved that its users are in the standby. What holds them there is then no fault. */
+  /** True if an approved move has sent users to the standby. Routing that keeps them there is then not a finding. */
   readonly isIntendedInStandby?: boolean;
-  /** Only the hourly run has the ledger. */
+  /** The database that Muster last made the writer. Set only in the hourly run, which can read the ledger. */
   readonly lastWriter?: LastWriter | undefined;
   /** The services in the standby whose scaling Muster has suspended, and will resume. */
   readonly servicesSuspendedByMuster?: readonly string[];
@@ -91,13 +94,13 @@ export interface CheckContext {
   readonly isScaleInPending?: boolean;
   /** Reads Muster's own account, also before a deployment. Left out if the caller cannot. */
   readonly readMusterAccount?: ReadAws | undefined;
-  /** Only the hourly run has it. Doctor checks the topic once, with Muster's deployment. */
+  /** The paging settings. Set only in the hourly run, because doctor checks the topic with Muster's deployment instead. */
   readonly paging?: Config['paging'];
-  /** The deployed Muster may be that of another muster.yaml, or missing. */
+  /** True if the check runs before a deployment, so Muster may be missing or deployed from a different muster.yaml. */
   readonly isBeforeDeploy?: boolean;
-  /** Left out: the defaults. */
+  /** The `deployment` section of muster.yaml. If undefined, its defaults apply. */
   readonly deployment?: Config['deployment'];
-  /** The samples of the whole fleet. Only the hourly run has them. */
+  /** The load samples of all applications. Set only in the hourly run. */
   readonly loadSamples?: readonly ApplicationLoad[];
   readonly read: ReadAws;
   /** UTC, ISO 8601. */
@@ -105,10 +108,10 @@ export interface CheckContext {
 }
 
 /**
- * `id` identifies the fact within the application, and stays the same as long as the fact does. It contains no figure
- * that changes from hour to hour, because people would be told of it again. `what` describes the fact, and `fix` is the
- * command or change that corrects it. Only doctor shows the `what` of a pass. `skippedIdPrefix` names the findings that
- * were not looked for this time.
+ * One result of a check. `id` identifies a finding within the application, and must be stable: if it contained a
+ * changing number, the finding would be reported again every hour. `what` describes the finding, and `fix` is the
+ * command or change that corrects it. Only doctor shows the `what` of a pass. `skippedIdPrefix` is the id prefix of the
+ * findings that this run did not look for.
  */
 export type CheckOutcome =
   | {
@@ -129,20 +132,26 @@ export type CheckOutcome =
 
 /** Doctor and readiness run the same checks. core/features/readiness/checks.ts lists them. */
 export interface ReadinessCheck {
-  /** Several kinds may share an id. Null if only doctor runs it: it compares muster.yaml with AWS before a deployment. */
+  /**
+   * The check's id, which the checks of several resource kinds may share. Null for a check that only doctor runs, to
+   * compare muster.yaml with AWS before a deployment.
+   */
   readonly id: ReadinessCheckId | null;
   readonly title: string;
-  /** The effect on a move if it is not fixed. */
+  /** How a failure of this check would affect a move. */
   readonly why: string;
-  /** Doctor's status if it cannot read a part. Left out: a missing right skips an hourly check, and all else is unknown. */
+  /**
+   * The status that doctor reports if a read fails. By default, doctor skips an hourly check for which it lacks a
+   * permission, and reports any other failed read as unknown.
+   */
   readonly unreadInDoctor?: 'unknown' | 'warn';
-  /** Nothing judged: it does not concern this application. */
+  /** Runs the check. An empty result means that the check does not apply to this application. */
   readonly run: (context: CheckContext) => Promise<readonly CheckOutcome[]>;
 }
 
 export const PASS: CheckOutcome = { verdict: 'pass' };
 export const pass = (what: string): CheckOutcome => ({ verdict: 'pass', what });
-/** A part of a check that did not run. The earlier findings whose ids begin so are not solved. */
+/** Marks part of a check as not run. Earlier findings with this id prefix stay open. */
 export const skip = (skippedIdPrefix: string): CheckOutcome => ({ verdict: 'pass', skippedIdPrefix });
 /** Names a part of this application that Muster has no means to check. */
 export const markNotChecked = (notChecked: string): CheckOutcome => ({ verdict: 'pass', notChecked });
@@ -158,7 +167,7 @@ export const warnOfController = (controller: Controller, id: string, what: strin
   controller,
 });
 
-/** Begins the id of a failure that holds only an armed promote. A promote that people approve works in spite of it. */
+/** The id prefix of failures that block only an armed promote. A promote that people approve still works. */
 export const ARMING_ID_PREFIX = 'armed ';
 export const isArmingFinding = ({ id }: { readonly id: string }): boolean => id.startsWith(ARMING_ID_PREFIX);
 
@@ -174,11 +183,11 @@ export const listNotChecked = (outcomes: readonly CheckOutcome[]): readonly stri
   ...new Set(outcomes.flatMap((outcome) => (outcome.verdict === 'pass' && outcome.notChecked) || [])),
 ];
 
-/** Returns whether a check has judged something, and found no fault. */
+/** Returns whether a check has evaluated at least one thing and found no problem. */
 export const hasPassed = (outcomes: readonly CheckOutcome[]): boolean =>
   outcomes.every(({ verdict }) => verdict === 'pass') && outcomes.some((outcome) => !('notChecked' in outcome));
 
-/** Judges several resources separately. If one cannot be read, the others are still judged. */
+/** Checks each resource separately, so that a failed read of one does not hide the results of the others. */
 export async function checkEach<T>(
   resources: readonly T[],
   evaluate: (resource: T) => Promise<CheckOutcome | readonly CheckOutcome[]>,
@@ -186,7 +195,7 @@ export async function checkEach<T>(
   return (await Promise.all(resources.map((resource) => runCheckSafely(() => evaluate(resource))))).flat();
 }
 
-/** The one place where what was not answered becomes a verdict, which is never a pass. */
+/** Runs `evaluate`, and converts any error into a `fail` or `unknown` outcome. A failed read is never a pass. */
 export async function runCheckSafely(
   evaluate: () => Promise<CheckOutcome | readonly CheckOutcome[]>,
 ): Promise<readonly CheckOutcome[]> {
@@ -211,7 +220,7 @@ export const runCheck = async (check: ReadinessCheck, context: CheckContext): Pr
 export const isPermissionDenied = (outcome: CheckOutcome): boolean =>
   outcome.verdict === 'unknown' && outcome.id.startsWith('denied ');
 
-/** Undefined where there is no such thing. All else that was not answered stays unanswered. */
+/** Returns the result of a read, or undefined if the resource does not exist. Rethrows every other error. */
 export async function ignoreAbsent<T>(pendingRead: Promise<T>): Promise<T | undefined> {
   try {
     return await pendingRead;

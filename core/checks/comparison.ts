@@ -3,34 +3,37 @@ import { type CheckContext, type CheckOutcome, checkEach, isReadError, markNotCh
 
 /** One part of an application in one region. */
 export interface Resource {
-  /** Without its region: `the load balancer shop`. */
+  /** The resource's display name without its region, such as `the load balancer shop`. */
   readonly label: string;
   readonly region: string;
 }
 export type Pair<T> = Readonly<Record<Side, T>>;
 
-/** Something that a resource has, without what differs between regions by design. Findings show only `name` and `text`. */
+/**
+ * One comparable setting of a resource, stripped of details that differ between regions by design. Findings show only
+ * `name` and `text`.
+ */
 export interface Trait {
-  /** It completes "has ..." and "lacks ...". */
+  /** The trait's display name, worded to follow "has" or "lacks". */
   readonly name: string;
-  /** Finds its counterpart under another name. It may hold a secret. */
+  /** Matches the trait with its counterpart in the other region if their names differ. May contain a secret. */
   readonly key?: string;
-  /** It must equal that of the counterpart. It may hold a secret. Left out: `text`. */
+  /** The value that must be equal in both regions. May contain a secret. The default is `text`. */
   readonly value?: string;
-  /** The value for people. */
+  /** The value as findings show it. */
   readonly text?: string;
 }
 
 /** `missing`: only home has a trait. `extra`: only the standby has it. */
 type DifferenceKind = 'missing' | 'extra' | 'changed' | 'reordered';
-/** Undefined: the property does not concern this pair. */
+/** The traits of one resource, or undefined if the property does not apply to it. */
 type Traits = readonly (Trait | string)[] | undefined;
 
-/** A row of a comparison. It names a verdict for each kind of difference that counts. */
+/** One property to compare between the regions, with a verdict for each kind of difference that is reported. */
 export interface Property<T> extends Readonly<Partial<Record<DifferenceKind, 'fail' | 'warn'>>> {
   readonly id: string;
   readonly read: (resource: T, context: CheckContext) => Traits | Promise<Traits>;
-  /** Left out: a sentence that names the traits. */
+  /** Returns the text of the finding. The default text lists the traits that differ. */
   readonly describe?: (pair: Pair<T>) => string;
   readonly fix: (pair: Pair<T>) => string;
 }
@@ -42,12 +45,12 @@ export async function readPair<T>(readSide: (side: Side) => Promise<T>): Promise
   return { home, standby };
 }
 
-/** A text in the place of a pair names what cannot be compared. */
+/** The home and standby resources to compare. A string entry describes something that cannot be compared. */
 export type Pairs<T> = readonly (Pair<T> | string)[];
 
 /**
- * Compares the standby with home. Only a row can fail it: other checks report a part that does not exist, and a failback
- * deletes home's database on purpose.
+ * Compares the standby with home. A missing resource does not fail the comparison, because other checks report it, and
+ * a failback deletes home's database on purpose. Only a difference in one of `properties` can fail it.
  */
 export async function comparePairs<T extends Resource>(
   context: CheckContext,
@@ -66,7 +69,7 @@ export async function comparePairs<T extends Resource>(
   );
 }
 
-/** Throws any other error again. */
+/** Returns the message of a "resource does not exist" error, and rethrows any other error. */
 function getAbsenceText(error: unknown): string {
   if (isReadError(error) && error.why === 'absent') return error.message;
   throw error;
@@ -78,7 +81,7 @@ const SENTENCES: Readonly<Record<DifferenceKind, (names: string) => string>> = {
   changed: (names) => `differs from home in ${names}`,
   reordered: (names) => `has another order than home, beginning with ${names}`,
 };
-/** An application has at most so many names. */
+/** Enough for a finding to list all DNS names of an application: `traffic.record` and 20 `traffic.names`. */
 const MAX_LISTED_TRAITS = 21;
 
 async function compareProperty<T extends Resource>(
@@ -104,7 +107,7 @@ async function compareProperty<T extends Resource>(
 const hasSameKey = (a: Trait, b: Trait): boolean => (a.key ?? a.name) === (b.key ?? b.name);
 const hasSameValue = (a: Trait, b: Trait): boolean => (a.value ?? a.text) === (b.value ?? b.text);
 
-/** The surest sign of a counterpart comes first. */
+/** Ways to match a trait with its counterpart in the other region, the most reliable first. */
 const MATCHERS: readonly (typeof hasSameKey)[] = [
   (a, b) => hasSameKey(a, b) && a.name === b.name,
   (a, b) => hasSameKey(a, b) && hasSameValue(a, b),

@@ -15,7 +15,10 @@ interface DriverQuestion<Answer> extends Pick<ReadRequest<unknown>, 'region' | '
   readonly format: AnswerFormat<Answer>;
 }
 
-/** Returns what a driver observes, or its own failure if it fails twice. Rejects with `ReadError` if Lambda does not run it. */
+/**
+ * Invokes a driver's `observe` function, and returns its answer or its error. A failure other than a refusal is retried
+ * once. Rejects with `ReadError` if Lambda does not run the function.
+ */
 export async function readDriver<Answer>(
   read: ReadAws,
   { functionName, event, format, ...request }: DriverQuestion<Answer>,
@@ -31,7 +34,7 @@ export async function readDriver<Answer>(
     const body = new TextDecoder().decode(Payload);
     return parseDriverAnswer(functionName, { body, hasThrown: FunctionError !== undefined }, format);
   };
-  // After an hour's freeze, the connections of a driver are dead.
+  // Retry once, because a driver that Lambda has kept frozen for an hour may fail on a stale connection.
   const first = await invoke(false);
   return first.ok || first.failure.kind === 'refused' ? first : invoke(true);
 }

@@ -24,7 +24,10 @@ export async function readLoadBalancerArns(
   return LoadBalancerArns;
 }
 
-/** ELB checks no target of a group behind no load balancer ("Health checks for your target groups", Target.NotInUse). */
+/**
+ * Fails if a target group is not attached to a load balancer, because ELB then runs no health checks on its targets
+ * ("Health checks for your target groups", Target.NotInUse).
+ */
 export async function checkHasLoadBalancer(
   read: ReadAws,
   region: string,

@@ -24,7 +24,10 @@ const LoadBalancerSchema = v.object({
 export type LoadBalancer = v.InferOutput<typeof LoadBalancerSchema> & Resource & { readonly side: Side };
 
 type Listed = v.InferOutput<typeof LoadBalancerSchema>;
-/** By reader and region. No call finds a load balancer by its host name, so every check searches this long list. */
+/**
+ * Caches the list of load balancers by reader and region. ELB has no lookup by host name, so every check must search
+ * the whole list.
+ */
 const lists = new WeakMap<ReadAws, Record<string, Promise<readonly Listed[]>>>();
 
 export async function findLoadBalancer(
@@ -45,13 +48,13 @@ export async function findLoadBalancer(
   return balancer && { ...balancer, side, region, label: `the load balancer ${balancer.LoadBalancerName}` };
 }
 
-/** Returns the load balancer that `traffic` names, or undefined if the target is none of this account. */
+/** Returns the load balancer that `traffic` names, or undefined if the target is not a load balancer in this account. */
 export function findTargetBalancer(context: CheckContext, side: Side): Promise<LoadBalancer | undefined> {
   const target = normalizeHostName(context.app.traffic[side].target);
   return findLoadBalancer(context, side, ({ DNSName }) => DNSName?.toLowerCase() === target);
 }
 
-/** Returns the load balancer of the target, and then that of each service. A target group has at most one. */
+/** Returns the load balancer of the traffic target, followed by that of each service. A target group has at most one. */
 export function readAppBalancers(context: CheckContext, side: Side): Promise<readonly (LoadBalancer | undefined)[]> {
   const { app, read } = context;
   const ofServices = app.services.map(async ({ [side]: { targetGroupArn } }) => {
@@ -105,13 +108,19 @@ const ListenerSchema = v.object({
 
 export interface Listener extends v.InferOutput<typeof ListenerSchema>, Resource {
   readonly side: Side;
-  /** `others`: it forwards only to target groups that the application does not name. `none`: it answers by itself. */
+  /**
+   * Whom the listener serves. `others`: it forwards only to target groups that the application does not name. `none`:
+   * it forwards nothing, and only redirects or returns a fixed response.
+   */
   readonly serves: 'application' | 'others' | 'none';
-  /** The application's names that a rule forwards. A blue/green deployment changes the target group, so any counts. */
+  /**
+   * The application's host names that a rule forwards. Any target group counts, because blue/green deployments change
+   * it.
+   */
   readonly forwardedNames: readonly string[];
-  /** The types of the actions before the application's target groups, such as `authenticate-oidc`. */
+  /** The types of the actions that run before forwarding to the application, such as `authenticate-oidc`. */
   readonly guardTypes: readonly string[];
-  /** It forwards the host of `verify.healthUrl` only with a certain header, or from certain addresses. */
+  /** True if requests for the host of `verify.healthUrl` are forwarded only with a certain header or source address. */
   readonly isRestricted: boolean;
 }
 
@@ -124,7 +133,7 @@ export const listAppNames = (app: ApplicationConfig): readonly string[] => [
   ),
 ];
 
-/** A host that a regular expression selects counts as any host. */
+/** Returns whether a rule's host conditions match `host`. A regex condition is assumed to match every host. */
 const admitsHost = ({ Conditions }: v.InferOutput<typeof RuleSchema>, host: string): boolean =>
   Conditions.every(
     ({ HostHeaderConfig: { Values } }) =>
@@ -136,7 +145,10 @@ const listTargetGroups = (actions: v.InferOutput<typeof ActionsSchema>): readonl
     .flatMap((action) => [action, ...(action.ForwardConfig?.TargetGroups ?? [])])
     .flatMap(({ TargetGroupArn }) => TargetGroupArn ?? []);
 
-/** The schema leaves out the names and values of headers, which are secret. */
+/**
+ * Returns the listener rules that forward to a target group. Header names and values are dropped, because they are
+ * secret.
+ */
 export async function readForwardingRules(
   read: ReadAws,
   region: string,

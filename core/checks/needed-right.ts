@@ -1,6 +1,6 @@
-/** One question to IAM: may this role make this change of a move? Its texts may contain placeholders. */
+/** A permission that a role needs for a move, to check with IAM's policy simulator. Strings may contain placeholders. */
 export interface NeededRight {
-  /** Null for the role of the promote's state machine, which CloudFormation names. */
+  /** The role's name. Null means the role of the promote state machine, whose name CloudFormation generates. */
   readonly role: string | null;
   readonly rolePath?: string;
   /** Null for Muster's own account. */

@@ -72,7 +72,7 @@ const Simulation = v.object({
   EvaluationResults: v.pipe(v.array(Evaluation), v.nonEmpty()),
 });
 
-/** A forced promote serves users without these. */
+/** Actions without which a forced promote still gets users served. Their denial is only a warning. */
 const DISPENSABLE_ACTION_PATTERN =
   /:(SwitchoverGlobalCluster|RemoveFromGlobalCluster|AddTagsToResource|UpdateHealthCheck|DeleteObject|Publish|SendTaskSuccess)$/;
 const FINDING_PREFIX = 'right ';
@@ -109,7 +109,7 @@ async function simulateRight(
       ? await readMachineRole(read, means, app.standby, 'promote')
       : formatRoleArn(means.partition, account, right.rolePath, fill(right.role));
   const role = `${roleArn.split('/').at(-1)}${right.account === null ? '' : ` of account ${account}`}`;
-  // IAM does not say which keys a service control policy lacks, so it gets those that such policies use most.
+  // IAM does not report which context keys a service control policy needs, so supply the most common ones.
   const context = {
     ...fill(right.context),
     'aws:RequestedRegion': right.region,
@@ -178,7 +178,7 @@ const describeDenials = (denials: readonly Denial[]): readonly CheckOutcome[] =>
     );
   });
 
-/** Asks IAM whether each role may make its changes of a move. While IAM is silent, the last findings stand. */
+/** Asks IAM whether each role may make its calls in a move. If IAM does not respond, the previous findings are kept. */
 export const ownRightsCheck: ReadinessCheck = {
   ...OWN_RIGHTS_CHECK,
   run: async (context) => {
@@ -215,7 +215,7 @@ const postpone = (subject: string, why: string): CheckOutcome => ({
   notChecked: `${subject} (${why}${UNANSWERED_SUFFIX})`,
 });
 
-/** Turns silence into "not checked", which keeps the check's earlier findings. Other outcomes stay as they are. */
+/** Converts a "no response" outcome to "not checked", which keeps the check's earlier findings. Returns others unchanged. */
 export const keepLastResult = (outcome: CheckOutcome, subject: string): CheckOutcome =>
   outcome.verdict === 'unknown' && outcome.id.startsWith('silent ') ? postpone(subject, outcome.what) : outcome;
 

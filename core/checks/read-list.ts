@@ -4,7 +4,7 @@ import { listSchema } from './response-schemas.ts';
 
 const MAX_PAGES = 100;
 
-/** Returns the items under `key` of all pages. `markerKey` is where an answer has the `Marker` of the next request. */
+/** Reads a paginated list, and returns all items under `key`. `markerKey` is the response field with the next `Marker`. */
 export async function readPagedList<T>(
   read: ReadAws,
   request: ReadRequest<T>,
@@ -14,7 +14,7 @@ export async function readPagedList<T>(
   const items: T[] = [];
   let { input } = request;
   for (let page = 0; page < MAX_PAGES; page += 1) {
-    // The reader makes one call for both.
+    // The reader caches responses, so the next two reads make only one AWS call.
     items.push(...(await read({ ...request, input, schema: listSchema(key, request.schema) })));
     const { [markerKey]: Marker } = await read({ ...request, input, schema: v.record(v.string(), v.unknown()) });
     if (!Marker) return items;

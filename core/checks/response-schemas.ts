@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 
-/** Reads the first item of the list under `key`, for a question that asks for one resource by name. */
+/** Parses the first item of the list under `key`, for a request that names a single resource. */
 export const firstItemSchema = <T>(key: string, itemSchema: v.GenericSchema<unknown, T>): v.GenericSchema<unknown, T> =>
   v.pipe(
     v.record(v.string(), v.unknown()),

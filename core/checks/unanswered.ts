@@ -3,10 +3,13 @@ interface Finding {
   readonly what: string;
 }
 
-/** The ids of lambdas/checks/cached-reader.ts: `silent rds@us-east-1`, `denied kms:ListGrants@us-west-2`. */
+/** Parses a finding id from lambdas/checks/cached-reader.ts: `silent rds@us-east-1`, `denied kms:ListGrants@us-west-2`. */
 const parseId = ({ id }: Finding) => /^(?<why>silent|denied) (?<subject>[\w:-]+)@(?<region>[\w-]+)$/.exec(id)?.groups;
 
-/** Returns the text of a finding. All silent services of a region get the same, and so does a right that several regions lack. */
+/**
+ * Returns a finding's text, worded identically for findings with a common cause: several services that do not respond
+ * in one region, or one permission that is missing in several regions.
+ */
 export function formatCommonCause(finding: Finding, all: readonly Finding[]): string {
   const { why, subject, region } = parseId(finding) ?? {};
   const list = (part: string, samePart: string, value: string | undefined): readonly unknown[] =>

@@ -17,7 +17,7 @@ import {
 } from '../checks/check.ts';
 import type { Resource } from '../checks/comparison.ts';
 
-// The checks that every kind has under the same id. Each kind adds its own `run`.
+// The ids and texts of the checks that compute kinds share. Each kind adds its own `run`.
 export const SERVICES_CHECK = {
   id: null,
   title: 'The services that muster.yaml names',
@@ -48,7 +48,10 @@ interface ScalingState {
   readonly deleteScheduleCommand: string;
 }
 
-/** A promote resumes suspended scaling, and suspends it again if the operation ends without a move. */
+/**
+ * Warns of suspended scaling in the standby, and of scheduled actions that would undo a scale-out. A suspension is only
+ * a warning: a promote resumes scaling, and suspends it again if it ends without a move.
+ */
 export function checkScaling(
   service: ServiceConfig,
   { app: { standby: region }, servicesSuspendedByMuster = [] }: CheckContext,
@@ -75,7 +78,7 @@ export function checkScaling(
   return [...(suspendedParts.length === 0 ? [] : [suspensionOutcome]), ...scheduleWarnings, PASS];
 }
 
-/** Returns whether two applications share their quotas. All that leave the same home move on the same day. */
+/** Returns whether two applications compete for quotas, because they share an account and would leave home together. */
 export const hasSameHomeAndAccount = (app: ApplicationConfig, other: ApplicationConfig): boolean =>
   other.home === app.home && other.account?.id === app.account?.id;
 
@@ -84,9 +87,12 @@ export const listAppsSharingQuotas = ({ app, fleet }: CheckContext): readonly Ap
 
 /** How the hourly run samples the load of a kind (core/features/readiness/load.ts). */
 export interface LoadReader {
-  /** Returns the desired counts of both regions as one (`combineRegionCounts`). Rejects if one of them does not answer. */
+  /** Returns the combined desired count of both regions (`combineRegionCounts`). Rejects if either does not respond. */
   readDesiredCount(read: ReadAws, app: ApplicationConfig, service: string): Promise<number>;
-  /** Returns the share of a service's growth to `getWantedCount` that fits the standby's quota. Null if no quota caps the kind. */
+  /**
+   * Returns the fraction (0 to 1) of the growth from `active.desired` to `getWantedCount` that fits into the standby's
+   * quota. Null if Muster applies no quota to this compute kind.
+   */
   readonly readGrowthShareInQuota:
     | ((
         context: Pick<CheckContext, 'app' | 'fleet' | 'read'>,
@@ -96,7 +102,10 @@ export interface LoadReader {
     | null;
 }
 
-/** A service in one region. A list is empty if AWS does not name its items, as for tasks in their instances' network. */
+/**
+ * The subnets and security groups of a service in one region. The lists are empty if AWS does not report them, as for
+ * ECS tasks that use their host's network.
+ */
 export interface ServiceNetwork extends Resource {
   readonly subnetIds: readonly string[];
   readonly securityGroupIds: readonly string[];

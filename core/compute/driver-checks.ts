@@ -33,7 +33,7 @@ export interface CheckedDriver {
   readonly service: DriverService;
   readonly functions: DriverFunctions;
   readonly deployFix: string;
-  /** For a problem or a warning that the driver names. */
+  /** The fix to show with a problem or warning that the driver reports. */
   readonly findingFix: string;
   formatFailureFix(error: DriverError): string;
 }
@@ -69,11 +69,11 @@ async function checkObservation(
     const { kind, detail } = answer.failure;
     const [id, what, fix] = [`${kind} ${subject}`, `${subject}: ${detail}`, driver.formatFailureFix(answer.failure)];
     if (kind === 'silent' || kind === 'throttled') throw new ReadError('silent', subject, what, fix);
-    // A home that is breaking down must not look like a reason to stay there.
+    // A failing driver at home is only a warning, so that an outage there does not discourage a move.
     return [(kind === 'failing' && side === 'home' ? warn : fail)(id, what, fix)];
   }
   const { desired, ready, managedBy, problems = [], warnings = [] } = answer.value;
-  // An id has no figure that changes from hour to hour.
+  // Strip numbers, so that the finding's id stays the same from hour to hour.
   const toId = (text: string): string => `${subject} ${text.replace(/\d+/g, '')}`;
   const judgeWarning = (text: string): readonly CheckOutcome[] => {
     if (text.endsWith(MANIFEST_DOUBT_SUFFIX))
@@ -99,7 +99,7 @@ async function checkObservation(
   ];
 }
 
-/** Readiness may not invoke `set`, so it only sees that it could be invoked. */
+/** Checks that the driver's `set` function exists and is not throttled to 0. Readiness has no permission to invoke it. */
 async function checkSetFunction(
   { app, read }: CheckContext,
   driver: CheckedDriver,
@@ -146,7 +146,7 @@ export const createDriverLoadReader = (listDrivers: ListDrivers): LoadReader => 
   readGrowthShareInQuota: null,
 });
 
-/** A driver does not tell where its service runs. */
+/** Returns an empty network, because a driver does not report subnets or security groups. */
 export const readUnknownNetwork = async (
   { name }: DriverService,
   { app }: CheckContext,

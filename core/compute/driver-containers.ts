@@ -5,7 +5,7 @@ import { readDriver } from '../checks/drivers.ts';
 import type { ServiceContainers } from './containers.ts';
 import { createCheckEvent, type DriverService } from './driver.ts';
 
-/** Findings quote these, so they have no control characters. */
+/** Names must not contain control characters, because findings quote them. */
 const NameSchema = v.pipe(v.string(), v.regex(/^\P{Cc}{0,1000}$/u));
 const ContainerSchema = v.object({
   name: NameSchema,
@@ -14,7 +14,10 @@ const ContainerSchema = v.object({
   hasUnreadVariables: v.nullish(v.boolean(), false),
 });
 
-/** No other format keeps `containers`, so no step can record a value. A wrong shape gives no error, which would quote one. */
+/**
+ * The only answer format that keeps `containers`, so no step can record a variable's value. A malformed list is read as
+ * empty, because a validation error could quote a value.
+ */
 const CONTAINERS_FORMAT = {
   schema: v.object({ containers: v.fallback(v.array(ContainerSchema), []) }),
   expected: 'an observation',

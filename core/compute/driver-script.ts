@@ -1,6 +1,6 @@
 import { bash } from '../base/shell.ts';
 
-/** It reads JSON with grep, because the scripts need nothing but `aws`. */
+/** The runbook's bash functions for a count driver. They parse JSON with grep, so that they need no tool such as jq. */
 export const COUNT_DRIVER_SCRIPT = bash`
 # ---- Services with a driver of your own ----
 

@@ -13,15 +13,15 @@ export const identifyService = ({ application = '', name }: DriverService, regio
 });
 
 /**
- * Returns the field by which the driver of EKS refuses an event if its stack was deployed from an older muster.yaml. It would
- * otherwise fence another Deployment, and answer 0.
+ * Returns the `deployment` field of an event for the EKS driver. The driver refuses the event if it was deployed from
+ * an older muster.yaml that names a different Deployment. Otherwise it would fence the wrong one and report 0 pods.
  */
 export function pinDeployment(service: DriverService, side: Side): { readonly deployment?: string } {
   const target = service[side];
   return 'namespace' in target ? { deployment: `${target.namespace}/${target.deployment}` } : {};
 }
 
-/** Returns the event of readiness and doctor. All checks send the same one, so that they share one call. */
+/** Returns the `observe` event that readiness and doctor send. All checks send the same event, so they share one call. */
 export const createCheckEvent = (service: DriverService, side: Side, region: string): CountObserveEvent => ({
   version: 1,
   do: 'observe',

@@ -3,7 +3,10 @@ import type { Side } from '../base/side.ts';
 
 export type ServiceOfKind<Kind extends ServiceConfig['kind']> = Extract<ServiceConfig, { kind: Kind }>;
 
-/** For a kind's own checks and grants. Other code asks `getComputeRules`. */
+/**
+ * Returns the services of one kind. Only that kind's checks and grants should use it: other code calls
+ * `getComputeRules`.
+ */
 export const listServicesOfKind = <Kind extends ServiceConfig['kind']>(
   { services }: Pick<ApplicationConfig, 'services'>,
   kind: Kind,
@@ -12,9 +15,9 @@ export const listServicesOfKind = <Kind extends ServiceConfig['kind']>(
 
 /** What the runbook says beside a kind's commands. */
 export interface ComputeAdvice {
-  /** What the commands for a count of 0 print. */
+  /** Describes the expected output of the commands that scale the service to 0. */
   readonly stopResult: string;
-  /** A clause that says where to find the cause. */
+  /** A clause that says where to look if the service does not start. */
   readonly startFailure: string;
   /** A sentence for people who scale by hand. */
   readonly scaleNote?: string;
@@ -22,27 +25,27 @@ export interface ComputeAdvice {
   readonly needs?: { readonly program: string; readonly access: string };
 }
 
-/** What plans, steps and the runbook know of one service, whatever runs it. */
+/** The interface through which plans, steps and the runbook handle a service of any compute kind. */
 export interface ComputeRules {
-  /** The AWS service that runs it, as people call it. */
+  /** The display name of the platform that runs the service, such as `ECS`. */
   readonly title: string;
-  /** What a move needs to start or stop it, as people call it within a sentence. A plan objects while that fails. */
+  /** The name of the API that starts and stops the service, for use in a sentence. A plan objects while that API fails. */
   readonly neededApi: string;
-  /** What its count counts, in the singular. */
+  /** The unit of the service's count, in the singular, such as `task` or `pod`. */
   readonly countNoun: string;
-  /** The AWS calls that a plan lists. `restart` is empty if Muster cannot replace what runs. */
+  /** The AWS calls that a plan lists. `restart` is empty if Muster cannot restart this kind of service. */
   readonly callsByPurpose: Readonly<Record<'scale' | 'suspend' | 'restart', readonly string[]>>;
-  /** The parts of its scaling that could start it again. A fence suspends them. */
+  /** The auto scaling processes or flags that a fence suspends, because they could start the service again. */
   readonly scalingPartsToSuspend: readonly string[];
-  /** Whether another API keeps min and max. The count can then be set while the bounds cannot. */
+  /** True if min and max have a different API from the count, so that setting them can fail while the count succeeds. */
   readonly hasSeparateBoundsApi: boolean;
   /** Whether a move may end with the count set and the bounds not. The reconciler then sets them. */
   readonly canLackBounds: boolean;
-  /** The commands of the runbook's page. A count of 0 also suspends scaling, and any other count resumes it. */
+  /** Returns the runbook's scaling commands. A count of 0 also suspends auto scaling, and any other count resumes it. */
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];
-  /** Prints the state of each task or instance that is stopping, and nothing once all have ended. */
+  /** Returns a command that prints the state of each stopping task or instance, and nothing once all have ended. */
   formatStoppingCommand(side: Side, region: string): string;
-  /** People may have one although Muster has no call for it. */
+  /** Returns the commands for a manual restart, which may exist even if Muster itself cannot restart this kind. */
   listRestartCommands(side: Side, region: string): readonly string[];
   readonly advice: ComputeAdvice;
   /** The variables by which `script` finds the service. */

@@ -3,7 +3,7 @@ import { hasZone } from '../base/config/traffic-zone.ts';
 import { SIDES } from '../base/side.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 
-/** Applications in other accounts: what no single key shows. */
+/** Checks that the account settings are consistent across keys and applications. */
 export function checkAccounts(config: Config): KeyProblem[] {
   const entries = Object.entries(config.applications);
   const firstAppByAccount = new Map<string, { readonly name: string; readonly externalId: string }>();
@@ -56,10 +56,7 @@ function checkCrossAccountSharing(entries: readonly (readonly [string, Applicati
   });
 }
 
-/**
- * Rejects ARNs of an account other than the application's own. `account` is undefined if the configuration does not
- * say.
- */
+/** Rejects ARNs that are not in the application's account. Checks nothing if muster.yaml does not name the account. */
 function checkArnAccounts(app: ApplicationConfig, account: string | undefined): KeyProblem[] {
   if (account === undefined) return [];
   const references = [
@@ -83,7 +80,10 @@ function checkArnAccounts(app: ApplicationConfig, account: string | undefined): 
   );
 }
 
-/** A listener in another account is no error: released versions accept it, and a forced move goes on without a fence. */
+/**
+ * Warns of fence listeners in another account. This is not an error, because released versions accept it, and a forced
+ * move continues without a fence.
+ */
 export function findFenceAccountWarnings(app: ApplicationConfig, config: Config): KeyProblem[] {
   const account = app.account?.id ?? config.account;
   if (account === undefined) return [];

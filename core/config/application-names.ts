@@ -13,12 +13,15 @@ const mapServices = (
   ),
 });
 
-/** A driver's events name the application. Code that scales has only the service, so the service carries that name. */
+/**
+ * Adds the application's name to each service that has a driver. Driver events must name the application, but the
+ * scaling code receives only the service.
+ */
 export const withApplicationNames = (config: Config): Config =>
   mapServices(config, (service, application) =>
     service.kind === 'eks' || service.kind === 'function' ? { ...service, application } : service,
   );
 
-/** Returns the services with only the keys that muster.yaml may have, to write it as a file again. */
+/** Reverses `withApplicationNames`, so that the configuration can be written as a valid muster.yaml again. */
 export const withoutApplicationNames = (config: Config): Config =>
   mapServices(config, ({ application: _, ...service }) => service);

@@ -22,7 +22,7 @@ export function checkOwnApprovers({ approvers }: ApplicationConfig, { people, ap
   return [...problems, { path: ['approvers'], value: approvers, fix }];
 }
 
-/** If a request does not count, a list that is just long enough cannot approve the request of one of its people. */
+/** Warns if `requesterCounts` is false and the application has too few approvers to approve a request by one of them. */
 export function findOwnRequesterWarnings({ approvers }: ApplicationConfig, { approvals }: Config): KeyProblem[] {
   const { people, requesterCounts } = approvals.promote;
   if (approvers === undefined || requesterCounts || approvers.length > people) return [];
@@ -30,7 +30,7 @@ export function findOwnRequesterWarnings({ approvers }: ApplicationConfig, { app
   return [{ path: ['approvers'], value: approvers, fix }];
 }
 
-/** A list that is enough for a promote may be too short for the deletion in a failback. */
+/** Warns if the application has too few approvers to approve the deletion of a stale database in a failback. */
 export function findOwnApproverWarnings(app: ApplicationConfig, { approvals }: Config): KeyProblem[] {
   const { approvers } = app;
   const { people, requesterCounts } = approvals.delete;

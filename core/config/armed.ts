@@ -3,10 +3,10 @@ import { mayMove } from '../base/mode.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findGroupWhereAppWaits } from './groups.ts';
 
-/** An armed application needs the watch, Route 53 as a second witness, and a way to wake people. */
+/** Checks what `armed` needs: the watch, paging, and a Route 53 failover that independently confirms the outage. */
 export const checkArmedPrerequisites = (config: Config): KeyProblem[] =>
   Object.entries(config.applications).flatMap(([name, { armed, traffic, watch }]) => {
-    // Below `mode: move`, the key itself is the error (mode.ts).
+    // In a mode other than `move`, mode.ts already rejects `armed`.
     if (armed === undefined || !mayMove(config.applications[name])) return [];
     const group = findGroupWhereAppWaits(config, name);
     const fixes = [

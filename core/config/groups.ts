@@ -10,13 +10,13 @@ export const findWaves = ({ groups = {} }: Config, name: string): readonly (read
 
 const GROUP_REQUEST_ID_PATTERN = /^promote-(.+)(-\d{8}-\d{4}-[0-9a-f]{4})$/;
 
-/** Returns the name of the group that a word means, by its name or by the id of its request. */
+/** Resolves a group's name, or the id of a group request, to the group's name. Returns undefined for anything else. */
 export function findGroupName(config: Config, nameOrId = ''): string | undefined {
   const name = GROUP_REQUEST_ID_PATTERN.exec(nameOrId)?.[1] ?? nameOrId;
   return findWaves(config, name) && name;
 }
 
-/** Returns all applications of a group. The id of its request gives each the id of its operation. */
+/** Returns a group's applications, each with its wave and an operation id derived from the id of the group request. */
 export function listGroupMembers(config: Config, nameOrId: string) {
   const [, name = nameOrId, suffix = ''] = GROUP_REQUEST_ID_PATTERN.exec(nameOrId) ?? [];
   return (findWaves(config, name) ?? []).flatMap((wave, index) =>
@@ -28,7 +28,7 @@ export function listGroupMembers(config: Config, nameOrId: string) {
 export const findGroupWhereAppWaits = ({ groups = {} }: Config, application: string): string | undefined =>
   Object.entries(groups).find(([, waves]) => waves.slice(1).flat().includes(application))?.[0];
 
-/** Returns the largest group that has the application, or undefined if none has it together with another. */
+/** Returns the largest group that contains the application and at least one other, or undefined if there is none. */
 export const findLargestGroup = ({ groups = {} }: Config, application: string) =>
   Object.entries(groups)
     .filter(([, waves]) => waves.flat().includes(application))
@@ -36,7 +36,7 @@ export const findLargestGroup = ({ groups = {} }: Config, application: string) =
     .toSorted((a, b) => b.size - a.size)
     .find(({ size }) => size > 1);
 
-/** Commands take a group where they take an application, so both have one namespace. */
+/** Checks the members and names of groups. A group must not have an application's name, because commands accept either. */
 export function checkGroups({ groups = {}, applications }: Config): KeyProblem[] {
   const appNames = Object.keys(applications);
   return Object.entries(groups).flatMap(([group, waves]) => {

@@ -25,7 +25,7 @@ const findGroupWarnings = ({ groups = {}, applications }: Config): KeyProblem[] 
     ),
   );
 
-/** A resource on which IAM grants a change as a whole, for all applications that use it. */
+/** An application's use of a resource whose IAM permission cannot be limited to one of the applications that share it. */
 interface ResourceUse {
   readonly label: string;
   readonly region: string;

@@ -4,7 +4,7 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 
 /** A thing in AWS that an operation writes to, and where `muster.yaml` names it. */
 interface ExclusiveResource {
-  /** The same resource always has the same text. */
+  /** A key that uniquely identifies the resource, for finding duplicates. */
   readonly label: string;
   readonly path: readonly PropertyKey[];
   readonly value: string;
@@ -40,7 +40,7 @@ function listTrafficResources({ traffic, listener, drill }: ApplicationConfig): 
       path: ['traffic', 'names', index],
       value: name,
     })),
-    // A rehearsal creates and deletes this record, so it must never be a name that users resolve.
+    // A drill creates and deletes this record, so it must never be a name that users resolve.
     ...(drill?.record === undefined
       ? []
       : [{ label: `record ${drill.record.toLowerCase()}`, path: ['drill', 'record'], value: drill.record }]),
@@ -61,10 +61,10 @@ const formatAccountAndRegion = (app: ApplicationConfig, side: Side): string =>
 function listServiceResources(app: ApplicationConfig): ExclusiveResource[] {
   return app.services.flatMap((service, index) =>
     SIDES.flatMap((side) => {
-      // The other texts name the service, from the outermost to its own: cluster, then service.
+      // The string fields other than `targetGroupArn` identify the service, outermost first: cluster, then service.
       const { targetGroupArn: _, ...keys } = service[side];
       const names = Object.entries(keys).filter(([, name]) => typeof name === 'string');
-      // A team's driver knows a service by its application and name, which are unique.
+      // A service with a team's driver cannot overlap: it is identified by its application and name, which are unique.
       if (names.length === 0) return [];
       const value = names.map(([, name]) => name).join('/');
       const path = ['services', index, side, ...names.slice(-1).map(([key]) => key)];

@@ -10,15 +10,15 @@ import { isRegion } from './regions.ts';
 
 export interface ResolvedAwsName {
   readonly value: string;
-  /** What to correct if the value names something other than the key means. */
+  /** The correction to show if the ARN has the wrong region, account or parent resource. */
   readonly fix: string | undefined;
 }
 
-/** Returns the name for a key, even if people pasted the ARN. `rawConfig` is everything that they typed. */
+/** Resolves a configured name or pasted ARN to the resource name. `rawConfig` is the whole unvalidated file. */
 export function resolveAwsName(kind: AwsNameKind, input: string, path: KeyPath, rawConfig: Mapping): ResolvedAwsName {
   const arn = parseArnOfKind(kind, input);
   const value = normalizeAwsName(kind, arn?.name ?? input);
-  // The principals of people may come from any account.
+  // Only ARNs under `applications` are checked, because people's principals may be in any account.
   if (arn === undefined || path[0] !== 'applications') return { value, fix: undefined };
   const parent = getMappingAt(rawConfig, path.slice(0, -1));
   const app = getMappingAt(rawConfig, path.slice(0, 2));
@@ -58,7 +58,10 @@ function findLocationMismatch(
   return `this ARN is of account ${account}: name one in ${configuredAccount}`;
 }
 
-/** The ARN of an ECS service also names its cluster, and that of a rule its event bus. */
+/**
+ * Returns a correction if the parent in an ARN differs from the configured parent. The parent is, for example, the
+ * cluster of an ECS service or the event bus of a rule.
+ */
 function findParentMismatch({ parent: arnParent }: ParsedArn, parent: Mapping): string | undefined {
   if (arnParent === undefined) return undefined;
   const configuredParent = String(parent[arnParent.key] ?? 'default');

@@ -2,24 +2,24 @@ import * as v from 'valibot';
 
 /** How AWS names one kind of resource. People also paste its ARN in place of the name. */
 interface NamingRule {
-  /** What an error tells people to write. */
+  /** Describes the expected value in a validation error. */
   readonly hint: string;
-  /** What AWS takes as the name, as a pattern (the service's API reference). */
+  /** The regular expression for a valid name, from the service's API reference. */
   readonly name: string;
-  /** The service in its ARN, and what stands there before the name. */
+  /** The service part of the resource's ARN, and the resource prefix that precedes the name. */
   readonly arn: readonly [service: string, before: string];
-  /** The key that names the parent. The ARN has the parent's name and a slash before this one. */
+  /** The config key of the parent resource, such as `cluster`. The ARN then ends in `<parent>/<name>`. */
   readonly parentKey?: string;
   /** The prefix that AWS adds to the name in its answers. */
   readonly responsePrefix?: string;
-  /** AWS stores it in lower case, whatever was typed. */
+  /** True if AWS converts the name to lower case. */
   readonly isLowerCase?: true;
   readonly isStandbyOnly?: true;
 }
 
 const NAME_PATTERN = '[\\w-]{1,255}';
 const DOTTED_NAME_PATTERN = '[\\w.-]{1,255}';
-/** RDS stores identifiers in lower case, and a metric's dimension or a filter written otherwise finds nothing. */
+/** RDS stores identifiers in lower case. A metric dimension or a filter with upper-case letters matches nothing. */
 const RDS_NAMING = { name: '[A-Za-z][A-Za-z0-9-]{0,62}', isLowerCase: true } as const;
 const UUID_PATTERN = '[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}';
 
@@ -46,8 +46,8 @@ const NAMING_RULES = {
     arn: ['scheduler', 'schedule-group/'],
   },
   /**
-   * With its path, if it has one. It is never a pattern, because Muster derives a permission from it (IAM API
-   * reference, CreateRole).
+   * A role name, including its path. Wildcards are rejected, because Muster builds an IAM permission from the name (IAM
+   * API reference, CreateRole).
    */
   role: {
     hint: "the name of the schedule's role, as after 'role/' in its ARN",
@@ -70,7 +70,7 @@ const NAMING_RULES = {
     arn: ['lambda', 'function:'],
     isStandbyOnly: true,
   },
-  /** It has the same name in both regions. */
+  /** The Lambda function of a team's own step or driver, which has the same name in both regions. */
   stepFunction: {
     hint: "the function's name, without a version or alias",
     name: '[\\w-]{1,64}',
@@ -140,7 +140,7 @@ const NAMING_RULES = {
 
 export type AwsNameKind = keyof typeof NAMING_RULES;
 
-/** `wrapPart` turns the parts of the ARN into groups: region, account, parent, and name. */
+/** Builds the regex source for an ARN. `wrapPart` can make capture groups of region, account, parent and name. */
 const buildArnPattern = (
   { name, arn: [service, resourcePrefix], parentKey }: NamingRule,
   wrapPart: (pattern: string) => string = (pattern) => pattern,
@@ -149,7 +149,7 @@ const buildArnPattern = (
     parentKey === undefined ? wrapPart('') : `(?:${wrapPart('.+')}/)?`
   }${wrapPart(name)}`;
 
-/** The name of a thing in AWS, or its ARN. core/base/config/normalize.ts shortens the ARN. */
+/** Accepts the name or the ARN of an AWS resource. core/base/config/normalize.ts reduces an ARN to the name. */
 export const awsNameSchema = (kind: AwsNameKind) => {
   const naming: NamingRule = NAMING_RULES[kind];
   const message = `write ${naming.hint}`;
@@ -164,7 +164,7 @@ export const awsNameSchema = (kind: AwsNameKind) => {
   );
 };
 
-/** Returns the cause if the name looks right, as one that was copied from a sentence or typed with wide letters. */
+/** Returns a hint if a name is invalid only because of trailing punctuation or full-width letters, or else ''. */
 function describeSlip(input: string, pattern: RegExp): string {
   if (/[.,;]$/.test(input) && pattern.test(input.slice(0, -1))) return `, without the '${input.at(-1)}' at its end`;
   return pattern.test(input.normalize('NFKC')) ? ', in ASCII letters and digits' : '';
@@ -185,7 +185,7 @@ export interface ParsedArn {
   readonly region: string;
   readonly account: string;
   readonly name: string;
-  /** The key beside it and what it must say, for a thing within another. */
+  /** For a nested resource: the config key of its parent, and the parent's name according to the ARN. */
   readonly parent: { readonly key: string; readonly name: string } | undefined;
 }
 

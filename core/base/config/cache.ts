@@ -3,7 +3,7 @@ import { awsNameSchema } from './aws-names.ts';
 
 /** An ElastiCache Global Datastore. The cache in one region takes writes, and the other copies them. */
 export const CacheSchema = v.strictObject({
-  /** With the prefix that ElastiCache adds to the name, such as `ldgnf-`. */
+  /** The Global Datastore's id, including the prefix that ElastiCache adds, such as `ldgnf-`. */
   globalDatastore: awsNameSchema('globalDatastore'),
   home: awsNameSchema('replicationGroup'),
   standby: awsNameSchema('replicationGroup'),

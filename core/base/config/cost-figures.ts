@@ -29,7 +29,7 @@ export type CostFigureName = keyof typeof COST_FIGURES;
 export type CostFigures = { readonly [Name in CostFigureName]?: number | undefined };
 export const COST_FIGURE_NAMES = Object.keys(COST_FIGURES) as readonly CostFigureName[];
 
-/** Figures that only make sense together. A part without any of its figures costs nothing. */
+/** Groups of figures that must be given together. A group that is left out entirely adds no cost. */
 const OUTAGE_FIGURE_GROUPS = [
   ['annualRevenue', 'incidentHours'],
   ['recoveryHours', 'recoveryPenalty'],
@@ -64,7 +64,7 @@ export function findCostFigureProblems(figures: CostFigures): readonly FigurePro
   const groups: readonly (readonly CostFigureName[])[] = [...OUTAGE_FIGURE_GROUPS, STANDBY_FIGURES];
   const missingProblems = groups.flatMap((group) => {
     const presentNames = group.filter((name) => figures[name] !== undefined);
-    // An outage without its revenue and hours is none.
+    // A group may be left out entirely, except the first: revenue and hours are required.
     if (presentNames.length === 0 && group !== OUTAGE_FIGURE_GROUPS[0]) return [];
     return group
       .filter((name) => figures[name] === undefined)

@@ -15,14 +15,14 @@ const StoreSchema = v.variant(
     v.strictObject({
       kind: v.literal('dynamodb-table'),
       name: awsNameSchema('table'),
-      /** `one-region`: a planned move stops the old region before the new one writes. Left out: both may write. */
+      /** With `one-region`, a planned move stops the old region before the new one writes. By default both may write. */
       writes: v.optional(v.picklist(['any-region', 'one-region'], "write 'any-region' or 'one-region'")),
     }),
     v.strictObject({
       kind: v.literal('s3-bucket'),
       home: awsNameSchema('bucket'),
       standby: awsNameSchema('bucket'),
-      /** Only the objects whose keys begin with it matter. Left out: all. */
+      /** Limits Muster's checks to objects with this key prefix. The default is the whole bucket. */
       prefix: v.optional(KeyPrefixSchema),
     }),
   ],

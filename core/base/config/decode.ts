@@ -9,7 +9,7 @@ export const CONFIG_TOO_LARGE_PROBLEM: ConfigProblem = {
   fix: `the file ${formatTooLarge(FILE_LIMITS.config_bytes)}: check that it is the right one`,
 };
 
-/** The text of a file that editors, Windows and PowerShell save in different encodings. Line ends become `\n`. */
+/** Decodes a UTF-8 or UTF-16 file, as editors, Windows and PowerShell save it. Line endings become `\n`. */
 export function decodeConfigFile(content: string | Uint8Array): Result<string, ConfigProblem> {
   if (content.length > FILE_LIMITS.config_bytes) return { ok: false, failure: CONFIG_TOO_LARGE_PROBLEM };
   if (typeof content === 'string')
@@ -23,7 +23,7 @@ export function decodeConfigFile(content: string | Uint8Array): Result<string, C
   }
 }
 
-/** `unreadableCharFix`: what to do about a character that cannot be read. */
+/** Removes the BOM and normalizes line endings. An undecodable character fails with the advice `badCharFix`. */
 function normalizeAndCheckText(text: string, badCharFix: string): Result<string, ConfigProblem> {
   const normalized = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
   const badCharIndex = normalized.search(/[\ufffd\0]/);

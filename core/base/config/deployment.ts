@@ -21,11 +21,11 @@ export const DeploymentSchema = v.strictObject({
    * protected from the start can be neither rolled back nor removed if its first deployment fails.
    */
   protected: v.optional(booleanSchema, false),
-  /** Receives alarms by e-mail. Left out, Muster subscribes no address, but the topic may have other subscribers. */
+  /** The e-mail address that receives alarms. By default Muster subscribes none, but others can subscribe to the topic. */
   alarmEmail: v.optional(
     v.pipe(textSchema('an e-mail address'), v.email("write an e-mail address, such as 'ops@example.com'")),
   ),
-  /** The address of docs/operate.md for people who get an alarm. */
+  /** The URL at which the team reads docs/operate.md. Alarms link to it. */
   runbookUrl: v.optional(WebUrlSchema),
   /** Creates a CloudWatch dashboard that shows whether Muster works. */
   dashboard: v.optional(booleanSchema, true),
@@ -35,35 +35,42 @@ export const DeploymentSchema = v.strictObject({
    */
   warmReceiver: v.optional(booleanSchema, false),
   /**
-   * A public URL where incident tools report that an application fails. A report drafts a request, and approves none.
+   * Creates a public URL where incident tools report a failing application. A report can draft a request, but never
+   * approves it.
    */
   webhooks: v.optional(booleanSchema, false),
-  /** Reserves Lambda concurrency. A new account has too little for that (core/operations/concurrency.ts). */
+  /** Reserves Lambda concurrency. The quota of a new account is too low for this (core/operations/concurrency.ts). */
   reserveConcurrency: v.optional(booleanSchema, true),
-  /** Grants by pattern where names begin so (infra/grants/resource-prefix.ts). IAM reads `*`, `?` and `$` as wildcards or variables. */
+  /**
+   * Resources whose names have this prefix are granted by one IAM pattern (infra/grants/resource-prefix.ts). The prefix
+   * must not contain `*`, `?` or `$`, which IAM reads as wildcards or variables.
+   */
   resourcePrefix: v.optional(
     patternSchema(
       /^[A-Za-z0-9][\w.-]{0,62}$/,
       "the beginning of your resources' names, such as 'prod-', without a wildcard: up to 63 letters, digits or any of '_.-'",
     ),
   ),
-  /** Not an ARN, because each account has a policy of its own. */
+  /** The name of the permissions boundary policy. It is not an ARN, because each account has its own copy. */
   permissionsBoundary: v.optional(
     patternSchema(
       /^(?=.{1,640}$)([\w+=,.@-]+\/)*[\w+=,.@-]{1,128}$/,
       "the policy's name, such as 'corp-boundary', or 'corp/boundary' if it has a path: what follows 'policy/' in its ARN",
     ),
   ),
-  /** In the characters that a policy's path may have too. Step Functions takes a role's ARN of 256 characters at most. */
+  /**
+   * The IAM path of Muster's roles and policies, so only characters that are valid for both are allowed. The length is
+   * limited because Step Functions accepts role ARNs of at most 256 characters.
+   */
   rolePath: v.optional(
     patternSchema(
       /^(?=.{1,128}$)\/(?!aws-service-role\/|aws-reserved\/)([\w+=,.@-]+\/)*$/,
       "a path that begins and ends with '/', such as '/apps/', and that AWS does not reserve: up to 128 letters, digits or any of '/_+=,.@-'",
     ),
   ),
-  /** Left out, it is `function-url`. */
+  /** How HTTP requests reach Muster. The default is `function-url`. */
   entrance: v.optional(v.picklist(['function-url', 'api-gateway'], "write 'function-url' or 'api-gateway'")),
-  /** On every resource that can have them. */
+  /** Tags to apply to Muster's taggable resources. */
   tags: v.optional(
     v.pipe(
       v.record(TagKeySchema, TagValueSchema),

@@ -1,6 +1,6 @@
 export const IN_EACH_REGION = 'in each region';
 
-/** The sections of descriptions.ts about what runs in a region. */
+/** The sections of descriptions.ts for services, workers, switches and caches. */
 export const COMPUTE_DESCRIPTIONS = {
   'applications.<name>.services[]': {
     description:

@@ -1,4 +1,4 @@
-/** The section of descriptions.ts about how Muster asks an application. */
+/** The section of descriptions.ts for the `verify` key of an application. */
 export const VERIFY_DESCRIPTIONS = {
   description: 'When a promote counts as verified. Muster asks what users get, not what AWS reports.',
   keys: {

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { isTimeZone } from '../calendar.ts';
 import { integerSchema, patternSchema, ShortNameSchema, textSchema } from './value-schemas.ts';
 
-/** 0 turns the reminders off. */
+/** The number of days between drills. 0 turns the reminders off. */
 export const DrillIntervalDaysSchema = integerSchema(0, 1_000);
 
 const TimeOfDaySchema = patternSchema(/^([01]\d|2[0-3]):[0-5]\d$/, "a time of day in quotation marks, such as '09:00'");
@@ -11,7 +11,7 @@ export const DrillRemindersSchema = v.strictObject({
   every_days: v.optional(DrillIntervalDaysSchema, 90),
   /** Lead times of reminders. People are also reminded on the day itself, and weekly after it. */
   remind_days: v.optional(v.pipe(v.array(integerSchema(1, 365)), v.maxLength(5, 'name at most 5 lead times')), [14, 3]),
-  /** People take turns in the order of this list. Left out, it is the approvers. */
+  /** The people who take turns at running drills, in order. The default is the approvers. */
   rota: v.optional(v.pipe(v.array(ShortNameSchema), v.maxLength(100, 'name at most 100 people'))),
   timeZone: v.optional(
     v.pipe(

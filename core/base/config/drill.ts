@@ -45,9 +45,9 @@ const IsolateSchema = v.strictObject({
   for_minutes: v.optional(integerSchema(1, 30), 5),
 });
 
-/** What a rehearsal checks in addition to the database (core/operations/drill.ts). */
+/** What a drill checks in addition to the database (core/operations/drill.ts). */
 export const DrillSchema = v.strictObject({
-  /** A name in the application's hosted zone that only Muster uses. It points to the standby while a rehearsal runs. */
+  /** A name in the application's hosted zone that only Muster uses. It points to the standby during a drill. */
   record: v.optional(HostnameSchema),
   /**
    * The name in requests to the standby's load balancer (SNI and Host header), if it differs from the users' name. A
@@ -65,12 +65,9 @@ export const DrillSchema = v.strictObject({
     ),
     [],
   ),
-  /**
-   * The share of the active capacity that a rehearsal starts in the standby and removes again. Left out if it starts
-   * none.
-   */
+  /** The share of the active capacity that a drill starts in the standby and then removes. By default it starts none. */
   scaleOut_percent: v.optional(integerSchema(1, 100)),
-  /** Only for a live drill (core/steps/isolate/). */
+  /** Cuts the standby off from home during a live drill (core/steps/isolate/). */
   isolate: v.optional(IsolateSchema),
 });
 

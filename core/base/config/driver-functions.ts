@@ -1,7 +1,10 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 
-/** A team's driver has two names, because IAM cannot see an event: roles that only read may invoke only `observe`. */
+/**
+ * A team's driver consists of two Lambda functions, because IAM cannot restrict an invocation by its payload. Read-only
+ * roles may invoke only `observe`.
+ */
 export const DriverFunctionsSchema = v.strictObject({
   observe: awsNameSchema('stepFunction'),
   set: awsNameSchema('stepFunction'),

@@ -10,7 +10,10 @@ const ENDPOINT_GROUP_ARN_PREFIX =
   'arn:aws:globalaccelerator::<account>:accelerator/0123abcd-4567-89ef-0123-456789abcdef/listener/0123abcd/endpoint-group';
 const ARC_REGIONS = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-southeast-2'];
 
-/** A value for each required key, by the end of its path. The longer end wins. Mappings are made from their keys. */
+/**
+ * An example value for each required key, indexed by the last one or two segments of its path. The longer match wins.
+ * The example of a mapping is built from the examples of its keys.
+ */
 const EXAMPLE_BY_KEY: Readonly<Record<string, string>> = {
   team_id: 'T024BE7LD',
   app_id: 'A024BE7LF',
@@ -83,8 +86,8 @@ const EXAMPLE_BY_KEY: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns an example of a key's value, as YAML on one line. `path` has the keys that the schema names, without the names
- * of people and applications, and without places in lists.
+ * Returns an example of a key's value, as one line of YAML. `path` contains only keys that the schema defines: no names
+ * of people or applications, and no list indexes.
  */
 export function formatConfigExample(schema: InspectableSchema, path: readonly string[]): string | undefined {
   const { entries, item, options, literal } = schema;
@@ -136,7 +139,7 @@ export function adaptExample(example: string, root: Mapping, path: KeyPath): str
       (home === 'us-west-2' ? 'us-east-2' : 'us-west-2'),
     app: appName,
     alarms: getIn(app, ['drill', 'isolate']) === undefined ? '' : `, alarms: [${appName}-errors]`,
-    // The names in a list must differ.
+    // Append the list index, because names must be unique within a list.
     name: `web${path.findLast((key) => typeof key === 'number') || ''}`,
     account:
       /[:"](\d{12})[:"]/.exec(

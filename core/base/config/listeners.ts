@@ -11,8 +11,8 @@ export const StandbyListenerSchema = v.strictObject({
   arn: patternSchema(/^arn:aws[\w-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:listener\//, "a listener's ARN"),
   activeTargetGroupArn: TargetGroupArnSchema,
   /**
-   * Until a promote, its default action is a fixed response. Users whose home is silent are led to it at once: nothing
-   * that they do there can reach a database.
+   * True if the listener's default action is a maintenance page (a fixed response) until a promote. If home is
+   * unreachable, Muster sends users there at once, because that response cannot write to a database.
    */
   page: v.optional(booleanSchema),
 });

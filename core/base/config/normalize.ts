@@ -11,11 +11,11 @@ import { SMART_QUOTED_PATTERN } from './value-fixes.ts';
 import { RETYPE_SPACES_FIX, UNICODE_SPACE_PATTERN } from './yaml-errors.ts';
 
 export interface NormalizedConfigInput {
-  /** The value that the schema expects, if the typed one has a single meaning. */
+  /** The input, converted to the form that the schema expects wherever its meaning is unambiguous. */
   readonly value: unknown;
   readonly problems: readonly KeyProblem[];
   readonly warnings: readonly KeyProblem[];
-  /** Returns the path as it was typed, for a key that `value` corrects. */
+  /** Maps a path in the normalized `value` back to the path in the user's file. */
   toOriginalPath(path: KeyPath): KeyPath;
 }
 
@@ -23,8 +23,8 @@ export interface NormalizedConfigInput {
 const RESERVED_NAMES = ['__proto__', 'constructor', 'prototype'];
 
 /**
- * Corrects what people type differently from the schema: ARNs in place of names, and regions and keys with a typing
- * error.
+ * Prepares the input for validation: reduces ARNs to names, expands short forms, and reports misspelled regions and
+ * keys.
  */
 export function normalizeConfigInput(schema: object, raw: unknown): NormalizedConfigInput {
   const root = isMapping(raw) ? raw : {};
@@ -33,7 +33,7 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
   const originalKeyByPath = new Map<string, string>();
   const addedListPaths = new Set<string>();
 
-  /** `schemaPath` is the part of `path` that the schema names. */
+  /** Normalizes a value recursively. `schemaPath` is `path` without list indexes and user-chosen names. */
   const normalizeValue = (
     node: InspectableSchema,
     value: unknown,
@@ -90,7 +90,7 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
         entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
       );
     }
-    // Valibot takes a list for a mapping whose keys are numbers.
+    // Report a missing mapping here, because Valibot would accept a list as a mapping with numeric keys.
     if (node.type === 'strict_object' || (Array.isArray(value) && ['record', 'variant'].includes(node.type))) {
       const example = formatConfigExample(node, schemaPath);
       const hint = example === undefined ? '' : `, such as \`${adaptExample(example, root, path)}\``;
@@ -110,10 +110,10 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
     return resolvedName.value;
   };
 
-  /** With every misspelt key as it should be, and without those that Muster does not know. */
+  /** Returns the mapping with misspelled keys corrected and unknown keys removed, and reports both as problems. */
   const correctKeys = (node: InspectableSchema, value: Mapping, path: KeyPath): Mapping => {
     const variant = findMatchingVariant(node, value);
-    // `kind: ECS`: which keys belong there is not known.
+    // With an invalid discriminant, such as `kind: ECS`, the valid keys are unknown, so correct none.
     if (variant === undefined && typeof node.key === 'string' && Object.hasOwn(value, node.key)) return value;
     const { entries = getAllEntries(node) } = variant ?? {};
     const missingKeys = Object.keys(entries).filter((key) => !Object.hasOwn(value, key));
@@ -163,7 +163,7 @@ function getNameKind({ pipe = [] }: InspectableSchema): AwsNameKind | 'region' |
   return metadata?.metadata.kind;
 }
 
-/** Returns the form that a mapping has, if the schema allows several. Undefined if its values match none. */
+/** Returns the variant of the schema that the mapping matches, or undefined if it matches none. */
 function findMatchingVariant(schema: InspectableSchema, value: Mapping): InspectableSchema | undefined {
   const { type, wrapped, key, options = [] } = schema;
   if (wrapped !== undefined) return findMatchingVariant(wrapped, value);
@@ -196,7 +196,7 @@ function explainUnknownKey(key: string, value: unknown, entries: SchemaEntries, 
   const otherVariant = options.find((option) => Object.hasOwn(option.entries ?? {}, key));
   if (typeof kindKey === 'string' && otherVariant !== undefined)
     return `remove this key: \`${kindKey}: ${entries[kindKey]?.literal}\` does not have it, \`${kindKey}: ${otherVariant.entries?.[kindKey]?.literal}\` does`;
-  // The line may have too few spaces at its beginning.
+  // The key may be indented too little, so check whether it belongs to a nested mapping.
   const parentKey = Object.entries(entries).find(([, schema]) => Object.hasOwn(getAllEntries(schema), key))?.[0];
   return `remove this key: Muster does not know it${parentKey === undefined ? '' : ` here. It belongs to '${parentKey}'`}`;
 }

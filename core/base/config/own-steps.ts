@@ -8,7 +8,7 @@ export type OwnStepPoint = (typeof OWN_STEP_POINTS)[number];
 
 const MOVE_KINDS = ['promote', 'failback'] as const;
 
-/** With these limits a decision still fits on a phone. */
+/** A single line of text. The length limit keeps a message that asks for a decision readable on a phone. */
 const singleLineSchema = (description: string, maxLength: number) =>
   v.pipe(
     textSchema(description),

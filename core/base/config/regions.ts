@@ -12,7 +12,7 @@ export const REGIONS: readonly string[] = [
 
 export const REGION_PATTERN = /^[a-z]{2,4}(-[a-z]+)+-\d$/;
 
-/** `newRegions`: that key of the file, as it was typed. */
+/** Returns whether `name` is a known region or is listed in `newRegions`, the unvalidated key of muster.yaml. */
 export const isRegion = (name: unknown, newRegions: unknown): name is string =>
   typeof name === 'string' && (REGIONS.includes(name) || (Array.isArray(newRegions) && newRegions.includes(name)));
 
@@ -35,8 +35,8 @@ export const getRegionPartition = (region: string): string =>
   /^(us-gov|cn|eusc|[a-z]{2}-iso[a-z]?)-/.exec(region)?.[1] ?? 'aws';
 
 /**
- * Lambda developer guide, "Creating and managing Lambda function URLs", December 2026. For the whole of GovCloud and China
- * their own user guides say so.
+ * Source: Lambda developer guide, "Creating and managing Lambda function URLs", December 2026. GovCloud and China have
+ * no function URLs either, according to their own user guides.
  */
 const REGIONS_WITHOUT_FUNCTION_URLS = [
   ...['ap-south-2', 'ap-southeast-4', 'ap-southeast-5', 'ap-southeast-6', 'ap-southeast-7', 'ap-east-2'],
@@ -48,7 +48,7 @@ const isInOtherPartition = (region: string): boolean => ['us-gov', 'cn'].include
 export const hasFunctionUrls = (region: string): boolean =>
   !REGIONS_WITHOUT_FUNCTION_URLS.includes(region) && !isInOtherPartition(region);
 
-/** Returns why Muster cannot run in a standby region with any entrance, or undefined. */
+/** Returns why Muster cannot run in a region, whichever `deployment.entrance` is set, or undefined if it can. */
 export const findStandbyRegionProblem = (region: string): string | undefined =>
   isInOtherPartition(region)
     ? `Muster lives there. Lambda has no function URLs in ${region}, and Muster does not support API Gateway in that partition`
@@ -61,19 +61,22 @@ const DEFAULT_ENABLED_REGIONS = [
   ...['ap-northeast-2'],
 ];
 
-/** Returns whether SNS delivers from this region to others under a name of its own. */
+/** Returns whether a region is opt-in. SNS uses a regional service principal to deliver from such a region to others. */
 export const isOptInRegion = (region: string): boolean =>
   getRegionPartition(region) === 'aws' && !DEFAULT_ENABLED_REGIONS.includes(region);
 
-/** Regions of different partitions share no account, no database and no DNS zone (AWS user guide, "Partitions"). */
+/**
+ * Returns a problem if the regions are in different partitions, which share no account, database or DNS zone (AWS user
+ * guide, "Partitions").
+ */
 export const findRegionPairProblem = (home: string, standby: string): string | undefined =>
   getRegionPartition(home) === getRegionPartition(standby) ? undefined : 'these two are in different partitions of AWS';
 
-/** AWS writes a load balancer's region before `elb` or after it, as its kind has it. */
+/** Returns the region in a load balancer's host name. It precedes `elb` for an ALB, and follows it for an NLB. */
 export const parseLoadBalancerRegion = (host: string): string | undefined =>
   /\.([a-z]{2}(?:-[a-z]+)+-\d)\.elb\.amazonaws\.com/.exec(host)?.[1] ??
   /\.elb\.([a-z]{2}(?:-[a-z]+)+-\d)\.amazonaws\.com/.exec(host)?.[1];
 
-/** Returns the region of an endpoint of a routing control cluster. Empty if it is none. */
+/** Returns the region of an ARC cluster endpoint, or '' if the URL is not such an endpoint. */
 export const parseArcEndpointRegion = (endpoint: string): string =>
   /\.route53-recovery-cluster\.([a-z]{2}(?:-[a-z]+)+-\d)\.amazonaws\.com/.exec(endpoint)?.[1] ?? '';

@@ -37,8 +37,8 @@ const WrittenServiceSchema = v.variant(
       standby: EcsTargetSchema,
       ...capacityEntries,
       /**
-       * The service works by itself and must run in one region only. It is never pre-warmed, and home's is stopped
-       * first.
+       * True for a background service that must run in one region only. A worker is never pre-warmed, and is stopped at
+       * home before it starts in the standby.
        */
       worker: v.optional(booleanSchema, false),
     }),
@@ -71,7 +71,10 @@ const WrittenServiceSchema = v.variant(
       : `${KINDS_FIX} (your own driver). For Lambda or anything else that needs no scaling, remove this entry, and the key \`services\` if it has no other`,
 );
 
-/** `application` is no key of the file. core/config/application-names.ts gives it to each service with a driver. */
+/**
+ * Adds the field `application`, which users do not write. core/config/application-names.ts sets it on each service that
+ * has a driver.
+ */
 export const ServiceSchema = v.pipe(
   WrittenServiceSchema,
   v.transform((service): v.InferOutput<typeof WrittenServiceSchema> & { readonly application?: string } => service),

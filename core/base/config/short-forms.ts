@@ -1,7 +1,7 @@
 import type { KeyPath } from './key-paths.ts';
 
 interface ShortForm {
-  /** `*` stands for any name. */
+  /** The path of the key, in which `*` matches any name. */
   readonly path: readonly string[];
   readonly matches: (value: unknown) => boolean;
   readonly means: 'left-out' | 'only-item';
@@ -9,7 +9,7 @@ interface ShortForm {
 
 const isText = (value: unknown): boolean => typeof value === 'string';
 
-/** What people may write in place of the schema's form. The schema for editors accepts these too. */
+/** Shorthands that muster.yaml accepts in place of the full form. The schema for editors accepts them too. */
 export const SHORT_FORMS: readonly ShortForm[] = [
   { path: ['applications', '*', 'armed'], matches: (value) => value === false, means: 'left-out' },
   { path: ['people', '*', 'slack'], matches: isText, means: 'only-item' },

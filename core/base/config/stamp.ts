@@ -1,12 +1,12 @@
 import { toCanonicalJson } from '../canonical.ts';
 import type { Config } from './schema.ts';
 
-/** An environment of a function is at most 4 KB (Lambda developer guide, "Lambda quotas"). */
+/** The stamp must fit into a function's environment, which is at most 4 KB (Lambda developer guide, "Lambda quotas"). */
 const MAX_STAMP_LENGTH = 2_500;
 
 /**
- * Returns each part of `muster.yaml` with its check sum, `people:1f3a09bc applications.shop:...`. A deployment keeps
- * it, to show later whether the file has changed, and where. It protects nothing.
+ * Returns a checksum for each section of `muster.yaml`: `people:1f3a09bc applications.shop:...`. A deployment stores
+ * this stamp, to show later which sections have changed. It is not a security measure.
  */
 export function computeConfigStamp(config: Config): string {
   const { applications, ...topLevelSections } = config;
@@ -20,7 +20,7 @@ export function computeConfigStamp(config: Config): string {
     : `${topLevelStamp} ${formatChecksums([['applications', applications]])}`;
 }
 
-/** Returns the parts that have changed since the deployment, sorted. Undefined if the deployment does not say. */
+/** Returns the sections that have changed since the deployment, sorted, or undefined if the deployment has no stamp. */
 export function listChangedSections(deployedStamp: string | undefined, config: Config): readonly string[] | undefined {
   if (deployedStamp === undefined) return undefined;
   const [deployedSums, currentSums] = [deployedStamp, computeConfigStamp(config)].map(

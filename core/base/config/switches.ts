@@ -3,7 +3,10 @@ import { awsNameSchema } from './aws-names.ts';
 import { type DriverFunctions, DriverFunctionsSchema } from './driver-functions.ts';
 import { entriesPerSide, HostnameSchema, ShortNameSchema } from './value-schemas.ts';
 
-/** A team's switch driver, and what its events say of the application. A failback does not exchange these regions. */
+/**
+ * The functions of a team's switch driver, with the application name and regions that Muster sends in its events.
+ * `regions` keeps its order during a failback.
+ */
 export interface SwitchFunctions extends DriverFunctions {
   readonly application: string;
   readonly regions: readonly [home: string, standby: string];

@@ -1,4 +1,4 @@
-/** AWS's host names by the kind of resource, with the region as a group. A Classic Load Balancer is named like an ALB. */
+/** Host name patterns by resource kind, each capturing the region. A Classic Load Balancer is named like an ALB. */
 const HOST_PATTERNS = [
   ['alb', /\.([a-z0-9-]+-\d)\.elb\.amazonaws\.com(?:\.cn)?\.?$/],
   ['nlb', /\.elb\.([a-z0-9-]+-\d)\.amazonaws\.com(?:\.cn)?\.?$/],
@@ -6,7 +6,7 @@ const HOST_PATTERNS = [
 ] as const;
 type TargetKind = (typeof HOST_PATTERNS)[number][0];
 
-/** The hosted zones that an alias names. These are AWS's ids as kubernetes-sigs/external-dns lists them, August 2026. */
+/** AWS's hosted zone ids for alias targets, as kubernetes-sigs/external-dns lists them, August 2026. */
 const ZONE_IDS: Readonly<Record<string, Partial<Record<TargetKind, string>>>> = {
   'af-south-1': { alb: 'Z268VQBMOI5EKX', nlb: 'Z203XCE67M25HM', gateway: 'Z2DHW2332DAMTN' },
   'ap-east-1': { alb: 'Z3DQVH9N71FHZ0', nlb: 'Z12Y7K3UBGUAD1', gateway: 'Z3FD1VL90ND7K5' },
@@ -68,7 +68,7 @@ export function findTargetZoneId(host: string): string | undefined {
 export const findZoneRegion = (zoneId: string): string | undefined =>
   Object.entries(ZONE_IDS).find(([, ids]) => Object.values(ids).includes(zoneId))?.[0];
 
-/** Returns the target's own zone in place of one that belongs to another region than the target. */
+/** Returns `zoneId`, or the target's correct zone id if `zoneId` belongs to a different region. */
 export function correctZoneId({ target, zoneId }: { readonly target: string; readonly zoneId: string }): string {
   const zoneRegion = findZoneRegion(zoneId);
   return zoneRegion === undefined || zoneRegion === parseTargetHost(target)?.region

@@ -8,18 +8,18 @@ export type DriverTraffic = Exclude<TrafficConfig, ZoneTraffic>;
 
 export const hasZone = (traffic: TrafficConfig): traffic is ZoneTraffic => 'hostedZoneId' in traffic;
 
-/** The strategy whose switch has a dial for each region, and shows which regions it finds healthy. */
+/** The Global Accelerator strategy, which has a traffic dial for each region and reports each region's health. */
 export type DialTraffic = Extract<TrafficConfig, { readonly endpointGroups: object }>;
 
 export const hasDials = (traffic: TrafficConfig): traffic is DialTraffic => 'endpointGroups' in traffic;
 
-/** For code that only the strategies with a zone reach. Throws for any other. */
+/** Narrows `traffic` to a strategy with a hosted zone. Throws for any other strategy. */
 export function requireZone(traffic: TrafficConfig): ZoneTraffic {
   if (!hasZone(traffic)) throw new Error(`the strategy ${traffic.strategy} has no hosted zone`);
   return traffic;
 }
 
-/** Returns how long resolvers keep users in the region that was left. A switch driver changes no address. */
+/** Returns how long resolvers may cache the old region's address. It is 0 for a switch driver, which changes no DNS. */
 export const getTrafficTtl_s = (traffic: TrafficConfig): number => (hasZone(traffic) ? traffic.ttl_s : 0);
 
 /** Returns what sends users to a region, as the subject of a sentence. */

@@ -11,7 +11,7 @@ import {
   textSchema,
 } from './value-schemas.ts';
 
-/** Route 53's console puts `dualstack.` before the name, which leads to the same load balancer. */
+/** Strips the `dualstack.` prefix that the Route 53 console adds. Both names lead to the same load balancer. */
 const TargetHostnameSchema = v.pipe(
   HostnameSchema,
   v.transform((name) => name.replace(/^dualstack\.(?=.+\.elb\.)/i, '')),
@@ -65,9 +65,9 @@ const sharedTrafficEntries = {
   home: TargetSchema,
   standby: TargetSchema,
   /**
-   * Moves users to the standby while Aurora still works, and back if it gives up. This applies to a forced move of a
-   * silent home, and to a planned move. It hides the time that DNS needs (docs/internals/decisions/moves.md, "Planning
-   * and database").
+   * Moves users to the standby while Aurora is still moving the writer, and back if Aurora gives up. The DNS delay then
+   * overlaps with the database move. Applies to planned moves, and to forced moves while home is unreachable
+   * (docs/internals/decisions/moves.md, "Planning and database").
    */
   early: v.optional(booleanSchema, true),
   /** The name also has IPv6 addresses: AAAA records beside the A records, and dual-stack load balancers. */

@@ -12,10 +12,10 @@ export function suggestValueFix(issue: BaseIssue<unknown>): string {
 
 const isStringOrNumber = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
 const SMART_QUOTE_PATTERN = /[\u2018-\u201f\u00ab\u00bb]/;
-/** A text between typographic quotation marks, which YAML takes as a part of it. */
+/** Matches text in typographic quotation marks, which YAML treats as part of the value. */
 export const SMART_QUOTED_PATTERN = new RegExp(`^${SMART_QUOTE_PATTERN.source}.*${SMART_QUOTE_PATTERN.source}$`);
 
-/** The value that people meant, written in another form. */
+/** Returns a hint if only the notation of a value is wrong, such as a number in quotation marks. */
 function suggestNotationFix(type: string, input: unknown): string | undefined {
   if (Array.isArray(input)) return input.length === 1 && isStringOrNumber(input[0]) ? 'without brackets' : undefined;
   if (type === 'string')

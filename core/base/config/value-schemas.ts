@@ -42,7 +42,7 @@ export const WebUrlSchema = v.pipe(
     "correct its host or port, as in 'https://shop.example.com:8443/'",
   ),
 );
-/** Route 53 ends names with a dot. */
+/** A host name. The trailing dot that Route 53 shows is accepted and removed. */
 export const HostnameSchema = v.pipe(
   patternSchema(/^(?=.{4,254}$)([A-Za-z0-9_-]+\.)+[A-Za-z]{2,}\.?$/, "a host name, such as 'shop.example.com'"),
   v.transform((name) => name.replace(/\.$/, '')),

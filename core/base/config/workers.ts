@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 import { entriesPerSide, ShortNameSchema } from './value-schemas.ts';
 
-/** A resource that works by itself and must be enabled in one region only. */
+/** A trigger of background work, which must be enabled in one region only. */
 export const WorkerSchema = v.variant(
   'kind',
   [
@@ -21,8 +21,8 @@ export const WorkerSchema = v.variant(
           name: awsNameSchema('schedule'),
           group: v.optional(awsNameSchema('scheduleGroup'), 'default'),
           /**
-           * The role that the schedule assumes. A change of its state passes the role again, and Muster's permissions
-           * name it.
+           * The role that the schedule assumes. Enabling or disabling the schedule passes the role again, so Muster
+           * needs `iam:PassRole` for it.
            */
           roleName: awsNameSchema('role'),
         }),

@@ -1,6 +1,6 @@
 import type { YAMLError } from 'yaml';
 
-/** Spaces that only look like one. */
+/** Unicode spaces, such as the no-break space, that YAML does not treat as white space. */
 export const UNICODE_SPACE_PATTERN = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000\ufeff]/;
 export const RETYPE_SPACES_FIX =
   'type its spaces again: one of them is a no-break space, as web pages and chats have them';
@@ -11,7 +11,7 @@ interface SyntaxHint {
   readonly fix: string;
 }
 
-/** Lines that are never part of a configuration. The parser stops at any line after them. */
+/** Lines that never belong in a configuration. They are searched for first, because the parser may blame a later line. */
 const STRAY_LINE_HINTS: readonly SyntaxHint[] = [
   { linePattern: /^(<{7}|>{7}) /, fix: 'resolve the merge conflict, and remove its marks' },
   { linePattern: /^(```|~~~)/, fix: 'remove this line: it belongs to the page that the text was copied from' },

@@ -26,9 +26,9 @@ export interface YamlFile {
   readonly problems: readonly ConfigProblem[];
   /** Returns the line of the key or list item, or else of its parent. Undefined for the whole file. */
   findLine(path: KeyPath): number | undefined;
-  /** Returns a value that is no text as it was typed. YAML reads `012345678901` as a different number. */
+  /** Returns the source text of a non-string scalar. Errors quote it, because parsing changes values like `012345678901`. */
   getSourceText(path: KeyPath): string | undefined;
-  /** Returns what `muster discover` asks for at an empty key, after `# FILL IN:`. Undefined for all other values. */
+  /** Returns the hint that `muster discover` wrote after `# FILL IN:` at an empty key, or undefined if there is none. */
   getFillInHint(path: KeyPath): string | undefined;
 }
 
@@ -45,7 +45,7 @@ export function parseYamlFile(text: string): Result<YamlFile, readonly ConfigPro
     const offset = isNode(node) ? node.range?.[0] : undefined;
     return offset === undefined ? undefined : lineCounter.linePos(offset).line;
   };
-  // The others follow from the first.
+  // Report only the first error, because it causes the later ones.
   const [error] = [...document.errors, ...document.warnings];
   if (error !== undefined) {
     const { line, fix } = explainYamlError(error, text);
@@ -130,7 +130,7 @@ function checkAliases(
   return problems;
 }
 
-/** YAML takes the last one, people may read the first. */
+/** Reports duplicate keys, because the parser uses the last value while a reader may see only the first. */
 function checkDuplicateKeys(
   node: unknown,
   findNodeLine: (node: unknown) => number | undefined,
@@ -154,7 +154,7 @@ function checkDuplicateKeys(
 }
 
 const MERGE_KEY = '<<';
-/** The parser makes a symbol of the merge key. */
+/** Returns the name of a key node. The parser represents the merge key `<<` as a symbol. */
 const getKeyName = (key: unknown): string => (isScalar(key) && typeof key.value === 'symbol' ? MERGE_KEY : String(key));
 
 const keyIndexCache = new WeakMap<YAMLMap, ReadonlyMap<string, readonly Pair[]>>();
@@ -167,7 +167,7 @@ function indexByKey(map: YAMLMap): ReadonlyMap<string, readonly Pair[]> {
 }
 
 interface YamlEntry {
-  /** For a list, the item itself. */
+  /** The key node. For a list item, it is the item's own node. */
   readonly key: unknown;
   readonly value: unknown;
 }
@@ -179,7 +179,7 @@ export const findEntryAt = (document: Document, path: KeyPath): YamlEntry | unde
     value: document.contents,
   });
 
-/** Through aliases and merge keys. */
+/** Returns the child of `parent` with this key or index, following aliases and merge keys. */
 function findChildEntry(document: Document, parent: unknown, name: string): YamlEntry | undefined {
   const node = isAlias(parent) ? parent.resolve(document) : parent;
   if (isSeq(node)) {

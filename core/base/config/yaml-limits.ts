@@ -13,7 +13,10 @@ const VALUE_TOKENS = new Set([
   'flow-map-start',
 ]);
 
-/** Returns the limit that the text exceeds, before a document is built: that is recursive, and takes 1 KB for a value. */
+/**
+ * Returns the limit that the text exceeds, if any. Call this before building a document, which recurses and needs 1 KB
+ * of memory per value.
+ */
 export function findExceededYamlLimit(
   text: string,
 ): { readonly line: number | undefined; readonly fix: string } | undefined {
@@ -23,7 +26,7 @@ export function findExceededYamlLimit(
     if (VALUE_TOKENS.has(CST.tokenType(lexeme) ?? '')) valueCount += 1;
     if (valueCount > FILE_LIMITS.valueCount) return { line: undefined, fix: TOO_MANY_VALUES_FIX };
     Array.from(parser.next(lexeme));
-    // The stack also holds the document, and a scalar at its top.
+    // The parser's stack also holds the document and a scalar, so count only its collections as levels.
     if (parser.stack.length <= FILE_LIMITS.nestingDepth + 1) continue;
     if (parser.stack.filter((token) => 'items' in token).length > FILE_LIMITS.nestingDepth)
       return { line: text.slice(0, parser.offset).split('\n').length, fix: TOO_DEEP_FIX };
@@ -31,7 +34,7 @@ export function findExceededYamlLimit(
   return undefined;
 }
 
-/** Aliases add levels that the text does not show. */
+/** Checks the depth of the parsed value, because aliases can nest it deeper than the source text. */
 export function isNestedTooDeep(value: object): boolean {
   let valuesAtDepth = new Set([value]);
   for (let depth = 0; depth < FILE_LIMITS.nestingDepth && valuesAtDepth.size > 0; depth += 1) {

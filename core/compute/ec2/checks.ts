@@ -76,7 +76,7 @@ export const EC2_LOAD_READER: LoadReader = {
   readGrowthShareInQuota: null,
 };
 
-/** An instance has no containers that AWS shows. Its AMI has a check of its own. */
+/** Returns no containers, because AWS does not show what runs on an instance. `ec2ImagesCheck` checks the AMI. */
 export const readEc2Containers = async ({ name }: ServiceOfKind<'ec2'>): Promise<ServiceContainers> => ({
   label: `service ${name}`,
   changeAction: 'create a launch template',

@@ -12,7 +12,7 @@ export const AUTO_SCALING_PROCESSES = [
   'ScheduledActions',
   'Terminate',
 ] as const;
-/** The processes that start instances by themselves. A warm pool grows by `Launch` when the count goes down. */
+/** The processes that start instances automatically. `Launch` also refills a warm pool when the desired count drops. */
 export const INSTANCE_STARTING_PROCESSES = ['AZRebalance', 'AlarmNotification', 'Launch', 'ScheduledActions'] as const;
 
 export const listSuspendedProcesses = (
@@ -35,6 +35,6 @@ export const parseAsgScheduledAction = (
   name: action.ScheduledActionName ?? '',
   when: action.Recurrence ?? action.StartTime?.toISOString() ?? '',
   min: action.MinSize,
-  // A desired capacity of its own is as good as a bound.
+  // An action that sets the desired capacity lowers the count just as a maximum does, so treat it as the maximum.
   max: action.DesiredCapacity ?? action.MaxSize,
 });

@@ -19,7 +19,7 @@ export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => (
   listScaleCommands: (side, region, { min, desired, max }) => {
     const target = service[side];
     const suspendedState = ECS_SUSPEND_FLAGS.map((name) => `${name}=${desired === 0}`).join();
-    // Bounds before the count, or scaling undoes it.
+    // Set min and max before the desired count, or auto scaling would revert the count.
     return [
       `aws application-autoscaling register-scalable-target --region ${region} --service-namespace ecs --resource-id ${shellQuote(`service/${target.cluster}/${target.service}`)} --scalable-dimension ecs:service:DesiredCount --min-capacity ${min} --max-capacity ${max} --suspended-state ${suspendedState}`,
       `${formatUpdateServiceCommand(target, region)} --desired-count ${desired} --query 'service.[desiredCount,runningCount]'`,

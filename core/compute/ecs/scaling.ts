@@ -1,6 +1,6 @@
 import type { ScheduledActionObserved } from '../../aws/topology.ts';
 
-/** The switches of Application Auto Scaling (API reference, SuspendedState). */
+/** The flags that suspend Application Auto Scaling (API reference, SuspendedState). */
 export const ECS_SUSPEND_FLAGS = [
   'DynamicScalingInSuspended',
   'DynamicScalingOutSuspended',

@@ -4,7 +4,10 @@ import { getEksRoleName } from './names.ts';
 const NAME = 'muster';
 const RBAC_GROUP = 'rbac.authorization.k8s.io';
 
-/** All that the driver may do in a namespace. It cannot change an image. examples/drivers/eks-role.yaml has the same. */
+/**
+ * The driver's RBAC rules in a namespace, which do not let it change an image. Keep examples/drivers/eks-role.yaml in
+ * sync.
+ */
 const ROLE_RULES = [
   { apiGroups: ['apps'], resources: ['deployments'], verbs: ['get'] },
   { apiGroups: ['apps'], resources: ['deployments/scale'], verbs: ['get', 'patch'] },
@@ -12,7 +15,7 @@ const ROLE_RULES = [
   { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
 ];
 
-/** examples/drivers/eks-role-read-only.yaml has the same. */
+/** The driver's RBAC rules without `patch`. Keep examples/drivers/eks-role-read-only.yaml in sync. */
 const READ_ONLY_RULES = ROLE_RULES.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => verb !== 'patch') }));
 
 /** Returns the commands that let Muster into a namespace: the access entry, the Role and its binding. */

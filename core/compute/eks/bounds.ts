@@ -1,7 +1,10 @@
 import type { CountObservation, CountSetEvent } from '../../drivers/protocol.ts';
 import type { Autoscaler } from './objects.ts';
 
-/** Without replicas an autoscaler rests, whatever its minimum says. */
+/**
+ * Returns an autoscaler's effective bounds. At 0 replicas the autoscaler is inactive, so `min` is 0, and its configured
+ * minimum is returned as `restingMin`.
+ */
 export function describeBounds(
   autoscaler: Autoscaler | undefined,
   desired: number,
@@ -12,8 +15,9 @@ export function describeBounds(
 }
 
 /**
- * Returns the bounds to write to an autoscaler, or undefined if it has them. It takes no 0, and no minimum above its
- * maximum. A minimum of 0 leaves the team's value, because any other would make their next server-side apply fail.
+ * Returns the bounds to write to an autoscaler, or undefined if nothing changes. Kubernetes rejects a bound of 0, and a
+ * minimum above the maximum. A requested minimum of 0 keeps the current minimum, because changing it would make the
+ * team's next server-side apply fail.
  */
 export function planBounds(
   { spec }: Autoscaler,

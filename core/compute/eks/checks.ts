@@ -30,7 +30,8 @@ const listDrivers = (
       deployFix: `deploy the stack muster-eks in ${region}: ${deployCommand}`,
       findingFix: 'docs/guides/eks.md, "What readiness finds", says what to change',
       formatFailureFix: ({ kind, code, detail }) => {
-        // A namespace has one Role, so a read-only one would take the right to scale from a neighbour.
+        // Applications in a namespace share one Role, so suggest a read-only Role only if Muster may scale none of
+        // them.
         const mayScale =
           mayScaleSide(app, side) ||
           listEksClusters({ applications: fleet })

@@ -20,11 +20,11 @@ export interface EksConfig {
 export interface EksDeployment extends EksTarget {
   readonly application: string;
   readonly service: ServiceOfKind<'eks'>;
-  /** Undefined for Muster's own. */
+  /** The application's account id, or undefined if it is in Muster's own account. */
   readonly account: string | undefined;
   readonly region: string;
   readonly mayScale: boolean;
-  /** Of its side in muster.yaml. */
+  /** The path of the service's `home` or `standby` key in muster.yaml. */
   readonly path: readonly PropertyKey[];
 }
 
@@ -51,7 +51,7 @@ const listEksDeployments = ({ applications }: EksConfig): readonly EksDeployment
     ),
   );
 
-/** Returns each cluster once. One of its services that names `vpc` does so for all. */
+/** Returns each cluster once. If any service in a cluster sets `vpc`, that value applies to the whole cluster. */
 export const listEksClusters = (config: EksConfig): readonly EksCluster[] =>
   [
     ...groupBy(
@@ -65,7 +65,10 @@ export const listEksClusters = (config: EksConfig): readonly EksCluster[] =>
     return [{ account, region, cluster, vpc, deployments }];
   });
 
-/** Returns all that a cluster's functions contain of muster.yaml. The owners of another account can read their code. */
+/**
+ * Returns the part of muster.yaml that is bundled into a cluster's functions. It is kept minimal, because the owners of
+ * the cluster's account can read the functions' code.
+ */
 export function pickClusterConfig({ applications }: EksConfig, { account, deployments }: EksCluster): EksConfig {
   const entries = Object.entries(applications).flatMap(([name, { home, standby, mode }]) => {
     const services = deployments.filter(({ application }) => application === name).map(({ service }) => service);
@@ -84,7 +87,10 @@ export function pickClusterConfig({ applications }: EksConfig, { account, deploy
 /** Raise it when the driver's behaviour changes, so that `setup` offers to deploy it again. */
 const DRIVER_REVISION = 2;
 
-/** Returns the variables by which a function of the stack `muster-eks` knows its job, and `setup` whether it is up to date. */
+/**
+ * Returns the environment of a function in the stack `muster-eks`: its cluster, its verb, and a stamp that tells
+ * `setup` whether the function is up to date.
+ */
 export const getEksVariables = (
   { account, cluster, vpc, deployments }: EksCluster,
   verb: string,

@@ -12,7 +12,7 @@ export function checkEksServices(config: Config): readonly KeyProblem[] {
 const toVpcKey = (vpc: EksCluster['vpc']): string =>
   [...(vpc?.subnets ?? []), ...(vpc?.securityGroups ?? [])].sort().join();
 
-/** A cluster has one pair of functions, and a function has one network. */
+/** Rejects different `vpc` values for one cluster, because its services share one pair of Lambda functions. */
 function checkOneVpc({ cluster, deployments }: EksCluster): readonly KeyProblem[] {
   const [first, ...others] = deployments.filter(({ vpc }) => vpc !== undefined);
   return others
@@ -24,7 +24,10 @@ function checkOneVpc({ cluster, deployments }: EksCluster): readonly KeyProblem[
     }));
 }
 
-/** An autoscaler of Kubernetes refuses a bound of 0. It rests while its Deployment has no replicas. */
+/**
+ * Rejects bounds of 0, which a Kubernetes autoscaler does not accept. `min: 0` is allowed with `desired: 0`, because
+ * the autoscaler is inactive while its Deployment has no replicas.
+ */
 const checkBounds = ({ service, path }: EksDeployment): readonly KeyProblem[] =>
   (['active', 'idle'] as const).flatMap((state) => {
     const { min, desired, max } = service[state];

@@ -3,7 +3,7 @@ import type { Deployment } from './objects.ts';
 
 type TemplateContainer = Deployment['spec']['template']['spec']['containers'][number];
 
-/** References that repeat each other could otherwise grow beyond what a function may answer. */
+/** Limits an expanded variable, because nested `$(NAME)` references could exceed Lambda's response size. */
 const MAX_VALUE_LENGTH = 32_768;
 
 /** Returns the containers of the pod template, with init containers and the sidecars among them. */
@@ -15,11 +15,14 @@ export const describeContainers = ({ spec: { template } }: Deployment): readonly
     hasUnreadVariables: envFrom.length > 0 || env.some(({ valueFrom }) => isStoredElsewhere(valueFrom)),
   }));
 
-/** A field of the pod itself, such as its address or its memory limit, hides nothing that it depends on. */
+/**
+ * Returns whether a variable comes from an external source, such as a Secret or ConfigMap. Fields of the pod itself,
+ * such as its address or memory limit, do not count, because they cannot hide a dependency.
+ */
 const isStoredElsewhere = (valueFrom: unknown): boolean =>
   Object.keys(valueFrom ?? {}).some((source) => source !== 'fieldRef' && source !== 'resourceFieldRef');
 
-/** As Kubernetes does: `$(NAME)` is an earlier variable, `$$` is `$`, and the last of two equal names wins. */
+/** Expands variables as Kubernetes does: `$(NAME)` is an earlier variable, `$$` is `$`, and the last duplicate wins. */
 function resolveVariables(env: TemplateContainer['env']): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
   const expand = (whole: string, name: string | undefined): string =>
@@ -31,9 +34,9 @@ function resolveVariables(env: TemplateContainer['env']): ReadonlyMap<string, st
   return values;
 }
 
-/** The checks look only for hosts and regions. So a value with neither, and a URL's password, do not leave the driver. */
+/** Removes credentials from URLs, and blanks a value that cannot contain a host or region. The checks need nothing else. */
 function redactValue(value: string): string {
   if (/\.|[a-z]-\d/.test(value)) return value.replace(/\/\/[^/\s,"]*@/g, '//');
-  // The checks must still see that a part comes from elsewhere.
+  // Keep a marker, so that the checks still see that the value has an unresolved reference.
   return value.includes('$(') ? '$()' : '';
 }

@@ -21,14 +21,17 @@ export function listControllerProblems({ autoscalers }: Workload): readonly stri
 type Metadata = Autoscaler['metadata'];
 type ToolNames = readonly (readonly [manager: RegExp, tool: string])[];
 
-/** These restore a manifest without a person. */
+/** GitOps tools, which automatically revert a resource to its manifest. */
 const GITOPS_TOOLS: ToolNames = [
   [/^argocd/, 'Argo CD'],
   [/^(kustomize|helm)-controller$/, 'Flux'],
 ];
 const KNOWN_TOOLS: ToolNames = [...GITOPS_TOOLS, [/^helm$/, 'Helm'], [/^terraform/i, 'Terraform'], [/^keda/, 'KEDA']];
 
-/** Muster may not read a tool's rules for ignoring fields, so the team declares them on the Deployment. */
+/**
+ * With this annotation on the Deployment, a team declares that its GitOps tool ignores replica counts. Muster has no
+ * permission to read the tool's own ignore rules.
+ */
 const IGNORED_ANNOTATION = 'muster/gitops-ignores-counts';
 const BOUNDS = ['minReplicas', 'maxReplicas'];
 
@@ -55,7 +58,10 @@ interface Claim {
   readonly isInDoubt: boolean;
 }
 
-/** Returns the GitOps tool whose manifest has one of the fields. A write by Muster takes the field over, and so hides that. */
+/**
+ * Returns the GitOps tool whose manifest sets one of the fields. A write by Muster replaces the field's manager and so
+ * hides the tool's claim. The result may then be marked `isInDoubt`.
+ */
 function findClaim(metadata: Metadata, fields: readonly string[]): Claim | undefined {
   const owner = findOwningTool(metadata, fields, GITOPS_TOOLS);
   if (owner !== undefined) return { tool: owner, isInDoubt: false };
@@ -64,7 +70,7 @@ function findClaim(metadata: Metadata, fields: readonly string[]): Claim | undef
   const appliedFields = listAppliedFields(metadata);
   if (appliedFields !== undefined)
     return fields.some((field) => appliedFields.includes(field)) ? { tool, isInDoubt: false } : undefined;
-  // Once it has been scaled to 0, `replicas` has no manager at all, until someone applies it.
+  // After a Deployment is scaled to 0, `replicas` has no field manager until the next apply.
   const hidingManagers = fields.includes('replicas') ? ['muster', ''] : ['muster'];
   return fields.some((field) => hidingManagers.includes(listManagers(metadata, field).join()))
     ? { tool, isInDoubt: true }
@@ -90,7 +96,10 @@ export const listControllerWarnings = (workload: Workload): readonly string[] =>
     ({ tool, what, isInDoubt }) => `${tool} manages ${what}${isInDoubt ? MANIFEST_DOUBT_SUFFIX : ''}`,
   );
 
-/** Returns the tool that has last written the count, or whose manifest has it or its bounds, or else the Deployment's owner. */
+/**
+ * Returns the first of: the tool that last wrote the replica count, the tool whose manifest sets the count or its
+ * bounds, and the Deployment's owner.
+ */
 export function findManagingTool(workload: Workload): string | undefined {
   const owner = findController(workload.deployment);
   return (

@@ -10,15 +10,16 @@ export const formatAutoscalersTemplate = (deployment: string, fields: string): s
   `{{range .items}}{{$to := .spec.scaleTargetRef}}{{if eq (print $to.kind "/" $to.name) "Deployment/${deployment}"}}{{println ${fields}}}{{end}}{{end}}`;
 
 /**
- * Returns a template for `kubectl get pods` that prints each pod of the Deployment that has not ended. A selector can match a
- * neighbour's pods too. A pod counts unless its owner is clearly another one. Kubernetes cuts an owner's name at 253 characters.
- * `neighbourLine` is printed for each other pod.
+ * Returns a template for `kubectl get pods` that prints the Deployment's unfinished pods. The selector can also match
+ * pods of other workloads, for which the template prints `neighbourLine`. A pod counts as the Deployment's unless it
+ * clearly has a different owner. An owner name of 253 characters proves nothing, because Kubernetes may have cut it.
  */
 export const formatOwnPodsTemplate = (deployment: string, neighbourLine = ''): string =>
   [
     '{{range .items}}{{$own := true}}{{$hash := ""}}{{with .metadata.labels}}{{$hash = index . "pod-template-hash"}}{{end}}',
     '{{range .metadata.ownerReferences}}{{if .controller}}{{$tail := print "-" $hash}}',
-    // A template has neither a test of suffixes nor subtraction.
+    // Tests whether the name ends with `$tail`. Go templates have no suffix test or subtraction, hence the nested
+    // slices.
     '{{$isHashed := and $hash (gt (len .name) (len $tail)) (eq $tail (slice .name (len (slice .name (len $tail)))))}}',
     `{{if or (eq .kind "Job" "StatefulSet" "DaemonSet") (and (eq .kind "ReplicaSet") $isHashed (ne .name (print "${deployment}" $tail)) (lt (len .name) 253))}}`,
     '{{$own = false}}{{end}}',
@@ -28,8 +29,9 @@ export const formatOwnPodsTemplate = (deployment: string, neighbourLine = ''): s
   ].join('');
 
 /**
- * Returns one line that runs commands in the service's cluster. The subshell and the file leave the person's own context alone.
- * Nothing runs unless the file was just written: an older one may lead to a cluster of the same name in another account.
+ * Returns a shell line that runs commands against the service's cluster. A subshell with a separate kubeconfig leaves
+ * the user's kubectl context unchanged. The commands run only if the kubeconfig was just written, because an older one
+ * may point to a cluster of the same name in another account.
  */
 function formatInCluster(service: EksService, side: Side, region: string, commands: string): string {
   const { cluster } = service[side];
@@ -37,7 +39,7 @@ function formatInCluster(service: EksService, side: Side, region: string, comman
   return `(export KUBECONFIG=~/.kube/${fileName}; aws eks update-kubeconfig --region ${region} --name ${cluster} >/dev/null && ${commands})`;
 }
 
-/** The schema allows no character in these names that bash would interpret. */
+/** The namespace needs no quoting, because the schema allows no shell metacharacters in Kubernetes names. */
 const formatKubectl = (service: EksService, side: Side): string => `kubectl -n ${service[side].namespace}`;
 
 export function listKubectlScaleCommands(
@@ -47,12 +49,12 @@ export function listKubectlScaleCommands(
   { desired, max }: CapacityConfig,
 ): readonly string[] {
   const [kubectl, { deployment }] = [formatKubectl(service, side), service[side]];
-  // Without users, an autoscaler goes to its minimum within 15 seconds.
+  // Set the minimum to the desired count, because without load an autoscaler drops to its minimum within 15 seconds.
   const patch = shellQuote(JSON.stringify({ spec: { minReplicas: desired, maxReplicas: max } }));
   const template = shellQuote(formatAutoscalersTemplate(deployment, '.metadata.name'));
   const setBounds = `${kubectl} get hpa --template ${template} | xargs -r -n 1 ${kubectl} patch hpa --type merge -p ${patch}`;
   const setCount = `${kubectl} scale deployment ${deployment} --replicas ${desired} && ${kubectl} get deployment ${deployment}`;
-  // At 0 the autoscaler rests, so it keeps its bounds.
+  // At 0 replicas the autoscaler is inactive, so its bounds need no change.
   return (desired === 0 ? [setCount] : [setBounds, setCount]).map((commands) =>
     formatInCluster(service, side, region, commands),
   );

@@ -7,7 +7,7 @@ export const DRIVER_VERBS: readonly DriverVerb[] = ['observe', 'set'];
 /** Lambda's names have at most 64 characters, and `muster-eks-observe-` has 19. */
 const MAX_CLUSTER_LENGTH = 45;
 
-/** FNV-1a. It only tells texts apart. */
+/** Returns the FNV-1a hash of a string. It distinguishes strings, and is not cryptographically secure. */
 export const hashName = (name: string): string =>
   ([...name].reduce((hash, letter) => Math.imul(hash ^ letter.charCodeAt(0), 0x01000193), 0x811c9dc5) >>> 0)
     .toString(16)
@@ -22,9 +22,9 @@ export const getEksFunctions = (cluster: string): DriverFunctions => ({
   set: getDeployedFunctionName(DEFAULT_PREFIX, getEksFunctionSuffix('set', cluster)),
 });
 
-/** The one identity that a cluster's access entry names. */
+/** Returns the name of the driver's IAM role, the only Muster role that needs an access entry in a cluster. */
 export const getEksRoleName = (region: string): string => `${DEFAULT_PREFIX}-eks-${region}`;
 
-/** The id for `cdk deploy`. `account` is undefined for Muster's own. */
+/** Returns the EKS stack's id for `cdk deploy`. `account` is undefined for Muster's own account. */
 export const getEksStackId = (region: string, account: string | undefined): string =>
   account === undefined ? `Eks-${region}` : `Eks-${region}-${account}`;

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 
-// What the driver reads of Kubernetes. The API leaves out a count of 0.
+// Schemas for the Kubernetes objects that the driver reads. Counts default to 0, because the API omits zero values.
 const count = v.optional(v.number(), 0);
 const text = v.optional(v.string());
 const listOf = <Item extends v.GenericSchema>(item: Item) => v.nullish(v.array(item), []);
@@ -72,12 +72,12 @@ export type Deployment = v.InferOutput<typeof DeploymentSchema>;
 export type Pod = v.InferOutput<typeof PodSchema>;
 export type Autoscaler = v.InferOutput<typeof AutoscalerSchema>;
 
-/** A Deployment, with all that decides how many pods it has. */
+/** A Deployment, together with the objects that determine its number of pods. */
 export interface Workload {
   readonly scale: v.InferOutput<typeof ScaleSchema>;
   readonly deployment: Deployment;
   readonly autoscalers: readonly Autoscaler[];
-  /** All that its selector matches, whoever owns them. */
+  /** All pods that the Deployment's selector matches, including those of other owners. */
   readonly pods: readonly Pod[];
   /** The Deployments of its namespace that muster.yaml names for the same application. */
   readonly namedDeployments?: readonly string[];

@@ -5,7 +5,10 @@ import { findController, groupPodsByOwner } from './pods.ts';
 
 const isOfRollout = ({ metadata }: Pod): boolean => 'rollouts-pod-template-hash' in metadata.labels;
 
-/** Flagger keeps the Deployment at 0, and serves users from a copy whose pods have other labels. */
+/**
+ * Returns whether Flagger runs this workload. Flagger keeps the Deployment at 0, and serves users from a copy whose
+ * pods have different labels.
+ */
 export function hasFlaggerCopy({
   deployment,
   scale,
@@ -21,7 +24,10 @@ export function hasFlaggerCopy({
   );
 }
 
-/** Returns what readiness says of an owner of the Deployment, and of pods that have its labels and do not follow its count. */
+/**
+ * Returns readiness findings about an operator that owns the Deployment, and about pods that have the Deployment's
+ * labels but are not controlled by its replica count.
+ */
 export function listOwnerFindings(workload: Workload): Required<DriverFindings> {
   const { deployment, scale, hasRolloutAutoscaler = false } = workload;
   const { doubtful, neighbours } = groupPodsByOwner(workload);

@@ -1,11 +1,17 @@
 import type { Pod, Workload } from './objects.ts';
 
-/** The living pods that a Deployment's selector matches. Kubernetes lets selectors overlap, and goes by a pod's owner. */
+/**
+ * The unfinished pods that a Deployment's selector matches, grouped by owner. Selectors may overlap, so only the owner
+ * shows to which workload a pod belongs.
+ */
 interface PodsByOwner {
   readonly own: readonly Pod[];
-  /** Nothing shows that they belong to another workload, so they hold a fence. */
+  /** Pods whose workload is unknown. A fence is not confirmed while they run. */
   readonly doubtful: readonly Pod[];
-  /** The other workloads, such as `the CronJob report`, without those that muster.yaml names. They hold no fence. */
+  /**
+   * Other workloads with matching pods, such as `the CronJob report`, except those that muster.yaml names. A fence does
+   * not wait for them.
+   */
   readonly neighbours: readonly string[];
 }
 
@@ -19,7 +25,10 @@ type Owner = Pick<Pod['metadata']['ownerReferences'][number], 'kind' | 'name'>;
 export const findController = ({ metadata }: Pick<Pod, 'metadata'>): Owner | undefined =>
   metadata.ownerReferences.find(({ controller }) => controller === true);
 
-/** A Deployment names each ReplicaSet after itself and the hash in its pods' label. So Muster needs no right to ReplicaSets. */
+/**
+ * Returns the workload that owns a pod. A ReplicaSet is named `<deployment>-<pod-template-hash>`, so Muster finds the
+ * Deployment without permission to read ReplicaSets.
+ */
 function findWorkload(pod: Pod, deployment: string): Owner | undefined {
   const owner = findController(pod);
   if (owner === undefined) return undefined;
@@ -37,7 +46,7 @@ export function groupPodsByOwner({ deployment, pods, namedDeployments = [] }: Wo
   const own: Pod[] = [];
   const doubtful: Pod[] = [];
   const neighbours = new Set<string>();
-  // A terminating pod has left the Deployment's counts, and its code may still write.
+  // Include terminating pods: the Deployment no longer counts them, but they may still write.
   for (const pod of pods.filter(({ status: { phase } }) => phase !== 'Succeeded' && phase !== 'Failed')) {
     const workload = findWorkload(pod, deployment.metadata.name);
     if (workload === undefined) doubtful.push(pod);

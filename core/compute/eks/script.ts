@@ -1,7 +1,7 @@
 import { bash } from '../../base/shell.ts';
 import { formatAutoscalersTemplate, formatOwnPodsTemplate } from './kubectl.ts';
 
-/** The script's variable, within a template in single quotes. */
+/** Expands the shell variable `$DEPLOYMENT` inside a single-quoted kubectl template. */
 const DEPLOYMENT = `'"$DEPLOYMENT"'`;
 
 const CONNECT_BASH = bash`

@@ -16,7 +16,7 @@ export function describeWorkload(workload: Workload): CountObservation {
   return {
     desired,
     ready,
-    // Muster cannot count the pods of Flagger's copy, so the copy holds a fence.
+    // Muster cannot see the pods of Flagger's copy, so count at least 1 to keep a fence from being confirmed.
     present: Math.max(pods.length, scale.status.replicas, ready, hasFlaggerCopy(workload) ? 1 : 0),
     ...describeBounds(autoscalers[0], desired),
     ...(neighbours.length === 0 ? {} : { neighbours }),
@@ -27,7 +27,7 @@ export function describeWorkload(workload: Workload): CountObservation {
   };
 }
 
-/** Every pod passes through these. */
+/** Waiting reasons that are part of every pod's normal start. */
 const USUAL_WAITS = ['ContainerCreating', 'PodInitializing'];
 
 function findStartFailure({ deployment, pods }: Workload): string | undefined {

@@ -28,7 +28,7 @@ const AutoScalingGroupSchema = v.object({
   MixedInstancesPolicy: v.optional(MixedInstancesSchema),
   VPCZoneIdentifier: optionalString,
 });
-/** It leaves out the user data, which may hold secrets. */
+/** A launch template version, without the user data, which may hold secrets. */
 const TemplateVersionSchema = v.object({
   LaunchTemplateData: v.object({
     ImageId: optionalString,
@@ -77,7 +77,7 @@ export interface LaunchSettings {
   readonly securityGroupIds: readonly string[];
   /** In the group's order of preference. Empty if the group chooses types by their attributes. */
   readonly instanceTypes: readonly { readonly name: string; readonly weight: number }[];
-  /** Returns how many of so many units are no Spot Instances. */
+  /** Returns how many of `unitCount` capacity units are On-Demand rather than Spot. */
   countOnDemandUnits(unitCount: number): number;
 }
 
@@ -127,7 +127,7 @@ export async function readGroupNetwork(
     label: `the service ${service.name}`,
     region: app[side],
     subnetIds: (await readAutoScalingGroup(read, group)).VPCZoneIdentifier?.match(/[\w-]+/g) ?? [],
-    // The check launch-templates reports a template that is gone.
+    // Ignore a missing template here, because the check `launch-templates` reports it.
     securityGroupIds: (await ignoreAbsent(readLaunchSettings(read, group)))?.securityGroupIds ?? [],
   };
 }

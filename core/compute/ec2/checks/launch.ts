@@ -12,7 +12,10 @@ import {
 
 const InstanceTypeSchema = v.object({ InstanceType: v.string(), VCpuInfo: v.object({ DefaultVCpus: v.number() }) });
 
-/** Returns the types that the region has, in the group's order. A filter leaves the others out; a list would be refused. */
+/**
+ * Returns the group's instance types that the region offers, in the group's order. The request uses a filter, because
+ * EC2 rejects an `InstanceTypes` list that contains an unavailable type.
+ */
 async function readAvailableTypes(read: ReadAws, region: string, { instanceTypes }: LaunchSettings) {
   if (instanceTypes.length === 0) return [];
   const input = { Filters: [{ Name: 'instance-type', Values: instanceTypes.map(({ name }) => name) }] };
@@ -53,10 +56,13 @@ export const launchTemplatesCheck: ReadinessCheck = {
 };
 
 const ImageSchema = v.object({ State: v.string(), CreationDate: v.optional(v.string(), '') });
-/** A pipeline that builds in both regions takes some minutes. */
+/** How much older than home's AMI the standby's may be. A pipeline that builds in both regions takes some minutes. */
 const MAX_IMAGE_LAG_MS = 3600_000;
 
-/** Returns undefined if the group names no image by its id. Muster reads no parameter, so it follows no `resolve:ssm:`. */
+/**
+ * Returns the group's AMI, or undefined unless it is given by id. Muster reads no parameter values, so it cannot follow
+ * `resolve:ssm:`.
+ */
 async function readImage(read: ReadAws, group: RegionalAsg) {
   const id = (await readLaunchSettings(read, group))?.imageId;
   if (id?.startsWith('ami-') !== true) return undefined;
@@ -77,7 +83,7 @@ export const ec2ImagesCheck: ReadinessCheck = {
       const fix = `aws ec2 copy-image --region ${app.standby} --source-region ${app.home} --source-image-id ... --name ..., then name the copy in the launch template`;
       if (image.state !== 'available')
         return fail(`${image.state} ${image.id}`, `${imageLabel} is ${image.state}`, fix);
-      // A copy is newer than its source.
+      // A copied AMI is newer than its source, so an older AMI in the standby is out of date.
       const homeImage = await readImage(read, toRegionalAsg(app, group.service, 'home'));
       const isOlderThanHome = homeImage !== undefined && homeImage.createdAt_ms - image.createdAt_ms > MAX_IMAGE_LAG_MS;
       return isOlderThanHome
@@ -86,7 +92,7 @@ export const ec2ImagesCheck: ReadinessCheck = {
     }),
 };
 
-/** The quotas "Running On-Demand ... instances", by the letters that begin a type's name. Macs have none in vCPUs. */
+/** The vCPU quotas "Running On-Demand ... instances", by instance type prefix. Mac instances have no vCPU quota. */
 const ON_DEMAND_QUOTAS = [
   ['Standard', /^([acdhimrtz]|im|is)\d/, 'L-1216C47A'],
   ['DL', /^dl\d/, 'L-6E869C2A'],
@@ -100,7 +106,7 @@ const ON_DEMAND_QUOTAS = [
   ['X', /^x\d/, 'L-7295265B'],
 ] as const;
 
-/** Counts each group's On-Demand instances as its first type. */
+/** Checks the On-Demand vCPU quotas, assuming that each group launches only its first available instance type. */
 export const ec2QuotasCheck: ReadinessCheck = {
   ...QUOTAS_CHECK,
   run: async (context) => {

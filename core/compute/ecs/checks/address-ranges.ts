@@ -10,8 +10,9 @@ const Vpc = v.object({ VpcId: v.string(), CidrBlockAssociationSet: v.array(v.obj
 type Vpc = v.InferOutput<typeof Vpc>;
 
 /**
- * AWS peers no VPCs that overlap, so only a transit gateway can bring two of them together (Amazon VPC, "VPC peering
- * limitations" and "VPC attachments in AWS Transit Gateway").
+ * Warns if the two regions' VPCs overlap and are both attached to transit gateways. Peering needs no check, because AWS
+ * refuses to peer overlapping VPCs (Amazon VPC, "VPC peering limitations" and "VPC attachments in AWS Transit
+ * Gateway").
  */
 export const addressRangesCheck: ReadinessCheck = {
   id: 'address-ranges',

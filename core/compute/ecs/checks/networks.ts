@@ -14,7 +14,7 @@ const Subnet = v.object({
 });
 export type Subnet = v.InferOutput<typeof Subnet>;
 
-/** Returns the subnets from which a service's tasks get their addresses. Empty if they use those of their instances. */
+/** Returns the subnets of a service's tasks. Empty if the tasks use their host's network instead of `awsvpc`. */
 export async function readSubnets(read: ReadAws, service: RegionalEcsService): Promise<readonly Subnet[]> {
   const { networkConfiguration } = await readEcsService(read, service);
   const { subnets = [] } = networkConfiguration?.awsvpcConfiguration ?? {};

@@ -17,7 +17,10 @@ const readParameterMetadata = async (
   return (await read({ action: 'ssm:DescribeParameters', region, input: { ParameterFilters }, schema }))[0];
 };
 
-/** An ARN or, in the service's own region, a name (ECS Developer Guide, "Pass Systems Manager parameters"). */
+/**
+ * Returns the parameter name in `valueFrom`, or nothing unless it refers to a parameter in `region`. `valueFrom` is an
+ * ARN, or a plain name in the service's own region (ECS Developer Guide, "Pass Systems Manager parameters").
+ */
 function parseParameterName(valueFrom: string, region: string): readonly string[] {
   if (!valueFrom.startsWith('arn:')) return [valueFrom];
   const [, name] = valueFrom.split(`:ssm:${region}:`)[1]?.split(':parameter') ?? [];
@@ -25,7 +28,7 @@ function parseParameterName(valueFrom: string, region: string): readonly string[
   return name === undefined ? [] : [name.split('/').length > 2 ? name : name.slice(1)];
 }
 
-/** A person who changes both by hand takes some minutes. */
+/** How much older than home's parameter the standby's may be. Updating both by hand takes some minutes. */
 const MAX_SYNC_DELAY_MS = 3600_000;
 
 export const parametersCheck: ReadinessCheck = {

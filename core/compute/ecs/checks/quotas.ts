@@ -16,15 +16,15 @@ const FARGATE_VCPU_QUOTA = { title: 'Fargate', ServiceCode: 'fargate', QuotaCode
 const CPU_UNITS_PER_VCPU = 1_024;
 
 /**
- * A service has a launch type or capacity providers (API reference, CreateService). One that names neither, or that mixes
- * On-Demand with Spot, counts in full.
+ * Returns whether a service counts against the Fargate On-Demand quota. A service has either a launch type or capacity
+ * providers (API reference, CreateService). If it has neither, or mixes On-Demand with Spot, all its tasks count.
  */
 const mayUseFargateOnDemand = ({ launchType = 'FARGATE', capacityProviderStrategy: strategy }: EcsService): boolean =>
   strategy.length === 0
     ? launchType === 'FARGATE'
     : strategy.some(({ capacityProvider }) => capacityProvider === 'FARGATE');
 
-/** Returns what one task takes of the quota. */
+/** Returns the vCPUs that one task uses of the Fargate On-Demand quota. */
 async function readVcpusPerTask(read: ReadAws, service: RegionalEcsService): Promise<number> {
   if (!mayUseFargateOnDemand(await readEcsService(read, service))) return 0;
   return Number((await readTaskDefinition(read, service))?.cpu ?? 0) / CPU_UNITS_PER_VCPU;
@@ -49,7 +49,7 @@ export const ECS_LOAD_READER: LoadReader = {
   readDesiredCount: async (read, app, name) => {
     const services = listEcsServices(app).filter(({ config }) => config.name === name);
     const described = await Promise.all(services.map((service) => ignoreAbsent(readEcsService(read, service))));
-    // A daemon takes no count.
+    // Count a daemon service as 0, because its desired count cannot be set.
     return combineRegionCounts(
       app,
       described.map((service) => (service?.schedulingStrategy === 'DAEMON' ? 0 : (service?.desiredCount ?? 0))),

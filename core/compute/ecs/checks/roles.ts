@@ -15,7 +15,7 @@ export const taskRolesCheck: ReadinessCheck = {
       const arns = [taskDefinition?.executionRoleArn, taskDefinition?.taskRoleArn].flatMap((arn) => arn ?? []);
       return checkEach([...new Set(arns)], async (arn) => {
         const RoleName = arn.split('/').at(-1) ?? arn;
-        // IAM is one for all regions, and answers in us-east-1.
+        // IAM is a global service, with its endpoint in us-east-1.
         const role = await ignoreAbsent(
           read({ action: 'iam:GetRole', region: 'us-east-1', input: { RoleName }, schema: RoleResponseSchema }),
         );

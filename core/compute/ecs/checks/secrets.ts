@@ -8,7 +8,7 @@ const SecretSchema = v.object({ Name: v.string(), LastChangedDate: v.optional(v.
 const readSecretMetadata = (read: ReadAws, region: string, SecretId: string) =>
   ignoreAbsent(read({ action: 'secretsmanager:DescribeSecret', region, input: { SecretId }, schema: SecretSchema }));
 
-/** Replication takes seconds. A person who changes a secret by hand in both regions takes some minutes. */
+/** How much older than home's secret the standby's may be. Replication takes seconds, and a manual update some minutes. */
 const MAX_SYNC_DELAY_MS = 3600_000;
 
 export const secretsCheck: ReadinessCheck = {
@@ -19,7 +19,8 @@ export const secretsCheck: ReadinessCheck = {
     const region = app.standby;
     return checkEach(listEcsServices(app, ['standby']), async (service) => {
       const references = (await readContainers(read, service)).flatMap((container) => container.secrets);
-      // Another check covers secrets at home (`home-references`). A version or a key may follow the ARN.
+      // Keep only the standby's secrets: `home-references` checks those at home. Strip any JSON key or version from the
+      // ARN.
       const standbyArns = references.flatMap(({ valueFrom }) =>
         valueFrom.includes(`:secretsmanager:${region}:`) ? [valueFrom.split(':').slice(0, 7).join(':')] : [],
       );

@@ -62,7 +62,7 @@ async function countRegisteredTargets(read: ReadAws, region: string, TargetGroup
   return targets.filter(({ TargetHealth }) => TargetHealth.State !== 'draining').length;
 }
 
-/** The rules that send users to a group, default ones too. */
+/** Returns the listener rules, including default rules, that forward traffic to a target group. */
 async function readRulesForwardingTo(read: ReadAws, region: string, group: string) {
   const listeners = (await readTargetGroupListeners(read, region, group, v.object({ ListenerArn: v.string() }))) ?? [];
   const rules = await Promise.all(

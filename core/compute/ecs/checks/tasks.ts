@@ -44,7 +44,7 @@ export async function readTaskDefinition(
   });
 }
 
-/** An application's containers name most of what it needs. */
+/** Returns a service's container definitions, from which checks learn most of the application's dependencies. */
 export const readContainers = async (read: ReadAws, service: RegionalEcsService): Promise<readonly Container[]> =>
   (await readTaskDefinition(read, service))?.containerDefinitions ?? [];
 
