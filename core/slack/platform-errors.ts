@@ -8,10 +8,10 @@ const TRANSIENT_ERROR_CODES = [
   'org_login_required',
 ];
 
-/** Returns whether an error is Slack's own trouble, which passes: https://docs.slack.dev/reference/methods */
+/** Returns whether an error code means a temporary failure on Slack's side: https://docs.slack.dev/reference/methods */
 export const isTransientSlackError = (code: string): boolean => TRANSIENT_ERROR_CODES.includes(code);
 
-/** Slack refuses the token itself, so the call had no effect. */
+/** The errors with which Slack rejects the token. The call then had no effect. */
 export const TOKEN_ERROR_CODES: readonly string[] = [
   'invalid_auth',
   'not_authed',

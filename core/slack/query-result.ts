@@ -17,9 +17,9 @@ export interface QueryResult<Data extends object = object> {
   readonly text: string;
   /** A shorter text, for a person who has just read the result before this one. Empty if nothing is new to them. */
   readonly updateText?: string;
-  /** Slack shows them below the text. */
+  /** The buttons that Slack shows below the text. */
   readonly buttons?: readonly Button[];
-  /** What Slack shows in place of `text`, which names commands where Slack has buttons. */
+  /** Replaces `text` in Slack. Set it if `text` names commands for which Slack shows buttons. */
   readonly slackText?: string;
 }
 
@@ -28,7 +28,10 @@ export const renderAnswerBlocks = (text: string, buttons: readonly Button[]): re
   ...actions(buttons),
 ];
 
-/** The data of a question. The command line also returns the answer as its exit status, for pipelines. */
+/**
+ * The result of a yes-or-no command, such as `may-deploy`. The CLI also returns the answer as its exit status, for
+ * pipelines.
+ */
 export interface YesOrNoData {
   readonly answer: 'yes' | 'no';
 }

@@ -7,7 +7,10 @@ export type SelfTestRequest =
   | { readonly kind: 'start'; readonly triggerId: string }
   | { readonly kind: 'approve'; readonly operation: string };
 
-/** `commandText` are the words after the command. `callbackId` is a dialog, with the content of its ids. */
+/**
+ * Parses a command or a dialog submission from the self-test's user. Returns undefined unless it starts or approves a
+ * self-test.
+ */
 export function parseSelfTestRequest(
   slackUserId: string,
   request:

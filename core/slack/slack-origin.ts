@@ -11,10 +11,11 @@ export interface RequestOrigin {
 }
 
 /**
- * Reads the origin from the fields of a command or of an interaction. In an organisation, the clicking person's team
- * does not identify the workspace. It is the organisation's id, or another workspace of that person. Elsewhere it
- * differs only for people of Slack Connect, who may do nothing here. From a dialog, `team` can be the sender's too, and
- * the view names the workspace that has the app (bolt-js issue 1614).
+ * Reads the app and the workspace from a command, an interaction or an event.
+ * In an Enterprise Grid organisation, the user's `team_id` does not identify the workspace: it may be the
+ * organisation's id, or another of the user's workspaces. Elsewhere it differs only for Slack Connect users, whom
+ * Muster rejects. In a dialog's payload, `team` may also be the user's, so the view's `app_installed_team_id` is
+ * preferred (bolt-js issue 1614).
  */
 export function parseRequestOrigin(data: JsonObject): RequestOrigin {
   // An event from a shared channel may name the other company. Its authorization names the installation.

@@ -12,8 +12,9 @@ export const isHelpWord = (word: string): boolean =>
   /^[?？]+$/.test(word) || normalizeTypedName(word) === 'help' || (isFlag(word) && normalizeTypedName(word) === 'h');
 
 /**
- * Returns whether the words after a command ask for its help. `--help` does so anywhere. The others must stand alone
- * beside what the command is about, because a reason may contain them, and an application may have that name.
+ * Returns whether the words after a command ask for help. `--help` counts anywhere. `help`, `-h` and `?` count only if
+ * the rest is an application, an operation id or a drill mode, because they can also occur in a reason or be an
+ * application's name.
  */
 export function isHelpRequest(words: readonly string[], applications: readonly string[]): boolean {
   if (words.some((word) => isFlag(word) && normalizeTypedName(word) === 'help')) return true;
@@ -42,7 +43,7 @@ export interface FreeText {
   readonly text: string;
   /** The application or the operation. Undefined if the command names neither. */
   readonly subject: string | undefined;
-  /** No dialog shows the person what was understood. */
+  /** True if the command takes effect without a dialog in which the person could notice a misreading. */
   readonly actsAtOnce: boolean;
 }
 
@@ -52,7 +53,7 @@ export function checkReasonIsNotArgument(
   { text, subject, actsAtOnce }: FreeText,
 ): Refusal | undefined {
   const { command, applications } = input;
-  // `lock shop and blog`
+  // Drop a leading "and", so that `lock shop and blog` is recognised as naming a second application.
   const words = text.replace(/^(and|[&+,]) /i, '').split(' ');
   const [firstWord = ''] = words;
   const refusalValues = {
@@ -66,12 +67,13 @@ export function checkReasonIsNotArgument(
   if (otherApp !== undefined) return refuse('reason-is-application', { ...refusalValues, other: otherApp });
   if (!actsAtOnce || words.length > 1) return undefined;
   const word = normalizeTypedName(firstWord);
-  // Also `shop-prod`, and an operation's id whose kind is mistyped.
+  // Besides near misses, catch words that contain an application's name, such as `shop-prod` or a mistyped operation
+  // id.
   const suggestion =
     findNearestWord(word, applications) ?? applications.find((name) => `-${word}-`.includes(`-${name}-`));
   return suggestion === undefined ? undefined : refuse('reason-is-typo', { ...refusalValues, near: suggestion });
 }
 
-/** An id is the kind, the application, the date, the time and a hash. */
+/** Returns whether an operation id belongs to the application. An id consists of kind, application, date, time and hash. */
 const isOperationOf = (id: string, application: string): boolean =>
   new RegExp(`^${parseOperationKind(id)}-${application}-\\d`).test(id);

@@ -28,9 +28,8 @@ export function buildFenceStatus(
         ? fenceHolder.ended !== undefined && followUps.every(({ kind }) => kind !== 'fence')
         : !lacksConfirmedFence(fenceHolder),
     ...(isLeftToPeople && { isLeftToPeople }),
-    // `/dr unfence` is refused while the operation runs (`canEnd`), because the operation still controls what runs at
-    // home.
     ...(isOpenForUsers(fenceHolder) && { isOpenForUsers: true }),
+    // `/dr unfence` is refused while the operation runs, because the operation still controls what runs at home.
     canEnd: fenceHolder.ended !== undefined,
   };
 }

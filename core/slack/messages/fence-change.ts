@@ -14,7 +14,7 @@ const FENCE_TEXTS = {
 
 const FLAP_WINDOW_MS = 30 * 60_000;
 
-/** Returns the thread's line about the fence of `region`, or undefined if it is no news. */
+/** Returns the thread's line about the fence of `region`, or undefined if the fence's state is only flapping. */
 export const formatFenceChange = (
   event: FenceEvent,
   region: string,
@@ -25,8 +25,8 @@ export const formatFenceChange = (
     : `*${region} is ${event.data.isOpenForUsers ? 'OPEN to users' : FENCE_TEXTS[event.data.fence]}*: ${quoteText(event.data.detail, 400)}`;
 
 /**
- * Returns whether the thread has already told that the fence became unknown and was confirmed again, and nothing else was
- * seen since. Throttled APIs cause that every few minutes.
+ * Returns whether the fence has recently flipped from `fenced` to `unknown` more than once, with no activity seen in
+ * the region. API throttling causes such flips every few minutes, so only the first is posted.
  */
 function isRepeatedFlap({ seq, at }: FenceEvent, events: readonly LedgerEvent[]): boolean {
   const observations = events.flatMap((event) =>

@@ -3,7 +3,7 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 import { STOPS_NO_SERVICE_TEXT } from '../../plan/without-services.ts';
 
-/** Returns an entry in sentences. `runbookUrl` is where the team reads docs/operate.md. */
+/** Formats a follow-up as full sentences. `runbookUrl` is the URL of the team's copy of docs/operate.md. */
 export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefined): string {
   const manualStops = followUp.kind === 'fence' ? (followUp.manualStops ?? []) : [];
   return [formatEntry(followUp, runbookUrl), ...manualStops].join(' ');
@@ -60,7 +60,7 @@ function formatEntry(followUp: FollowUp, runbookUrl: string | undefined): string
   }
 }
 
-/** Returns what people do about a stale standby. There are `commands` if only they may replace it. */
+/** Returns the advice for a stale standby database. `commands` is non-empty if Muster is not allowed to replace it. */
 const formatStaleStandby = (
   region: string,
   reprotectCommand: string,
@@ -74,6 +74,9 @@ const formatStaleStandby = (
 export const formatDoubleRunRisk = (workers: readonly string[]): string =>
   `The ${workers.length === 1 ? 'worker' : 'workers'} ${quoteText(workers.join(', '), 100)} may run twice, once in each region.`;
 
-/** With `workers`, the rest of the application may run in both regions. */
+/**
+ * Tells people to keep a region stopped, because Muster no longer fences it. If `workers` is set, only the workers must
+ * stay stopped.
+ */
 export const formatAbandonedFence = (region: string, workers: readonly string[] | undefined): string =>
   `Keep ${workers === undefined ? '' : 'the workers in '}${region} stopped yourself. No one holds the fence since the mode was lowered.`;

@@ -17,15 +17,16 @@ const FAILURE_TEXTS = {
   capacity: { impaired: 'less runs than should', lost: 'nothing runs' },
 } as const satisfies Record<HomePart, Record<'impaired' | 'lost', string>>;
 
-/** Where users are elsewhere, what fails there fails for none of them. */
+/** The failure texts for a region that has no users. They refer to the application, because no user is affected. */
 const UNUSED_REGION_FAILURE_TEXTS = {
   impaired: 'the application answers with errors',
   lost: 'the application does not answer',
 } as const;
 
 /**
- * Returns what failed at home, since when, and what still works. It stands before the proposal. `areUsersElsewhere` means that users
- * are elsewhere, and `isAwaitingRecheck` that another check follows before there is a verdict.
+ * Returns the lines on what fails at home, since when, and what still works. They precede the proposed move.
+ * `areUsersElsewhere` is true if users are routed to the other region. With `isAwaitingRecheck`, failures are shown as
+ * not yet confirmed.
  */
 export function formatHomeLines(
   {

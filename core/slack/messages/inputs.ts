@@ -18,7 +18,10 @@ export const renderConfirmationInput = ({ field, expectedText }: TypedConfirmati
     max_length: 80,
   });
 
-/** An input for words that are recorded. `initialValue` is what the person has already typed elsewhere. */
+/**
+ * Renders a multi-line input for free text, such as a reason. `initialValue` prefills it with text that the person has
+ * already typed.
+ */
 export const renderMultilineInput = (block_id: string, label: string, initialValue = ''): Block =>
   renderInputBlock(block_id, label, {
     type: 'plain_text_input',

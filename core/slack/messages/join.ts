@@ -25,10 +25,10 @@ export function isAwaitingApprovalOf(operation: Operation, personId: string, con
 const formatRequester = ({ request }: Operation, personId: string, config: Config): string =>
   request.requester === personId ? 'You have' : `${formatPersonName(config, request.requester)} has`;
 
-/** A person who asks for what is requested already. */
+/** A person who requests an operation that has already been requested. */
 interface Joiner {
   readonly personId: string;
-  /** The title of the method that they chose in their own dialog, if the request has another one. */
+  /** The title of the method that this person chose, if the existing request uses a different method. */
   readonly chosenMethod?: string | undefined;
 }
 
@@ -91,13 +91,19 @@ function formatProgress(operation: Operation, phase: Phase, personId: string, co
   }
 }
 
-/** For programs it is a refusal, because the command has started nothing. */
+/**
+ * Renders the "Already requested" dialog. It carries a refusal code for programs, because the command has started
+ * nothing.
+ */
 export const renderRequestStateModal = ({ plan }: Operation, text: string): ModalView =>
   renderModalView(REFUSAL_MODAL, { code: 'already-running' }, prefixIfDrill(plan, 'Already requested'), [
     section(text),
   ]);
 
-/** Stands in for a confirmation that does not exist yet. It has no button that could become Approve under a finger. */
+/**
+ * Renders a placeholder until the confirmation dialog is ready. It has no submit button, so a click cannot land on
+ * Approve by accident when the dialog updates.
+ */
 export const renderJoiningModal = (operation: Operation, personId: string, config: Config): ModalView =>
   renderModalView(JOINING_MODAL, {}, prefixIfDrill(operation.plan, 'Already requested'), [
     section(

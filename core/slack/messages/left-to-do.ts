@@ -5,7 +5,10 @@ import type { StepId } from '../../engine/steps.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 import { formatAbandonedFence, formatDoubleRunRisk } from './follow-ups.ts';
 
-/** One thing that a move leaves, in the words of a short message. Details has the explanation (follow-ups.ts). */
+/**
+ * A to-do, risk or pending task that remains after a move, worded for a short message. The Details dialog explains it
+ * (follow-ups.ts).
+ */
 export interface LeftItem {
   /**
    * - `do`, `later`: an instruction for a person, now or when there is time. Sentences, with their full stops.
@@ -15,23 +18,26 @@ export interface LeftItem {
    */
   readonly sort: 'do' | 'later' | 'risk' | 'avoid' | 'goes-on';
   readonly text: string;
-  /** With `risk`: what people must check before they go. Only the end of the move asks for it. */
+  /**
+   * For a `risk` item: a final check for people before they stand down. Only the message at the end of the move shows
+   * it.
+   */
   readonly lastCheck?: string;
 }
 
-/** An entry of the whole list, which Details and the terminal show. */
+/** An entry of the full to-do list, which the Details dialog and the terminal show. */
 export interface ToDo {
   readonly text: string;
-  /** What a short message says of it. */
+  /** The entry's items for short messages. */
   readonly items: readonly LeftItem[];
-  /** For Details, if `text` is only its first sentence. */
+  /** The complete text for the Details dialog, if `text` is shortened. */
   readonly fullText?: string;
   readonly followUp?: FollowUp;
   /** The step that people must do by hand. */
   readonly step?: StepId;
 }
 
-/** Returns an entry that a person must do now. A short message has no emphasis in it. */
+/** Returns a to-do that a person must do now. Bold markup is removed from its short form. */
 export const createToDo = (text: string, shortText = text): ToDo => ({
   text,
   items: [{ sort: 'do', text: shortText.replace(BOLD_PATTERN, '$1') }],
@@ -39,7 +45,10 @@ export const createToDo = (text: string, shortText = text): ToDo => ({
 
 const toInstruction = (text: string): LeftItem => ({ sort: 'do', text });
 
-/** Returns the entries of `listFollowUps`, sorted by who must act. Each entry yields at least one item. Pure. */
+/**
+ * Converts the entries of `listFollowUps` to items, classified by who must act and when. Each entry yields at least one
+ * item. Pure.
+ */
 export const sortFollowUps = (followUps: readonly FollowUp[]): readonly LeftItem[] =>
   followUps.flatMap((followUp) => sortFollowUp(followUp, followUps));
 
@@ -134,7 +143,10 @@ export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): read
 
 export const NOTHING_NEEDED_TEXT = 'Nothing else is needed now.';
 
-/** Returns the sentence that lets people go, or their last check. Undefined if an item needs them now, or if a command must follow. */
+/**
+ * Returns the closing sentence: a final check, or that nothing else is needed. Undefined if people must act now or run
+ * another command.
+ */
 export function formatDismissal(items: readonly LeftItem[], hasNextCommand: boolean): string | undefined {
   if (hasNextCommand || items.some(({ sort }) => sort === 'do')) return undefined;
   const [lastCheck] = items.flatMap((item) => item.lastCheck ?? []);
@@ -143,16 +155,22 @@ export function formatDismissal(items: readonly LeftItem[], hasNextCommand: bool
 
 /** Each part is mrkdwn, and undefined if it has no item. */
 interface LeftToDoLines {
-  /** `*Do this now:* stop whatever writes in eu-west-1.`, or a numbered list. */
+  /** Urgent instructions, such as `*Do this now:* stop whatever writes in eu-west-1.` Several become a numbered list. */
   readonly doNow: string | undefined;
-  /** `*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.` */
+  /**
+   * Risks and actions to avoid, such as `*Until the failback:* there is no standby. Do not use us-east-1, and do not
+   * apply your infrastructure code.`
+   */
   readonly avoid: string | undefined;
   readonly later: string | undefined;
-  /** `Muster keeps trying to stop the tasks in us-east-1, save lost rows and secure the DNS switch.` */
+  /** Work that Muster retries, such as `Muster keeps trying to stop the tasks in us-east-1 and save lost rows.` */
   readonly goesOn: string | undefined;
 }
 
-/** `isAwayFromHome`: a failback ends what people must avoid. Items that several applications share are said once. */
+/**
+ * Groups the items into lines, and merges duplicates from several applications. With `isAwayFromHome`, the cautions are
+ * labelled "Until the failback".
+ */
 export function formatLeftToDo(items: readonly LeftItem[], isAwayFromHome: boolean): LeftToDoLines {
   const listTexts = (sort: LeftItem['sort']): readonly string[] => [
     ...new Set(items.flatMap((item) => (item.sort === sort ? [item.text] : []))),
@@ -185,6 +203,6 @@ function formatInstructions(label: string, texts: readonly string[]): string | u
 const joinClauses = (clauses: readonly string[], lastSeparator: string): string =>
   [clauses.slice(0, -1).join(', '), ...clauses.slice(-1)].filter((part) => part !== '').join(lastSeparator);
 
-/** Names and abbreviations keep their capital. */
+/** Lower-cases the first letter, unless the text begins with a product name or an abbreviation. */
 const lowerFirst = (text: string): string =>
   text.replace(/^(?!Muster|Aurora|Route 53|Lambda)[A-Z](?=[a-z]+ )/, (letter) => letter.toLowerCase());

@@ -14,7 +14,7 @@ export function formatWriterLocation(operation: Operation): string {
   if (!isWriterMove(plan)) return 'there is no database';
   const step = operation.steps.get('promote-database');
   if (step?.status === 'done' && step.outcome !== 'failed' && !isWriterBackInOldRegion(operation)) return plan.to;
-  // A move that AWS gave up, as the reconciler has seen.
+  // The reconciler saw that AWS abandoned the move, so the writer is still in the source region.
   if (operation.home.fenceLifted?.cause === 'home-writes') return plan.from;
   const { database } = operation;
   if (database !== undefined && database.writer !== null) {

@@ -14,10 +14,16 @@ export const formatLock = (config: Config, { by, at, reason }: Omit<PersonLock, 
 export const formatLockLines = (config: Config, locks: readonly PersonLock[]): readonly string[] =>
   locks.map((lock) => `• :lock: *Locked by* ${formatLock(config, lock)}`);
 
-/** An override applies to the locks that the dialog showed, up to this place of lock#. */
+/**
+ * Matches the override input's block id. Its number is the newest lock# sequence number that the dialog showed, so the
+ * override does not cover later locks.
+ */
 const OVERRIDE_BLOCK_PATTERN = /^override-(\d+)$/;
 
-/** Returns the locks in a dialog, with an input for the reason to pass them. Those that would hide it follow it. */
+/**
+ * Renders the locks in a dialog, with an input for the reason to override them. Locks that would push the input out of
+ * view go below it.
+ */
 export function renderLockOverride(
   config: Config,
   locks: readonly PersonLock[],
@@ -37,7 +43,7 @@ export function renderLockOverride(
   ];
 }
 
-/** Returns the reason for passing the locks, with its input. Undefined if the dialog showed no locks. */
+/** Reads the lock override from a submitted dialog. Undefined if the dialog showed no locks. */
 export function parseLockOverride(values: Readonly<Record<string, string>>) {
   const [blockId, input = ''] = Object.entries(values).find(([id]) => OVERRIDE_BLOCK_PATTERN.test(id)) ?? [];
   return blockId === undefined
@@ -45,7 +51,7 @@ export function parseLockOverride(values: Readonly<Record<string, string>>) {
     : { blockId, seq: Number(OVERRIDE_BLOCK_PATTERN.exec(blockId)?.[1]), reason: input.trim() };
 }
 
-/** Returns the locks that an operation passed, and those that came later, for its approvers. */
+/** Returns lines that show approvers the locks that the request overrode, and the locks set after it. */
 export function formatLockOverrideLines(
   { request: { lockOverride, locksSinceRequest } }: Operation,
   config: Config,

@@ -8,8 +8,9 @@ import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
 import { isUnverifiable } from '../../steps/verify/verified-at.ts';
 
 /**
- * Returns what an operation cost, in the same words for the channel, notifications, the report and the terminal. The
- * figures come from the report in the ledger. RTO and RPO are the names of targets, and never of measured values.
+ * Returns an operation's downtime and data loss, worded identically for the channel, notifications, the report and the
+ * terminal. The figures come from the report in the ledger. The terms RTO and RPO are reserved for targets, and never
+ * name measured values.
  */
 export const formatMeasuredSummary = (operation: Operation): string =>
   `${formatOutageSentence(operation)}. ${formatLossSentence(operation)}.`;
@@ -49,10 +50,11 @@ type MeasuredOperation = Parameters<typeof findProbableLoss>[0];
 function formatDatabaseLoss(operation: MeasuredOperation, style: LossStyle): string {
   const { data, databaseRpo_s, isUnbounded, rpo_s, rpoHow = '', rpoParts } = operation.ended?.report ?? {};
   const most_s = databaseRpo_s ?? rpo_s;
-  // Reports without `data` said 0 for an application without a database, although Muster had read no store.
+  // Older reports have no `data`, and record 0 for an application without a database. Treat that as unmeasured, because
+  // no store was read.
   if (most_s == null || (getMoveRules(operation.plan).losslessReason === null && data === undefined)) {
     if (style === 'plain') return isUnbounded === true ? 'not bounded' : 'not measured';
-    // Reads `not bounded: REASON` or `not measured: REASON`.
+    // `rpoHow` has the form `not bounded: REASON` or `not measured: REASON`.
     const why = /^[^:]+: (.+)$/s.exec(rpoHow)?.[1];
     return `*unknown*${why === undefined ? ', not measured' : `: ${quoteText(why, 180)}`}`;
   }
@@ -102,11 +104,14 @@ export const formatLossSentence = (operation: MeasuredOperation): string =>
 
 const formatClockTime = (at: string): string => `${formatUtc(at).slice(11, 19)} UTC`;
 
-/** `1:40`, `75:00`. */
+/** Formats seconds as minutes and seconds, such as `1:40` or `75:00`. */
 export const formatMinutesSeconds = (span_s: number): string =>
   `${Math.floor(span_s / 60)}:${String(span_s % 60).padStart(2, '0')}`;
 
-/** Hours of copying and of waiting for people before it are no part of the move. */
+/**
+ * Returns the seconds from the last approval to the verification, or null if either is missing. This excludes earlier
+ * copying and waiting, which can take hours.
+ */
 export function getMoveDuration_s(move: Operation): number | null {
   const approvedAt = findApprovedRound(move)?.decision?.at;
   const { verified_ms } = getMilestones(move);

@@ -6,7 +6,7 @@ import { listSteps } from '../../operations/registry.ts';
 import { listApplicableSteps } from './progress.ts';
 import { findOpenApproval, type Phase } from './state.ts';
 
-/** The progress of a step, as the message shows it by a sign. */
+/** The state of a step, which the message shows as an icon. */
 export type StepIndicator =
   | 'waiting'
   | 'running'
@@ -21,7 +21,7 @@ export function getStepIndicator(operation: Operation, id: StepId): StepIndicato
   const state = operation.steps.get(id);
   if (state === undefined) return 'waiting';
   if (state.status !== 'done') return state.status;
-  // A check that ran and found a fault has failed.
+  // Show a drill step as failed if it completed but one of its checks failed.
   const hasFailedDrillCheck =
     KIND_TRAITS[operation.plan.kind].hasVerdict &&
     listDrillChecks(operation).some(({ step, result }) => step === id && result === 'fail');
@@ -30,9 +30,9 @@ export function getStepIndicator(operation: Operation, id: StepId): StepIndicato
 }
 
 /**
- * Returns the id of an operation's message, which contains the state that it shows. So programs need not read its text,
- * which may be reworded. Slack allows 255 characters, so each step of the flow is one letter, the first one of its
- * sign. `-` means that the step has nothing to do. https://docs.slack.dev/reference/block-kit/blocks/header-block
+ * Encodes the displayed state as the `block_id` of the message's header, so that programs need not parse text that may
+ * be reworded. Slack allows 255 characters, so each step is the first letter of its `StepIndicator`, or `-` if it does
+ * not apply. https://docs.slack.dev/reference/block-kit/blocks/header-block
  */
 export function encodeMessageState(operation: Operation, phase: Phase, now: string): string {
   const { id, plan, rounds, ended } = operation;

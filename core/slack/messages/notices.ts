@@ -12,16 +12,16 @@ import { formatMentionPrefix, listPeopleToNotify } from './state.ts';
 
 /** A new message in the channel about an operation, which asks for no decision. */
 export interface ChannelNotice {
-  /** Of its event. */
+  /** The sequence number of the event that caused the notice. */
   readonly seq: number;
   readonly message: Message;
-  /** It is pointless once people have asked for a failback. */
+  /** True if the notice suggests a failback, which makes it obsolete once a failback has been requested. */
   readonly proposesFailback?: boolean;
 }
 
 /**
- * Returns the notices for the events after `afterSeq`: what a running operation needs, an intent that only people can
- * reach, and a home that is back.
+ * Returns the notices for the events after `afterSeq`: actions that a running operation needs, a reverted change, a
+ * state that only people can correct, and home's recovery.
  */
 export function listChannelNotices(
   operation: Operation,
@@ -77,7 +77,10 @@ function listActionNotices(
   });
 }
 
-/** A database is back when it follows again. A detached one never will, so there it is enough that home answers. */
+/**
+ * Returns the event that shows home's recovery after a forced move. Normally that is its database replicating again. A
+ * detached database never does, so then it is enough that home answers and is fenced.
+ */
 export function findHomeBackEvent(operation: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
   const { ended, plan } = operation;
   if (ended?.outcome !== 'succeeded' || !plan.forced) return undefined;

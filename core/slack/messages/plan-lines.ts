@@ -37,7 +37,7 @@ export const formatPlanLines = (operation: Operation): readonly string[] => [
   ...formatStepLines(operation),
 ];
 
-/** Returns what a plan does that moves nothing, and what it risks. */
+/** Returns the effect and the risks of a plan that is not a move, such as a drill or an unfence. */
 const formatNonMoveLines = ({ why, notices }: PlanFacts): readonly string[] =>
   [`*${quoteText(why, 600)}*`, ...notices.map((notice) => escapeProse(shortenKeepingCause(notice, 400)))].map(
     (line) => `• ${line}`,
@@ -78,7 +78,10 @@ function formatFactLines(operation: Operation): readonly string[] {
   ];
 }
 
-/** After the loss of a region, the latency that readiness noted is all that is known of a table. */
+/**
+ * Shows the last replication latency that readiness recorded for each unmeasured table. After a region is lost, no
+ * newer figure exists.
+ */
 function formatTableLags({ facts, request: { readiness } }: Operation): readonly string[] {
   const unmeasuredTables = (facts.data ?? []).filter(
     ({ kind, loss }) => kind === 'dynamodb-table' && loss === 'not-measured',
@@ -141,7 +144,7 @@ function formatStepLines(operation: Operation): readonly string[] {
   return ['*Steps and their AWS calls*', ...lines, ...omittedLines];
 }
 
-/** The applications that use what a step changes too, and what it means for them. */
+/** Names the other applications that share a resource that this step changes, and the effect on them. */
 function formatSharedWithNote(
   { sharedResources }: StepDefinition,
   region: string,

@@ -32,7 +32,10 @@ export function formatPlanPreview(choices: readonly [PlanChoice, ...PlanChoice[]
   ].join('\n');
 }
 
-/** Returns an operation that is in no ledger, so that people read the same here as in the dialog. */
+/**
+ * Builds an in-memory draft operation, so that `/dr plan` can reuse the dialog's rendering. It is never written to the
+ * ledger.
+ */
 function createPreviewDraft(choices: readonly [PlanChoice, ...PlanChoice[]], at: string, terms: Terms): Operation {
   const { application, kind, to } = choices[0].plan;
   const id = `${kind}-${application}`;

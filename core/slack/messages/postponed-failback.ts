@@ -9,7 +9,10 @@ export function isPostponedFailback(operation: Operation): boolean {
   return isUnapproved && replacedBy === undefined && canFailbackWait(operation);
 }
 
-/** Returns what a postponed failback leaves prepared, after a space. Empty for any other operation. */
+/**
+ * Returns a note, with a leading space, on what stays prepared after a postponed failback. Empty for any other
+ * operation.
+ */
 export function formatPreparedNote(operation: Operation): string {
   if (!isPostponedFailback(operation)) return '';
   const { application, plan, steps } = operation;

@@ -27,6 +27,6 @@ export function renderRoundReply(
   const title = `${headline} · ${formatShortTitle(round?.plan ?? operation.plan)}`;
   const text = `The request of ${formatSlackTime(round?.askedAt ?? now)} ${decidedByText === '' ? 'is closed' : `was ${decision?.outcome}${decidedByText}`}. No action is needed here.`;
   const message = toMessage([section(`*${title}*\n${text}`)]);
-  // An extension can open a round again whose expiry is not recorded yet.
+  // The round counts as open until its decision is recorded, because an extension can still revive an expired round.
   return { message, isOpen: round?.decision === undefined && operation.ended === undefined };
 }

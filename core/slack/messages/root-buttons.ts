@@ -12,7 +12,7 @@ import { findWayBack } from '../../steps/diagnosis/way-back.ts';
 import { findBake } from '../bake.ts';
 import { findOpenApproval, listPausedSteps, type Phase } from './state.ts';
 
-/** Returns the ids in a button. It contains nothing else, because its handler reads the ledger again. */
+/** Returns a button's value. It holds only ids, because the handler reads everything else from the ledger. */
 const toButtonValue = (operation: Operation, step?: StepId): string =>
   JSON.stringify({
     operation: operation.id,
@@ -20,7 +20,7 @@ const toButtonValue = (operation: Operation, step?: StepId): string =>
     ...(step === undefined ? {} : { step }),
   });
 
-/** Slack shows about 30 characters of a button. */
+/** Renders a button of an operation. Keep `text` short, because Slack shows only about 30 characters. */
 const renderButton = (operation: Operation, action_id: string, text: string, step?: StepId): Button => ({
   type: 'button',
   action_id,
@@ -48,7 +48,10 @@ export function renderDecisionButtons(operation: Operation, phase: Phase): reado
   ]);
 }
 
-/** They count nothing by themselves, and open the confirmation (confirm.ts). With `groupId` they speak for the whole group. */
+/**
+ * Renders Approve and Decline. They only open a dialog (confirm.ts), and cast no vote. With `groupId`, they apply to
+ * the whole group.
+ */
 export function renderVoteButtons(operation: Operation, groupId?: string): readonly Button[] {
   const ofGroup = groupId === undefined ? {} : { value: JSON.stringify({ operation: groupId }) };
   return [
@@ -74,7 +77,10 @@ export function renderMoveBackButton(operation: Operation, now: string): readonl
   return actions([renderButton(operation, 'modal:move-back', 'Move back ...')]);
 }
 
-/** A failback that leaves the standby stale has no bake, and no way back until it is rebuilt. */
+/**
+ * Offers "Rebuild the standby" after a failback that left the standby stale. No move back is possible until it is
+ * rebuilt.
+ */
 function renderRebuildButton(operation: Operation): readonly Block[] {
   if (!listFollowUps([operation]).some((followUp) => followUp.kind === 'standby' && followUp.isStandbyStale)) return [];
   const value = JSON.stringify({ application: operation.application });
@@ -83,7 +89,7 @@ function renderRebuildButton(operation: Operation): readonly Block[] {
   ]);
 }
 
-/** People decide about one step at a time, so that the message stays short. */
+/** Renders the buttons of the first paused step only, so that the message stays short. */
 export const renderPauseButtons = (operation: Operation, phase: Phase): readonly Block[] =>
   phase.phase === 'paused' ? phase.steps.slice(0, 1).flatMap((state) => renderPauseRow(operation, state)) : [];
 

@@ -5,7 +5,10 @@ import { isMove } from '../../plan/plan.ts';
 import { findOpenApproval, type Phase } from './state.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 
-/** Returns what the top lines of an operation's message say about users, loss and downtime (root-top.ts). */
+/**
+ * Returns, in machine-readable form, what the top lines of an operation's message (root-top.ts) claim about users, loss
+ * and downtime.
+ */
 export function getRootMessageClaims(operation: Operation, phase: Phase): MessageClaims {
   const { ended, facts, plan } = operation;
   if (!isMove(plan) || phase.phase === 'starting' || phase.phase === 'aborting') return {};

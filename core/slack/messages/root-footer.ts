@@ -8,8 +8,8 @@ import { findOpenApproval, formatApproveAloneHint, formatPersonName, formatPerso
 const DETAILS_HINT = 'Details are in the thread.';
 
 /**
- * Returns the text below the buttons: who asked and approved while people are asked, where the details are, and which
- * plan it is. A short foot leaves out the people, whom the thread names too.
+ * Returns the footer below the buttons: the operation's id, the plan's hash, and a pointer to the thread. While
+ * approval is open, it also names the requester and approvers, unless `isShort` is set. The thread names them too.
  */
 export function formatFooter(
   operation: Operation,
@@ -28,7 +28,7 @@ export function formatFooter(
   const identifiers = `${formatPlanIds(operation)} · ${timeText}`;
   if (ended !== undefined) return identifiers;
   if (peopleSentences.length === 0) return `${identifiers} · details in the thread`;
-  // When people are asked again, the last line is the longest anyway, and each line above it counts.
+  // In later rounds, put the hint on the last line, which is long anyway, to save a row above it.
   return rounds.length > 1
     ? `${peopleSentences.join(' ')}\n${identifiers} · details in the thread`
     : `${peopleSentences.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
@@ -37,12 +37,12 @@ export function formatFooter(
 export const formatPlanIds = ({ id, planHash, rounds }: Operation): string =>
   `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${rounds.length > 1 ? `, round ${rounds.length}` : ''}`;
 
-/** A foot up to the end of the plan's hash and round. */
+/** Matches a footer up to and including the plan's hash and round. */
 const FOOTER_START_PATTERN = /^[\s\S]* · plan `\w+`(?:, round \d+)?/;
 
 /**
- * Returns the message with a note at its end. A request for a decision has no row to spare, so there the note takes the
- * place of the foot's time and hint, and of an earlier note.
+ * Appends a note to a message. A request for a decision has no row to spare, so there the note replaces the footer's
+ * time, its hint, and any earlier note.
  */
 export function withFootnote({ text, blocks }: Message, note: string): Message {
   const asksForDecision = blocks.some(
@@ -59,7 +59,7 @@ export function withFootnote({ text, blocks }: Message, note: string): Message {
   return { text, blocks: [...blocks.slice(0, -1), context(`${shortFooter} · ${note}`)] };
 }
 
-/** Returns the parts of it that a decision needs, for a notification. */
+/** Returns the requester, the approvers and the plan for a notification's text. Empty unless an approval is open. */
 export function formatRequestSummary(operation: Operation, config: Config, phase: Phase): readonly string[] {
   if (findOpenApproval(phase) === undefined) return [];
   const methodText = formatMethodClause(operation.plan, ': ');
@@ -74,7 +74,7 @@ function formatParticipants(operation: Operation, config: Config, phase: Phase):
     openApproval?.voterIds ?? rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.by ?? [];
   const otherApprovers = approverIds.filter((id) => id !== requester);
   const hasRequesterApproved = approverIds.includes(requester);
-  // Said above the buttons, where nothing else says why.
+  // With no outage to show, the requester's reason already appears above the buttons, so do not repeat it.
   const isReasonShownAbove =
     openApproval !== undefined && openApproval.round.why === null && formatHomeOutage(operation) === undefined;
   const reasonSuffix = isReasonShownAbove ? '' : `: ${quoteText(reason, 120) || 'no reason given'}`;
@@ -83,9 +83,9 @@ function formatParticipants(operation: Operation, config: Config, phase: Phase):
     ...(otherApprovers.length === 0
       ? []
       : [`${hasRequesterApproved ? 'Also approved' : 'Approved'} by ${formatPersonNames(config, otherApprovers)}.`]),
-    // Only the group below can be why.
+    // The only possible cause is the check of `slack.approverGroup`, which the next sentence names.
     ...(openApproval === undefined || notCountedReason === undefined ? [] : ['The request is not an approval.']),
-    // Those who are asked again know it.
+    // Name the approver group only in the first round.
     ...(openApproval === undefined || rounds.length > 1 || config.slack.approverGroup === undefined
       ? []
       : [`Approvers are members of \`${config.slack.approverGroup}\`.`]),

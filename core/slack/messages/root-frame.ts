@@ -8,14 +8,20 @@ import { formatShortTitle, formatStateLabel } from './root-headline.ts';
 import { countButtonRows, countScreenRows, fitsFirstScreen } from './rows.ts';
 import { findOpenApproval, formatMentionPrefix, formatOnCallMention, listPeopleToNotify, type Phase } from './state.ts';
 
-/** Returns the mentions of those who must act. Only a real move away from home is worth waking the on-call for. */
+/**
+ * Returns the mentions of the people who must act. The on-call group is mentioned only to approve a real move away from
+ * home.
+ */
 export function formatRootMentionPrefix(operation: Operation, config: Config, phase: Phase): string {
   const { plan } = operation;
   const isUrgent = findOpenApproval(phase) !== undefined && isMoveFromHome(plan) && !getRunModeRules(plan).isPractice;
   return `${isUrgent ? formatOnCallMention(config) : ''}${formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8)}`;
 }
 
-/** Returns the test of whether lines fit beside what never gives way: title, mentions, buttons and the shortest foot. */
+/**
+ * Returns a predicate for whether lines fit on the first screen, together with the parts that are never dropped: the
+ * title, the mentions, the buttons and the shortest footer.
+ */
 export function createFirstScreenPredicate(
   operation: Operation,
   config: Config,

@@ -15,7 +15,7 @@ export function formatShortTitle(plan: Plan, isEnded = false): string {
   return `${getOperationKindTitle(plan)} of ${application} ${isMove(plan) ? 'to' : 'in'} ${getSubjectRegion(plan)}`;
 }
 
-/** The first words of everything: the answer. */
+/** Returns the label that begins the title of an operation's messages, such as `APPROVAL NEEDED` or `DONE`. */
 export function formatStateLabel(operation: Operation, phase: Phase): string {
   switch (phase.phase) {
     case 'starting':

@@ -93,7 +93,8 @@ function formatApprovalLines(operation: Operation, config: Config, phase: Approv
     (cuts) =>
       listDecisionVariants(operation, config, cuts).map((lines) => [
         firstLine,
-        // After an announcement, people must learn that they have to approve after all.
+        // Always keep the reason for an armed hold. Muster announced an automatic move, so people must see that it now
+        // needs their approval.
         ...(cuts.includes('why') && !round.armedHold ? [] : whyLines),
         ...lines,
       ]),
@@ -129,7 +130,10 @@ function formatDecision(config: Config, phase: Extract<Phase, { phase: 'decided'
   }
 }
 
-/** Every approver must see it while an abort can still stop it. */
+/**
+ * Warns that one person, or Muster itself, approved the operation. All approvers must see this while they can still
+ * abort.
+ */
 export function formatSoloOrArmedWarning({ rounds }: Operation, config: Config, showsReason = true): readonly string[] {
   if (isApprovedByMuster({ rounds }))
     return [`:warning: *Muster approved this by itself.*${showsReason ? ' No one declined.' : ''}`];
@@ -139,7 +143,10 @@ export function formatSoloOrArmedWarning({ rounds }: Operation, config: Config, 
   return [showsReason ? `${heading}:* ${quoteText(vote.reason ?? '', 100)}` : `${heading}.*`];
 }
 
-/** Returns what happens without a decision, and when. Nothing does after the point of no return. */
+/**
+ * Returns a sentence on what happens if no one decides, and when. Empty if the pause has no deadline, as after the
+ * point of no return.
+ */
 function formatPauseDeadline(operation: Operation, state: StepState): string {
   const deadline = getPauseDeadline(operation, state);
   if (deadline === undefined) return '';
@@ -148,15 +155,15 @@ function formatPauseDeadline(operation: Operation, state: StepState): string {
     : ` Without a decision, Muster continues at ${formatSlackTime(deadline)}.`;
 }
 
-/** Twelve rows, less two for the title. */
+/** The rows available for a pause on a phone: twelve above the buttons, minus two for the title. */
 const PHONE_PAUSE_ROWS = 10;
-/** In characters, longest first. The thread has the whole reason. */
+/** The length limits to try for a pause's reason, in characters, longest first. The thread has the full reason. */
 const PAUSE_REASON_MAX_LENGTHS = [110, 70, 40] as const;
 const STALL_REASON_MAX_LENGTH = 140;
 
 /**
- * What gives way in a pause that is too long with the shortest reason, the least important first. Each button's dialog
- * has its effect and the whole reason or question, and the thread says who approved.
+ * The parts to drop, least important first, if a pause's message is too long even with the shortest reason. Each
+ * button's dialog still shows its effect and the full reason or question, and the thread says who approved.
  */
 const PAUSE_CUTS = [
   'approval-reason',
@@ -193,7 +200,7 @@ function fitPausedLines(
   return fitsScreen(uncutLines) ? uncutLines : shortenUntilFits(PAUSE_CUTS, listVariants, fitsScreen);
 }
 
-/** Users first, then the cause, then the choice. */
+/** Returns the lines for a paused step: the state of users, the cause of the pause, and the available choices. */
 function formatPausedLines(
   operation: Operation,
   state: StepState,
@@ -204,7 +211,7 @@ function formatPausedLines(
   const { plan } = operation;
   const { step, region, pause } = state;
   const usersPrefix = usersSentence === undefined ? '' : `*${usersSentence}* `;
-  // The sentence of AWS says more than its code.
+  // Remove AWS's error code to save space. The error message is more informative.
   const fullReason = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
   const shortReason = shortenToSentences(fullReason, maxLength);
   const skipEffect = formatSkipEffect(state, plan, getApprovedApp(operation));
@@ -223,7 +230,7 @@ function formatPausedLines(
     ];
   }
   if (pause?.cause === 'stalled') {
-    // The reason is what people decide by, so it gives way last.
+    // Shorten the reason only with the last cut, because people base their decision on it.
     const reason = quoteText(
       fullReason.replaceAll('.)', ')'),
       cuts.includes('question') ? maxLength : STALL_REASON_MAX_LENGTH,
@@ -236,7 +243,7 @@ function formatPausedLines(
       ...(cuts.includes('retry-effect') ? [] : [`• *Retry* asks you again in ${ASK_AFTER_STALL_S / 60} minutes.`]),
     ];
   }
-  // What people have to do first often stands at the end.
+  // Point to the thread if the reason was shortened, because the required action is often at its end.
   const threadHint =
     pause?.commands !== undefined
       ? ' The thread has the commands.'

@@ -79,7 +79,7 @@ const formatTitle = (operation: Operation, phase: Phase): string =>
 const mergeButtonRows = (rows: readonly Block[]): readonly Block[] =>
   actions(rows.flatMap((row) => (row.type === 'actions' ? row.elements : [])));
 
-/** Returns the fullest text that a request for a decision has rows for. Other messages have no limit. */
+/** Returns the most detailed footer that fits in `spareRows`. The limit applies only to messages that ask for a decision. */
 function fitBelowButtons(
   operation: Operation,
   config: Config,
@@ -105,13 +105,16 @@ function fitBelowButtons(
 const listPauseLinkTexts = (operation: Operation, phase: Phase): readonly string[] =>
   phase.phase === 'paused' ? listStepLinkTexts(operation, phase.steps[0]) : [];
 
-/** People are named in the first line, before what they are asked. */
+/** Puts the mentions at the start of the first line. */
 const prependMentions = (mentions: string, [first = '', ...rest]: readonly string[]): readonly string[] => [
   `${mentions}${first}`,
   ...rest,
 ];
 
-/** Returns the same in one line, for a terminal and a pager. They have no Details button, so an end has its whole list. */
+/**
+ * Returns the operation's message as one line of plain text, for a terminal or a pager. These have no Details button,
+ * so an ended operation includes its full to-do list.
+ */
 export function formatPlainSummary(storedOperation: Operation, config: Config, now: string): string {
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
@@ -123,7 +126,10 @@ export function formatPlainSummary(storedOperation: Operation, config: Config, n
   return unescapeMrkdwn(toPlainSentences(lines));
 }
 
-/** Returns the reply that notifies people. One that asks has its buttons, and one that tells the end is short. */
+/**
+ * Returns the thread reply that notifies people. A request for a decision includes its buttons. The reply at the end is
+ * a short summary.
+ */
 export function renderNotificationReply(storedOperation: Operation, config: Config, now: string): Message {
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
@@ -137,7 +143,8 @@ export function renderNotificationReply(storedOperation: Operation, config: Conf
 function renderPauseBlocks(operation: Operation, config: Config, phase: Phase, mentions: string): readonly Block[] {
   const title = formatTitle(operation, phase);
   const topLines = formatTopLines(operation, config, phase);
-  // In a thread, a command in code gets a hint. It must not push the buttons out of sight.
+  // In a thread, a command in backticks gets a hint to type it in the channel. Remove the backticks if that hint would
+  // push the buttons out of view.
   const hasRoomForHint = createFirstScreenPredicate(operation, config, phase)(addChannelHint(topLines));
   const lines = prependMentions(mentions, hasRoomForHint ? topLines : topLines.map((line) => line.replaceAll('`', '')));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
@@ -151,7 +158,10 @@ function renderPauseBlocks(operation: Operation, config: Config, phase: Phase, m
   ];
 }
 
-/** Returns a later request for approval, as a reply. It reads like the first one, which may be far up by then. */
+/**
+ * Renders a later approval request as a reply. It repeats the full request, because the first message may have scrolled
+ * out of view.
+ */
 export function renderApprovalReply(storedOperation: Operation, config: Config, now: string): Message {
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
@@ -168,10 +178,7 @@ export function renderApprovalReply(storedOperation: Operation, config: Config, 
   );
 }
 
-/**
- * Returns all steps in one paragraph while the operation runs, each with its sign. The thread says what each of them
- * did.
- */
+/** While the operation runs, lists all steps in one paragraph, each with its status icon. The thread has their details. */
 function renderStepOverview(operation: Operation, phase: Phase): readonly Block[] {
   if (phase.phase !== 'running') return [];
   const stepLabels = listApplicableSteps(operation).map((id) => {

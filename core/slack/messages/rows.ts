@@ -5,16 +5,16 @@ import { replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 /** The characters of a row on a phone, and in Slack's desktop client at its usual width. */
 const CHARACTERS_PER_ROW = { phone: 48, desktop: 80 } as const;
 
-/** Slack shows only the label. */
+/** Matches a mrkdwn link and captures its label, which is all that Slack displays. */
 const LINK_PATTERN = /<https:[^|>]*\|([^>]*)>/g;
 
-/** Returns how many rows these lines take. Each may hold several. */
+/** Returns how many screen rows the lines take after wrapping. A line may contain line breaks. */
 export const countScreenRows = (lines: readonly string[], screen: keyof typeof CHARACTERS_PER_ROW): number =>
   lines
     .flatMap((line) => withInstalledManual(replaceSlackDatesWithUtc(line)).replace(LINK_PATTERN, '$1').split('\n'))
     .reduce((sum, line) => sum + Math.ceil(line.length / CHARACTERS_PER_ROW[screen]), 0);
 
-/** What fits above the buttons on a phone, and into a whole request on a desktop. */
+/** The row limit for the text above the buttons on a phone, and for a whole request on a desktop. */
 export const MAX_SCREEN_ROWS = 12;
 const MAX_SCREEN_WORDS = 100;
 
@@ -25,7 +25,10 @@ const toShownText = (text: string): string =>
     .replace(/&(?:lt|gt|amp);/g, '&')
     .replaceAll('\ufeff', '');
 
-/** Returns whether people see the buttons at once. `rowCountBelow` is what the buttons and the foot take on a desktop. */
+/**
+ * Returns whether the buttons are visible without scrolling. `rowCountBelow` is the desktop rows of the buttons and the
+ * footer.
+ */
 export function fitsFirstScreen(title: string, lines: readonly string[], rowCountBelow: number): boolean {
   const text = [`# ${title}`, ...lines].map(toShownText).join('\n');
   return (
@@ -45,8 +48,8 @@ export const countButtonRows = (blocks: readonly Block[]): number =>
   );
 
 /**
- * Returns the first layout that fits. Each round makes one more of the `cuts`, and tries the layouts that `listLayouts`
- * returns for them. If none fits, the last one becomes a single paragraph, which wastes no end of a row.
+ * Returns the first layout that fits. Each pass applies one more of the `cuts`, and tries the layouts that
+ * `listLayouts` returns. If none fits, joins the last layout into one paragraph, which uses the fewest rows.
  */
 export function shortenUntilFits<Cut>(
   cuts: readonly Cut[],

@@ -9,17 +9,20 @@ import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
 
 /** Which of a failback's approvals is asked for. */
 export interface ApprovalStage {
-  /** `Stage 1 of 2: prepares us-east-1.`, and what users notice. */
+  /** The stage and its effect on users, such as `Stage 1 of 2: prepares us-east-1. Users notice nothing.` */
   readonly line: string;
-  /** The same for a phone that has warnings to show. */
+  /** A shorter form of `line`, used when warnings need the space. */
   readonly shortLine: string;
-  /** Users are moved after this one. */
+  /** True for the final approval, after which users are moved. */
   readonly isLast: boolean;
   /** The last approval is asked for again, because the request expired. */
   readonly isRepeated?: boolean;
 }
 
-/** Returns undefined for an operation that asks once, and for a question after the last planned one. */
+/**
+ * Returns the stage of the open approval. Undefined if the operation needs only one round, or for an extra round after
+ * the last stage.
+ */
 export function getApprovalStage(operation: Operation): ApprovalStage | undefined {
   const { plan, rounds, steps, request } = operation;
   if (!KIND_TRAITS[plan.kind].needsSecondRound) return undefined;
@@ -35,7 +38,7 @@ export function getApprovalStage(operation: Operation): ApprovalStage | undefine
         : shortLine;
     return { line, shortLine, isLast: false };
   }
-  // A question that follows an answered one says what has changed instead.
+  // Once the last stage has been answered, a further round has no stage. Its message shows "What changed" instead.
   const [currentRound, ...earlierRounds] = rounds.filter(({ askedAt }) => askedAt >= preflightStartedAt).toReversed();
   if (currentRound === undefined || earlierRounds.some(({ decision }) => decision?.outcome !== 'expired'))
     return undefined;

@@ -43,7 +43,10 @@ export type Phase =
   | { readonly phase: 'running'; readonly steps: readonly StepState[] }
   | { readonly phase: 'ended'; readonly ended: NonNullable<Operation['ended']> };
 
-/** Pure. A vote that completes the quorum shows at once, before the state machine has read it. */
+/**
+ * Returns the phase to display. A vote that completes the quorum counts at once, before the state machine has read it.
+ * Pure.
+ */
 export function getPhase(operation: Operation, config: Config, now: string): Phase {
   if (operation.ended !== undefined) return { phase: 'ended', ended: operation.ended };
   if (operation.abort !== undefined) {
@@ -66,12 +69,12 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
   }
   if (decision === undefined) return quorumPhase ?? { phase: 'starting' };
-  // The work that people approved first has begun. If they are asked again in the middle, it goes on, unless a decline
-  // ends it.
+  // Once approved work has begun, the operation keeps running whatever a later round decides, unless a decline ends it.
   const hasApprovedWorkBegun = !isEndingByDecline && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
   if (decision.outcome === 'approved' || decision.outcome === 'not-needed' || hasApprovedWorkBegun) {
     const runningSteps = steps.filter((step) => step.status === 'running' && step.step !== 'request-approval');
-    // Preflight continues in the next round, so its end counts as well as a beginning.
+    // A step that ends after the decision also counts as progress, because preflight starts before the round that it
+    // waits for.
     const hasProgressed =
       hasApprovedWorkBegun ||
       steps.some(({ startedAt, endedAt = '' }) => startedAt > decision.at || endedAt > decision.at);
@@ -112,14 +115,14 @@ export const formatMentions = (people: MentionablePeople, maxPeople = 20): strin
     .map(({ slack: [account], name }) => (account === undefined ? quoteText(name, 80) : `<@${account}>`))
     .join(' ');
 
-/** Returns how a text for these people begins: with their mentions or names, or with nothing if there are none. */
+/** Returns a message prefix with the people's mentions or names, or '' if the list is empty. */
 export function formatMentionPrefix(people: MentionablePeople, maxPeople?: number): string {
   const mentions = formatMentions(people, maxPeople);
   if (mentions === '') return '';
   return mentions.endsWith('>') ? `${mentions} ` : `${mentions}: `;
 }
 
-/** Returns how a text for the on-call group begins, or nothing if there is none. Slack resolves the group itself. */
+/** Returns a prefix that mentions the on-call user group, or '' if none is configured. Slack resolves its members. */
 export const formatOnCallMention = ({ slack: { onCallGroup } }: Config): string =>
   onCallGroup === undefined ? '' : `<!subteam^${onCallGroup}> `;
 
@@ -173,7 +176,10 @@ export function formatLocations(operation: MoveOperation): { readonly writer: st
   };
 }
 
-/** Returns the steps that wait for a decision, the oldest pause first. So a step that pauses again holds up no other. */
+/**
+ * Returns the paused steps, oldest pause first, so that a step that keeps pausing does not block the decisions on
+ * others.
+ */
 export const listPausedSteps = ({ steps }: Pick<Operation, 'steps'>): readonly StepState[] =>
   [...steps.values()]
     .filter(({ status }) => status === 'paused')

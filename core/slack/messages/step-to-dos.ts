@@ -44,11 +44,14 @@ export function listSkippedSyncToDos(operation: Operation): readonly ToDo[] {
     : [];
 }
 
-/** Returns what is left to do once the deletion of a stale database has begun. Empty if a report says that. */
+/**
+ * Returns the to-dos once the deletion of a stale database has begun. Empty if the operation has a report, which lists
+ * them itself.
+ */
 export function listDeletionToDos(operation: Operation): readonly ToDo[] {
   const { ended, plan, steps } = operation;
   const deletion = steps.get('delete-stale');
-  // Its result names the snapshot.
+  // A successful rebuild needs no to-do for the deletion, because its result line names the snapshot.
   const isRebuilt = ended?.outcome === 'succeeded' && isRebuildOnly(plan);
   const hasBegun = deletion?.acts.some(({ act }) => act.kind !== 'take-snapshot') === true;
   if (ended?.report !== undefined || !(hasBegun || isRebuilt)) return [];
@@ -67,7 +70,7 @@ export function listDeletionToDos(operation: Operation): readonly ToDo[] {
   const deletionSentence = `Muster ${deletion?.outcome === 'done' ? 'deleted' : 'began to delete'} the old database in ${plan.to}.`;
   const deletionText = `*${deletionSentence}*${keepAdvice}`;
   const keepItems = keepAdvice === '' ? [] : [{ sort: 'later', text: keepAdvice.trim() } as const];
-  // A postponed failback has replaced the deleted database.
+  // After a postponed failback, the deletion is no longer a risk, because the database has been rebuilt.
   const deletionToDo = isPostponedFailback(operation)
     ? { text: deletionText, items: keepItems }
     : { text: deletionText, items: [{ sort: 'risk', text: deletionSentence } as const, ...keepItems] };
@@ -77,7 +80,10 @@ export function listDeletionToDos(operation: Operation): readonly ToDo[] {
   ];
 }
 
-/** Where both regions serve again, Muster lowers only minimums. A service without scaling keeps its raised count. */
+/**
+ * Asks people to lower the count of services without auto scaling. When both regions serve again, Muster lowers only
+ * the scaling minimums.
+ */
 export function listScaleInToDos({ ended, facts }: Operation): readonly ToDo[] {
   const { scaleInCommands = [] } = facts;
   if (ended?.outcome !== 'succeeded' || scaleInCommands.length === 0) return [];

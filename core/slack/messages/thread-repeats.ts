@@ -1,6 +1,9 @@
 import type { EventType, LedgerEvent } from '../../engine/ledger.ts';
 
-/** A line of these types replaces the one before it, so an earlier state that returns is news. */
+/**
+ * Events that report a state. Only the previous line of the type counts as a duplicate, so a return to an earlier state
+ * is posted.
+ */
 const STATE_EVENT_TYPES: readonly EventType[] = [
   'database-observed',
   'fence-observed',
@@ -13,8 +16,8 @@ const STATE_EVENT_TYPES: readonly EventType[] = [
 ];
 
 /**
- * Returns whether the thread has the event's line already, and nothing has made it news again. The ledger may have an event
- * twice, because functions run twice, and two events may differ only in what their line leaves out.
+ * Returns whether the event's line would duplicate one in the thread. Duplicates arise because a Lambda function may
+ * run twice, and because two events may differ only in details that the line omits.
  */
 export function isRepeatedLine(
   event: LedgerEvent,
@@ -31,7 +34,7 @@ export function isRepeatedLine(
   return false;
 }
 
-/** Returns whether the line of `event` is news after `earlierEvent`, whatever the thread said until then. */
+/** Returns whether the `earlier` event justifies posting the line of `event` again, even if the thread already has it. */
 function allowsRepeatedLine(earlier: LedgerEvent, event: LedgerEvent): boolean {
   const isEarlierOneOf = (...types: readonly EventType[]): boolean =>
     types.includes(earlier.type) && (getStepId(earlier) === undefined || getStepId(earlier) === getStepId(event));
@@ -53,7 +56,7 @@ function allowsRepeatedLine(earlier: LedgerEvent, event: LedgerEvent): boolean {
     case 'fence-lifted':
     case 'vote':
       return isInDifferentSecond;
-    // The facts of a new round may have told that home was otherwise.
+    // A new approval round may have shown a different state of home, so the same observation is worth posting again.
     case 'home-observed':
       return isEarlierOneOf('fence-lifted', 'approval-asked');
     case 'home-restored':
@@ -67,7 +70,7 @@ function allowsRepeatedLine(earlier: LedgerEvent, event: LedgerEvent): boolean {
   }
 }
 
-/** After these, a step tries again what has not worked. */
+/** The events after which a step retries its failed work. */
 const RETRY_EVENT_TYPES: readonly EventType[] = ['step-paused', 'step-resumed', 'approval-decided'];
 
 const getStepId = ({ data }: LedgerEvent): string | undefined => ('step' in data ? data.step : undefined);

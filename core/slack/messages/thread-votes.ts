@@ -11,7 +11,7 @@ import { addSeconds } from '../../plan/loss.ts';
 import { isOwnQuestion } from '../../steps/own/progress.ts';
 import { formatMentions, formatPersonName } from './state.ts';
 
-/** Converts the ledger's words for people: `not-needed`, `already-decided`. */
+/** Converts a ledger code, such as `not-needed` or `already-decided`, to plain words. */
 export const humanizeCode = (code: string): string => quoteText(code.replaceAll('-', ' '), 200);
 
 function getVoteLineParts(data: EventData['vote'], operation: Operation, config: Config) {

@@ -43,11 +43,11 @@ export interface ThreadCursor {
 export interface ThreadUpdate {
   readonly lines: readonly string[];
   /**
-   * The newest event that gets its own message, because people are needed or the operation is over. `shouldNotify`: the message
-   * above was only updated for it, which notifies no one.
+   * The newest event that needs its own reply, because people must act or the operation has ended. `shouldNotify` is
+   * true if the root message was only edited for this event, since an edit notifies no one.
    */
   readonly notification: { readonly seq: number; readonly shouldNotify: boolean } | undefined;
-  /** How much the thread contains once the lines are posted. */
+  /** The cursor to store after the lines are posted. */
   readonly cursor: ThreadCursor;
 }
 
@@ -84,7 +84,8 @@ export function buildThreadUpdate(
   if (KIND_TRAITS[operation.plan.kind].isInternal) return { lines: [], notification: undefined, cursor: nextCursor };
   const shouldNotify = ({ at }: LedgerEvent): boolean =>
     rootMessage !== undefined && Date.parse(at) > rootMessage.postedAt_ms;
-  // A member of a group may get its own message long after its end, which the group's thread has told.
+  // A group member may get its own message long after it ended. Do not announce the end then, because the group's
+  // thread already has.
   const isUnannouncedEnd = (event: LedgerEvent): boolean =>
     event.type === 'operation-ended' && (operation.request.group === undefined || event === history.events.at(-1));
   const pauseShownSeq = rootMessage?.phase.phase === 'paused' ? findPauseShownSeq(operation.id, history) : undefined;
@@ -103,8 +104,9 @@ export function buildThreadUpdate(
 }
 
 /**
- * Returns the event since which the message shows its present pause. People decide one thing at a time, so a pause
- * behind another, or behind an approval, calls for them when that one is over. Either may also end by an observation.
+ * Returns the sequence number of the event at which the message began to show its current pause. Only one decision is
+ * shown at a time, so a pause queued behind another pause or an approval notifies people when its turn comes. The
+ * earlier decision may also resolve itself without a vote.
  */
 function findPauseShownSeq(operationId: string, { events }: OperationHistory): number | undefined {
   let shownPause:
@@ -119,7 +121,10 @@ function findPauseShownSeq(operationId: string, { events }: OperationHistory): n
   return shownPause?.seq;
 }
 
-/** Returns whether an approval or the end calls for people now. It does not if it was decided or aborted since. */
+/**
+ * Returns whether an event needs a notification now: the end of the operation, or an approval request that is still
+ * open.
+ */
 function needsAttention(event: LedgerEvent, phase: Phase): boolean {
   switch (event.type) {
     case 'operation-ended':
@@ -131,14 +136,14 @@ function needsAttention(event: LedgerEvent, phase: Phase): boolean {
   }
 }
 
-/** Lines as messages, each within what Slack shows whole. */
+/** Packs the lines into messages that each stay within Slack's length limit. */
 export const packThreadLines = (lines: readonly string[], operation: Operation): readonly string[] =>
   packLines(lines, SLACK_LIMITS.text).map((text) => prefixIfDrill(withPendingPlan(operation).plan, text));
 
 const sortByTime = (events: readonly LedgerEvent[]): readonly LedgerEvent[] =>
   events.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
 
-/** People who were asked about this step need not answer any more. */
+/** Returns a note if this event made an open approval request unnecessary, or '' otherwise. */
 const formatApprovalClosedNote = ({ at }: LedgerEvent, { rounds }: Operation): string =>
   rounds.some(({ decision }) => decision?.outcome === 'not-needed' && decision.at === at)
     ? '. *No approval is needed any more.*'
@@ -185,7 +190,7 @@ function formatEvent(
       }
       return `${quoteStepTitle(event.data.step, operation)}: AWS refused it, and nothing changed (${quoteText(formatAct(event.data.act), 200)}): ${quoteText(event.data.error, 400)}`;
     case 'step-cancelled':
-      // The line about the pause says the same.
+      // Skip this line if the `step-paused` line gives the same reason.
       if (operation.steps.get(event.data.step)?.pause?.why === event.data.why) return undefined;
       return `*${quoteStepTitle(event.data.step, operation)}:* ${quoteText(event.data.why, 500)}`;
     case 'database-observed':
@@ -242,9 +247,10 @@ function formatEvent(
     case 'fence-lifted':
       return `*${operation.plan.from} is no longer fenced*, by ${event.by === 'muster:reconciler' ? 'Muster' : formatPersonName(config, event.by)}: ${quoteText(event.data.why, 400)}. ${event.data.restores ? 'Muster starts again what it had stopped there.' : 'Muster changes nothing there.'}`;
     case 'side-scaled-in':
-      // A move outside Muster has a message of its own.
+      // Post nothing if the application was moved outside Muster, because a separate notice reports that.
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
-      // A standby that serves again keeps its users and its count.
+      // With `serves: both`, the standby keeps its users and its count after a failback, so there is no scale-in to
+      // report.
       if (
         servesBoth(getApprovedApp(operation)) &&
         KIND_TRAITS[operation.plan.kind].movesTo === 'home' &&
@@ -260,7 +266,7 @@ function formatEvent(
       return `${mentions}${operation.application} is back in ${operation.plan.to}.${workers ? ` ${formatWorkerRestart(workers)}` : ''}`;
     }
     case 'home-restored':
-      // The move has gone on meanwhile.
+      // Post nothing if no resource was restored because a later operation has taken over.
       if (event.data.done.length === 0 && event.data.left.some(isLeftToOtherOperation)) return undefined;
       return `${operation.plan.from}: ${formatRollback(event.data)}`;
     case 'vote':
@@ -269,12 +275,16 @@ function formatEvent(
         formatVote(event.data, event.at, operation, config)
       );
     default:
-      // Tokens, starts and drafts are not for people; the end has a message of its own (`renderNotificationReply`).
+      // Internal events, such as task tokens, starts and drafts, get no line. The end has its own reply
+      // (`renderNotificationReply`).
       return undefined;
   }
 }
 
-/** The steps that ask people or end the operation are no steps to people. */
+/**
+ * Prefixes the text with the step's title, unless the step is internal, like those that request approval or close the
+ * operation.
+ */
 const prefixWithStep = (step: StepId, text: string, operation: Operation): string =>
   getStepDefinition(step).isShown ? `${quoteStepTitle(step, operation)}: ${text}` : capitalize(text);
 
@@ -328,7 +338,10 @@ function formatPlanOrDiff(operation: Operation, askedRound: number): readonly st
   return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${askedRound - 1}:*`, ...changedLines];
 }
 
-/** Returns whether Muster itself had stopped home by then. Its own fence is no news of a failure. */
+/**
+ * Returns whether Muster had scaled a home service to zero by `asOf`. The effects of its own fence are not reported as
+ * a failure.
+ */
 const hasMusterStoppedHome = ({ home, plan, steps }: Operation, asOf: string): boolean =>
   [...home.fenceActs, ...[...steps.values()].flatMap(({ acts }) => acts)].some(
     ({ act, at }) =>
@@ -346,11 +359,11 @@ function formatHomeChange(
 ): string {
   const earlierEvents = events.filter((event) => event.seq < seq);
   const { facts, home, noReturn, notes, plan, steps } = foldOperation(operation.id, earlierEvents, [], []) ?? operation;
-  // Without a database, only the stream `abort#` has the point of no return.
+  // Without a database, the point of no return is recorded only in the `abort#` stream.
   const isPastNoReturn =
     noReturn !== undefined ||
     operation.standingNoReturns.some((entry) => entry.at <= at) ||
-    // A call that AWS refused or gave up no longer stands.
+    // Also count an irreversible call that AWS later refused or abandoned, which `standingNoReturns` omits.
     (operation.noReturn !== undefined &&
       [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true)));
   const wasHealthy = (home.states.at(-1)?.state ?? facts.verdict) === 'healthy';
@@ -376,6 +389,6 @@ function formatHomeChange(
   }
 }
 
-/** In a code block Slack changes nothing, so people can copy it. */
+/** Formats commands as a code block, which Slack leaves unchanged, so that people can copy them. */
 const formatCodeBlock = (commands: readonly string[] = []): string =>
   commands.length === 0 ? '' : `\n\`\`\`${commands.map(escapeEntities).join('\n')}\`\`\``;

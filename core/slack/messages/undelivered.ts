@@ -9,7 +9,7 @@ import {
 } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime } from '../../engine/format/text.ts';
 
-/** A command or a click that Lambda gave up, as its failure destination gets it. */
+/** A command or click whose asynchronous Lambda invocation failed for good, as received by the on-failure destination. */
 export interface UndeliveredRequest {
   readonly slackUser: string;
   /** The typed command (`/dr promote shop`), or the button that was pressed. */

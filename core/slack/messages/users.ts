@@ -15,7 +15,7 @@ import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
 import { switchTraffic } from '../../steps/switch-traffic/definition.ts';
 import { getVerifiedAt, isUnverifiable } from '../../steps/verify/verified-at.ts';
 
-/** A sentence about users, and the same as data. */
+/** A sentence about whether users are served, with its claims in machine-readable form. */
 export interface UsersStatement {
   readonly sentence: string;
   readonly claims: MessageClaims;
@@ -39,7 +39,7 @@ const toStatement = (users: Omit<UsersObserved, 'routedTo' | 'writer'>): UsersSt
   claims: toUserClaims(users),
 });
 
-/** They can write, and that is bad news. */
+/** Warns that users write to the old database. Their writes succeed, but the new database does not get them. */
 function describeOldDatabaseWrites(operation: Operation, users: UsersObserved): UsersStatement {
   const isCurrent = getCurrentUserObservation(operation) !== undefined;
   const subject = users.canWrite === 'all' && users.regions.length === 1 ? 'Users' : 'Some users';
@@ -68,7 +68,8 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   if (!isMove(plan)) return undefined;
   const latest = listUserObservations(operation).at(-1);
   const verifiedAt = getVerifiedAt(operation);
-  // A failback goes on after `verify`, and its users may fail or be sent elsewhere meanwhile.
+  // Trust `verify` unless a later observation contradicts it. A failback continues after `verify`, and users may fail
+  // or be rerouted meanwhile.
   if (
     verifiedAt !== undefined &&
     (latest === undefined || latest.at < verifiedAt || !contradictsVerify(operation, latest))
@@ -86,7 +87,8 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
       sentence: `Users are sent to ${plan.to}. Their address is closed to Muster, so try a write yourself.`,
       claims: {},
     };
-  // `switch-traffic` asks the resolvers every few seconds, and `verify` follows at once.
+  // Prefer the result of `switch-traffic` to an older observation. That step polls DNS every few seconds, and `verify`
+  // follows at once.
   const { usersRouted_ms } = getMilestones(operation);
   if (
     ended === undefined &&
@@ -108,14 +110,14 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   return { sentence: formatOutdatedSentence(operation, latest), claims: {} };
 }
 
-/** They were served, and Muster has changed something since. */
+/** Says in the past tense that users were served, for an observation that predates Muster's latest change. */
 function formatOutdatedSentence(operation: Operation, users: UsersObserved): string {
   const time = formatSlackTime(users.at);
   if (isInterruptedByMove(operation, users)) return `Users were served at ${time}. The move interrupts their writes.`;
   return `Users were served${users.regions.length === 0 ? '' : ` in ${users.regions.join(' and ')}`} at ${time}.`;
 }
 
-/** Returns how users are left by an operation that ends without success. Undefined if they were served throughout. */
+/** Describes the state of users after an unsuccessful operation. Undefined if they were served throughout. */
 export function describeRemainingOutage(operation: Operation): UsersStatement | undefined {
   const observations = listUserObservations(operation);
   const statement = describeUsers(operation);

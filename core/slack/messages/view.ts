@@ -8,7 +8,7 @@ import {
   section,
 } from '../../engine/format/block-kit.ts';
 
-/** Dialogs contain only ids. A submission is judged against the ledger. */
+/** Renders a Slack dialog. Put only ids in `privateMetadata`, because a submission is validated against the ledger. */
 export const renderModalView = (
   callback_id: string,
   privateMetadata: object,
@@ -27,7 +27,10 @@ export const renderModalView = (
 
 export const REFUSAL_MODAL = 'refusal';
 
-/** Returns what happened, and the next action. The code is for programs, which need not read the text. */
+/**
+ * Renders a refusal and its next action. The metadata carries the refusal's code, so that programs need not parse the
+ * text.
+ */
 export const renderRefusalModal = (refusal: Refusal): ModalView =>
   renderModalView(REFUSAL_MODAL, { code: refusal.code }, 'Not possible', [
     section(escapeProse(refusal.sentence)),
