@@ -12,7 +12,10 @@ export const checkSecretHeaders = (app: ApplicationConfig): KeyProblem[] => [
   ...checkHeaderUrls(app),
 ];
 
-/** Most of Muster's roles may read this secret, and with the signing secret each could forge votes. */
+/**
+ * Rejects Muster's own secrets as `verify.headers.secret`. Most of Muster's roles may read that secret, and with
+ * Slack's signing secret any of them could forge votes.
+ */
 function checkSecretName({ verify: { headers } }: ApplicationConfig): KeyProblem[] {
   const ownEndings = [...Object.values(SECRET_NAME_SUFFIXES).map((suffix) => `/${suffix}`), getWebhookSecretName('')];
   if (!ownEndings.some((ending) => headers?.secret.endsWith(ending))) return [];
@@ -29,11 +32,14 @@ const checkHeaderUrls = ({ verify }: ApplicationConfig): KeyProblem[] =>
       fix: 'write https: verify.headers would travel unencrypted',
     }));
 
-/** Also matches a misspelt key, and guesses such as `writeHeaders`. */
+/** Returns whether a key looks like `headers`, including misspellings and guesses such as `writeHeaders`. */
 const isHeadersKey = (key: PropertyKey): boolean =>
   /headers$/i.test(String(key)) || (/^h/i.test(String(key)) && findNearestWord(String(key), ['headers']) !== undefined);
 
-/** The second part of a path is a name that the team chose, such as that of an application. */
+/**
+ * Returns the index of a headers key in a path, or -1. Index 1 is skipped: it is a user-chosen name, such as an
+ * application's.
+ */
 const findHeadersIndex = (path: KeyPath): number => path.findIndex((key, index) => index !== 1 && isHeadersKey(key));
 
 const containsHeaders = (value: unknown): boolean =>
@@ -54,7 +60,7 @@ export function hideHeadersInKeys(problems: readonly KeyProblem[]): readonly Key
       const keepsFix = !isInVerify && index === path.length - 1;
       return { path: path.slice(0, index + 1), value: NOT_SHOWN_TEXT, fix: keepsFix ? fix : HEADERS_FIX };
     }
-    // An unknown key may be a header with too little indentation, or hold the anchor of the headers.
+    // Hide unknown keys too: one may be an under-indented header, or hold the YAML anchor that defines the headers.
     const mayBeHeader = hasHeadersProblem && fix.startsWith('remove this key: Muster does not know it');
     if (mayBeHeader && path.at(-2) === 'verify')
       return { path: [...path.slice(0, -1), 'headers'], value: NOT_SHOWN_TEXT, fix: HEADERS_FIX };
@@ -62,7 +68,7 @@ export function hideHeadersInKeys(problems: readonly KeyProblem[]): readonly Key
   });
 }
 
-/** Replaces the YAML errors in the lines of `headers`: the parser quotes aliases, tags, keys and escapes. */
+/** Redacts YAML errors within `headers`, because the parser's messages quote aliases, tags, keys and escape sequences. */
 export function hideHeadersInSyntax(problems: readonly ConfigProblem[], text: string): readonly ConfigProblem[] {
   if (problems.length === 0) return problems;
   const headerLines = findHeaderLines(text);

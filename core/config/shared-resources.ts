@@ -16,19 +16,22 @@ export type SharedResourceKind =
 /** One key of an application that names a part of AWS. */
 interface ResourceReference {
   readonly kind: SharedResourceKind;
-  /** As `muster.yaml` names it. */
+  /** The resource's name or ARN in `muster.yaml`. */
   readonly name: string;
-  /** Left out if it exists in both regions. */
+  /** Undefined for a resource that is identified without a region, such as a global table or a bucket. */
   readonly region?: string;
   readonly path: readonly PropertyKey[];
 }
 
 export interface SharedResource extends ResourceReference {
-  /** Every application that names it, in the order of `muster.yaml`, with the first of its keys that does. */
+  /** The applications that name the resource, in file order, each with the path of its first reference. */
   readonly usedBy: readonly { readonly application: string; readonly path: readonly PropertyKey[] }[];
 }
 
-/** The parts of AWS that several applications of `muster.yaml` name. Contradictions between them are `checkResourceOverlaps`. */
+/**
+ * Returns the AWS resources that several applications name. `checkResourceOverlaps` rejects those that must not be
+ * shared.
+ */
 export function findSharedResources({ applications }: Config): readonly SharedResource[] {
   const resourcesById = new Map<string, SharedResource>();
   for (const [application, app] of Object.entries(applications)) {

@@ -3,8 +3,8 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 import { findSharedResources, type SharedResource, type SharedResourceKind } from './shared-resources.ts';
 
 /**
- * What happens if only one of the sharing applications moves, and the fix. Left out if Muster keeps them apart by
- * itself.
+ * For each kind of shared resource: the risk if only one application moves, and the fix. Kinds that Muster can safely
+ * share have no entry.
  */
 const SHARING_RISKS: Readonly<Partial<Record<SharedResourceKind, string>>> = {
   'target group':
@@ -21,7 +21,7 @@ const SHARING_RISKS: Readonly<Partial<Record<SharedResourceKind, string>>> = {
     'After a move of one application the other may miss what it writes there. Replicate the bucket both ways, or move them together',
 };
 
-/** Sharing that is valid, and hurts one of the applications when the other moves. */
+/** Warns of shared resources that are valid, but harm one application when the other moves. */
 export function findSharingWarnings(config: Config): readonly KeyProblem[] {
   const sharedResources = findSharedResources(config);
   return [
@@ -32,8 +32,9 @@ export function findSharingWarnings(config: Config): readonly KeyProblem[] {
 }
 
 /**
- * One application's standby has the routing control of another's home. Released versions accept that, and a promote of
- * one of them works, so it is no error. The same control for the same side is one (overlaps.ts).
+ * Warns if one application's standby uses the routing control of another application's home. This is not an error,
+ * because released versions accept it and a promote of one application works. Sharing a control for the same side is an
+ * error (overlaps.ts).
  */
 function findCrossedControlWarnings({ applications }: Config): KeyProblem[] {
   const controls = Object.entries(applications).flatMap(([name, { traffic }]) =>
@@ -59,7 +60,10 @@ function toSharingWarnings({ kind, name, usedBy: [firstUsage, ...otherUsages] }:
   }));
 }
 
-/** Behind a shared load balancer the fence turns away one application's users, whom it knows by the target groups. */
+/**
+ * Warns if a fenced application shares a load balancer but names no target groups. The fence uses target groups to tell
+ * this application's requests from the others.
+ */
 function findSharedFenceWarnings(
   name: string,
   { applications }: Config,

@@ -21,7 +21,7 @@ function mapSwitchFunctions(config: Config, change: ChangeFunctions): Config {
   return { ...config, applications: Object.fromEntries(applications) };
 }
 
-/** Tells each switch driver of a team its application, so that whatever has the application can call it. */
+/** Adds the application's name and regions to each team switch driver, so that its config is enough to build an event. */
 export const bindSwitchFunctions = (config: Config): Config =>
   mapSwitchFunctions(config, (functions, application, { home, standby }) => ({
     ...functions,
@@ -29,11 +29,11 @@ export const bindSwitchFunctions = (config: Config): Config =>
     regions: [home, standby],
   }));
 
-/** Returns the configuration with only the keys that muster.yaml may have, to write it as a file again. */
+/** Reverses `bindSwitchFunctions`, so that the configuration can be written as a valid muster.yaml again. */
 export const unbindSwitchFunctions = (config: Config): object =>
   mapSwitchFunctions(config, ({ observe, set }) => ({ observe, set }));
 
-/** Rejects what needs a hosted zone, or Route 53 as a witness, in an application that has neither. */
+/** Checks an application whose traffic strategy has no hosted zone, and rejects the features that depend on Route 53. */
 export function checkDriverTraffic({ armed, drill, home, traffic, verify }: ApplicationConfig): KeyProblem[] {
   if (hasZone(traffic)) return [];
   const strategy = `the strategy ${traffic.strategy}`;
@@ -62,7 +62,7 @@ export function checkDriverTraffic({ armed, drill, home, traffic, verify }: Appl
   ].filter((problem) => problem !== false);
 }
 
-/** Rejects a name or a record that two switches share, and a record that is the users' own. */
+/** Rejects a name or a record that two switches share, and a record that an application's `traffic` already moves. */
 export function checkSwitches({ applications }: Config): KeyProblem[] {
   const ownerByRecord = new Map<string, string>();
   const trafficOwners = new Map(

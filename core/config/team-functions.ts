@@ -9,7 +9,7 @@ type Path = readonly PropertyKey[];
 interface TeamFunction {
   readonly name: string;
   readonly region: string;
-  /** Within the application. */
+  /** The path of the key that names the function, relative to the application. */
   readonly path: Path;
   /** Whether the application's mode forbids this use of the function. */
   readonly isWithheld: boolean;

@@ -39,7 +39,7 @@ export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
   ...findResourcePrefixWarnings(config),
 ];
 
-/** Two approvers are enough for a promote, and too few for a deletion that one of them asks for. */
+/** Warns if too few approvers remain to approve a deletion that one of them requests. By default, this happens with two. */
 function findDeleteQuorumWarnings({ people, approvals, applications }: Config): KeyProblem[] {
   const rule = approvals.delete;
   const approverCount = Object.values(people).filter(({ approver }) => approver).length;
@@ -51,14 +51,14 @@ function findDeleteQuorumWarnings({ people, approvals, applications }: Config): 
   return [{ path: ['approvals', 'delete', 'people'], value: rule.people, fix }];
 }
 
-/** Muster never makes a move by itself that leaves the old writer running. */
+/** Warns that `armed` has no effect if AWS leaves the old database writable. Muster never makes such a move unattended. */
 function findArmingWarnings(app: ApplicationConfig): KeyProblem[] {
   if (app.armed === undefined || getDatabaseRules(app).plannedFenceScope !== 'everything') return [];
   const fix = "it has no effect: AWS leaves home's database writable, so every promote waits for people. Remove it";
   return [{ path: ['armed'], value: app.armed, fix }];
 }
 
-/** A promote sets the active capacity, so it would stop the tasks that the standby has. */
+/** Warns if `active.desired` is 0 and `idle.desired` is not, because a promote would then stop the standby's tasks. */
 const findCapacityWarnings = ({ services }: ApplicationConfig): KeyProblem[] =>
   services.flatMap(({ active, idle }, index) =>
     active.desired === 0 && idle.desired > 0
@@ -80,7 +80,7 @@ const findRestartWarnings = ({ restartTasks, services }: ApplicationConfig): Key
     return [{ path: ['restartTasks'], value: restartTasks, fix }];
   });
 
-/** Route 53 changes records in one region only. */
+/** Warns of `route53-name` switches if home is us-east-1, because Route 53's API would be lost together with home. */
 export const findNameSwitchWarnings = (app: ApplicationConfig): KeyProblem[] =>
   app.home === ROUTE_53_REGION
     ? listSwitchesOfKind(app, 'route53-name').map((config) => ({
@@ -90,7 +90,10 @@ export const findNameSwitchWarnings = (app: ApplicationConfig): KeyProblem[] =>
       }))
     : [];
 
-/** An id that Muster does not know gives no warning: readiness compares it with the load balancer's. */
+/**
+ * Warns if a target's `zoneId` belongs to a different region. Unknown ids are left to readiness, which compares them
+ * with the load balancer's.
+ */
 const findZoneWarnings = (app: ApplicationConfig): KeyProblem[] =>
   SIDES.flatMap((side) => {
     if (!hasZone(app.traffic)) return [];
@@ -106,7 +109,10 @@ const findZoneWarnings = (app: ApplicationConfig): KeyProblem[] =>
     return [{ path: ['traffic', side, 'zoneId'], value: zoneId, fix }];
   });
 
-/** AWS begins the name of an internal Application or Classic Load Balancer with `internal-`, and of no other. */
+/**
+ * Warns of internal load balancers, which Muster cannot probe. It recognizes only Application and Classic Load
+ * Balancers, whose host names AWS prefixes with `internal-`.
+ */
 function findInternalTargetWarnings({ services, traffic }: ApplicationConfig): KeyProblem[] {
   const sides = SIDES.filter((side) => {
     const name = normalizeHostName(traffic[side].target);

@@ -9,16 +9,16 @@ export interface AddedInstance {
 }
 
 export interface PlannedInstance extends AddedInstance {
-  /** A cluster without another instance needs it before the writer moves. A small one gets it after the users. */
+  /** When the instance is created: before the writer moves for a headless cluster, or after users move for a small one. */
   readonly when: 'before-move' | 'after-move';
-  /** An earlier operation left it, so the move need not wait for it. */
+  /** True if the instance remains from an earlier operation, so that the move need not wait for its creation. */
   readonly isPresent?: true;
 }
 
-/** A guess: AWS documents no duration. */
+/** The estimated time to create an instance. This is a guess, because AWS documents no duration. */
 export const INSTANCE_CREATION_RANGE_S = [240, 600] as const;
 
-/** An instance that does not serve after this long needs people. */
+/** If a new instance does not accept connections after this time, people must look into it. */
 export const INSTANCE_OVERDUE_AFTER_S = 15 * 60;
 
 export const isInstanceStarting = (status: string): boolean => ['creating', 'rebooting', 'starting'].includes(status);

@@ -8,21 +8,21 @@ import type { PlannedInstance } from './added-instance.ts';
 import type { Rebuild } from './rebuild.ts';
 
 /**
- * How the writer moves. Each kind has its own calls for these. A switchover loses nothing. A failover may lose writes,
- * and so may a detach, after which the old writer cannot follow. With `adopt` it has moved already, and with `none` there
- * is none to move.
+ * How the writer moves. Each database kind implements these methods with its own API calls. A switchover loses nothing.
+ * A failover or a detach may lose writes, and after a detach the old writer cannot rejoin. `adopt` means that the
+ * writer has already moved, and `none` that no writer moves.
  */
 export type DatabaseMethod = 'switchover' | 'failover' | 'detach' | 'adopt' | 'none';
 
 export type MethodChoice = 'proposed' | 'switchover' | 'failover' | 'detach';
 
 export interface DatabasePlan {
-  /** Left out for Aurora, whose stored plans have no such field. */
+  /** The database kind. Undefined means Aurora, whose stored plans have no such field. */
   readonly kind?: DatabaseConfig['kind'];
   readonly method: Exclude<DatabaseMethod, 'none'>;
   /** The method that Muster proposes to people if the first one is stuck. Null if there is none. */
   readonly fallback: 'failover' | 'detach' | null;
-  /** The name of the whole database. */
+  /** The global cluster's identifier, or the name that stands for both instances of a read replica pair. */
   readonly globalCluster: string;
   /** The cluster that becomes the writer. */
   readonly targetArn: string;
@@ -34,21 +34,21 @@ export interface DatabasePlan {
   readonly rebuild?: Rebuild;
   /** Left out unless the move adds an instance to the cluster that takes over. */
   readonly addInstance?: PlannedInstance;
-  /** What people run afterwards to have a standby again. Left out if Muster or AWS does that. */
+  /** The commands that people run after the move to restore a standby. Undefined if Muster or AWS restores it. */
   readonly standbyCommands?: readonly string[];
-  /** The planned move needs all writes stopped, and muster.yaml names no service. So a person confirms the stop. */
+  /** True if a person must confirm that writes have stopped, because muster.yaml names no service that Muster could stop. */
   readonly isStopByPeople?: true;
-  /** Left out unless approvers decide which database counts. */
+  /** Set if approvers choose which of two diverged databases to keep. */
   readonly choice?: DatabaseChoice;
 }
 
-/** The names of two databases that have parted. */
+/** The names of two diverged databases: the one that approvers keep, and the one that they give up. */
 export interface DatabaseChoice {
   readonly kept: string;
   readonly givenUp: string;
 }
 
-/** No writer moves. `targetArn` is rebuilt as a follower of `writerArn`. */
+/** The database plan of a reprotect: `targetArn` is rebuilt as a replica of `writerArn`, and no writer moves. */
 export interface RebuildPlan extends Required<Pick<DatabasePlan, 'targetArn' | 'writerArn' | 'rebuild'>> {
   readonly method: 'none';
 }
@@ -58,18 +58,21 @@ export type DatabasePlanOrNone =
   | (RebuildPlan & Partial<Record<Exclude<keyof DatabasePlan, keyof RebuildPlan>, undefined>>)
   | ({ readonly method: 'none' } & Partial<Record<Exclude<keyof DatabasePlan, 'method'>, undefined>>);
 
-/** Returns the ARN of the standby's database if approvers keep home's. For the opposite choice, the ledger is enough. */
+/**
+ * Returns the ARN of the standby's database, to tag it as stale, if approvers keep home's. If they keep the standby's,
+ * no tag is needed, because the ledger records that.
+ */
 export const findDatabaseToMarkStale = ({ choice, targetArn, writerArn }: DatabasePlanOrNone): string | undefined =>
   choice !== undefined && writerArn !== targetArn ? (writerArn ?? undefined) : undefined;
 
-/** What a kind gets of the observation for a plan (core/plan/topology.ts). */
+/** The part of the observed topology (core/plan/topology.ts) that a database kind needs for planning. */
 interface DatabasePlanningFacts {
   readonly application: string;
   readonly isReplanning?: true;
   readonly lacksServices?: boolean;
   readonly lastWriter?: LastWriter | undefined;
   readonly isLedgerUnread?: boolean;
-  /** People keep the database in the region that takes over. */
+  /** Set if people have chosen to keep the database in the region that takes over. */
   readonly databaseChoice?: DatabaseChoice | undefined;
   readonly home: { readonly verdict: 'healthy' | 'impaired' | 'lost' };
   readonly database: Observed<DatabaseObserved> | undefined;
@@ -78,7 +81,7 @@ interface DatabasePlanningFacts {
 
 export interface PromoteFacts extends DatabasePlanningFacts {
   readonly proposal: Proposal;
-  /** Unlike `traffic`, it allows for record sets that route by location. */
+  /** Whether users are routed to the standby. Unlike `traffic`, this accounts for record sets that route by location. */
   readonly areUsersInStandby: boolean;
   /** Home's largest instance, now or at the last readiness check. */
   readonly homeInstance?: InstanceSize | undefined;
@@ -91,11 +94,11 @@ export interface FailbackFacts extends DatabasePlanningFacts {
   readonly homeServices: readonly Observed<ServiceObserved>[];
 }
 
-/** Both regions' RDS have answered. */
+/** The inputs for planning a reprotect, which needs a response from RDS in both regions. */
 export interface RebuildFacts extends DatabasePlanningFacts {
   /** The side that is rebuilt. */
   readonly side: Side;
-  /** That side's services. */
+  /** The services on the side that is rebuilt. */
   readonly services: readonly Observed<ServiceObserved>[];
   readonly database: Extract<Observed<DatabaseObserved>, { known: true }>;
   readonly homeDatabase: Extract<Observed<DatabaseObserved>, { known: true }>;
@@ -107,16 +110,16 @@ export type Proposal = 'switchover' | 'failover' | 'stay';
 export interface DatabaseDecision {
   readonly plan: DatabasePlanOrNone;
   readonly why: string;
-  /** Data may be lost, or already is. */
+  /** True for a forced move, which may lose data or has already lost some. */
   readonly forced: boolean;
-  /** `lag` if the replication lag shows the loss. Or why the loss is unknown. */
+  /** The expected data loss. `lag` means that the replication lag bounds it, and `unknown` says why nothing does. */
   readonly loss: 'no-database' | 'none' | 'lag' | { readonly unknown: string };
   readonly notices: readonly string[];
 }
 
 export interface FailbackDecision extends Pick<DatabaseDecision, 'plan' | 'why' | 'notices'> {
   readonly warnings: readonly string[];
-  /** The database has nothing left to move. */
+  /** True if the writer is already home, so that the database need not move. */
   readonly isWriterHome: boolean;
   /** Undefined if there is no database. */
   readonly loss_s: Observed<number> | undefined;
@@ -126,7 +129,10 @@ export interface FailbackDecision extends Pick<DatabaseDecision, 'plan' | 'why' 
 export interface DatabaseFallback extends Pick<DatabasePlan, 'method' | 'fallback'> {
   readonly why: string;
   readonly warnings: readonly string[];
-  /** `cause` is what went wrong. After `askAgainAfter_minutes`, people who decline are asked again. */
+  /**
+   * Returns the question for approvers. `cause` says what went wrong. After a decline, Muster asks again in
+   * `askAgainAfter_minutes`.
+   */
   formatQuestion(cause: string, askAgainAfter_minutes: number): string;
 }
 

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { Resource } from '../checks/comparison.ts';
 
-/** What a DB cluster and a DB instance describe under the same names (RDS API reference, DBCluster and DBInstance). */
+/** The response fields that DB clusters and DB instances have in common (RDS API reference, DBCluster and DBInstance). */
 export const SharedSettingsSchema = v.object({
   MultiAZ: v.optional(v.boolean()),
   IAMDatabaseAuthenticationEnabled: v.optional(v.boolean()),
@@ -25,11 +25,11 @@ type InstanceSettings = v.InferOutput<typeof InstanceSettingsSchema>;
 export interface ParameterGroup {
   readonly type: 'cluster' | 'instance';
   readonly name: string;
-  /** How people attach another. */
+  /** The command that attaches a different parameter group. */
   readonly replaceFix: string;
 }
 
-/** A database in one region, as readiness compares it. Every kind of database answers this. */
+/** The settings of a database in one region, which readiness compares. Every database kind provides them. */
 export interface DatabaseSettings extends Resource, v.InferOutput<typeof SharedSettingsSchema> {
   readonly id: string;
   readonly port: number | undefined;
@@ -39,20 +39,20 @@ export interface DatabaseSettings extends Resource, v.InferOutput<typeof SharedS
   readonly securityGroupIds: readonly string[];
   /** The writer comes first. */
   readonly instances: readonly InstanceSettings[];
-  /** Of each type, the writer's comes first. */
+  /** The cluster and instance parameter groups. Within each type, the writer's group comes first. */
   readonly parameterGroups: readonly ParameterGroup[];
   /** Whether each group is in effect on each instance, such as `in-sync` or `pending-reboot`. */
   readonly parameterStatuses: readonly string[];
-  /** Lacks only the option to change. */
+  /** The `aws rds modify-...` command for this database, to which a fix appends the option to change. */
   readonly modifyCommand: string;
-  /** Null if muster.yaml says that the team saves on the standby's instances. */
+  /** The fix for a standby without Multi-AZ. Null if muster.yaml shows that the team keeps the standby small on purpose. */
   readonly multiAzFix: string | null;
 }
 
 export const formatModifyInstanceCommand = (region: string, id: string): string =>
   `aws rds modify-db-instance --region ${region} --db-instance-identifier ${id}`;
 
-/** Returns the part that all kinds take from their description and their instances. */
+/** Returns the `DatabaseSettings` fields that are built the same way for every database kind. */
 export const toSharedSettings = (
   id: string,
   region: string,

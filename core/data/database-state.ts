@@ -10,8 +10,9 @@ import { known } from '../base/observed.ts';
 import { formatCount, formatDuration } from '../base/units.ts';
 
 /**
- * The meaning of RDS's words for a promote. Every kind's client reports its database as members with one writer. Statuses are open sets ("Viewing DB cluster status", "Viewing Amazon
- * RDS DB instance status", FailoverState). Muster shows an unknown word. It neither proposes nor forbids a move.
+ * This file interprets RDS statuses for a promote. Every database kind is reported as a list of members with one
+ * writer. AWS may add statuses ("Viewing DB cluster status", "Viewing Amazon RDS DB instance status", FailoverState).
+ * Muster displays an unknown status, but neither proposes nor forbids a move because of it.
  */
 
 /** Used as the status if RDS says that there is no such global cluster. */
@@ -20,7 +21,7 @@ export const NO_GLOBAL_CLUSTER_STATUS = 'not there';
 /** Returns whether a cluster with this status certainly cannot become the writer. */
 export const isUnpromotable = (status: string): boolean => /^(deleting|stopped|inaccessible-.+)$/.test(status);
 
-/** Returns whether a database with this status takes no connections now. Some of these statuses pass by themselves. */
+/** Returns whether a database with this status accepts no connections now. Some of these statuses are temporary. */
 export const isDatabaseDown = (status: string): boolean =>
   isUnpromotable(status) || /^(failed|incompatible-.+|rebooting|restore-error|starting|stopping)$/.test(status);
 
@@ -34,15 +35,15 @@ export const isHeadless = ({ instances }: ClusterObserved): boolean =>
 const NOT_SERVING_PATTERN =
   /^(creating|deleting|failed|inaccessible-.+|incompatible-.+|rebooting|restore-error|starting|stopped|stopping|storage-full)$/;
 
-/** No documented status of it says that it takes no connections. */
+/** Returns true unless the instance's status is documented as not accepting connections. */
 export const isInstanceServing = ({ status }: InstanceObserved): boolean => !NOT_SERVING_PATTERN.test(status);
 
 export type WriterMovement = 'settled' | 'moving' | 'cancelling';
 
 /**
- * Returns the movement of the writer. FailoverState "is empty unless a switchover or failover operation is scheduled or
- * is in progress" (RDS API reference), so any word in it means a move. `cancelling` returns both clusters to their old
- * state. A move whose target is the writer is over.
+ * Returns whether the writer is moving. FailoverState "is empty unless a switchover or failover operation is scheduled
+ * or is in progress" (RDS API reference), so any status in it means a move, unless its target is already the writer.
+ * `cancelling` means that AWS is returning both clusters to their old state.
  */
 export function getWriterMovement(database: DatabaseObserved): WriterMovement {
   const { failover } = database;
@@ -51,22 +52,22 @@ export function getWriterMovement(database: DatabaseObserved): WriterMovement {
     return 'moving';
   }
   if (['failing-over', 'switching-over'].includes(database.status)) return 'moving';
-  // A standby that is being detached.
+  // The status `promoting` means that the standby is being detached.
   return database.standbyCluster.known && database.standbyCluster.value.status === 'promoting' ? 'moving' : 'settled';
 }
 
-/** Returns whether there is no sign of any move. Only then did AWS give up a move that it had accepted. */
+/** Returns whether the database shows no sign of a move. Only in this state can an accepted move count as abandoned. */
 export const isAvailableWithoutMove = ({ status, failover }: Pick<DatabaseObserved, 'status' | 'failover'>): boolean =>
   status === 'available' && failover === undefined;
 
-/** A move counts as gone only after two checks so many seconds apart, because one alone may show an old state. */
+/** A move counts as abandoned only if two polls this far apart show none, because one poll may return an outdated state. */
 const ABANDONED_AFTER_S = 30;
-/** The same, if AWS was seen to cancel the move. */
+/** The shorter wait that replaces `ABANDONED_AFTER_S` if AWS was seen cancelling the move. */
 const CANCELLED_AFTER_S = 5;
 
 /**
- * Returns whether no move was seen for long enough. `lastObservation` is the last observation in the ledger, and its
- * `previousMovement` the movement until then.
+ * Returns whether the writer has been settled long enough to conclude that AWS abandoned the move. `lastObservation` is
+ * the newest observation in the ledger, and `previousMovement` is the movement before it.
  */
 export function isMoveAbandoned(
   lastObservation:
@@ -95,7 +96,10 @@ export function isStandalone(database: DatabaseObserved): boolean {
   return status !== 'promoting' && !isUnpromotable(status);
 }
 
-/** A standby that is tagged as stale is no writer of its own, although RDS says so. Its tag names the writer. */
+/**
+ * Returns overrides for a standby that is tagged as stale, or undefined if none apply. RDS reports such a standby as a
+ * standalone writer, so the overrides name the database in its tag as the writer instead.
+ */
 export function describeIfStale(
   cluster: ClusterObserved,
   membership: GlobalClusterMembership | undefined,
@@ -125,7 +129,7 @@ export function getWriterKind(
   return isStandalone(database) ? 'standalone' : undefined;
 }
 
-/** Returns whether the cluster in `targetRegion` is no member and was not seen. It may then be a writer of its own. */
+/** Returns whether the cluster in `targetRegion` may be a standalone writer: it is not a member, and could not be read. */
 export const mayBeStandalone = ({ members, standbyCluster }: DatabaseObserved, targetRegion: string): boolean =>
   !standbyCluster.known && !members.some(({ region }) => region === targetRegion);
 
@@ -135,7 +139,7 @@ export function findWriterRegion(database: DatabaseObserved, targetRegion: strin
   return isStandalone(database) ? targetRegion : (findWriter(database)?.region ?? null);
 }
 
-/** `2 instances`, or what those are at that are not simply available. */
+/** Returns a count such as `2 instances`, followed by the status of each instance that is not `available`. */
 export function formatInstanceSummary(instances: readonly InstanceObserved[]): string {
   const countText = formatCount(instances.length, 'instance');
   const unavailable = instances.filter(({ status }) => status !== 'available');
@@ -147,5 +151,5 @@ export function formatInstanceSummary(instances: readonly InstanceObserved[]): s
 export const formatLag = (lag: DatabaseObserved['lag']): string =>
   lag.known ? `${formatDuration((lag.value.newest_ms ?? lag.value.lag_ms) / 1000)} behind` : 'lag unknown';
 
-/** In a planned move of tasks that write to the writer, wherever it is. */
+/** Why users need not move early in a planned move, if the application writes through the global endpoint. */
 export const SERVED_ANYWHERE_REASON = 'users are served in either region until the writer moves';

@@ -1,6 +1,6 @@
 import { type CheckOutcome, fail } from '../checks/check.ts';
 
-/** By this finding, views that ask no region know that the newest data is disputed. */
+/** The id of the finding that either database may have the newest data. Views that do not read AWS look for this id. */
 export const DISPUTE_FINDING_ID = 'disputed';
 
 export const reportDispute = (

@@ -22,13 +22,13 @@ interface DisputeFacts extends NewestDataFacts {
   readonly keptDatabase?: string | undefined;
 }
 
-/** RDS stores identifiers in lower case. */
+/** Returns the name of one side's database in lower case, as RDS stores it. */
 const getDatabaseName = (app: ApplicationConfig, side: Side): string =>
   getDatabaseRules(app)
     .parts.find((part) => part.side === side)
     ?.name.toLowerCase() ?? '';
 
-/** Returns the database of a reason that begins with `keep <database>`. Any other reason is only a reason. */
+/** Returns the database's name if a request's reason begins with `keep <database>`, or else undefined. */
 export function parseKeptDatabase(app: ApplicationConfig, reason: string): string | undefined {
   const [verb, name] = reason.split(' ').map(normalizeTypedName);
   return verb === 'keep' && name && SIDES.some((side) => getDatabaseName(app, side) === name) ? name : undefined;
@@ -66,8 +66,8 @@ function describeDatabase(app: ApplicationConfig, facts: DisputeFacts, side: Sid
 }
 
 /**
- * Returns the choice that approvers must confirm for a move to `side`, or undefined if it needs none. Refuses a dispute
- * without a choice, and a choice against proof.
+ * Returns the choice of database that approvers must confirm for a move to `side`, or undefined if none is needed.
+ * Refuses if the newest data is disputed and no database was chosen, or if the evidence contradicts the choice.
  */
 export function settleDispute(
   app: ApplicationConfig,
@@ -76,7 +76,7 @@ export function settleDispute(
 ): Result<DatabaseChoice | undefined, Refusal> {
   const { application, isReplanning, keptDatabase } = facts;
   if (keptDatabase === undefined) {
-    // An approved operation parts the databases itself.
+    // Skip the dispute check when replanning, because the running operation may itself have separated the databases.
     const dispute = isReplanning ? undefined : findDispute(app, facts);
     return dispute === undefined ? ok(undefined) : err(dispute);
   }

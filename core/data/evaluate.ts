@@ -17,7 +17,7 @@ import {
   type StoreMove,
 } from './store.ts';
 
-/** With `mustBeComplete`, the region that follows must have everything, not only keep up. */
+/** Returns whether a store's replication keeps up. With `mustBeComplete`, a bucket must also have no pending objects. */
 export function evaluateStoreReplication(
   store: StoreObserved,
   direction: ReplicationDirection,
@@ -34,8 +34,8 @@ export function evaluateStoreReplication(
 }
 
 /**
- * Returns what a move loses of each store. A store that Muster could not read was not measured. `earlierFaults` count
- * where a region no longer answers.
+ * Estimates each store's data loss in a move. An unreadable store is reported as not measured. `earlierFaults` supplies
+ * the known replication faults of a region that no longer responds.
  */
 export const estimateStoreLosses = (
   stores: readonly StoreConfig[],

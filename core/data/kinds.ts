@@ -28,7 +28,7 @@ const MOVE_RULES: Readonly<Record<DatabaseConfig['kind'], (plan: DatabasePlan) =
   none: () => NO_MOVE_RULES,
 };
 
-/** A table of its own, so that no function's bundle contains the scripts. */
+/** Separate from `DATABASE_RULES`, so that the runbook scripts are not bundled into the Lambda functions. */
 const DATABASE_RUNBOOKS: HandlersByKind<DatabaseConfig, 'kind', DatabaseRunbook, [ApplicationConfig]> = {
   'aurora-global': createAuroraRunbook,
   'rds-replica': createReplicaRunbook,
@@ -38,7 +38,7 @@ const DATABASE_RUNBOOKS: HandlersByKind<DatabaseConfig, 'kind', DatabaseRunbook,
 export const getDatabaseRules = (app: AppWithDatabase): DatabaseRules =>
   dispatchByKind(DATABASE_RULES, 'kind', app.database, app);
 
-/** A rehearsal and an unfence move no database, whatever its kind. */
+/** Returns the rules for a plan's database move, or `NO_MOVE_RULES` if none moves, as in a drill or an unfence. */
 export const getMoveRules = ({ database }: { readonly database: DatabasePlanOrNone }): MoveRules =>
   database.method === 'none' ? NO_MOVE_RULES : MOVE_RULES[database.kind ?? 'aurora-global'](database);
 
@@ -52,7 +52,10 @@ export const isWriterMove = <Plan extends { readonly database: DatabasePlanOrNon
 export const keepsOldWriterRunning = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   getMoveRules(plan).findCallObstacle !== null;
 
-/** Returns whether AWS leaves the old writer running, so that a planned move stops all that writes there first. */
+/**
+ * Returns whether a planned move must first stop all clients in the old region, because AWS does not stop the old
+ * writer.
+ */
 export const needsWritesStopped = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   plan.database.method === 'switchover' && keepsOldWriterRunning(plan);
 

@@ -15,7 +15,7 @@ interface DeletionFacts
   readonly traffic: Observed<TrafficObserved>;
 }
 
-/** Refuses a rebuild of home's database while something is in its way that only people may delete. Pure. */
+/** With `mayDelete: false`, refuses a rebuild of home's database until people have deleted the old resources. Pure. */
 export function checkMayDelete(
   app: ApplicationConfig,
   facts: DeletionFacts,
@@ -40,7 +40,10 @@ export function checkMayDelete(
   return refuse('may-not-delete', { application, subject: deletion.subject, next });
 }
 
-/** No second person approves these commands, so Muster prints them only with proof that the other database counts. */
+/**
+ * Returns why deleting home's database could be unsafe, or undefined. No second person approves the delete commands, so
+ * Muster prints them only with proof that the standby has the newest data.
+ */
 function findDeletionRisk(app: ApplicationConfig, facts: DeletionFacts): string | undefined {
   const { application, traffic } = facts;
   if (findNewestData(app, facts).holder !== 'standby')

@@ -4,18 +4,19 @@ import { isNotFound, type Observed, unknown } from '../base/observed.ts';
 import type { Side } from '../base/side.ts';
 
 /**
- * RDS describes two databases that have parted as equals. So a planned move, or the approvers' choice, tags the one that
- * it leaves with the ARN of the new writer. The standby region then tells by itself whether its database is stale.
+ * The tag that marks a database as stale. Its value is the new writer's ARN. RDS cannot tell which of two diverged
+ * databases is current, so a planned move or an approved `keep` tags the database that it leaves. Muster can then see
+ * that the standby is stale without reaching home.
  */
 export const SUCCESSOR_TAG = 'muster:succeeded-by';
 
-/** Precedes the deletion of home's database in the runbook, which has no ledger to ask. */
+/** The runbook's warning before home's database is deleted. People who follow the runbook cannot consult the ledger. */
 export const NEWEST_DATA_CAUTION = `**First compare the newest rows of both databases.** Home's may be the newer one if the standby's has the tag \`${SUCCESSOR_TAG}\`,
 if the fence was lifted, or if \`force-home.sh\` has run. Then delete nothing.`;
 
 export interface NewestDataFacts {
   readonly database: Observed<Pick<DatabaseObserved, 'members' | 'standbyCluster' | 'homeCluster'>> | undefined;
-  /** Home's own view, in which `standbyCluster` is home's. */
+  /** The database as RDS in the home region reports it. In this view, `standbyCluster` is home's cluster. */
   readonly homeDatabase?: Observed<Pick<DatabaseObserved, 'standbyCluster'>>;
   /** Undefined if Muster has moved no writer, or could not read its ledger. */
   readonly lastWriter?: LastWriter | undefined;
@@ -25,7 +26,7 @@ export type NewestData =
   | { readonly holder: Side; readonly proof: 'replication' | 'tag' | 'ledger' | 'only-one' }
   /** The evidence conflicts, so only people can tell. */
   | { readonly holder: 'disputed'; readonly why: string; readonly proof?: undefined }
-  /** `unproven`: the databases have parted outside Muster. `unobserved`: RDS does not tell now. */
+  /** `unproven`: the databases were separated outside Muster. `unobserved`: RDS does not show their state right now. */
   | { readonly holder: 'unproven' | 'unobserved'; readonly proof?: undefined };
 
 type Regions = Readonly<Record<Side, string>>;
@@ -44,7 +45,7 @@ export function getDatabasesBySide({
   };
 }
 
-/** Returns whether another database has taken this one's name. A name and an ARN outlive their database. */
+/** Returns whether the database was recreated since `then`. Name and ARN are reused, so it compares id or creation time. */
 export const isReplacedSince = ({ id, createdAt }: ClusterObserved, then: Pick<LastWriter, 'at' | 'id'>): boolean =>
   then.id !== undefined && id !== undefined ? id !== then.id : Date.parse(createdAt ?? '') > Date.parse(then.at);
 
@@ -52,8 +53,8 @@ const isGone = (observed: Observed<ClusterObserved>): boolean =>
   observed.known ? observed.value.status === 'deleting' : isNotFound(observed);
 
 /**
- * Returns which database has the newest data. Plans, status, alerts and deletions all ask this. Where users are sent
- * proves nothing, because other tools set records back. The first match decides. Pure.
+ * Returns which database has the newest data, for plans, status, alerts and deletions. Traffic routing is not used as
+ * evidence, because other tools may revert DNS records. The first matching rule decides. Pure.
  */
 export function findNewestData(regions: Regions, facts: NewestDataFacts): NewestData {
   const { database, lastWriter } = facts;
@@ -76,7 +77,7 @@ export function findNewestData(regions: Regions, facts: NewestDataFacts): Newest
   if (homeCluster?.isForcedHome && homeCluster.successorArn === undefined && !promotion?.isChosen)
     return dispute(`force-home.sh has promoted the database in ${regions.home}`);
   if (promotion === undefined) {
-    // People remove the tag to use that database again, and so does an apply of their infrastructure code.
+    // A missing stale tag is ambiguous: people may have removed it on purpose, or their infrastructure code may have.
     const hasLostTag = lastWriter && !lastWriter.otherSince && !isReplacedSince(standby.value, { at: lastWriter.at });
     return hasLostTag
       ? dispute(`the database in ${regions.standby} has lost the tag that marked it as stale`)
@@ -90,7 +91,10 @@ export function findNewestData(regions: Regions, facts: NewestDataFacts): Newest
   return { holder: 'standby', proof: 'ledger' };
 }
 
-/** Returns the side that the other one follows, null while AWS names none, or undefined if they have parted. */
+/**
+ * Returns the side that is the replication source, null while AWS names no writer, or undefined if replication has
+ * ended.
+ */
 function findReplicationSource(
   regions: Regions,
   database: Pick<DatabaseObserved, 'members'>,
@@ -101,12 +105,12 @@ function findReplicationSource(
   const writerRegion = findWriter(database)?.region;
   if (isMember('standby') && writerRegion !== regions.standby) return writerRegion === regions.home ? 'home' : null;
   if (home?.source === standby.arn) return 'standby';
-  // A standby that wakes up may still list a follower that people have promoted meanwhile.
+  // A standby region that has just recovered may still list home as a replica, although people have since promoted it.
   const hasHomeLeft = home !== undefined && home.source === undefined && home.memberOf === undefined;
   return isMember('standby') && isMember('home') && !hasHomeLeft ? 'standby' : undefined;
 }
 
-/** Returns whether Muster may advise the deletion of the standby's database. Without a healthy home it may be the last. */
+/** Returns whether Muster may advise deleting the standby's database. Home must be healthy, or it may be the last copy. */
 export const isStandbyDisposable = (
   regions: Regions,
   facts: NewestDataFacts & { readonly home: { readonly verdict: string }; readonly isLedgerUnread?: boolean },

@@ -22,7 +22,7 @@ export interface InstanceOffer {
 
 type Settings = DatabaseShape['cluster'];
 
-/** What RDS does not describe refuses nothing. */
+/** Returns whether a value is missing from what RDS offers. An empty or absent list counts as offering everything. */
 const isUnlisted = (value: unknown, offered: readonly unknown[] = []): boolean =>
   value !== undefined && offered.length > 0 && !offered.includes(value);
 

@@ -3,15 +3,15 @@ import type { Observed } from '../base/observed.ts';
 import type { Side } from '../base/side.ts';
 
 /**
- * How home's half of the database is recreated before the writer can move there. After a detach, home has a separate
- * writer with diverged data, or no cluster at all. AWS can only create a follower, and not convert a cluster into one.
+ * How home's database is recreated before the writer can move there. After a detach, home has a separate writer with
+ * diverged data, or no cluster at all. AWS can create a new replica, but cannot turn an existing cluster into one.
  */
 export interface Rebuild {
   /** The old cluster at home that is deleted first. Null if there is none. */
   readonly stale: StaleCluster | null;
-  /** A reprotect rebuilds the standby's half. Its steps see that side as home. */
+  /** True if a reprotect rebuilds the standby's database instead. Its steps then see the standby as home. */
   readonly isStandby?: true;
-  /** Set only in a plan by which people approve the deletion itself, in a round of its own. */
+  /** Set only in the plan of the separate approval round for the deletion. */
   readonly deletion?: DatabaseDeletion;
 }
 
@@ -22,9 +22,9 @@ interface StaleCluster {
 }
 
 export interface DatabaseDeletion {
-  /** The snapshot that keeps what only this cluster has. */
+  /** The snapshot that preserves the stale database's data. */
   readonly snapshot: string;
-  /** Disconnects the remaining clients. Left out if there were none for a while. */
+  /** True if the deletion proceeds although clients were recently connected, which disconnects them. */
   readonly despiteClients?: true;
 }
 
@@ -62,7 +62,7 @@ export function toClusterArn(siblingArn: string, region: string, name: string): 
   return [arnPrefix, partition, rds, region, account, 'cluster', name.toLowerCase()].join(':');
 }
 
-/** Returns whether AWS did not bring up a cluster or an instance. */
+/** Returns whether a status means that a cluster or an instance has failed. */
 export const isFailedStatus = (status: string): boolean => /^(failed|inaccessible-.+|incompatible-.+)$/.test(status);
 
 /** Returns why home's database may be taking writes, or undefined if there is no sign of it. */
@@ -74,7 +74,7 @@ export const describeHomeWriteRisk = ({
   readonly homeServices: readonly Observed<ServiceObserved>[];
 }): string | undefined => describeWriteRisk('home', traffic, homeServices);
 
-/** Returns the same for either side, whose services these are. */
+/** Returns why the database on `side` may be taking writes, or undefined. `services` are the services on that side. */
 export function describeWriteRisk(
   side: Side,
   traffic: Observed<TrafficObserved>,

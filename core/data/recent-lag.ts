@@ -4,11 +4,12 @@ import type { MetricPoint } from '../aws/stores.ts';
 export const REPLICATION_CHECK_INTERVAL_MINUTES = 5;
 
 /**
- * Returns whether a lag was within `limit` since the watch's read before this one. Then the two reads have not seen the same
- * fault. `points` are newest first, and `limit` has their unit. A negative value is no lag, but a broken replication. Pure.
+ * Returns whether the lag was within `limit` at any time since the watch's previous read. If so, two high readings do
+ * not show one continuous fault. `points` are newest first, in the unit of `limit`. Negative values mean broken
+ * replication, and never count. Pure.
  */
 export function wasLagRecentlyWithin(points: readonly MetricPoint[], limit: number): boolean {
-  // CloudWatch is as late in both reads, so the interval counts from the newest point.
+  // Measure the interval from the newest point instead of from now, because CloudWatch delays both reads equally.
   const newestAge_s = points[0]?.age_s ?? 0;
   return points.some(
     ({ value, age_s }) =>

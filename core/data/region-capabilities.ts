@@ -99,7 +99,10 @@ export function findRecreateBlocker(
 /** RDS API reference, AccountQuota. */
 const QUOTA_UNITS = { DBInstances: 'instances', DBClusters: 'clusters', AllocatedStorage: 'GiB of storage' } as const;
 
-/** Returns the quota that leaves no room for the new database. `growth` is what it needs beyond what the deletion frees. */
+/**
+ * Returns a message if an RDS quota is too small for the new database. `growth` is its usage minus the deleted
+ * database's.
+ */
 export function findQuotaBlocker(
   growth: Readonly<Partial<Record<keyof typeof QUOTA_UNITS, number>>>,
   region: string,

@@ -8,7 +8,7 @@ import type { RdsInstance } from '../aws/rds-instance.ts';
 export interface DatabaseShape {
   readonly cluster: Readonly<Record<string, unknown>>;
   readonly instances: readonly Readonly<Record<string, unknown>>[];
-  /** Settings that creating it does not restore, in words. */
+  /** Descriptions of the settings that recreating the database does not restore, which are left to people. */
   readonly left: readonly string[];
 }
 
@@ -19,7 +19,7 @@ export interface DatabaseShape {
 export const listLostSignIn = (hasIamSignIn: boolean | undefined): readonly string[] =>
   hasIamSignIn ? ['the IAM right rds-db:connect for its new resource id'] : [];
 
-/** Returns an entry of `left` without its command and the beginnings of its ARNs. */
+/** Shortens an entry of `DatabaseShape.left`: removes its command, and reduces ARNs to names. */
 export const shortenLeftSetting = (setting: string): string => setting.replaceAll(/arn:\S+\/| \(aws .*\)/g, '');
 
 export const listSecurityGroupIds = (groups: RdsInstance['VpcSecurityGroups']): string[] =>
@@ -29,7 +29,7 @@ export const listSecurityGroupIds = (groups: RdsInstance['VpcSecurityGroups']): 
 export const withoutAwsTags = (tags: RdsInstance['TagList']): NonNullable<RdsInstance['TagList']> =>
   (tags ?? []).filter(({ Key }) => Key !== undefined && !Key.startsWith('aws:'));
 
-/** Leaves out what AWS did not describe. Also leaves out empty lists, because RDS would apply them. */
+/** Removes undefined fields. Also removes empty lists, because RDS would apply them instead of its defaults. */
 export const withoutEmptyValues = (input: object): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     Object.entries(input).filter(([, value]) => value !== undefined && !(Array.isArray(value) && value.length === 0)),
@@ -45,8 +45,8 @@ export const omitDefaultGroups = (settings: Readonly<Record<string, unknown>>): 
   );
 
 /**
- * Returns the present shape, with the protection and the instances that an unfinished deletion took. What people have
- * changed since stays. If they have created instances, those replace the deleted ones.
+ * Returns the current shape, with the deletion protection and instances that an unfinished deletion removed. Changes
+ * that people have made since are kept. If people have created instances, those replace the deleted ones.
  */
 export function withDeletedPartsRestored(current: DatabaseShape, earlier: DatabaseShape): DatabaseShape {
   type Settings = DatabaseShape['cluster'];
@@ -69,7 +69,7 @@ export function withDeletedPartsRestored(current: DatabaseShape, earlier: Databa
 
 const RAISABLE_SETTINGS = { MaxAllocatedStorage: 'storage limit in GiB', Iops: 'IOPS' };
 
-/** Returns a sentence for each setting that the new database has more of, because the writer has grown. */
+/** Returns a sentence for each storage setting that had to be raised for the new database, because the writer has grown. */
 export const listRaisedSettings = (old: DatabaseShape, current: DatabaseShape): readonly string[] =>
   Object.entries(RAISABLE_SETTINGS).flatMap(([name, label]) => {
     const [before, after] = [Number(old.instances[0]?.[name]), Number(current.instances[0]?.[name])];

@@ -6,42 +6,45 @@ export interface ReplicationDirection {
   readonly to: string;
 }
 
-/** Whether a region has everything that another one wrote. If it is not certain, people read why and what to do. */
+/** Whether a store's replica keeps up with its source. Unless `follows` is `yes`, `says` and `fix` give cause and remedy. */
 export type ReplicationVerdict =
   | { readonly follows: 'yes'; readonly says: string }
   | {
       readonly follows: 'no' | 'unknown';
       readonly says: string;
       readonly fix: string;
-      /** Seconds of writes that it lacks at most. Left out if AWS did not measure them. */
+      /** The most seconds of writes that the replica can lack. Undefined if AWS did not measure the lag. */
       readonly maxLoss_s?: number;
     };
 
 /** CloudWatch has a data point a minute, and shows it a minute or two later. */
 export const METRIC_DELAY_S = 180;
 
-/** A store's metrics are read for 30 minutes, and may soon have no point from before an older outage. */
+/** How far back a store's metrics reliably reach. Muster reads the last 30 minutes, and this leaves a margin. */
 const METRIC_WINDOW_MS = 25 * 60_000;
 
 /** Returns whether a store's metrics reach back to an instant (UTC, ISO 8601). */
 export const isWithinMetricWindow = (at: string, now_ms: number): boolean =>
   now_ms - Date.parse(at) <= METRIC_WINDOW_MS;
 
-/** A move that leaves a region on purpose, or because it is lost. */
+/** The direction and type of a move, for estimating a store's data loss. */
 export interface StoreMove extends ReplicationDirection {
   readonly isForced: boolean;
   /** The source may have been lost before the oldest data point. */
   readonly mayOutagePredateMetrics?: boolean;
 }
 
-/** A reason why a copy lacks writes that AWS does not deliver later either. */
+/** A reason why a replica permanently lacks some writes, as opposed to lagging behind. */
 export interface CopyFault {
-  /** No rule selects them, or copies those with a KMS key, or deletions. They are in an archive. Their copy failed. */
+  /**
+   * `unselected`: no rule matches some objects. `kms`: KMS-encrypted objects are not replicated. `deletions`: delete
+   * markers are not replicated. `archive`: copies go to an archive storage class. `failed`: S3 could not copy objects.
+   */
   readonly kind: 'unselected' | 'kms' | 'deletions' | 'archive' | 'failed';
   readonly says: string;
 }
 
-/** What was known of a store earlier. A lost region can no longer tell it. */
+/** A store's previously recorded replication faults, for use when its source region no longer responds. */
 export type StoreCopyFaults = Pick<StoreLoss, 'kind' | 'name' | 'faults'>;
 
 export const findStoreCopyFaults = (
@@ -58,7 +61,7 @@ export interface StoreLoss {
   /** Seconds of writes. Null if it was not measured. */
   readonly rpo_s: number | null;
   readonly how: string;
-  /** Left out if none is known. */
+  /** The store's known replication faults, if there are any. */
   readonly faults?: readonly CopyFault[];
 }
 
@@ -72,7 +75,7 @@ export const createBoundedLoss = (max_s: number, how: string): LossEstimate => (
 export const createUnmeasuredLoss = (how: string): LossEstimate => ({ loss: 'not-measured', rpo_s: null, how });
 
 export const formatCopyFaults = (faults: readonly CopyFault[]): string => faults.map(({ says }) => says).join('; ');
-/** No lag limits a loss with these causes. */
+/** Returns a `not-measured` loss for permanent replication faults, which the lag cannot bound. */
 export const createUnboundedLoss = (faults: readonly CopyFault[]): LossEstimate => ({
   ...createUnmeasuredLoss(formatCopyFaults(faults)),
   faults,

@@ -35,8 +35,8 @@ const isSameStore = (a: StoreConfig, b: StoreConfig): boolean =>
   a.kind === b.kind && getStoreName(a) === getStoreName(b);
 
 /**
- * Returns the largest measured loss of the database and the stores. It is 0 only if nothing of any of them is lost.
- * `databaseLoss_s` is undefined if there is none, and `storeLosses` if muster.yaml names none.
+ * Returns the largest measured loss among the database and the stores. It is 0 only if all are known to lose nothing.
+ * `databaseLoss_s` is undefined without a database, and `storeLosses` is undefined if muster.yaml names no stores.
  */
 export function getLargestLoss_s(
   databaseLoss_s: Observed<number> | undefined,

@@ -5,10 +5,13 @@ export const RESYNCING_REASON = 'the standby is still resynchronising (pending-r
 export const UNFINISHED_COPY_WARNING =
   'The standby’s copy is unfinished, so old rows may be lost too. AWS may refuse the move (pending-resync).';
 
-/** Returns whether AWS is still copying the whole database to that region. The replication lag limits no loss then. */
+/** Returns whether AWS is still making a full copy of the database in `region`. The lag then does not bound the loss. */
 export const isCopyUnfinished = ({ members }: DatabaseObserved, region: string): boolean =>
   members.some((member) => member.region === region && !member.isWriter && member.synchronization === 'pending-resync');
 
-/** A short request hides its last warnings, and no other warning is about as much data. */
+/**
+ * Moves the unfinished-copy warning to the front. A shortened approval request hides its last warnings, and this one
+ * concerns the most data.
+ */
 export const putCopyWarningFirst = (warnings: readonly string[]): readonly string[] =>
   warnings.toSorted((a, b) => Number(b === UNFINISHED_COPY_WARNING) - Number(a === UNFINISHED_COPY_WARNING));

@@ -10,7 +10,7 @@ export type DriverError = DriverFailure['error'] & { readonly detail: string };
 /** What a function must answer to one event. Unknown fields are dropped. */
 export interface AnswerFormat<Answer> {
   readonly schema: v.GenericSchema<unknown, Answer>;
-  /** What an error tells people to return. */
+  /** Describes a valid answer, for the error message about an invalid one. */
   readonly expected: string;
 }
 
@@ -42,7 +42,8 @@ export const COUNT_OBSERVATION_FORMAT: AnswerFormat<CountObservation> = {
       min: v.exactOptional(CountSchema),
       max: v.exactOptional(CountSchema),
       restingMin: v.exactOptional(CountSchema),
-      // An older driver may use these two names for something else. They only add words, so they fail no answer.
+      // Invalid `neighbours` and `managedBy` values are ignored instead of failing the answer. They are only displayed,
+      // and an older driver may use these names for something else.
       neighbours: v.exactOptional(v.fallback(TextsSchema.wrapped, [])),
       managedBy: v.exactOptional(
         v.pipe(
@@ -58,7 +59,7 @@ export const COUNT_OBSERVATION_FORMAT: AnswerFormat<CountObservation> = {
       ),
       ...findingsEntries,
     }),
-    // With `present: 0` beside something that is ready, a fence would seem to hold.
+    // Reject `ready > present`, because `present: 0` would confirm a fence while replicas are still running.
     v.check(({ ready, present }) => ready <= present, 'present is less than ready'),
     v.check(
       ({ min, max }) => (min === undefined || max === undefined ? min === max : min <= max),
@@ -99,7 +100,10 @@ const FAILURE_TEXTS = {
   refused: 'was refused',
 } as const;
 
-/** Returns a function's answer, or its failure. A throw and a wrong shape are `failing`, and never a count of 0. */
+/**
+ * Parses a driver's answer. A thrown error or a malformed answer is a `failing` error, and is never read as a count of
+ * 0.
+ */
 export function parseDriverAnswer<Answer>(
   functionName: string,
   { body, hasThrown }: { readonly body: string; readonly hasThrown: boolean },

@@ -19,11 +19,11 @@ interface SetEventBase extends DriverEventBase {
 export interface CountObserveEvent extends DriverEventBase {
   readonly do: 'observe';
   readonly region: string;
-  /** Readiness or `muster doctor` asks, and no move waits. So the driver may look for more problems. */
+  /** True if the caller is readiness or `muster doctor`. No move is waiting, so the driver may run additional checks. */
   readonly isCheck?: true;
 }
 
-/** The numbers are absolute. One that is missing stays as it is. */
+/** Sets a service's capacity in one region. The values are absolute, and an omitted value stays unchanged. */
 export interface CountSetEvent extends SetEventBase {
   readonly region: string;
   readonly desired?: number;
@@ -31,7 +31,7 @@ export interface CountSetEvent extends SetEventBase {
   readonly max?: number;
 }
 
-/** Asks to which regions something leads. */
+/** Asks to which regions a switch currently routes. */
 export interface SwitchObserveEvent extends DriverEventBase {
   readonly do: 'observe';
   /** Home, then the standby. */
@@ -46,51 +46,51 @@ export interface SwitchSetEvent extends SetEventBase {
 export type CountEvent = CountObserveEvent | CountSetEvent;
 export type SwitchEvent = SwitchObserveEvent | SwitchSetEvent;
 
-/** Texts for people. Readiness and `muster doctor` fail with a problem, and warn with a warning. */
+/** Human-readable findings. Readiness and `muster doctor` report `problems` as failures, and `warnings` as warnings. */
 export interface DriverFindings {
   readonly problems?: readonly string[];
   readonly warnings?: readonly string[];
 }
 
-/** What a service starts. Readiness looks there for images and addresses that a lost home would take away. */
+/** A container of the service. Readiness checks it for images and addresses that depend on the home region. */
 export interface DriverContainer {
-  /** The same in both regions. */
+  /** The container's name, which must be the same in both regions. */
   readonly name: string;
   readonly image?: string;
-  /** Its plain variables. Leave out secrets. */
+  /** The container's plain-text environment variables. Leave out secrets. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** It has more variables, which readiness lists as not checked. */
+  /** True if the container has variables that are not in `environment`. Readiness lists them as not checked. */
   readonly hasUnreadVariables?: boolean;
 }
 
 export interface CountObservation extends DriverFindings {
   readonly desired: number;
-  /** How many can do their work. */
+  /** The number of replicas that are ready to serve. */
   readonly ready: number;
-  /** How many exist, including those that are starting or stopping. A fence holds only at 0. */
+  /** The number of replicas that exist, including those that are starting or stopping. A fence is confirmed only at 0. */
   readonly present: number;
-  /** The bounds of its autoscaling: both, or neither if it has none. */
+  /** The service's autoscaling bounds. Return both `min` and `max`, or neither if it has no autoscaling. */
   readonly min?: number;
   readonly max?: number;
   /**
-   * The configured minimum of an autoscaler that rests at a count of 0. `min` is 0 then. Muster does not lower it when it
-   * starts the service, and an undo sends it as `min`, with `desired: 0`.
+   * The configured minimum of an autoscaler that is inactive because the count is 0. Report `min: 0` with it. Muster
+   * does not lower this minimum when it starts the service, and an undo sends it as `min`, with `desired: 0`.
    */
   readonly restingMin?: number;
-  /** What runs beside the service and may write, and no `set` stops. The fence names these, and does not wait for them. */
+  /** Related workloads that may write, and that `set` does not stop. The fence reports them, but does not wait for them. */
   readonly neighbours?: readonly string[];
-  /** Why fewer are ready than desired, if starts fail. People read it while a move waits. */
+  /** Why replicas fail to start, if they do. Muster shows this while a move waits for capacity. */
   readonly startFailure?: string;
-  /** Read only if the event has `isCheck`. */
+  /** The service's containers. Muster reads this field only if the event has `isCheck`. */
   readonly containers?: readonly DriverContainer[];
   /** Another tool that sets the count, such as `Argo CD`. Muster names it if the count is set back. */
   readonly managedBy?: string;
 }
 
 export interface SwitchObservation extends DriverFindings {
-  /** The regions to which it is configured to lead: one, both or none. */
+  /** The regions to which the switch is configured to route: one, both or none. */
   readonly leadsTo: readonly string[];
-  /** How long an old answer may live after a change. 0 if left out. */
+  /** How long clients may keep using the old route after a change, as with a DNS TTL. The default is 0. */
   readonly settle_s?: number;
 }
 
@@ -106,7 +106,7 @@ export interface DriverFailure {
     readonly kind: 'silent' | 'throttled' | 'failing' | 'refused';
     /** For people: what is wrong, and what to do. */
     readonly detail?: string;
-    /** Why it refused, if the thing does not exist or the driver lacks a right. */
+    /** The cause of a `refused` error, if the resource does not exist or the driver lacks a permission. */
     readonly code?: 'NotFound' | 'AccessDenied';
   };
 }

@@ -10,7 +10,10 @@ const MAX_TTL_S = 60;
 /** "Changes generally propagate to all Route 53 name servers within 60 seconds" (API reference, ChangeResourceRecordSets). */
 const NAME_PROPAGATION_S = 60;
 
-/** Returns where a name leads. `sets` are its A, AAAA and CNAME record sets. It leads nowhere unless it is one simple CNAME. */
+/**
+ * Returns the region to which a name points, given its A, AAAA and CNAME record sets. Anything other than one simple
+ * CNAME is reported as a problem, with an empty `leadsTo`.
+ */
 export function evaluateNameRecord(
   config: NameSwitch,
   sets: readonly RecordSet[],
@@ -37,6 +40,6 @@ export function evaluateNameRecord(
   };
 }
 
-/** Returns the warning for a name whose API is lost with home, without a full stop. */
+/** Returns the warning for a name switch if home is the region of Route 53's API. It has no final period. */
 export const formatLostApiWarning = ({ record }: NameSwitch, home: string): string =>
   `Muster moves ${record} through Route 53’s API in ${home}, so a move waits while that region is lost`;

@@ -21,7 +21,7 @@ function buildEvents({ application, regions }: SwitchFunctions, name: string, { 
   };
 }
 
-/** Returns what people type to set a team's switch, and to see it. `fileb://` works with both versions of the AWS command line. */
+/** Returns the commands that set and then observe a team's switch. `fileb://` works with AWS CLI versions 1 and 2. */
 export function listSwitchFunctionCommands(functions: SwitchFunctions, name: string, move: Move): readonly string[] {
   const events = buildEvents(functions, name, move);
   return (['set', 'observe'] as const).map(
@@ -76,7 +76,7 @@ observe_function_switch() {
 set_function_switch() { call_switch_function "$SET_FUNCTION" "$SET_EVENT"; }
 `;
 
-/** The same two functions for `route53-name`, by the rules of core/drivers/route53-name.ts. */
+/** Defines `observe_name_switch` and `set_name_switch` for `route53-name`. They mirror core/drivers/route53-name.ts. */
 const NAME_SWITCH_BASH = bash`
 observe_name_switch() {
   local found type value policy

@@ -3,13 +3,16 @@ import type { SwitchConfig, SwitchOf } from '../base/config/switches.ts';
 import { swapSides } from '../base/side.ts';
 
 interface SwitchKind {
-  /** The call that sets it. */
+  /** The AWS call that sets the switch. */
   readonly call: string;
-  /** It may be set while AWS promotes a replica. A team's function may need the new writer. */
+  /**
+   * True if the switch may be set while AWS is still promoting a replica. False for a team's function, which may need
+   * the new writer.
+   */
   readonly canPrecedeWriter: boolean;
-  /** What a move needs to set it, as people call it within a sentence. A plan objects while that fails. */
+  /** The name of the API that sets the switch, for use in a sentence. A plan objects while that API fails. */
   readonly neededApi: string;
-  /** Only Route 53's API in us-east-1 sets it. */
+  /** True if setting the switch needs Route 53's API in us-east-1. */
   readonly needsRoute53: boolean;
 }
 
@@ -34,7 +37,10 @@ export const listSwitchesOfKind = <Kind extends SwitchConfig['kind']>(
   kind: Kind,
 ): SwitchOf<Kind>[] => switches.filter((candidate): candidate is SwitchOf<Kind> => candidate.kind === kind);
 
-/** Returns a switch as a failback sees it. A team's function is told regions, and has no sides. */
+/**
+ * Swaps a switch's home and standby values for a failback. A `function` switch has none, because its events name
+ * regions.
+ */
 export const reverseSwitch = (config: SwitchConfig): SwitchConfig => ('home' in config ? swapSides(config) : config);
 
 /** Returns the switch that moves the team's own name for the database's writer, if there is one. */

@@ -29,7 +29,7 @@ export const checkerRegionsCheck: ReadinessCheck = {
   },
 };
 
-/** Judges the children of a calculated check too. */
+/** Warns if the checkers in `region` alone could keep a health check healthy. Also covers a calculated check's children. */
 async function checkRegions(read: ReadAws, id: string, region: string): Promise<readonly CheckOutcome[]> {
   const { ChildHealthChecks } = await readHealthCheck(read, id, CheckersSchema);
   return checkEach([id, ...ChildHealthChecks], async (checkId) => {

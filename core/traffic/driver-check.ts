@@ -10,7 +10,7 @@ export const TRAFFIC_SWITCH_CHECK = {
   why: 'A move that cannot see or set it leaves users in the region that was left.',
 } as const;
 
-/** `formatFix` returns how people lead users to a region. */
+/** Checks that the traffic switch routes only to the intended region. `formatFix` returns how to route users to a side. */
 export function evaluateTrafficSwitch(
   { app, isIntendedInStandby }: CheckContext,
   observation: SwitchObservation,
@@ -19,7 +19,7 @@ export function evaluateTrafficSwitch(
   const outcomes = toSwitchOutcomes('the traffic switch', observation);
   const side = isIntendedInStandby === true ? 'standby' : 'home';
   const { leadsTo, problems = [] } = observation;
-  // Doctor does not know where people want the users.
+  // Doctor does not know the intended region, so it accepts a switch that routes to exactly one.
   const isUnjudged = isIntendedInStandby === undefined && leadsTo.length === 1;
   if (leadsOnlyTo(observation, app[side]) || isUnjudged || problems.length > 0) return outcomes;
   const what = `the traffic switch leads to ${formatLeadsTo(observation)}, and users belong in ${app[side]} alone`;

@@ -4,8 +4,9 @@ import { getSide, SIDES, type Side } from '../base/side.ts';
 import { findUnhealthyRegion, leadsOnlyTo, type SwitchObserved } from '../drivers/switch-state.ts';
 
 /**
- * Returns the open regions that are healthy, or else any healthy one. With none, each user reaches the nearest region (Global
- * Accelerator Developer Guide, "How failover works for unhealthy endpoints").
+ * Returns the sides that users actually reach: the healthy ones among those that the switch routes to, or else any
+ * healthy one. If none is healthy, each user reaches the nearest region (Global Accelerator Developer Guide, "How
+ * failover works for unhealthy endpoints").
  */
 function listReachedSides(observation: SwitchObserved, regions: Readonly<Record<Side, string>>): readonly Side[] {
   const openSides = observation.leadsTo.map((region) => getSide(regions, region));
@@ -16,9 +17,10 @@ function listReachedSides(observation: SwitchObserved, regions: Readonly<Record<
 }
 
 /**
- * Returns where the users of a switch driver are. The header alone proves too little: Muster asks from the standby, which
- * answers it whenever both regions are open. The switch alone does too, because what is behind it may fail over by itself.
- * An accelerator also shows the health by which it fails over, so it is enough if muster.yaml names no header.
+ * Returns where users are, by combining the application's region header with the switch's setting. The header alone is
+ * not enough: Muster probes from the standby, so the standby responds whenever both regions are open. The setting alone
+ * is not enough either, because the system behind the switch may fail over by itself. An accelerator also reports
+ * endpoint health, so it suffices if muster.yaml names no header.
  */
 export function combineWithSwitch(
   header: Observed<TrafficObserved>,
@@ -40,7 +42,7 @@ export function combineWithSwitch(
       `no answer names a region, and the traffic switch cannot be read (${observation.why})`,
       observation.code,
     );
-  // A name without an address, or with a load balancer's, does not follow the switch.
+  // The switch proves nothing if the public name does not resolve, or resolves directly to a load balancer.
   const isSwitchEnough = !expectsHeader && header.known && !header.value.isPartlyElsewhere && addresses.length > 0;
   return known(
     side === undefined

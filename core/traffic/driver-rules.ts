@@ -2,7 +2,7 @@ import type { DriverTraffic } from '../base/config/traffic-zone.ts';
 import { swapSides } from '../base/side.ts';
 import { NO_NOTICES, type TrafficRules } from './rules.ts';
 
-/** The rules that all switch drivers share. What is behind a driver may fail over by itself, so Muster assumes that it does. */
+/** The rules that all switch drivers share. Muster assumes that the system behind a driver can fail over by itself. */
 export const createDriverRules = (traffic: DriverTraffic): TrafficRules => ({
   exclusiveResources: [],
   accountResources: [],

@@ -16,13 +16,19 @@ export const listForeignGroups = (
   groupArns: readonly string[],
 ): readonly string[] => groupArns.filter((arn) => !services.some((service) => service[side].targetGroupArn === arn));
 
-/** Returns whether a move starts capacity whose target group muster.yaml may not name. A file that names one names all. */
+/**
+ * Returns whether a move may fill target groups that muster.yaml does not name. If any service names its target group,
+ * Muster assumes that all are named.
+ */
 export const mayFillUnnamedGroups = ({ services, steps }: ApplicationConfig, side: Side): boolean =>
   steps?.capacity !== undefined ||
   (services.every((service) => service[side].targetGroupArn === undefined) &&
     services.some(({ idle }) => idle.desired === 0));
 
-/** `groupArns` have no healthy target. Empty if Muster found none, or could not ask. */
+/**
+ * Describes an unhealthy accelerator endpoint. `groupArns` are the target groups without a healthy target, if any are
+ * known.
+ */
 export function describeUnhealthyEndpoint(
   region: string,
   groupArns: readonly string[],
@@ -47,7 +53,7 @@ export function findDialObstacle(
   isOut: boolean,
   { dials, avoidedRegions = [] }: Pick<TrafficObserved, 'dials' | 'avoidedRegions'>,
 ): string | undefined {
-  // People have closed home, and Muster does not know why.
+  // People have set home's dial to 0 for a reason that Muster does not know, so it must not reopen home.
   if (dials?.[home] === 0) return `Global Accelerator has the traffic dial of ${home} at 0`;
   const region = isOut ? home : standby;
   return avoidedRegions.includes(region) ? describeUnhealthyEndpoint(region, []).what : undefined;

@@ -32,7 +32,7 @@ const TRAFFIC_KINDS: { readonly [Strategy in TrafficConfig['strategy']]: Traffic
   function: FUNCTION_STRATEGY,
 };
 
-/** A table of its own, so that only the bundles that export runbooks carry the scripts. */
+/** Separate from `TRAFFIC_KINDS`, so that only the bundles that export runbooks contain the scripts. */
 const RUNBOOK_FACTORIES: HandlersByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: ApplicationConfig, to: Side]> =
   {
     stop: (traffic, app, to) =>
@@ -58,16 +58,16 @@ export function getTrafficMove(plan: TrafficMoveInput): TrafficMove | undefined 
   return findTrafficKind(plan.traffic)?.describeMove(plan, listRecordNames({ record, names: [...names] }).join(', '));
 }
 
-/** Returns whether users can leave this region only through an API that is in it. */
+/** Returns whether moving users out of `region` needs an API that is hosted in that same region. */
 export const needsTrafficApiIn = (region: string, traffic: Pick<TrafficPlan, 'strategy'>): boolean =>
   findTrafficKind(traffic)?.apiRegion === region;
 
-/** Returns the one region whose API moves users, or null if they can leave any lost region. */
+/** Returns the region that hosts the API for moving users, or null if the strategy depends on no single region. */
 export const getTrafficApiRegion = ({ strategy }: TrafficConfig): string | null => TRAFFIC_KINDS[strategy].apiRegion;
 
 export const canRouteToBoth = ({ strategy }: TrafficConfig): boolean => TRAFFIC_KINDS[strategy].createRotation !== null;
 
-/** Returns undefined unless both regions serve. */
+/** Returns the rules for a take-out and a put-back, or undefined unless the application has `serves: both`. */
 export const findRotationRules = (app: ApplicationConfig): RotationRules | undefined =>
   servesBoth(app)
     ? (TRAFFIC_KINDS[app.traffic.strategy] as TrafficKind<TrafficConfig>).createRotation?.(app.traffic, app)

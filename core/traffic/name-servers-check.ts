@@ -2,7 +2,10 @@ import { normalizeHostName } from '../aws/alias.ts';
 import { PASS, type ReadinessCheck, warn } from '../checks/check.ts';
 import { RecordSetsPage, readHostedZone } from './read-records.ts';
 
-/** Such as ns-2048.awsdns-64.com. White-label servers of Route 53 have the team's own names, and look foreign. */
+/**
+ * Matches Route 53 name servers, such as ns-2048.awsdns-64.com. White-label name servers do not match, and so are
+ * reported as another provider's.
+ */
 const ROUTE_53_SERVER_PATTERN = /\.awsdns-[\w-]+\./;
 
 export const nameServersCheck: ReadinessCheck = {

@@ -5,7 +5,7 @@ import { parseLoadBalancerRegion } from '../base/config/regions.ts';
 import { type CheckContext, type CheckOutcome, type ReadAws, warn } from '../checks/check.ts';
 import { readTrafficRecords } from './read-records.ts';
 
-/** Returns what is wrong with the health checks by which Route 53 moves users without a decision. */
+/** Checks the health checks with which Route 53 fails over by itself, without a promote. */
 export async function checkRecordHealthChecks(
   context: CheckContext,
   sets: readonly RecordSetSummary[],
@@ -44,7 +44,10 @@ export const listHealthCheckIds = (sets: readonly RecordSetSummary[]): readonly 
   ...new Set(sets.flatMap(({ healthCheckId }) => healthCheckId ?? [])),
 ];
 
-/** If PRIMARY and SECONDARY are both unhealthy, Route 53 answers PRIMARY (API reference, ResourceRecordSet, Failover). */
+/**
+ * Warns if SECONDARY evaluates its target's health. If both sets are unhealthy, Route 53 answers with PRIMARY (API
+ * reference, ResourceRecordSet, Failover).
+ */
 const checkSecondaryRecords = (sets: readonly RecordSetSummary[]): readonly CheckOutcome[] =>
   sets
     .filter(({ routing, evaluatesHealth }) => routing === 'failover SECONDARY' && evaluatesHealth === true)
@@ -66,7 +69,7 @@ async function checkProbedHost(
     IPAddress: v.optional(v.string()),
   });
   const { FullyQualifiedDomainName: host, IPAddress } = await readHealthCheck(read, id, ProbedHostSchema);
-  // Beside an address, the name is only a header of the request.
+  // If the health check has an IP address, its domain name is only the Host header, and not the probed host.
   const warnings = IPAddress ? [] : checkProbedLoadBalancer(app, id, normalizeHostName(host), sets);
   if (warnings.length > 0) return warnings;
   if (!listRecordNames(app.traffic).some((name) => normalizeHostName(name) === normalizeHostName(host))) return [];
@@ -74,7 +77,10 @@ async function checkProbedHost(
   return [warn(`asks-own-name ${id}`, what, `let it ask ${app.traffic.home.target}`)];
 }
 
-/** A load balancer that is rebuilt gets a new name. Behind a target of another kind, any load balancer may be the right one. */
+/**
+ * Warns if a health check probes an unknown load balancer, as happens when a recreated one gets a new name. Skipped if
+ * the traffic target is not a load balancer, because any load balancer could be behind it.
+ */
 function checkProbedLoadBalancer(
   { traffic: { home, standby } }: CheckContext['app'],
   id: string,
@@ -91,7 +97,7 @@ function checkProbedLoadBalancer(
   return [warn(`asks-other-balancer ${id}`, what, fix)];
 }
 
-/** Applications of one account. A failure of one would also move the users of the other. */
+/** Warns if another application in the account uses the same health check. A failure of one would move the users of both. */
 async function checkSharedHealthChecks(
   { appName, app, fleet, read }: CheckContext,
   ids: readonly string[],

@@ -14,7 +14,7 @@ export function findMissingRecordProblem(traffic: ZoneTraffic, sets: readonly Re
   return `${missingNames.join(', ')}: no such record in the hosted zone ${traffic.hostedZoneId}`;
 }
 
-/** Returns what stops a move. `listProblems` gets the sets of each name and type of address. */
+/** Returns why the record sets block a move, or undefined. `listProblems` is called for each name and record type. */
 export function findRecordSetBlocker<Traffic extends ZoneTraffic>(
   traffic: Traffic,
   sets: readonly RecordSetSummary[],
@@ -32,7 +32,10 @@ export function findRecordSetBlocker<Traffic extends ZoneTraffic>(
   return findMissingRecordProblem(traffic, sets) ?? (problems.length === 0 ? undefined : problems.join('; '));
 }
 
-/** Returns whether Route 53 leads users to the standby when home fails. `failsWithRegion` says which sets fail with it. */
+/**
+ * Returns whether Route 53 fails over to the standby by itself. `failsWithRegion` tells whether a record set becomes
+ * unhealthy when its region fails.
+ */
 export const canFailOverByHealth = (
   traffic: ZoneTraffic,
   sets: readonly RecordSetSummary[],

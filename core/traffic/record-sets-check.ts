@@ -12,7 +12,7 @@ import { readHostedZone, readTrafficRecords } from './read-records.ts';
 import { checkRecordHealthChecks } from './record-health.ts';
 import type { RecordSetProblem } from './record-set-problems.ts';
 
-/** Each strategy has this check. */
+/** The id and texts of the record set check. Each strategy with a hosted zone adds its own `run`. */
 export const RECORD_SETS_CHECK = {
   id: 'record-sets',
   title: 'Record sets that lead users',
@@ -20,11 +20,11 @@ export const RECORD_SETS_CHECK = {
 } as const;
 
 interface StrategyHooks {
-  /** Gets the sets of one name and type. */
+  /** Returns the strategy's problems with the record sets of one name and type. */
   readonly listSetProblems?: (sets: readonly RecordSetSummary[]) => readonly RecordSetProblem[];
-  /** What makes the sets that the strategy needs. */
+  /** Advice on how to create the record sets that the strategy needs. */
   readonly setupHint?: string;
-  /** Runs only if the sets have no fault. */
+  /** Additional checks of the strategy, which run only if the record sets have no problem. */
   readonly runStrategyChecks?: (sets: readonly RecordSetSummary[]) => Promise<readonly CheckOutcome[]>;
 }
 
@@ -35,7 +35,7 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
     readHostedZone(context.read, traffic.hostedZoneId),
     readTrafficRecords(context.read, context.app),
   ]);
-  // A private zone often has the name and the records of the public one.
+  // A private zone is easily configured by mistake, because it often has the same name and records as the public one.
   if (zone.Config.PrivateZone === true) {
     const what = `${traffic.hostedZoneId} is a private hosted zone, so its records lead no user outside the VPC`;
     const fix = `set traffic.hostedZoneId to the public zone: aws route53 list-hosted-zones-by-name --dns-name ${zone.Name}`;
@@ -71,14 +71,14 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
   return outcomes.length === 0 ? listRecordNames(traffic).map((name) => pass(formatPass(name))) : outcomes;
 }
 
-/** Checks the AAAA sets that exist too, whatever muster.yaml says of IPv6. */
+/** Returns the problems with one name's record sets. Existing AAAA sets are checked even if `traffic.ipv6` is false. */
 function listNameProblems(
   name: string,
   sets: readonly RecordSetSummary[],
   traffic: ZoneTraffic,
   { listSetProblems }: StrategyHooks,
 ): readonly string[] {
-  // No other type can stand beside a CNAME.
+  // A name with a CNAME cannot have other records, so missing A and AAAA sets are then expected.
   const isCname = sets.some(({ type }) => type === 'CNAME');
   return (['A', 'AAAA'] as const).flatMap((type) => {
     const setsOfType = sets.filter((set) => set.type === type);

@@ -32,7 +32,7 @@ export function listTakeOutProblems(app: ApplicationConfig, sets: readonly Recor
   ]);
 }
 
-/** Returns home's sets that Route 53 goes on answering with while home fails. Pure. */
+/** Returns a problem for each of home's record sets that Route 53 would keep serving while home is down. Pure. */
 export const listUncheckedHomeSetProblems = (
   app: ApplicationConfig,
   sets: readonly RecordSetSummary[],
@@ -52,7 +52,10 @@ interface RoutedGroup extends Readonly<Record<Side | 'all', readonly RecordSetSu
   readonly label: string;
 }
 
-/** Route 53 chooses among the sets of one name and type. A name that leads to another name of the application follows it. */
+/**
+ * Groups record sets by name and type, the unit within which Route 53 routes. Sets that point to another name of the
+ * application are skipped, because they follow that name.
+ */
 function listRoutedGroups({ traffic }: ApplicationConfig, sets: readonly RecordSetSummary[]): readonly RoutedGroup[] {
   const ownNames = listRecordNames(traffic).map(normalizeHostName);
   const directSets = sets.filter(({ target }) => !ownNames.includes(target));
@@ -67,7 +70,10 @@ function listRoutedGroups({ traffic }: ApplicationConfig, sets: readonly RecordS
 export const formatRotationCommand = (healthCheckId: string, isOut: boolean): string =>
   `aws route53 update-health-check --health-check-id ${healthCheckId} ${isOut ? '--disabled --inverted' : '--no-disabled --no-inverted'}`;
 
-/** The sentence for status, reminders and dialogs while the standby is out. After a promote (`isAway`), it serves all the same. */
+/**
+ * Returns the sentence that status, reminders and dialogs show while the standby is taken out. After a promote
+ * (`isAway`), the standby serves users despite the take-out.
+ */
 export const formatStandbyOut = (application: string, standby: string, isAway = false): string =>
   isAway
     ? `The take-out of ${standby} matters only after the failback`

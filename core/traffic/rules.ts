@@ -7,15 +7,18 @@ import type { Observed } from '../base/observed.ts';
 
 export type TrafficOf<Strategy> = Extract<TrafficConfig, { strategy: Strategy }>;
 
-/** What a plan stores of the traffic. Its hash covers every field. */
+/** The traffic section of a plan. The plan's hash covers every field. */
 export interface TrafficPlan {
   /** `none`: the operation moves no traffic. */
   readonly strategy: TrafficConfig['strategy'] | 'none';
   readonly record: string;
-  /** Further names that move with it. Left out if there are none. */
+  /** Additional names that move together with `record`, if there are any. */
   readonly names?: readonly string[];
   readonly target: string;
-  /** Strategy `stop`: what happens to the flag that holds users in the standby. Left out if it is set. */
+  /**
+   * For the strategy `stop`: `lifted` if the move deletes the flag that holds users in the standby. Undefined if it
+   * sets it.
+   */
   readonly flag?: 'lifted';
   /** The dials that a failback restores. Left out unless both regions serve behind an accelerator. */
   readonly dials?: Dials;
@@ -26,7 +29,7 @@ export type RotationSwitch =
   | { readonly healthCheckId: string; readonly dials?: never }
   | { readonly dials: Dials; readonly healthCheckId?: never };
 
-/** How a strategy takes the standby of two serving regions out, and puts it back. */
+/** How a strategy performs a take-out and a put-back of the standby, with `serves: both`. */
 export interface RotationRules {
   /** The service of AWS that routes users. */
   readonly serviceName: string;
@@ -36,7 +39,7 @@ export interface RotationRules {
   /** Why users may still reach a standby that is out, although home works. */
   readonly leakCause: string;
   planSwitch(isOut: boolean, recordedDials: Dials | undefined): RotationSwitch;
-  /** Returns the commands that do it without Muster. */
+  /** Returns the commands for a manual take-out (`isOut`) or put-back. */
   listCommands(isOut: boolean): readonly string[];
 }
 
@@ -50,11 +53,14 @@ export interface TrafficMoveInput {
 export interface TrafficMove {
   readonly region: string;
   readonly calls: readonly string[];
-  /** A plan objects while one of these fails. Empty if the calls go to a data plane that outlasts a lost region. */
+  /**
+   * The APIs that the move needs. A plan objects while one of them fails. Empty if the move uses only a data plane that
+   * survives a lost region.
+   */
   readonly needs: readonly Need[];
   /** What the calls change, for people. */
   readonly changeText: string;
-  /** The move is complete only once a pin holds it. */
+  /** True if the move is complete only after the flag's health check has been pinned to unhealthy. */
   readonly needsPin: boolean;
   readonly adviceBeforeRetry: readonly string[];
 }
@@ -67,10 +73,10 @@ export interface TrafficFacts {
 }
 
 export interface TrafficNotices {
-  /** They may change the decision. */
+  /** Risks that may change the approvers' decision. */
   readonly warnings: readonly string[];
   readonly notices: readonly string[];
-  /** Users stay where they are until an API of AWS answers again. */
+  /** True if the downtime is open-ended, because users cannot move until an AWS API recovers. */
   readonly isDowntimeOpen: boolean;
 }
 
@@ -84,21 +90,24 @@ interface TrafficConfigEntry {
 
 /** The rules of one application's strategy. All are pure. */
 export interface TrafficRules {
-  /** What a move writes to beside the names, and no second application may name. One resource has one `label`. */
+  /**
+   * The resources other than DNS names that a move changes. No second application may name them. `label` identifies
+   * each.
+   */
   readonly exclusiveResources: readonly (TrafficConfigEntry & { readonly label: string })[];
-  /** What belongs to one account beside the hosted zone. Applications of that account may share it. */
+  /** The resources, other than the hosted zone, that only applications in the same account may share. */
   readonly accountResources: readonly TrafficConfigEntry[];
-  /** Their paths begin below `traffic`. */
+  /** Errors in the strategy's configuration, with paths relative to `traffic`. */
   readonly configProblems: readonly KeyProblem[];
   /** Seconds from the change until Route 53 answers with the other region. The TTL comes on top. */
   readonly propagation_s: number;
   /** Route 53 may move users by itself, and back when home answers again. */
   readonly canFailOverWithoutMuster: boolean;
-  /** Its record sets may answer by a resolver's place. */
+  /** True if the record sets may give different answers depending on the resolver's location. */
   readonly canRouteByLocation: boolean;
   /** The names whose record sets a move writes. */
   readonly rewrittenNames: readonly string[];
-  /** What the plan of a failback stores and says beyond that of any strategy. */
+  /** The fields and notices that this strategy adds to the plan of a failback. */
   readonly failbackExtras: {
     readonly planFields: Pick<TrafficPlan, 'flag'>;
     readonly notices: readonly string[];
@@ -115,7 +124,7 @@ export interface TrafficRules {
   findMoveBlocker(sets: readonly RecordSetSummary[]): string | undefined;
   /** Returns whether Route 53 moves the users of these sets as soon as home's tasks stop. */
   canFailOverWhenHomeStops(sets: readonly RecordSetSummary[]): boolean;
-  /** Returns the sets that lead to no load balancer of muster.yaml, although they are no fault. */
+  /** Returns the record sets that the strategy tolerates although they point to no load balancer in muster.yaml. */
   listForeignSets(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
   /** Returns what the plan of a promote tells approvers. */
   buildNotices(from: string, to: string, facts: TrafficFacts): TrafficNotices;
@@ -123,27 +132,27 @@ export interface TrafficRules {
 
 /** How people move users to one side without Muster. */
 export interface TrafficRunbook {
-  /** Lines for bash, with the real names. */
+  /** The commands that move users by hand, with the real resource names filled in. */
   readonly commands: readonly string[];
   /** What people do if users do not arrive. */
   readonly troubleshooting: string;
   /**
-   * Defines `check_traffic`, `route_to_standby` and `route_home`, and for a lost standby `is_routed_home` and
-   * `force_route_home`. It takes values of muster.yaml only from the next two.
+   * Bash that defines `check_traffic`, `route_to_standby` and `route_home`, and for a lost standby `is_routed_home` and
+   * `force_route_home`. It gets values from muster.yaml only through `variables` and `bashLoops`.
    */
   readonly script: string;
-  /** Replaces `script` with `deployment.entrance: api-gateway`. */
+  /** Used instead of `script` if `deployment.entrance` is `api-gateway`. */
   readonly gatewayScript?: string;
   readonly variables: Readonly<Record<string, string>>;
-  /** Each becomes a function that calls its argument with the variables of each entry. */
+  /** Each key becomes a bash function that runs a given command once per list entry, with that entry's variables set. */
   readonly bashLoops: Readonly<Record<string, readonly Readonly<Record<string, string>>[]>>;
 }
 
-/** A row of the table in kinds.ts. */
+/** The implementation of one traffic strategy. kinds.ts lists them all. */
 export interface TrafficKind<Config> {
-  /** The one region whose API can move users away. Null if they can leave any lost region. */
+  /** The region that hosts the API for moving users, or null if the strategy depends on no single region. */
   readonly apiRegion: string | null;
-  /** Null unless it can send users to both regions at once, as `serves: both` needs. */
+  /** Creates the rules for take-out and put-back. Null if the strategy does not support `serves: both`. */
   readonly createRotation: ((traffic: Config, app: ApplicationConfig) => RotationRules) | null;
   describeMove(plan: TrafficMoveInput, recordNamesText: string): TrafficMove;
   createRules(traffic: Config): TrafficRules;

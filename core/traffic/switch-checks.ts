@@ -6,7 +6,10 @@ import { createSwitchObservationFormat } from '../drivers/answers.ts';
 import type { SwitchObservation, SwitchObserveEvent } from '../drivers/protocol.ts';
 import { formatLeadsTo } from '../drivers/switch-state.ts';
 
-/** Asks a team's switch driver, in Muster's region. Rejects with `ReadError`. `key` is its place in muster.yaml. */
+/**
+ * Invokes a switch driver's `observe` in the standby, or rejects with `ReadError`. `key` is the driver's path in
+ * muster.yaml.
+ */
 export async function readFunctionSwitch(
   { read }: CheckContext,
   { application, observe, regions }: SwitchFunctions,
@@ -27,7 +30,7 @@ export async function readFunctionSwitch(
   });
   if (answer.ok) return answer.value;
   const { kind, detail } = answer.failure;
-  // A move could not see this switch either. Only a silence may pass by itself.
+  // A timeout or throttling may be temporary, and gives `unknown`. Any other error would also hit a move, so it fails.
   const why = kind === 'silent' || kind === 'throttled' ? 'silent' : 'absent';
   throw new ReadError(
     why,
@@ -37,7 +40,10 @@ export async function readFunctionSwitch(
   );
 }
 
-/** Muster calls the functions in the standby. The scripts of the runbook call them at home, too. */
+/**
+ * Checks that a switch driver's functions exist in both regions. Muster calls them in the standby, and the runbook's
+ * scripts also call them at home.
+ */
 export async function checkSwitchFunctions(
   { read }: CheckContext,
   functions: SwitchFunctions,

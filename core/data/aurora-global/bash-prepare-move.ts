@@ -77,7 +77,7 @@ If you accept its old data: aws rds remove-tags-from-resource --region $TO --res
 has_moved() { read_cluster && read_global_cluster && ! is_stale && { [ "$WRITER" = "$TO_ARN" ] || is_standalone; }; }
 `;
 
-/** By the rule of core/plan/write-forwarding.ts. */
+/** Returns bash that checks write forwarding before a failback. It mirrors core/plan/write-forwarding.ts. */
 export const renderCheckForwardingBash = (): string => bash`
 check_forwarding() {
   if [ "$(aws rds describe-db-clusters --region "$FROM" --db-cluster-identifier "$FROM_CLUSTER" --query 'DBClusters[0].GlobalWriteForwardingRequested')" != True ]; then

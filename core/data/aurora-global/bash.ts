@@ -1,6 +1,9 @@
 import { bash } from '../../base/shell.ts';
 
-/** The database, by the rules of method.ts, core/plan/proposal.ts and lambdas/steps/promote-database/step.ts. */
+/**
+ * Returns the runbook's bash functions that read and move an Aurora global database. They mirror method.ts,
+ * core/plan/proposal.ts and lambdas/steps/promote-database/step.ts.
+ */
 export const renderDatabaseCallsBash = (): string => bash`
 # ---- The database ----
 

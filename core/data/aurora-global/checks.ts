@@ -54,12 +54,15 @@ const clustersCheck: ReadinessCheck = {
       const label = `database cluster ${id} in ${app[side]}`;
       if (instances.length > 0)
         return pass(`${label}: ${Status}, ${EngineVersion}, ${formatCount(instances.length, 'instance')}`);
-      // The check instance-class reports the standby's.
+      // Report only home here. The check `instance-class` reports a standby without an instance.
       return side === 'home' ? fail(`none ${id}`, `${label} has no instance`, `add an instance to ${id}`) : [];
     }),
 };
 
-/** A Deny protects only the instances that muster.yaml names. Returns a sentence for each neighbour whose pattern covers others. */
+/**
+ * Returns a sentence for each other application whose delete permission also matches one of `unnamedIds`. Muster's
+ * explicit Deny protects only the instances that muster.yaml names.
+ */
 function listExposures(
   app: ApplicationConfig,
   fleet: Config['applications'],
@@ -100,13 +103,19 @@ const homeInstanceNamesCheck: ReadinessCheck = {
   },
 };
 
-/** After a promote, home's cluster may be detached or half rebuilt. The status says so, and the failback repairs it. */
+/**
+ * Skips a check while the application runs in the standby. Home's cluster may then be detached or half rebuilt, which
+ * the status already reports and the failback repairs.
+ */
 const omitWhileInStandby = (check: ReadinessCheck): ReadinessCheck => ({
   ...check,
   run: async (context) => (context.isIntendedInStandby === true ? [] : check.run(context)),
 });
 
-/** Which cluster has the newest data matters wherever the application runs, and says more than a missing member. */
+/**
+ * Runs `checkPartedClusters` first, and returns its finding instead of running `check`. Stale or disputed data matters
+ * wherever the application runs, and is more informative than a missing member.
+ */
 const withPartedClusters = (check: ReadinessCheck): ReadinessCheck => ({
   ...check,
   run: async (context) => {

@@ -27,7 +27,7 @@ export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result
         : []),
     ],
     isWriterHome: homeState.state === 'home-writes',
-    // A failover by hand loses writes, and leaves no trace of how many.
+    // If the writer is already home, the loss is unknown: a manual failover may lose writes, and records no count.
     loss_s: homeState.state === 'home-writes' ? unknown('the writer was moved home before this failback') : known(0),
   });
 }
@@ -77,7 +77,7 @@ function planForHomeState(
   }
 }
 
-/** Home follows again once its cluster was made from the writer, under the name that it has in muster.yaml. */
+/** Plans a failback that first recreates home's cluster as a secondary of the writer, under its name in muster.yaml. */
 function planRebuild(
   { database, home, standby }: AuroraApp,
   facts: FailbackFacts,

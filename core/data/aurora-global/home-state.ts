@@ -7,12 +7,16 @@ import { describeHomeWriteRisk } from '../rebuild.ts';
 import type { AuroraApp } from './config.ts';
 
 /**
- * Where a failback begins. Muster observes this and does not rely on older records.
- * `rejoined`: home's cluster follows the writer again. `resynchronising`: it does not have all data yet.
- * `home-writes`: the writer is home already. `unreachable`: home does not answer. `stale`: home's cluster is a separate
- * writer, and its data has diverged. `two-writers`: the same, and home is in use.
- * `gone`: home has no cluster. `unfinished`: its recreation has begun. `elsewhere`: the clusters differ from
- * muster.yaml.
+ * The state of home's database when a failback begins. It is observed, and not taken from older records.
+ * - `rejoined`: home's cluster replicates from the writer again.
+ * - `resynchronising`: it replicates, but does not have all data yet.
+ * - `home-writes`: the writer is home already.
+ * - `unreachable`: home does not respond.
+ * - `stale`: home's cluster is a separate writer, and its data has diverged.
+ * - `two-writers`: home's cluster is stale, and may still be taking writes.
+ * - `gone`: home has no cluster.
+ * - `unfinished`: home's cluster is partly recreated.
+ * - `elsewhere`: the clusters differ from those in muster.yaml.
  */
 export type HomeDatabaseState =
   | {
@@ -38,10 +42,10 @@ export function evaluateHomeDatabase(app: AuroraApp, facts: FailbackFacts): Home
   }
   if (facts.databaseChoice !== undefined && homeCluster !== undefined)
     return { state: 'home-writes', home: homeCluster, why: `people keep ${homeCluster.arn}` };
-  // The old global cluster names home as its writer then, and that is not the one that counts.
+  // After a detach, the old global cluster still names home as its writer, but the active writer is the standby.
   if (isStandalone(standbyView))
     return homeCluster === undefined ? goneState : evaluateDetachedHome(app, facts, homeCluster);
-  // Both regions' control planes must say so, because one alone may show an old state.
+  // The writer counts as home only if RDS in both regions agrees, because one region may report an outdated state.
   if (
     homeCluster !== undefined &&
     getWriterKind(homeDatabase.value, homeCluster.arn) !== undefined &&

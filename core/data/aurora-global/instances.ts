@@ -25,7 +25,7 @@ export function getInstanceToAdd({ addInstance, standby }: AuroraConfig): AddedI
   return parameterGroup === undefined ? instance : { ...instance, parameterGroup };
 }
 
-/** RDS API reference, CreateDBInstance. */
+/** The maximum length of an instance identifier (RDS API reference, CreateDBInstance). */
 const MAX_ID_LENGTH = 63;
 
 export function checkAddedInstanceName(database: AuroraConfig): readonly KeyProblem[] {
@@ -36,7 +36,10 @@ export function checkAddedInstanceName(database: AuroraConfig): readonly KeyProb
 
 const FALLBACK_INSTANCE_SIZE = { class: 'db.r6g.large' };
 
-/** Returns the command that gives a headless cluster an instance like home's. Every cluster takes a provisioned class. */
+/**
+ * Returns the command that adds an instance of home's size to a headless cluster. It uses a provisioned class, which
+ * every cluster accepts.
+ */
 export function formatFirstInstanceCommand(
   region: string,
   clusterId: string,
@@ -52,14 +55,14 @@ export function formatFirstInstanceCommand(
 }
 
 interface InstanceDecision {
-  /** The field of the database's plan. */
+  /** The fields to merge into the `DatabasePlan`. */
   readonly planFields: { readonly addInstance?: PlannedInstance };
   readonly notices: readonly string[];
 }
 
 /**
- * Decides whether a promote adds Muster's instance, and when. It goes by the team's own instances, because the rollback of
- * an earlier request may delete Muster's at any time. `homeSize` is undefined if its size is not known. Pure.
+ * Decides whether and when a promote adds the instance of `database.addInstance`. Only the team's own instances count,
+ * because the rollback of an earlier request may delete Muster's at any time. `homeSize` is undefined if unknown.
  */
 export function planAddedInstance(
   database: AuroraConfig,
@@ -94,7 +97,10 @@ export function planAddedInstance(
   };
 }
 
-/** The first sentence stands above the buttons, without its brackets. */
+/**
+ * Returns a notice if the standby has less memory than home. Slack shows its first sentence above the buttons, without
+ * the text in parentheses.
+ */
 const listUndersizeNotices = (
   standbySize: InstanceSize | undefined,
   homeSize: InstanceSize | undefined,

@@ -4,7 +4,7 @@ import { NO_GLOBAL_CLUSTER_STATUS } from '../database-state.ts';
 import { formatManagedPasswordBlocker } from '../managed-password.ts';
 import type { AuroraApp } from './config.ts';
 
-/** More do not fit into one section of Slack. The next refusal lists the rest. */
+/** The most instances whose delete commands fit into one Slack section. Repeating the `/dr` command lists the rest. */
 const MAX_LISTED_INSTANCES = 5;
 
 export function planAuroraDeletion(
@@ -14,7 +14,7 @@ export function planAuroraDeletion(
 ): ManualDeletion | undefined {
   const { database, home, standby } = app;
   const cluster = staleHome?.standbyCluster.known ? staleHome.standbyCluster.value : undefined;
-  // The new global cluster needs the name of the old one.
+  // An old global cluster must be deleted too, because the new one reuses its name.
   const isGlobalClusterOld =
     active.status !== NO_GLOBAL_CLUSTER_STATUS && active.members.every(({ region }) => region !== standby);
   if (cluster === undefined && !isGlobalClusterOld) return undefined;
@@ -44,7 +44,7 @@ function findPasswordBlocker(
   return formatManagedPasswordBlocker({ type: 'cluster', region: app[side], name: app.database[side] });
 }
 
-/** Readers come first: without its writer, Aurora would fail over to one of them. */
+/** Returns the instances to delete, readers first. Deleting the writer first would make Aurora fail over to a reader. */
 const listLiveInstances = ({ instances }: ClusterObserved): readonly string[] =>
   instances
     .toSorted((a, b) => Number(a.isWriter ?? false) - Number(b.isWriter ?? false))
@@ -59,7 +59,7 @@ function listClusterCommands(
   const clusterArgs = `--region ${home} --db-cluster-identifier ${database.home}`;
   const awaitDeletion = `aws rds wait db-cluster-deleted ${clusterArgs}`;
   if (status === 'deleting') return [awaitDeletion];
-  // People may run a command again when the name belongs to a new cluster.
+  // Check the resource id first, because a person may rerun the command after a new cluster has taken the name.
   const ifSameCluster = `aws rds describe-db-clusters ${clusterArgs} | grep ${id}`;
   const leave = `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${memberOf} --db-cluster-identifier ${arn}`;
   const deleteCluster = `aws rds delete-db-cluster ${clusterArgs} --final-db-snapshot-identifier stale-${id.toLowerCase()} --no-delete-automated-backups`;

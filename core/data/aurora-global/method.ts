@@ -20,15 +20,15 @@ export interface MethodDecision {
   readonly notices: readonly string[];
 }
 
-/** Chooses how the writer moves. It does not propose what AWS documents as refused, and rules out nothing else. */
+/** Chooses how the writer moves. A method is ruled out only if AWS documents that it would refuse it. */
 export function chooseAuroraMethod(
   input: MethodInput,
   choice: 'proposed' | MethodDecision['method'],
 ): Result<MethodDecision, Refusal> {
   const mismatch = assessVersionMismatch(input);
   if (mismatch.isCertain) return chooseForVersionMismatch(input, choice, mismatch.description);
-  // Home did not report its version. A guess may change the proposal, but never forbid a method. It never leads to a
-  // detach if no data need be lost.
+  // Home did not report its version, so a mismatch is only a guess. The guess may turn a proposed failover into a
+  // detach. It never forbids a method, and never replaces a lossless switchover.
   if (mismatch.isGuessed && choice === 'proposed' && input.proposal === 'failover') {
     return ok({
       method: 'detach',
@@ -43,9 +43,9 @@ export function chooseAuroraMethod(
 }
 
 interface VersionMismatch {
-  /** Both are known, and AWS documents that it refuses the pair. */
+  /** True if both engine versions are known, and AWS documents that it refuses a move between them. */
   readonly isCertain: boolean;
-  /** Home's version is unknown, so the global cluster's is used. That is most likely its writer's. */
+  /** True if home's version is unknown, and the standby's conflicts with the global cluster's, which is probably home's. */
   readonly isGuessed: boolean;
   readonly description: string;
 }
@@ -62,7 +62,10 @@ function assessVersionMismatch({ observed, target }: MethodInput): VersionMismat
   return { isCertain: false, isGuessed, description };
 }
 
-/** AWS refuses both a switchover and a failover. If home's database works, people have to patch it before a move. */
+/**
+ * With different engine versions, AWS refuses both a switchover and a failover. Returns a detach for a forced move. If
+ * home's database works, returns a refusal that asks people to patch first.
+ */
 function chooseForVersionMismatch(
   { application, homeVerdict, proposal }: MethodInput,
   choice: 'proposed' | MethodDecision['method'],
@@ -91,7 +94,7 @@ function chooseProposedMethod(input: MethodInput): Result<MethodDecision, Refusa
     return chooseSwitchover(input, 'Home is healthy, so the database moves by switchover and loses nothing.');
   }
   if (proposal === 'switchover') {
-    // People may have to leave an impaired home, so they get a plan in any case.
+    // Fall back to a failover instead of refusing, because people may have to leave an impaired home.
     const blocker = findSwitchoverBlocker(input);
     return blocker === undefined
       ? chooseSwitchover(input, 'Home is not well, but its database answers: it moves by switchover and loses nothing.')
@@ -118,7 +121,7 @@ function chooseRequestedMethod(input: MethodInput, choice: MethodDecision['metho
   const { homeVerdict, observed, homeRegion } = input;
   const why = `A person chose ${choice}; home is ${homeVerdict}.`;
   if (choice !== 'switchover') return ok({ method: choice, why, notices: [] });
-  // Only the primary's region can take the call. If that is not home, home's silence does not matter.
+  // A switchover must be called in the primary's region. A lost home prevents it only if the primary is there.
   if (homeVerdict === 'lost' && findWriter(observed)?.region === homeRegion) {
     return err(
       refuse('method-not-possible', {

@@ -6,7 +6,10 @@ import { FENCE_ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { MoveRules } from '../database-rules.ts';
 import { formatInstanceSummary, getWriterMovement, isStandalone } from '../database-state.ts';
 
-/** AWS documents "within a few minutes" for a failover, and about one for a switchover. */
+/**
+ * The expected duration of each method. AWS documents "within a few minutes" for a failover, and about one minute for a
+ * switchover.
+ */
 const DURATION_RANGES_S = {
   switchover: [60, 180],
   failover: [120, 600],

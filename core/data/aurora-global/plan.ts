@@ -54,8 +54,8 @@ export function planAuroraPromote(
   if (!decisionResult.ok) return decisionResult;
   const decision = decisionResult.value;
   if (decision.plan.method === 'none') return decisionResult;
-  // Muster adds its instance only before a move of its own. Without one the standby is no writer, and its tasks may go on
-  // writing to home's.
+  // Refuse to adopt a headless cluster, because Muster adds its instance only before a move that it makes itself.
+  // Without an instance the standby cannot take writes, and its tasks may keep writing to home's cluster.
   const instanceRefusal = decision.plan.method === 'adopt' ? checkHasInstance(context) : undefined;
   if (instanceRefusal !== undefined) return err(instanceRefusal);
   const { planFields, notices } = planAddedInstance(
@@ -82,7 +82,7 @@ function planAdoptionIfMoved(context: PlanningContext): Result<DatabaseDecision,
   ): DatabaseDecision => ({
     plan: { ...basePlan, method: 'adopt', fallback: null, callRegion: standby },
     why,
-    // An unhealthy home is fenced, whatever moved the writer.
+    // Mark the move as forced if home is unhealthy, so that home is fenced regardless of how the writer moved.
     forced: isForced || context.facts.home.verdict !== 'healthy',
     loss: { unknown: unknownLossReason },
     notices: [...notices, ...listDatabaseNotices(context)],
@@ -92,7 +92,7 @@ function planAdoptionIfMoved(context: PlanningContext): Result<DatabaseDecision,
   const moveElsewhereRefusal = checkNoMoveElsewhere(application, observed, target.arn);
   switch (getWriterKind(observed, target.arn)) {
     case 'global-writer':
-      // Users of a lost home cannot wait for a move that may never end.
+      // Refuse while the writer is moving away, unless home is lost: that move may never end, and users cannot wait.
       if (moveElsewhereRefusal !== undefined && home.verdict !== 'lost') return err(moveElsewhereRefusal);
       return ok(
         buildAdoption(
@@ -112,7 +112,7 @@ function planAdoptionIfMoved(context: PlanningContext): Result<DatabaseDecision,
           `The application needs the endpoint of the standby cluster: ${target.endpoint ?? 'see the RDS console'}. ${target.arn} is in no global cluster: ${formatTimeSinceDetach(context)}.`,
         ],
       );
-      // The plan uses this writer, whatever the old global cluster names.
+      // Record the detached standby as the writer, even though the old global cluster names a different one.
       return ok({
         ...decision,
         plan: { ...basePlan, writerArn: target.arn, method: 'adopt', fallback: null, callRegion: standby },
@@ -165,9 +165,9 @@ function mayHaveMovedByForce({ app, observed, target }: PlanningContext): boolea
 }
 
 /**
- * Refuses a standby that is a separate database, unless it was detached to leave home. That is the case if home is
- * lost, or if home is unhealthy and the standby followed it minutes ago. Any other data may be old, and a move of users
- * to it would lose everything since.
+ * Refuses a standalone standby, unless it was evidently detached in order to leave home. That is assumed if home is
+ * lost, or if home is impaired and the standby was replicating minutes ago. Otherwise its data may be old, and moving
+ * users to it would lose all later writes.
  */
 function checkDetachedStandby(context: PlanningContext): Refusal | undefined {
   const { areUsersInStandby, databaseChoice, home } = context.facts;
@@ -182,7 +182,7 @@ function checkDetachedStandby(context: PlanningContext): Refusal | undefined {
   );
 }
 
-/** The lag is measured only while a secondary follows. Its last data point shows when that ended. */
+/** Estimates when the standby was detached from its last lag data point, because the metric stops with replication. */
 const formatTimeSinceDetach = ({ observed }: PlanningContext): string =>
   observed.lag.known
     ? `its last replication data point is ${formatDuration(Math.round(observed.lag.value.age_s))} old`
@@ -199,9 +199,7 @@ const refuseNonMember = ({ app, database, observed }: PlanningContext, why: stri
     why,
   });
 
-/**
- * Refuses a state in which every method must fail, whatever people choose. AWS's own answer decides all other cases.
- */
+/** Refuses a standby that no method could promote. In doubtful cases Muster makes the call, and lets AWS decide. */
 function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
   const { database, observed, target } = context;
   if (findMember(observed, target.arn) === undefined) {
@@ -261,7 +259,7 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<
   });
 }
 
-/** Returns differences from muster.yaml, or from the usual state. They forbid nothing, but people should know them. */
+/** Returns notices about differences from muster.yaml or from the usual state. They do not block the move. */
 function listDatabaseNotices({ app, database, observed, target }: PlanningContext): readonly string[] {
   const notices: string[] = [];
   const writer = findWriter(observed);

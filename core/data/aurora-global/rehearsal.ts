@@ -46,7 +46,7 @@ function checkMembership({ globalCluster }: AuroraConfig, observed: DatabaseObse
     : createFailedCheck(name, synchronization);
 }
 
-/** CloudWatch gets a data point a minute, and shows it some minutes late. */
+/** An older lag data point counts as not measured. CloudWatch gets one a minute, and shows it some minutes late. */
 const MAX_LAG_AGE_S = 10 * 60;
 
 function checkLag({ standby, maxLoss_s }: AuroraConfig, { lag }: DatabaseObserved): DrillStepCheck {

@@ -36,11 +36,11 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     plannedFenceScope: 'workers',
     stuckAfter_s: database.stuckAfter_minutes * 60,
     recreate: database.recreate,
-    // The step after it waits until the volume is copied.
+    // This timeout excludes copying the cluster volume, for which the next step waits.
     homeCreationTimeout_s: 2 * 3600,
     syncRules: createSyncRules(database, standby),
     planPromote: (facts, choice) => planAuroraPromote(app, facts, choice),
-    // Aurora's metric ends with its source.
+    // Aurora stops publishing the lag when the source is lost, so the newest data point predates the outage.
     findLagBeforeSilence: ({ lag }) => lag,
     getAcceptedLoss_s: ({ plan }, expectedLoss_s) => {
       if (plan.method === 'switchover') return 0;
@@ -52,7 +52,7 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     planRebuild: (facts) => planAuroraRebuild(app, facts),
     planManualDeletion: (active, staleHome) => planAuroraDeletion(app, active, staleHome),
     describeTask: (task) => describeTasks(database)[task],
-    // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
+    // With the global endpoint, moving users early gains nothing in a planned move (`npm run -s bench -- orders`).
     findEarlyTrafficObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
     findEarlyTrafficRemedy: (staticPageAdvice, mustSwitchListener) => {
       const ownClusterRemedy =
@@ -68,9 +68,9 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
 }
 
 /**
- * The global writer endpoint points to the old writer until it has followed the new one. Write forwarding passes on a
- * secondary's writes (Aurora User Guide, "Using write forwarding in an Amazon Aurora global database"). Only the status
- * `disabled` excludes it.
+ * Returns why the standby's tasks could still write to the old writer, or null. The global writer endpoint points to
+ * the old writer until AWS has updated it. Write forwarding also sends a secondary's writes there, unless its status is
+ * `disabled` (Aurora User Guide, "Using write forwarding in an Amazon Aurora global database").
  */
 function findCrossRegionWriteRisk(
   database: AuroraConfig,
@@ -82,7 +82,7 @@ function findCrossRegionWriteRisk(
   return status === 'disabled' ? null : `write forwarding of ${database.standby} is ${status}`;
 }
 
-/** CloudWatch has a data point a minute, and may be late by some. */
+/** An older lag data point does not prove that home is in sync. CloudWatch publishes one a minute, with some delay. */
 const MAX_LAG_AGE_S = 180;
 
 const createSyncRules = (

@@ -69,9 +69,9 @@ const formatArnLookupBash = (region: string, cluster: string): string =>
   `"$(aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${shellQuote(cluster)} --query 'DBClusters[0].DBClusterArn' --output text)"`;
 
 /**
- * Returns the steps that Muster's failback makes by itself if home's database has diverged after a detach, or is gone.
- * They are in AWS's order, like the steps `snapshot-stale`, `delete-stale` and `recreate-home`. Only people know the
- * subnets and keys, so there is no script for them.
+ * Returns the runbook section on rebuilding home's database by hand, if it has diverged after a detach or is gone. It
+ * follows the order that AWS requires, like the steps `snapshot-stale`, `delete-stale` and `recreate-home`. There is no
+ * script for this, because people must supply the subnets and KMS keys.
  */
 function formatRebuildSection(
   application: string,

@@ -6,16 +6,19 @@ import { evaluateTableReplication, MAX_TABLE_LAG_MS } from './table.ts';
 
 /** Older latencies say nothing about the writes that are on their way now. */
 const MAX_LATENCY_AGE_S = 600;
-/** AWS's factor for a region that is well. */
+/** The multiple of the replication latency to wait for the last writes, as AWS advises for a healthy region. */
 const DRAIN_SAFETY_FACTOR = 10;
 /** DynamoDB normally copies a write within a second. */
 const TYPICAL_LATENCY_MS = 1_000;
 
-/** Returns the largest latency of the last minutes. Without a measurement, it may be the largest that is no fault. */
+/**
+ * Returns the largest recent replication latency. If it cannot be read, returns the largest that still counts as
+ * healthy.
+ */
 function getMaxLatency_ms(table: Observed<StoreObserved>): number {
   if (!table.known || table.value.kind !== 'dynamodb-table') return MAX_TABLE_LAG_MS;
   const { description, metrics } = table.value;
-  // Each write is in both regions before it is confirmed.
+  // A strongly consistent table has no lag, because each write is replicated before it is acknowledged.
   if (description.known && description.value.isStronglyConsistent) return 0;
   if (!metrics.known) return MAX_TABLE_LAG_MS;
   const recentLatencies = metrics.value.latency.filter(({ age_s }) => age_s <= MAX_LATENCY_AGE_S);
@@ -27,8 +30,8 @@ export const getReplicationDrainTime_s = (table: Observed<StoreObserved>): numbe
   (DRAIN_SAFETY_FACTOR * getMaxLatency_ms(table)) / 1000;
 
 /**
- * Returns why the region must not stop yet, or undefined if it may. The writes of a table that is behind would need so
- * long that users are better served meanwhile.
+ * Returns why the old region must not be stopped yet, or undefined if it may. A lagging table would take so long to
+ * catch up that it is better to keep serving users until it has.
  */
 export function findTableStopBlocker(table: StoreObserved, direction: ReplicationDirection): string | undefined {
   if (table.kind !== 'dynamodb-table') return undefined;

@@ -13,7 +13,8 @@ import {
 } from '../store.ts';
 
 /**
- * DynamoDB normally takes about a second, so half a minute is a fault (Developer Guide, "Global tables: how it works").
+ * A replication latency of this much is a fault. About one second is normal (Developer Guide, "Global tables: how it
+ * works").
  */
 export const MAX_TABLE_LAG_MS = 30_000;
 
@@ -48,8 +49,8 @@ export const formatDescribeReplicasCommand = (name: string, region: string): str
   `aws dynamodb describe-table --region ${region} --table-name ${name} --query 'Table.[TableStatus,Replicas]'`;
 
 /**
- * Returns whether the table in `to` has what `from` wrote. DynamoDB publishes the latency only while something is
- * written (Developer Guide, "Monitoring global tables"). So a missing data point is a fault only beside writes.
+ * Returns whether the table in `to` has the writes from `from`. DynamoDB publishes the latency only while there are
+ * writes (Developer Guide, "Monitoring global tables"), so a missing data point is a fault only if writes occurred.
  */
 export function evaluateTableReplication(table: TableObserved, direction: ReplicationDirection): ReplicationVerdict {
   const problem = findReplicaProblem(table, direction);
@@ -82,7 +83,10 @@ export function evaluateTableReplication(table: TableObserved, direction: Replic
     : { follows: 'no', says, fix, maxLoss_s: latency.value / 1000 + latency.age_s };
 }
 
-/** Returns what a move loses. Without the region that wrote, only strong consistency proves anything. */
+/**
+ * Estimates a table's data loss in a move. In a forced move the source region's metrics may be lost, so the loss is
+ * known only for a strongly consistent table.
+ */
 export function estimateTableLoss(table: TableObserved, move: StoreMove): LossEstimate {
   if (!move.isForced) return toPlannedMoveLoss(evaluateTableReplication(table, move));
   const problem = findReplicaProblem(table, move);

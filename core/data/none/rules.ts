@@ -6,7 +6,7 @@ export const NO_DATABASE_REASON = 'the application has no database';
 
 const EMPTY_DECISION = { plan: { method: 'none' }, why: 'The application has no database.', notices: [] } as const;
 
-/** Only capacity and users move, and the stores alone can lose data. */
+/** The rules for `database: none`. Only capacity and users move, and only the data stores can lose writes. */
 export const NO_DATABASE_RULES: DatabaseRules = {
   name: '',
   parts: [],
@@ -24,7 +24,7 @@ export const NO_DATABASE_RULES: DatabaseRules = {
   homeCreationTimeout_s: 0,
   syncRules: null,
   planPromote: ({ home }) => ok({ ...EMPTY_DECISION, forced: home.verdict !== 'healthy', loss: 'no-database' }),
-  // Muster does not ask again about the loss of a store.
+  // There is no database lag to adjust, and the loss of a data store never triggers another approval.
   findLagBeforeSilence: ({ lag }) => lag,
   getAcceptedLoss_s: ({ forced }, expectedLoss_s) =>
     !forced || (expectedLoss_s.known && expectedLoss_s.value === 0) ? 0 : null,

@@ -35,7 +35,7 @@ is_source_reachable() {
 read_source_status() { if is_source_reachable >/dev/null; then echo answers; else echo silent; fi; }
 `;
 
-/** Only a silent home is left by force. */
+/** Returns bash that chooses the method. It proposes a forced move only if home does not respond. */
 const renderPromoteBash = (): string => bash`
 prepare_move() {
   METHOD=$ACTION

@@ -72,7 +72,7 @@ async function readLagPoints(
   return Values.map((value, index) => ({ value, age_s: (now_ms - (Timestamps[index]?.getTime() ?? 0)) / 1000 }));
 }
 
-/** Warns if the instance on `app`'s standby side has the tag of a move that did not happen. */
+/** Warns if an unfinished move has left the stale tag on the writer, which is on `app`'s standby side. */
 const warnOfStaleTag = (app: ReplicaApp, writer: RdsInstance | undefined, replica: RdsInstance | undefined) =>
   writer && replica && findSuccessorArn(app, writer) !== undefined && isStillFollowing(replica)
     ? [
@@ -94,7 +94,10 @@ function warnOfManagedPassword(
   return [warn(`managed-password ${side}`, `a failback would stop: ${why}`, next)];
 }
 
-/** While the standby serves, its instance is the writer on purpose. Doctor has no ledger, and sees that only in home's. */
+/**
+ * Checks a standby instance that is not a replica. That is expected after a promote, when it is the writer. Doctor has
+ * no ledger, so it infers a promote from the replication source or stale tag of home's instance.
+ */
 function checkNonReplicaStandby(
   app: ReplicaApp,
   { appName, isIntendedInStandby, lastWriter }: CheckContext,

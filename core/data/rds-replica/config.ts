@@ -5,7 +5,7 @@ import type { AppRegions } from '../database-rules.ts';
 export type ReplicaConfig = Extract<DatabaseConfig, { kind: 'rds-replica' }>;
 export type ReplicaApp = AppRegions & { readonly database: ReplicaConfig };
 
-/** This kind's functions read the instance on an application's standby side. This gives them the other one. */
+/** Swaps home and standby, so that functions that work on the standby's instance can be applied to home's. */
 export const reverseReplicaApp = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({
   database: swapSides(database),
   home: standby,
@@ -22,5 +22,8 @@ export function toInstanceArn(siblingArn: string, region: string, name: string):
   return [arnPrefix, partition, rds, region, account, 'db', name.toLowerCase()].join(':');
 }
 
-/** More instances of a region are read as a list, which needs a wider right. RDS would throttle a call for each. */
+/**
+ * With more instances than this in a region, Muster lists them all, which needs a wider IAM permission. RDS would
+ * throttle one call per instance.
+ */
 export const MAX_INSTANCES_READ_BY_NAME = 10;

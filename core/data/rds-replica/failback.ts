@@ -67,12 +67,15 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
         ]),
   ];
   const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainFailback(rebuild, facts);
-  // A promotion by hand may lose writes, and leaves no trace of how many.
+  // If the writer is already home, the loss is unknown: a manual promotion may lose writes, and records no count.
   const loss_s = isWriterHome ? unknown('the writer was moved home before this failback') : known(0);
   return ok({ plan, why, notices: [], warnings, isWriterHome, loss_s });
 }
 
-/** People, their code or an aborted failback may have created home's replica with less than users have now. */
+/**
+ * Warns if home's replica lacks settings that the writer has, such as Multi-AZ. People, their infrastructure code or an
+ * aborted failback may have created it differently.
+ */
 function warnOfSettings({ database }: ReplicaApp, writer: RdsInstance, replica: RdsInstance): readonly string[] {
   const labels = listMissingSettings(writer, replica);
   const needsReboot = replica.DBParameterGroups?.[0]?.ParameterApplyStatus === 'pending-reboot';

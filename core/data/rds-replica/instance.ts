@@ -39,7 +39,7 @@ const toMember = (clusterArn: string, isWriter: boolean, synchronization?: strin
   synchronization,
 });
 
-/** Returns the database as the instance on `app`'s standby side describes it. A promoted one has no members. */
+/** Converts the instance on `app`'s standby side to a global cluster membership. A standalone instance has no members. */
 export function toMembership(app: ReplicaApp, instance: RdsInstance): GlobalClusterMembership {
   const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
   const sourceArn = findReplicationSourceArn(instance);
@@ -55,7 +55,7 @@ export function toMembership(app: ReplicaApp, instance: RdsInstance): GlobalClus
 export const findSuccessorArn = (app: ReplicaApp, { TagList = [] }: RdsInstance): string | undefined =>
   TagList.find(({ Key, Value = '' }) => Key === SUCCESSOR_TAG && isInstanceArnOfSide(app, 'home', Value))?.Value;
 
-/** RDS has no status of its own for a promotion. */
+/** The statuses that an instance shows during a promotion. RDS has no dedicated status for it. */
 export const PROMOTION_STATUSES = ['modifying', 'rebooting'];
 
 /** Returns whether an instance is a replica that works, and shows no sign of a promotion. */
@@ -64,7 +64,10 @@ export const isStillFollowing = (instance: RdsInstance): boolean =>
   getReplicationStatus(instance) === 'replicating' &&
   !PROMOTION_STATUSES.includes(instance.DBInstanceStatus ?? '');
 
-/** Returns the instance on `app`'s standby side. A stale one counts as a member, so that it is no writer of its own. */
+/**
+ * Converts the instance on `app`'s standby side to a `ClusterObserved`. A stale instance gets `memberOf`, so that it is
+ * not mistaken for a standalone writer.
+ */
 export function toClusterObserved(app: ReplicaApp, instance: RdsInstance): ClusterObserved {
   const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
   return {

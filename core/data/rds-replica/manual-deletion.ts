@@ -13,7 +13,7 @@ export function planReplicaDeletion(
   const { DbiResourceId: id = 'unknown' } = stale;
   const instanceArgs = `--region ${app.home} --db-instance-identifier ${app.database.home}`;
   const deletion = [
-    // People may run the command again when the name belongs to a new instance.
+    // Check the resource id first, because a person may rerun the command after a new instance has taken the name.
     `aws rds describe-db-instances ${instanceArgs} | grep ${id}`,
     ...(stale.DeletionProtection ? [`aws rds modify-db-instance ${instanceArgs} --no-deletion-protection`] : []),
     `aws rds delete-db-instance ${instanceArgs} --final-db-snapshot-identifier stale-${id.toLowerCase()} --no-delete-automated-backups`,

@@ -6,8 +6,9 @@ import { parseRdsResourceName } from '../rebuild.ts';
 import { findReplicationSourceArn, getReplicationStatus } from './instance.ts';
 
 /**
- * AWS needs "several minutes or longer" (RDS User Guide, "Promoting a read replica"). A planned move first waits until
- * the tasks have drained, which takes up to 5 minutes by default, and for a data point of the lag.
+ * The expected duration of each method. A promotion takes "several minutes or longer" (RDS User Guide, "Promoting a
+ * read replica"). A planned move first waits for tasks to drain, up to 5 minutes by default, and for a new lag data
+ * point.
  */
 const DURATION_RANGES_S = {
   switchover: [240, 1_080],
@@ -31,7 +32,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   methodTitle: plan.method === 'switchover' || plan.method === 'detach' ? TITLE_BY_METHOD[plan.method] : null,
   methodNoun: 'promotion',
   call: buildCallRule(plan),
-  // A backup, during which AWS refuses the call, takes minutes.
+  // Retry for 10 minutes, because AWS refuses a promotion during a backup, which takes minutes.
   refusalRetryWindow_s: 600,
   durationRange_s: DURATION_RANGES_S[plan.method],
   isLossless: plan.method === 'switchover',
@@ -46,7 +47,8 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   fallback: plan.fallback && buildFallback(plan),
   findCallObstacle: (observed, fencedAt, mayOthersWrite = false) =>
     plan.method === 'switchover' ? findPromotionObstacle(plan, observed, fencedAt, mayOthersWrite) : undefined,
-  // A failback tags the standby before it promotes home's replica. If home is lost meanwhile, the standby is still the writer.
+  // Remove a leftover stale tag. A failback tags the standby before it promotes home's replica, so if home is lost in
+  // between, the tagged standby is still the writer.
   findAdoptionAct: ({ replica }) =>
     plan.method === 'adopt' && replica?.instance.TagList?.some(({ Key }) => Key === SUCCESSOR_TAG)
       ? { kind: 'unmark-stale', instance: parseRdsResourceName(replica.instance.DBInstanceArn ?? '') }
@@ -100,7 +102,7 @@ function findPromotionObstacle(
       isPermanent: false,
       isKnownBeforeStop: true,
     };
-  // AWS refuses to promote it then.
+  // AWS refuses to promote a replica during a backup.
   if (instanceStatus === 'backing-up')
     return { why: 'RDS is backing up the replica', isPermanent: false, isKnownBeforeStop: true };
   const { replicatedUntil_ms, appliedUntil_ms = 0 } = replica;

@@ -94,7 +94,10 @@ export function planReplicaPromote(
   });
 }
 
-/** The standby lists home as its replica until that promotion is over. Nothing stops it, and a later write would be lost. */
+/**
+ * Returns whether a failback is promoting home's replica. The standby still lists home as its replica until that ends.
+ * The promotion cannot be cancelled, so any new write to the standby would be lost.
+ */
 const isHomeBeingPromoted = (app: ReplicaApp, { instance, homeInstance }: ReplicaObserved): boolean =>
   findSuccessorArn(app, instance) !== undefined && PROMOTION_STATUSES.includes(homeInstance?.DBInstanceStatus ?? '');
 
@@ -104,7 +107,7 @@ const refuseWhileHomeIsPromoted = ({ database }: ReplicaApp, { application }: Pr
     next: `Let that failback continue. If it has ended, type \`/dr failback ${application}\`.`,
   });
 
-/** A planned move needs home's APIs for its fence, and a replica that follows. */
+/** Returns whether the move is planned rather than forced. That needs home's APIs for the fence, and working replication. */
 function decideIfMoveIsPlanned(
   { database }: ReplicaApp,
   { application, home: { verdict }, proposal }: PromoteFacts,
@@ -123,18 +126,22 @@ function decideIfMoveIsPlanned(
   );
 }
 
-/** A failback takes longer than this, so a stale standby stopped following earlier. */
+/**
+ * An instance may be adopted if it was still replicating this shortly before the outage. A failback takes longer, so a
+ * standby that a failback left stale does not qualify.
+ */
 const MAX_UNREPLICATED_BEFORE_OUTAGE_S = 30 * 60;
 
 /**
- * Returns whether users may move to an instance that follows nothing. If people promoted it outside Muster, it counts if
- * users write to it, or if it was a replica until home failed. Any other data may be old.
+ * Returns whether users may move to a standby instance that is no longer a replica. If people promoted it outside
+ * Muster, users must already be writing to it, or it must have replicated until home failed. Otherwise its data may be
+ * old.
  */
 function canAdopt(app: ReplicaApp, facts: PromoteFacts, { lagPoints: [newest] }: ReplicaObserved): boolean {
   const { areUsersInStandby, at, databaseChoice, home, isReplanning, since } = facts;
   const { holder } = findNewestData(app, facts);
   if (holder === 'home') return false;
-  // An operation that has begun saw it as a replica, or has adopted it.
+  // When replanning, the running operation has already seen the instance as a replica, or has adopted it.
   if (holder === 'standby' || databaseChoice !== undefined || isReplanning || areUsersInStandby) return true;
   const lostFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
   const wasReplicaUntilOutage = newest !== undefined && newest.age_s - lostFor_s <= MAX_UNREPLICATED_BEFORE_OUTAGE_S;
@@ -173,7 +180,7 @@ function refuseStaleStandby(
   const adoptAdvice = isTaggedAsStale
     ? ''
     : `If you promoted it to leave home, type ${formatKeepCommand(application, 'standby', database.standby)}. `;
-  // A new replica needs home. Without it, this instance may be the only database that is left.
+  // Advise no replacement while home is unhealthy: a new replica needs home, and this instance may be the last copy.
   if (verdict !== 'healthy') {
     return refuse('database-not-ready', {
       why,

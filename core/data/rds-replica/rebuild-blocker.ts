@@ -2,14 +2,14 @@ import type { RdsInstance } from '../../aws/rds-instance.ts';
 import { formatManagedPasswordBlocker } from '../managed-password.ts';
 import { isInstanceArnOfSide, type ReplicaApp } from './config.ts';
 
-/** RDS User Guide, "Quotas and constraints for Amazon RDS". */
+/** The maximum read replicas of one instance (RDS User Guide, "Quotas and constraints for Amazon RDS"). */
 const MAX_REPLICAS = 15;
 
 /** Returns the read replicas of `app`'s home instance, except the standby's. */
 export const listOtherReplicas = (app: ReplicaApp, instance: RdsInstance): readonly string[] | undefined =>
   instance.ReadReplicaDBInstanceIdentifiers?.filter((replicaId) => !isInstanceArnOfSide(app, 'standby', replicaId));
 
-/** Returns what the two instances show that prevents a new replica on `app`'s home side, with the next action. */
+/** Returns why a new replica cannot be created on `app`'s home side, with the next action, or undefined if it can. */
 export function findInstanceBlocker(
   app: ReplicaApp,
   writer: RdsInstance,
@@ -17,7 +17,7 @@ export function findInstanceBlocker(
 ): string | undefined {
   const { home, standby } = app.database;
   const { otherReplicas = [] } = old;
-  // RDS would promote each of them to a writer.
+  // Deleting the old instance would make RDS promote each of its other replicas to a writer.
   if (otherReplicas.length > 0)
     return `${home} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
   if (old.hasManagedPassword) return formatManagedPasswordBlocker({ type: 'instance', region: app.home, name: home });

@@ -4,15 +4,15 @@ import { parseRdsResourceName } from '../rebuild.ts';
 import { shortenLeftSetting } from '../shape.ts';
 import { getCreationSettings, getLaterSettings, toReplicaShape } from './shape.ts';
 
-/** Always written, so that the reader sees what the new standby will lack. */
+/** Settings that the command always spells out, even when off, so that the reader sees what the new standby will lack. */
 const ALWAYS_WRITTEN = { MultiAZ: false, EnableIAMDatabaseAuthentication: false, DeletionProtection: false };
 
-/** The space keeps a shell from taking `!` for its history. */
+/** Selects the team's own tags. The space after `!` prevents the shell's history expansion. */
 const OWN_TAGS_QUERY = `TagList[?! starts_with(Key,'aws:')]|[?Key!='${SUCCESSOR_TAG}']`;
 
 /**
- * Returns the commands that keep a stale instance in a snapshot, delete it, and create it with its settings as a replica of
- * the writer. Tags go through a file, because fifty of them fit into no message.
+ * Returns the commands that snapshot a stale instance, delete it, and recreate it with the same settings as a replica
+ * of the writer. Tags are passed through a file, because 50 tags would not fit into a message.
  */
 export function listReplaceStandbyCommands(
   instance: RdsInstance,
@@ -33,7 +33,8 @@ export function listReplaceStandbyCommands(
     ...(Tags ? { Tags: `file://${tagsFile}` } : {}),
   });
   const laterSettings = getLaterSettings(shape);
-  // People may copy the commands from an old message, when the name belongs to a newer instance, or to the writer.
+  // Check the resource id and the stale tag before deleting. A person may copy the commands from an old message, when
+  // the name belongs to a newer instance or to the writer.
   const ifStillStale = `aws rds describe-db-instances ${instanceArgs} --query "DBInstances[?DbiResourceId=='${id}'].TagList" | grep ${SUCCESSOR_TAG}`;
   const whenAvailable = `aws rds wait db-instance-available ${instanceArgs} && aws rds`;
   return [
@@ -48,7 +49,7 @@ export function listReplaceStandbyCommands(
     ...(Object.keys(laterSettings).length === 0
       ? []
       : [`${whenAvailable} modify-db-instance ${instanceArgs} ${formatOptions(laterSettings)} --apply-immediately`]),
-    // RDS may still call the instance available right after the change.
+    // Sleep before waiting, because RDS may still report the instance as available right after the modification.
     ...('DBParameterGroupName' in laterSettings
       ? [`sleep 60 && ${whenAvailable} reboot-db-instance ${instanceArgs}`]
       : []),

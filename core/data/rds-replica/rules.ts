@@ -56,7 +56,7 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
   };
 }
 
-/** Users cannot write while the replica fetches what it lacks, so the failback waits for a small lag. */
+/** The largest lag at which a failback proceeds. It is small because users cannot write while the replica catches up. */
 export const MAX_SYNCED_LAG_S = 10;
 
 const createSyncRules = ({ syncedFor_minutes }: ReplicaConfig): SyncRules => ({

@@ -80,7 +80,10 @@ const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
   formatDescribeCommand(app, to, '[DBInstanceStatus,ReadReplicaSourceDBInstanceIdentifier]'),
 ];
 
-/** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
+/**
+ * Returns the runbook section on a manual failback, in the order of Muster's own steps. There is no script for this,
+ * because people must supply the subnets and KMS keys.
+ */
 function formatFailbackSection(application: string, app: ReplicaApp & HasMode): readonly string[] {
   const [homeArgs, snapshotArg] = [formatInstanceArgs(app, 'home'), '--db-snapshot-identifier "$SNAPSHOT"'];
   const formatArnLookupBash = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;

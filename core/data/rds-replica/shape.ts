@@ -68,7 +68,10 @@ export function toReplicaShape(instance: RdsInstance): DatabaseShape {
   };
 }
 
-/** Of the supported engines only MySQL takes a parameter group (API reference, CreateDBInstanceReadReplica). */
+/**
+ * Of the supported engines, only MySQL accepts a parameter group at creation (API reference,
+ * CreateDBInstanceReadReplica).
+ */
 const canCreateWithParameterGroup = ({ cluster }: DatabaseShape): boolean => cluster['Engine'] === 'mysql';
 
 /** Returns the settings for CreateDBInstanceReadReplica from a writer of that size. */
@@ -103,7 +106,10 @@ const LATER_SETTING_LABELS: Readonly<Record<string, string>> = {
   PreferredMaintenanceWindow: 'the maintenance window',
 };
 
-/** Returns a shape without the settings that only ModifyDBInstance takes. Its `left` names those that `created` lacks. */
+/**
+ * Returns the shape without the settings that only ModifyDBInstance can apply. Those that the `created` instance lacks
+ * are added to `left`, for people to apply.
+ */
 export function leaveLaterSettings(shape: DatabaseShape, created: DatabaseShape | undefined): DatabaseShape {
   const [wanted, current] = [getLaterSettings(shape), created && getLaterSettings(created)];
   const omitLater = (settings: Settings): Settings =>
@@ -125,6 +131,6 @@ const COMPARED_SETTINGS: Readonly<Record<string, (instance: RdsInstance) => bool
   'a parameter group of its own': hasOwnParameterGroup,
 };
 
-/** Returns what users would lose if the replica took over, in words. */
+/** Returns the labels of the settings that the writer has and the replica lacks, such as `Multi-AZ`. */
 export const listMissingSettings = (writer: RdsInstance, replica: RdsInstance): readonly string[] =>
   Object.entries(COMPARED_SETTINGS).flatMap(([label, isOn]) => (isOn(writer) && !isOn(replica) ? [label] : []));

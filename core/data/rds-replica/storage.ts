@@ -5,20 +5,26 @@ type Storage = Pick<
   'StorageType' | 'AllocatedStorage' | 'MaxAllocatedStorage' | 'Iops' | 'StorageThroughput'
 >;
 
-// The figures of PostgreSQL, MySQL and MariaDB (RDS User Guide, "Amazon RDS DB instance storage").
+// The storage limits below apply to PostgreSQL, MySQL and MariaDB (RDS User Guide, "Amazon RDS DB instance storage").
 const MAX_SIZE_GIB = 65_536;
-/** For io1 and io2. It holds for the limit of autoscaling too. */
+/** The minimum ratio of IOPS to size for io1 and io2. It also applies to the storage autoscaling limit. */
 const MIN_IOPS_PER_GIB = 0.5;
-/** Below this size gp3 has a fixed speed, which RDS describes but refuses in a call. From it on, these are the least. */
+/**
+ * The minimum IOPS and throughput of gp3 volumes of 400 GiB or more. Smaller volumes have fixed values, which RDS
+ * reports but rejects as input.
+ */
 const LARGE_GP3 = { size_gib: 400, iops: 12_000, throughput_mibps: 500 };
 
-/** A larger size, and a limit for autoscaling, must be at least a tenth above the size. */
+/** Adds 10%. RDS requires an increased size, or an autoscaling limit, to be at least 10% above the current size. */
 const addTenth = (size_gib: number): number => Math.ceil((size_gib * 11) / 10);
 
-/** Returns the old storage as RDS takes it for a replica of a writer of that size. Undefined values must be left out. */
+/**
+ * Adjusts the old storage settings so that RDS accepts them for a replica of a writer with `writerSize_gib`. The caller
+ * must omit the fields that are undefined.
+ */
 export function fitStorage(old: Storage, writerSize_gib = old.AllocatedStorage ?? 0): Storage {
   const { AllocatedStorage: oldSize_gib = 0, MaxAllocatedStorage: oldLimit_gib } = old;
-  // The old IOPS may need the old size.
+  // Keep at least the old size if it exceeds the writer's, because the old IOPS may require that much storage.
   const ownSize_gib =
     oldSize_gib > writerSize_gib ? Math.min(MAX_SIZE_GIB, Math.max(oldSize_gib, addTenth(writerSize_gib))) : undefined;
   const size_gib = ownSize_gib ?? writerSize_gib;

@@ -21,9 +21,12 @@ import {
   listDecidingRules,
 } from './coverage.ts';
 
-/** S3 copies 99.99 % of new objects within 15 minutes where that is agreed (S3 User Guide, "Replication Time Control"). */
+/**
+ * The largest healthy lag. Replication Time Control copies 99.99 % of new objects within 15 minutes (S3 User Guide,
+ * "Replication Time Control").
+ */
 const MAX_BUCKET_LAG_S = 15 * 60;
-/** CloudWatch shows a data point a minute or two late, and may miss some. */
+/** The maximum age of a usable data point. CloudWatch shows points a minute or two late, and may miss some. */
 const MAX_METRIC_AGE_S = 420;
 
 const NO_METRICS_REASON = 'S3 publishes no replication metrics for it';
@@ -43,13 +46,13 @@ function findUnreadSourceReason(bucket: BucketObserved): string | undefined {
   return failedCopies.known ? undefined : `the failed copies of ${source} were not read (${failedCopies.why})`;
 }
 
-/** The metrics of one rule say nothing of another one's objects. */
+/** Returns whether any effective rule has metrics disabled. Each rule's metrics cover only its own objects. */
 const hasUnmeasuredRule = (bucket: BucketObserved): boolean =>
   bucket.rules.known && !listDecidingRules(bucket.rules.value, bucket).every(hasReplicationMetrics);
 
 /**
- * Returns whether the destination keeps up with the source. With `mustBeComplete`, it must have everything: no object
- * waits in two data points in a row, because one of them may be older than the newest object.
+ * Returns whether the destination keeps up with the source. With `mustBeComplete`, the two newest data points must both
+ * show no pending objects, because a single point may predate the newest object.
  */
 export function evaluateBucketReplication(
   bucket: BucketObserved,
@@ -74,7 +77,10 @@ export function evaluateBucketReplication(
     : verdict;
 }
 
-/** Returns whether a rule's metric has stopped. CloudWatch also keeps the series of a rule that was removed. */
+/**
+ * Returns whether a current rule has stopped publishing its metric. It compares counts, because CloudWatch also keeps
+ * the series of removed rules.
+ */
 function hasStaleMetricSeries(bucket: BucketObserved, series: readonly (readonly MetricPoint[])[]): boolean {
   const recentCount = series.filter((points) => points.some(({ age_s }) => age_s <= MAX_METRIC_AGE_S)).length;
   const ruleCount = bucket.rules.known ? listDecidingRules(bucket.rules.value, bucket).length : series.length;
@@ -115,7 +121,7 @@ export function evaluateBucketLag(
     : { follows: 'no', says, fix, maxLoss_s: worstLag.value + worstLag.age_s };
 }
 
-/** Returns what a move loses. `earlierFaults` is what was known of the bucket before. */
+/** Estimates a bucket's data loss in a move. `earlierFaults` are its previously recorded replication faults. */
 export function estimateBucketLoss(
   bucket: BucketObserved,
   move: StoreMove,
@@ -127,14 +133,14 @@ export function estimateBucketLoss(
     ? estimateForcedLoss(bucket, move)
     : toPlannedMoveLoss(evaluateBucketReplication(bucket, move));
   if (faults.length === 0) return objectLoss;
-  // A deletion is a write too.
+  // The only fault left is that deletions are not replicated. They count as lost writes, so the loss is unbounded.
   const boundText = objectLoss.loss === 'up-to' ? `at most ${objectLoss.rpo_s} s are missing` : objectLoss.how;
   return { ...createUnboundedLoss(faults), how: `${formatCopyFaults(faults)}. New objects: ${boundText}` };
 }
 
 /**
- * If the source is lost, the loss is at most the age of the newest data point and the largest lag of the 30 minutes
- * before. The metric may stop or show 0 then, so the newest value alone proves nothing.
+ * Estimates the loss as the age of the newest data point plus the largest lag of the last 30 minutes. The newest value
+ * alone proves nothing, because the metric may stop or show 0 once the source is lost.
  */
 function estimateForcedLoss(bucket: BucketObserved, move: StoreMove): LossEstimate {
   const { metrics } = bucket;

@@ -1,17 +1,18 @@
 import { getHighestRulePriority, upgradeLegacyRules } from '../../aws/replication-rules.ts';
 import type { SourceBucketObserved } from '../../aws/stores.ts';
 
-/** One argument of a shell. A prefix may contain a quote. */
+/** Quotes JSON as one shell argument. Single quotes are escaped, because a key prefix may contain one. */
 const shellQuoteJson = (value: unknown): string => `'${JSON.stringify(value).replaceAll("'", '\\u0027')}'`;
 
-/** Returns the command that copies new objects of a bucket: a rule beside the existing ones, which overrules them. */
+/** Returns the command that adds a replication rule for new objects. It keeps the existing rules, at a lower priority. */
 export function formatReplicationRuleCommand(
   bucket: SourceBucketObserved,
   region: string,
   replicaKmsKeyId: string,
 ): string {
   const { source, destination, prefix = '', role: Role = 'REPLICATION_ROLE_ARN' } = bucket;
-  // Each rule has an ID and a priority of its own, or S3 refuses all of them. A rule that was switched off is replaced.
+  // S3 rejects the configuration unless each rule's ID and priority are unique. A disabled rule with our ID is
+  // replaced.
   const allRules = bucket.rules.known ? bucket.rules.value : [];
   const otherRules = upgradeLegacyRules(
     allRules.filter(({ ID, Status }) => ID !== `to-${destination}` || Status === 'Enabled'),
@@ -33,13 +34,13 @@ export function formatReplicationRuleCommand(
   return `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration ${shellQuoteJson({ Role, Rules: [...otherRules, rule] })}`;
 }
 
-/** Returns the description by which Muster finds a job. S3 does not list the bucket of a job, so it ends with that. */
+/** Returns the description by which Muster finds a batch job. It ends with the bucket's name, which S3's job list omits. */
 export const formatJobDescription = (owner: string, source: string): string => `${owner}/${source}`;
 
 interface BatchJobOptions {
   readonly region: string;
   readonly account: string;
-  /** The operation that waits for it, or `muster`. */
+  /** The id of the operation that waits for the job, or `muster` if none does. */
   readonly owner: string;
   /** Older objects are left out. UTC, ISO 8601. */
   readonly createdAfter?: string | undefined;

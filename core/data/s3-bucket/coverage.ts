@@ -16,8 +16,8 @@ const selectsAllUnderPrefix = (rule: ReplicationRule, prefix: string): boolean =
   !hasTagFilter(rule) && prefix.startsWith(getRulePrefix(rule));
 
 /**
- * Returns the rules that decide about objects that matter. If several select an object, the one with the highest
- * priority decides (S3 User Guide, "Replication configuration file elements").
+ * Returns the effective replication rules for the objects under the configured prefix. If several rules match an
+ * object, the one with the highest priority applies (S3 User Guide, "Replication configuration file elements").
  */
 export function listDecidingRules(
   rules: readonly ReplicationRule[],
@@ -37,7 +37,7 @@ export function listDecidingRules(
   });
 }
 
-/** Returns what the rules do not copy, or copy so that it cannot be read. Empty if they cover all that matters. */
+/** Returns the gaps in the replication rules: objects or deletions that are not copied, and copies that go to an archive. */
 export function findReplicationGaps(
   allRules: readonly ReplicationRule[],
   pair: BucketReplicationPair,
@@ -82,7 +82,7 @@ const formatRuleFilter = (rule: ReplicationRule): string =>
     .flat()
     .join(' ');
 
-/** Returns whether objects are missing or unreadable. Many teams keep deleted objects on purpose. */
+/** Returns whether a fault leaves objects missing or unreadable. Unreplicated deletions do not, and are often intended. */
 export const causesMissingObjects = ({ kind }: CopyFault): boolean => kind !== 'deletions';
 
 const BATCH_JOB_HINT = 'A batch job must then copy the older objects';
@@ -99,8 +99,8 @@ export const FIX_BY_COPY_FAULT: Readonly<Record<CopyFault['kind'], string>> = {
 export const formatObjectCount = (count: number): string => formatCount(count, 'object');
 
 /**
- * Returns all faults of a bucket's copy. Those of `earlierFaults` stay unless the source shows that they are gone.
- * Failed copies are gone only with a job, because CloudWatch forgets them.
+ * Returns all replication faults of a bucket. Each of `earlierFaults` is kept until the source shows that it is fixed.
+ * Only a batch job clears failed copies, because they also disappear from CloudWatch without being fixed.
  */
 export function listCopyFaults(
   bucket: SourceBucketObserved,

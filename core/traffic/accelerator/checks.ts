@@ -134,7 +134,10 @@ const reportDeletedEndpoint = (side: Side, { region }: UnhealthyRegion): CheckOu
     'remove that endpoint from the group',
   );
 
-/** Muster probes the target of muster.yaml, and users reach the group's endpoints. */
+/**
+ * Checks that the endpoint group contains the target from muster.yaml. Otherwise Muster would probe a different load
+ * balancer than users reach.
+ */
 async function checkLeadsToTarget(
   context: CheckContext,
   side: Side,
@@ -143,7 +146,8 @@ async function checkLeadsToTarget(
   const target = await findTargetBalancer(context, side);
   const ids = listWeightedEndpoints(group).flatMap(({ EndpointId }) => EndpointId ?? []);
   if (target === undefined || ids.includes(target.LoadBalancerArn)) return [];
-  // A Network Load Balancer may forward to the target, and an internal one needs a public twin for Muster's probes.
+  // Two setups may differ on purpose: an NLB that forwards to the target, and an internal load balancer that has a
+  // public counterpart for Muster's probes.
   const indirect = await findLoadBalancer(
     context,
     side,
@@ -160,7 +164,10 @@ async function checkLeadsToTarget(
   ];
 }
 
-/** Users whom a dial turns away go to any other group of the listener (API reference, `TrafficDialPercentage`). */
+/**
+ * Warns of endpoint groups in other regions. Traffic that a dial turns away can go to any other group of the listener
+ * (API reference, `TrafficDialPercentage`).
+ */
 async function checkOtherGroups(
   { app, read }: CheckContext,
   traffic: AcceleratorTraffic,
@@ -208,7 +215,7 @@ async function listGroupsAtFault(
   return (await Promise.all(pending)).flat();
 }
 
-/** A region may be unhealthy while it stands by, but only because of target groups that a move fills. */
+/** Reports a region that the accelerator finds unhealthy, unless the only cause is idle target groups that a move fills. */
 async function checkUnhealthyRegion(
   context: CheckContext,
   { region, balancerArns }: UnhealthyRegion,
@@ -216,13 +223,14 @@ async function checkUnhealthyRegion(
   const { app, isIntendedInStandby } = context;
   const side = getSide(app, region);
   const atFault = (await Promise.all(balancerArns.map((arn) => listGroupsAtFault(context, region, arn)))).flat();
-  // A home that was left is fenced. Doctor does not know whether it was.
+  // The inactive region may have no targets, as a fenced home has none. Doctor does not know which that is, so it
+  // allows either.
   const mayStandBy = isIntendedInStandby !== (side === 'standby');
   const services = app.services.filter(({ idle }) => mayStandBy && (side === 'home' || idle.desired === 0));
   const groupArns = listForeignGroups({ ...app, services }, side, atFault);
   if (atFault.length > 0 && groupArns.length === 0) return [];
   const { what, fix } = describeUnhealthyEndpoint(region, groupArns);
-  // An unhealthy home does not hinder a promote.
+  // An unhealthy home is only a warning, because it does not prevent a promote.
   const report = side === 'home' || (mayStandBy && mayFillUnnamedGroups(app, side)) ? warn : fail;
   const caution =
     groupArns.length === 0 ? '' : '. Detach none that another application or a blue/green deployment needs';

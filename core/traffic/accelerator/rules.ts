@@ -9,10 +9,13 @@ import { NO_NOTICES, type TrafficFacts, type TrafficKind, type TrafficOf } from 
 
 export type AcceleratorTraffic = TrafficOf<'accelerator'>;
 
-/** Global Accelerator Developer Guide, "How AWS Global Accelerator works": the idle timeout of TCP. */
+/** 340 s is the TCP idle timeout (Global Accelerator Developer Guide, "How AWS Global Accelerator works"). */
 const OPEN_CONNECTIONS_NOTICE = 'Open connections stay in the old region, an idle one for up to 340 s.';
 
-/** The traffic dials of two endpoint groups of one listener of Global Accelerator. */
+/**
+ * The strategy `accelerator` moves users with the traffic dials of two endpoint groups of one Global Accelerator
+ * listener.
+ */
 export const ACCELERATOR_STRATEGY: TrafficKind<AcceleratorTraffic> = {
   apiRegion: ACCELERATOR_API_REGION,
   createRotation: ({ endpointGroups }, { home, standby }) => ({
@@ -56,7 +59,7 @@ export const ACCELERATOR_STRATEGY: TrafficKind<AcceleratorTraffic> = {
           : `The promote found other traffic dials: ${before}. Muster does not restore them. If you want them back, set them after the failback.`,
     },
     reverseSides: () => ({ ...swapSides(traffic), endpointGroups: swapSides(traffic.endpointGroups) }),
-    // Developer Guide, "How failover works for unhealthy endpoints".
+    // Source of the first notice: Global Accelerator Developer Guide, "How failover works for unhealthy endpoints".
     buildNotices: (from, to, facts) => ({
       ...NO_NOTICES,
       warnings: listHealthWarnings(to, facts),
@@ -68,7 +71,10 @@ export const ACCELERATOR_STRATEGY: TrafficKind<AcceleratorTraffic> = {
   }),
 };
 
-/** A standby with an idle service may be unhealthy only until the move starts it. Readiness tells these cases apart. */
+/**
+ * Warns if the accelerator finds the standby unhealthy although all its services run. With an idle service it may
+ * recover once the move starts that service, so that case is left to readiness.
+ */
 function listHealthWarnings(to: string, { standbyServices = [], traffic }: TrafficFacts): readonly string[] {
   const isRunning = standbyServices.every((service) => service.known && service.value.running > 0);
   if (!isRunning || !traffic.known || !traffic.value.avoidedRegions?.includes(to)) return [];

@@ -7,7 +7,10 @@ import { NO_NOTICES, type TrafficKind, type TrafficOf } from '../rules.ts';
 
 export type ArcTraffic = TrafficOf<'arc'>;
 
-/** Two routing controls of the Application Recovery Controller, which any endpoint of their cluster can set. */
+/**
+ * The strategy `arc` moves users with two Application Recovery Controller routing controls. Any cluster endpoint can
+ * set them.
+ */
 export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
   apiRegion: null,
   createRotation: null,

@@ -5,7 +5,7 @@ import { getOtherSide, type Side } from '../../base/side.ts';
 import type { TrafficRunbook } from '../rules.ts';
 import type { ArcTraffic } from './rules.ts';
 
-/** Any of the five endpoints sets both routing controls. */
+/** Returns the runbook for the strategy `arc`. One call to any of the five cluster endpoints sets both routing controls. */
 export function createArcRunbook(
   { controls, endpoints }: ArcTraffic,
   app: ApplicationConfig,

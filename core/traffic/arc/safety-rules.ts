@@ -20,8 +20,8 @@ export const listSafetyRulesOfMove = (rules: readonly SafetyRule[], { home, stan
   );
 
 /**
- * Returns a rule that refuses to set the standby's control On and home's Off. `isOnByControl` has the controls whose state is
- * known. A rule counts only if it refuses whatever the others are.
+ * Returns a safety rule that would refuse to turn the standby's control On and home's Off. `isOnByControl` holds the
+ * known control states. A rule is returned only if it refuses for every possible state of the unknown controls.
  */
 export function findRefusingSafetyRule(
   rules: readonly SafetyRule[],

@@ -4,7 +4,7 @@ import type { TrafficKind, TrafficOf } from '../rules.ts';
 
 export type FunctionTraffic = TrafficOf<'function'>;
 
-/** A switch driver of the team. */
+/** The strategy `function` moves users through the team's own switch driver. */
 export const FUNCTION_STRATEGY: TrafficKind<FunctionTraffic> = {
   apiRegion: null,
   createRotation: null,

@@ -55,11 +55,11 @@ const recordSetsCheck: ReadinessCheck = {
     if (servesBoth(context.app))
       return checkRecordSets(context, { runStrategyChecks: async (sets) => checkSetsOfBothRegions(context, sets) });
     if (armed === undefined) return checkRecordSets(context, {});
-    // Sets that a promote has written, or that have a fault, say nothing about arming.
+    // Skip the checks for `armed` if a promote has rewritten the record sets, or if they have other problems.
     let isArmingChecked = false;
     const outcomes = await checkRecordSets(context, {
       runStrategyChecks: async (sets) => {
-        // Doctor has no ledger, and sees a promote only in the sets.
+        // Doctor has no ledger, so it infers a promote from the absence of a record set that routes home.
         const isRoutedHome = sets.some(
           ({ target, routing }) => isTargetInSourceRegion(target, traffic) && routing !== 'weight 0',
         );
@@ -71,7 +71,10 @@ const recordSetsCheck: ReadinessCheck = {
   },
 };
 
-/** Sets that a promote has written lead to one region on purpose. Doctor has no ledger, and sees that only in the sets. */
+/**
+ * Checks the record sets for `serves: both`. Skipped after a promote, when they route to one region on purpose. Doctor
+ * has no ledger, so it infers a promote from the sets.
+ */
 function checkSetsOfBothRegions(
   { app, isIntendedInStandby }: CheckContext,
   sets: readonly RecordSetSummary[],
@@ -84,7 +87,7 @@ function checkSetsOfBothRegions(
   );
 }
 
-/** An armed application needs Route 53 to move its users because home is lost, and for no other reason. */
+/** Checks that Route 53 moves an armed application's users to the standby when home fails, and at no other time. */
 export function checkRecordSetsOfArmedApp(
   traffic: RecordTraffic,
   sets: readonly RecordSetSummary[],
@@ -120,7 +123,7 @@ const routingPolicyCheck: ReadinessCheck = {
   ...ROUTING_CHECK,
   run: async ({ app, read, isIntendedInStandby }) => {
     if (app.traffic.strategy !== 'record') return [];
-    // A promote has rewritten the sets.
+    // Skip the check after a promote, which has rewritten the record sets.
     return isIntendedInStandby === true
       ? [skip('routing')]
       : checkRoutingPolicy(app.traffic, await readTrafficRecords(read, app));
@@ -141,7 +144,7 @@ export function checkRoutingPolicy(
       isApplicationSet: !foreignSets.includes(set),
     })),
   );
-  // Left out, it says only that Route 53 does not choose among several sets.
+  // An unset `traffic.routing` only claims that there is a single record set, whatever its type.
   if (sets.length === 0 || (configuredRouting === undefined && (sets.length === 1 || actualRouting === undefined)))
     return [];
   if (actualRouting === configuredRouting) return [pass(`${record} has the routing ${configuredRouting}`)];

@@ -16,7 +16,10 @@ import { findRegionalNameProblem, findUnwritableSetsProblem, isFallbackSet, list
 
 export type RecordTraffic = TrafficOf<'record'>;
 
-/** Muster writes over the team's own record sets (docs/start/traffic.md#the-traffic-strategy-record). */
+/**
+ * The strategy `record` moves users by updating the team's record sets
+ * (docs/start/traffic.md#the-traffic-strategy-record).
+ */
 export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
   apiRegion: ROUTE_53_REGION,
   createRotation: ({ standbyCheckId = '' }) => ({
@@ -64,7 +67,10 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
   }),
 };
 
-/** Returns one warning for each effect. Only its first sentence stands above the buttons. */
+/**
+ * Warns of record sets with unknown targets, grouped by how the move affects their users. Slack shows only the first
+ * sentence of each warning above the buttons.
+ */
 function listForeignSetWarnings(
   traffic: RecordTraffic,
   to: string,

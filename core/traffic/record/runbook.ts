@@ -9,8 +9,9 @@ import { RECORD_SETS_BASH } from './bash.ts';
 import type { RecordTraffic } from './rules.ts';
 
 /**
- * Only Route 53 knows the identifiers and policies of the record sets, and it refuses a change without them. So the page's
- * commands make the change from its answer, as `planRecordMoves` does, with the `--query` of the AWS command line.
+ * Returns the runbook for the strategy `record`. A change must repeat each record set's identifier and routing policy,
+ * which muster.yaml does not contain. So the commands read the sets and build the change with the AWS CLI's `--query`,
+ * mirroring `planRecordMoves`.
  */
 export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig, to: Side): TrafficRunbook {
   const { target, zoneId } = traffic[to];
@@ -76,8 +77,9 @@ function buildMovingSetsQuery(traffic: RecordTraffic, from: Side): string {
 }
 
 /**
- * Returns the expression for the change of one set. JMESPath cannot remove a member, so those that go are set to null
- * and `grep` drops their lines. They are merged first too, so that none is the last line, which has no comma.
+ * Returns the JMESPath expression that builds the change for one record set. JMESPath cannot remove a field, so
+ * unwanted fields are set to null and `grep` drops their lines. They are also merged in first, so that none is on the
+ * last line, whose removal would leave a trailing comma.
  */
 function buildChangeQuery(traffic: RecordTraffic, to: Side): string {
   const targetExpressions = ['A', 'AAAA', 'CNAME'].map(

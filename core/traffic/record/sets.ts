@@ -43,7 +43,10 @@ function findPolicyProblem(
     : `none of the record sets of ${name} leads to a load balancer of muster.yaml: ${setsText}`;
 }
 
-/** Returns a fault if two names differ only in a region or side, and each leads to its own region. */
+/**
+ * Returns a problem if two names look region-specific: they differ only in a location word, and each routes to its
+ * region.
+ */
 export function findRegionalNameProblem(
   { home, standby }: TrafficNamesAndTargets,
   sets: readonly RecordSetSummary[],
@@ -72,7 +75,10 @@ export function listForeignSets(
 const isLastResort = ({ routing }: RecordSetSummary): boolean =>
   routing === 'failover SECONDARY' || routing === 'weight 0';
 
-/** Returns whether a set gets users only while a set of the application fails. After a move, that one leads to the standby. */
+/**
+ * Returns whether a record set is a fallback, which gets users only while one of the application's own sets is
+ * unhealthy. A move points the application's set to the standby, and keeps the fallback.
+ */
 export const isFallbackSet = (
   traffic: TrafficNamesAndTargets,
   set: RecordSetSummary,

@@ -28,21 +28,22 @@ const invertedFlagCheck: ReadinessCheck = {
   },
 };
 
-/** Pure. */
+/** Checks that the flag's health check is inverted and enabled, with the interval and threshold from muster.yaml. Pure. */
 function evaluateHealthCheck(
   { healthCheckId: id, interval_s, threshold }: Pick<StopTraffic, 'healthCheckId' | 'interval_s' | 'threshold'>,
   checkConfig: v.InferOutput<typeof HealthCheckConfig>,
 ): readonly CheckOutcome[] {
   const updateCommand = `aws route53 update-health-check --health-check-id ${id}`;
   if (!checkConfig.Inverted) {
-    // `force-home.sh` leaves it disabled too. Inverting it would then lead all users to the standby.
+    // `force-home.sh` leaves the check disabled and not inverted. Do not advise inverting it then, because that would
+    // send all users to the standby.
     const fix = checkConfig.Disabled
       ? 'it holds users at home: `/dr failback` deletes the flag and restores it'
       : `${updateCommand} --inverted # this moves users: to the standby if the flag exists, and home if not. Read /dr status first`;
     return [fail(`not-inverted ${id}`, `the health check ${id} is not inverted`, fix)];
   }
-  // A disabled check counts as healthy, and an inverted one then as unhealthy. A promote pins it in this way
-  // (docs/start/traffic.md#the-traffic-strategy-stop).
+  // A disabled check counts as healthy, so a disabled and inverted one is always unhealthy. That is how a promote pins
+  // the check (docs/start/traffic.md#the-traffic-strategy-stop).
   if (checkConfig.Disabled) {
     return [
       warn(

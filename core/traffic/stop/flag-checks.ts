@@ -38,7 +38,7 @@ export const flagEndpointCheck: ReadinessCheck = {
     const id = traffic.healthCheckId;
     const { Disabled, ...address } = await readHealthCheck(read, id, HealthCheckSchema);
     if (Disabled === true) return [];
-    // A team's own endpoint may have any body.
+    // Check the response body only behind Muster's API Gateway, because a team's own endpoint may return any body.
     const url = usesApiGateway({ deployment }) ? findGatewayFlagUrl(address) : undefined;
     const advice =
       url === undefined
@@ -46,7 +46,8 @@ export const flagEndpointCheck: ReadinessCheck = {
         : GATEWAY_ADVICE;
     const fix = `repair the endpoint that the health check ${id} asks. ${advice}`;
     const answer = url === undefined ? undefined : await means?.askFlag?.(url);
-    // The checkers see every other status too, and judge it better than one caller does.
+    // Fail here only for a 200 or 404 with the wrong body. Route 53's checkers, read below, judge other statuses more
+    // reliably than a single request.
     if ((answer?.status === 200 || answer?.status === 404) && !isFlagAnswer(answer))
       return [fail(`flag-route ${id}`, `${describeWrongAnswer(answer)}, so the flag would move no user`, fix)];
     const observations = await read({
@@ -86,7 +87,10 @@ const TrialResponse = v.object({
   ),
 });
 
-/** IAM's simulation does not see a bucket's policy. So the step that writes the flag tries a spare key, with its own role. */
+/**
+ * Tests that the flag can be written, because IAM's simulation ignores bucket policies. The function that writes the
+ * flag writes and deletes a spare key, using its own role.
+ */
 export const flagWriteCheck: ReadinessCheck = {
   ...OWN_RIGHTS_CHECK,
   run: async ({ app, readMusterAccount: read, means }) => {
@@ -115,7 +119,7 @@ export const flagWriteCheck: ReadinessCheck = {
       });
       if (FunctionError !== undefined) throw new ReadError('silent', name, `${name} got no answer`, '');
       if (refusal === undefined) return pass(`a spare key in ${bucket} was written and deleted`);
-      // Only a failback deletes the flag.
+      // A denied delete is only a warning, because it affects only a failback.
       return (refusal.action === 's3:PutObject' ? fail : warn)(
         `spare-key ${refusal.action} ${bucket}`,
         `${refusal.action} in the flag’s bucket ${bucket} is refused to the role ${getFunctionRoleName(name, region)}: ${refusal.text}`,

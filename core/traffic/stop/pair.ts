@@ -28,8 +28,8 @@ export interface RecordChange {
 }
 
 /**
- * Returns one batch that replaces the sets `from` by the sets `to`. Route 53 applies a batch whole, so the name is never
- * without an answer. It deletes only an exact match, so the batch fails if a person has changed a set meanwhile.
+ * Returns one change batch that replaces the record sets `from` with `to`. Route 53 applies a batch atomically, so the
+ * name always resolves. A DELETE must match exactly, so the batch fails if a set was changed in the meantime.
  */
 export function diffRecordSets(from: readonly RecordSet[], to: readonly RecordSet[]): readonly RecordChange[] {
   const listUnmatchedChanges = (
@@ -43,7 +43,7 @@ export function diffRecordSets(from: readonly RecordSet[], to: readonly RecordSe
   return [...listUnmatchedChanges(from, to, 'DELETE'), ...listUnmatchedChanges(to, from, 'CREATE')];
 }
 
-/** Returns why the pair would send users elsewhere than today's sets do, each reason with its fix. */
+/** Returns each way in which creating the failover pair would change where users go today, with its fix. */
 export const listFailoverPairBlockers = (sets: readonly RecordSet[], traffic: StopTraffic): readonly string[] =>
   listRecordNames(traffic).flatMap((name) =>
     ['A', 'AAAA', 'CNAME'].flatMap((type) => {
@@ -59,7 +59,7 @@ export const listFailoverPairBlockers = (sets: readonly RecordSet[], traffic: St
 export const isHomeSet = (set: RecordSet, traffic: StopTraffic): boolean =>
   [traffic.home.target, ...listRecordNames(traffic)].map(normalizeHostName).includes(summarizeRecordSet(set).target);
 
-/** `sets` are of one name and type. */
+/** Returns why the failover pair must not replace `sets`, which share one name and type, or undefined if it may. */
 function findPairBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string | undefined {
   const formatSets = (subset: readonly RecordSet[]): string =>
     subset.map((set) => formatRecordSet(summarizeRecordSet(set))).join(', ');
@@ -105,7 +105,7 @@ export function listFailoverPairProblems(
   if (traffic.homeCheckId === undefined && primaryCheckId !== traffic.healthCheckId) {
     problems.push({ description: `PRIMARY does not use the health check ${traffic.healthCheckId}`, isBlocking: true });
   }
-  // Which checks it calculates with, only Route 53's API tells (checks.ts).
+  // A record set does not show the children of its calculated health check. checks.ts reads and verifies them.
   if (traffic.homeCheckId !== undefined && (primaryCheckId === undefined || primaryCheckId === traffic.homeCheckId)) {
     problems.push({
       description: `PRIMARY does not use a CALCULATED check that has ${traffic.healthCheckId}`,

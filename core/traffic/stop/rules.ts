@@ -5,7 +5,10 @@ import { canFailOverByHealth, findRecordSetBlocker } from '../record-set-problem
 import { NO_NOTICES, type TrafficKind } from '../rules.ts';
 import { listFailoverPairProblems, type StopTraffic } from './pair.ts';
 
-/** A flag in the standby, which an inverted health check watches (docs/start/traffic.md#the-traffic-strategy-stop). */
+/**
+ * The strategy `stop` moves users by writing a flag in the standby, which an inverted health check watches
+ * (docs/start/traffic.md#the-traffic-strategy-stop).
+ */
 export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
   apiRegion: null,
   createRotation: null,
@@ -55,13 +58,16 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
 const UNPIN_NOTICE =
   'The health check is unpinned in Route 53 (us-east-1) once the writer is home: that control plane must answer then.';
 
-/** Returns the applications that get their switch from the stack Stop, by name. */
+/** Returns the name and traffic settings of each application with the strategy `stop`, which the stack Stop serves. */
 export const listStopStrategyApplications = ({ applications }: Config): readonly (readonly [string, StopTraffic])[] =>
   Object.entries(applications).flatMap(([name, { traffic }]) =>
     traffic.strategy === 'stop' ? [[name, traffic] as const] : [],
   );
 
-/** Returns the flag buckets of one account's applications. The place of each is part of its id in the stack. */
+/**
+ * Returns the flag buckets of one account's applications. Order matters: a bucket's index is part of its id in the
+ * stack.
+ */
 export const listFlagBuckets = (config: Config): readonly string[] => [
   ...new Set(listStopStrategyApplications(config).map(([, { flag }]) => flag.bucket)),
 ];

@@ -6,7 +6,10 @@ import type { Side } from '../../base/side.ts';
 import type { TrafficRunbook } from '../rules.ts';
 import { getHealthCheckSettleTime_s, type StopTraffic } from './pair.ts';
 
-/** Below `mode: move`, the failover pair may not exist yet. The scripts then move the team's record sets, as `byRecords` does. */
+/**
+ * Returns the runbook for the strategy `stop`. In the modes `observe` and `drill`, the failover pair may not exist yet.
+ * The scripts then fall back to `byRecords`, which changes the team's record sets.
+ */
 export function createStopRunbook(
   traffic: StopTraffic,
   app: ApplicationConfig,
@@ -48,7 +51,7 @@ check_traffic() {
 }
 `;
 
-/** It only warns, because the pin moves users without the endpoint. */
+/** Bash that tests the flag's API Gateway route. It only warns, because pinning the health check moves users anyway. */
 const CHECK_FLAG_ROUTE_BASH = bash`
 # Behind API Gateway, a missing route answers 404 like a missing flag. Only the body tells them apart.
 check_traffic() {

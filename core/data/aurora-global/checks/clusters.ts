@@ -59,7 +59,10 @@ export async function readAuroraCluster(
   });
 }
 
-/** Readiness knows the intent. Doctor has no ledger and asks RDS. Without an answer, the cluster may be the writer. */
+/**
+ * Returns whether the cluster in `region` is a secondary. Readiness knows this from the ledger, and doctor asks RDS.
+ * Returns false if RDS does not respond, because the cluster may be the writer.
+ */
 export async function isSecondaryRegion(
   region: string,
   { app, read, isIntendedInStandby }: CheckContext,

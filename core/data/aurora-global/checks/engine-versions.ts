@@ -16,8 +16,8 @@ export const engineVersionsCheck: ReadinessCheck = {
     if (home === undefined || standby === undefined) return [];
     if (home.EngineVersion === standby.EngineVersion) return [PASS];
     const what = `${home.DBClusterIdentifier} runs ${home.EngineVersion}, ${standby.DBClusterIdentifier} ${standby.EngineVersion}`;
-    // Aurora never downgrades. An upgrade begins with the secondary, so halfway through it the writer is the older one
-    // (Aurora User Guide, "Upgrading an Amazon Aurora global database", minor versions).
+    // The fix upgrades the older cluster, because Aurora cannot downgrade. That may be the writer, since an upgrade
+    // begins with the secondary (Aurora User Guide, "Upgrading an Amazon Aurora global database", minor versions).
     const isHomeOlder = home.EngineVersion.localeCompare(standby.EngineVersion, 'en', { numeric: true }) < 0;
     const [older, newer, olderRegion] = isHomeOlder ? [home, standby, app.home] : [standby, home, app.standby];
     const secondaryFlagOrNote = servesBoth(app)

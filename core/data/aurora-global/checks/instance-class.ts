@@ -92,7 +92,10 @@ export const instanceClassCheck: ReadinessCheck = {
   },
 };
 
-/** A new class is an outage of the instance, and a higher maximum raises `max_connections` only after a reboot. */
+/**
+ * Returns advice on when to resize the standby. Changing the class interrupts the instance, and a higher maximum ACU
+ * raises `max_connections` only after a reboot.
+ */
 async function readTimingHint(context: CheckContext): Promise<string> {
   if (await isSecondaryRegion(context.app.standby, context))
     return servesBoth(context.app)
@@ -129,7 +132,10 @@ async function checkStandbyMemory(
   return warn(`smaller ${idSuffix}`, what, fix);
 }
 
-/** A serverless instance is as large as its cluster's limits let it be. Returns undefined if they lack nothing. */
+/**
+ * Checks the standby cluster's ACU range, which sets a serverless instance's size. Returns undefined if it is
+ * sufficient.
+ */
 async function checkServerlessLimits(
   context: CheckContext,
   { DBClusterIdentifier: clusterId, ServerlessV2ScalingConfiguration: standbyRange }: Cluster,
@@ -154,7 +160,7 @@ async function checkServerlessLimits(
   return problem === undefined ? undefined : warn(id, `${clusterId} ${problem}`, fix);
 }
 
-/** Otherwise people would learn in the outage that AWS cannot create it. */
+/** Checks that AWS can create the instance of `database.addInstance`, so that a problem shows before an outage. */
 async function checkAddedInstance(
   { app: { standby: region }, read }: CheckContext,
   { Engine, EngineVersion }: Cluster,

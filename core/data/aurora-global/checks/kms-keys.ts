@@ -34,7 +34,7 @@ export const kmsKeysCheck: ReadinessCheck = {
       ];
     }
     if (!isKmsKeyUsable(key.KeyState)) return [createUnusableKeyFailure(KeyId, key.KeyState, region)];
-    // The grants on AWS's own key are AWS's.
+    // AWS manages the grants of an AWS managed key, so they need no check.
     if (key.KeyManager === 'AWS') return [PASS];
     const grants = await read({
       action: 'kms:ListGrants',
@@ -53,7 +53,10 @@ export const kmsKeysCheck: ReadinessCheck = {
   },
 };
 
-/** KMS Developer Guide, "Key states of AWS KMS keys". */
+/**
+ * Returns the finding for an unusable key, with the command to enable it (KMS Developer Guide, "Key states of AWS KMS
+ * keys").
+ */
 function createUnusableKeyFailure(keyId: string, keyState: string, region: string): CheckOutcome {
   const keyArgs = `--region ${region} --key-id ${keyId}`;
   const enableCommand = `aws kms enable-key ${keyArgs}`;

@@ -28,7 +28,7 @@ async function observeCluster({ app, read }: CheckContext, side: Side): Promise<
   }
 }
 
-/** Returns a finding if the clusters have parted, and the standby's is stale or the newest data is disputed. */
+/** Returns a finding if the clusters no longer replicate, and the standby is stale or it is unclear which has newer data. */
 export async function checkPartedClusters(context: CheckContext): Promise<CheckOutcome | undefined> {
   const { app, appName, lastWriter, read } = context;
   const { database } = app;
