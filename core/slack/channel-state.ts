@@ -14,7 +14,7 @@ const POST_BLOCKING_FLAGS = [
   },
 ] as const;
 
-/** Returns the state of a channel in which Slack refuses Muster's messages, or undefined if it shows none. */
+/** Returns why Slack would reject Muster's messages in this channel, or undefined if no blocking flag is set. */
 export const findChannelRefusal = (
   channel: Readonly<Record<string, unknown>>,
 ): { readonly code: string; readonly stateText: string } | undefined =>

@@ -63,14 +63,14 @@ export const JOINING_MODAL = 'joining';
  */
 export type InboundRequest =
   | {
-      /** A slash command, or an event (events.ts), which only `command` takes; invoked asynchronously. */
+      /** A slash command or an event (events.ts). Only the `command` Lambda handles events. Invoked asynchronously. */
       readonly kind: 'command' | 'event';
       readonly signed: SignedRequest;
-      /** The modal that the receiver opened as a loading view (`promote` only). Undefined if views.open failed. */
+      /** The loading dialog that the receiver opened, if the command has a dialog. Undefined if views.open failed. */
       readonly viewId?: string;
     }
   | {
-      /** A button, for `command` (`isCommandAction`) or `approve`; invoked asynchronously. */
+      /** A button click, for the `command` Lambda (`isCommandAction`) or the `approve` Lambda. Invoked asynchronously. */
       readonly kind: 'action';
       readonly signed: SignedRequest;
       /** The loading dialog that the receiver opened, if the button needs text input or a confirmation. */

@@ -18,7 +18,8 @@ export interface RequestOrigin {
  * preferred (bolt-js issue 1614).
  */
 export function parseRequestOrigin(data: JsonObject): RequestOrigin {
-  // An event from a shared channel may name the other company. Its authorization names the installation.
+  // For an event, use `authorizations`, which names Muster's installation. In a shared channel, `team_id` may be the
+  // other company's.
   const [installation] = Array.isArray(data['authorizations']) ? data['authorizations'] : [];
   if (installation !== undefined) {
     const { team_id, enterprise_id, is_enterprise_install } = asObjectOrEmpty(installation);

@@ -23,7 +23,10 @@ export type VetoWindowDecision =
   | { readonly does: 'stop'; readonly reason: string }
   | { readonly does: 'wait' };
 
-/** Decides what becomes of Muster's own request. After `hold` it stays open, and only people can approve it. Pure. */
+/**
+ * Decides whether Muster's automatic promote request goes ahead, waits, stops or holds. After `hold`, the request stays
+ * open, but needs people's approval. Pure.
+ */
 export function decideVetoWindow(
   operation: Operation,
   { round, endsAt }: VetoWindow,

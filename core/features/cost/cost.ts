@@ -17,7 +17,10 @@ export interface StandbyBusinessCase {
   readonly avoidedOutages: number;
   readonly avoidedCost: number;
   readonly extraInfrastructure: number;
-  /** The avoided cost minus the price of the standby. The cost of outages is not part of the investment. */
+  /**
+   * The net benefit of the standby: the avoided outage cost minus the extra infrastructure cost. Outages do not count
+   * as part of the investment.
+   */
   readonly net: number;
   readonly recommendation: 'invest' | 'do not invest';
 }

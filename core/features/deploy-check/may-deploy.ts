@@ -16,7 +16,7 @@ export interface DeployState {
 export interface DeployBlocker {
   readonly application: string;
   readonly because: 'operation' | 'fence' | 'lock';
-  /** The cause, and until when it lasts. */
+  /** Why the deploy is blocked, and what will unblock it. */
   readonly why: string;
 }
 

@@ -7,8 +7,8 @@ import { evaluateCriteria } from '../report/criteria.ts';
 import type { FindingEvents } from './events.ts';
 
 /**
- * Returns the findings that a drill shows by itself: failed checks, missed targets, and steps that people had to skip.
- * A real move opens none, because people decide there what to fix. The same operation gives the same ids. Pure.
+ * Returns the findings that a drill opens automatically: failed checks, missed targets, and skipped or failed steps. A
+ * real move opens none, because people decide what to fix after it. The ids are deterministic. Pure.
  */
 export function deriveDrillFindings(
   operation: Operation,

@@ -146,7 +146,7 @@ function getApprovalStatus({ group, members, config, now }: GroupView, membersTo
   };
 }
 
-/** Returns who has answered for the group, and how. One click is a vote on many members, and is named once. */
+/** Lists who has voted on the group, and how. One click casts a vote on every member, so duplicates are merged. */
 function formatVoters({ members, config }: GroupView): string {
   const votes = members.flatMap(({ rounds }) => rounds.flatMap((round) => round.votes));
   const voteTexts = new Set(votes.map(({ identity, choice }) => `${formatPersonName(config, identity)}: ${choice}`));

@@ -42,7 +42,10 @@ export interface GroupDraft {
   readonly group: GroupRequest;
   readonly members: readonly Operation[];
   readonly locksByMember: readonly (readonly PersonLock[])[];
-  /** Changes with each plan and each lock, so that no one requests what they have not read. */
+  /**
+   * A fingerprint of the plans and locks. It detects a change after the dialog was shown, so that no one requests a
+   * plan unseen.
+   */
   readonly fingerprint: string;
 }
 

@@ -65,7 +65,7 @@ export function renderHomeView(
   };
 }
 
-/** Offers one request for a group of which several applications should move. */
+/** Renders a promote button for each group in which more than one application needs a promote. */
 function renderGroupOffers(rows: readonly HomeRow[], { groups = {} }: Config): readonly kit.Block[] {
   const failingNames = rows.flatMap(({ application, nextKind }) => (nextKind === 'promote' ? [application] : []));
   return Object.entries(groups)

@@ -16,7 +16,10 @@ const MAX_WORDS = 50;
 const formatNotice = (command: string): string =>
   `*Nothing was done.* A message gets only the status or the help. Type ${command} in the channel, outside a thread.`;
 
-/** Returns the answer to a person's words. It finds a command and a name anywhere: "is shop up?" gets its status. Pure. */
+/**
+ * Chooses the command that answers a free-text message. Command and application names count anywhere in the text, so
+ * "is shop up?" gets the status of shop. Pure.
+ */
 export function readMessage(text: string, applications: readonly string[], groups: object = {}): MessageReading {
   const words = text
     .replaceAll(/<[^>]*>/g, ' ')

@@ -17,7 +17,7 @@ export interface IndexCandidate extends IndexEntry {
   readonly sorts?: readonly string[];
 }
 
-/** Later operations read what these steps did or found, also after an abort. */
+/** Steps whose results later operations need, even if the step's own operation was aborted. */
 const LASTING_STEPS: readonly StepId[] = ['promote-database', 'switch-traffic', 'snapshot-stale'];
 
 /** Limits the size of the index event. A caller that needs older history, which is rare, reads every older operation. */
@@ -83,7 +83,7 @@ function hasLastingEffect(operation: Operation): boolean {
   );
 }
 
-/** Returns the index of a range, from the candidates in it. Pure. */
+/** Builds the operation index for a range of sequence numbers, from the operations in that range. Pure. */
 export function buildIndex(
   candidates: readonly IndexCandidate[],
   range: Omit<OperationIndex, 'entries'>,

@@ -136,7 +136,7 @@ export const GENERAL_CHECKS = [
   servesCheck,
 ];
 
-/** Returns the checks of the application's kinds, and those of every application. */
+/** Returns the checks for the application's kinds of database, service and traffic strategy, plus the general checks. */
 export const listReadinessChecks = ({ database, services, traffic }: ApplicationConfig): readonly ReadinessCheck[] => [
   ...DATABASE_CHECKS[database.kind],
   ...new Set(services.flatMap(({ kind }) => COMPUTE_CHECKS[kind])),

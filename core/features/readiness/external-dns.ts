@@ -23,7 +23,10 @@ const SUFFIX_PATTERN = /^([-_.]|txt|suffix|owner)/;
 
 const normalize = (name: string): string => normalizeHostName(name).replaceAll('\\052', '*');
 
-/** Returns whether `markName` is the record's name with a type, and a prefix or a suffix, around its first label. */
+/**
+ * Returns whether `markName` could be the ownership record of `record`: the same name, with an optional record type and
+ * a prefix or suffix added to its first label.
+ */
 function canMark(markName: string, record: string): boolean {
   const [label = ''] = record.split('.');
   const parent = record.slice(label.length);
@@ -36,7 +39,7 @@ function canMark(markName: string, record: string): boolean {
   );
 }
 
-/** Returns how many characters of the mark's name the record explains, or 0 if it cannot be that record's mark. */
+/** Scores how well an ownership record's name matches `record`, as the number of matching characters. 0 means no match. */
 function measureFit(markName: string, record: string): number {
   if (canMark(markName, record)) return record.length;
   // --txt-wildcard-replacement puts any text in place of the star.

@@ -113,8 +113,9 @@ interface Client {
 }
 
 /**
- * Returns the sets that answer a client. A private zone of its VPC hides the public one, also for names that it lacks,
- * and the zone with the longest name wins (Route 53 Developer Guide, "Considerations when working with a private hosted zone").
+ * Returns the record sets that would answer a client's query. A private zone of the client's VPC hides the public zone,
+ * even for names that the private zone lacks. The most specific zone wins (Route 53 Developer Guide, "Considerations
+ * when working with a private hosted zone").
  */
 function findAnsweringSets(zones: readonly HostedZone[], host: string, client: Client): readonly RecordSetSummary[] {
   const candidates = zones.filter(({ name }) => isInZone(host, name)).toSorted((a, b) => b.name.length - a.name.length);

@@ -100,7 +100,7 @@ export const findScheduledRehearsal = (
     ? postponement
     : undefined;
 
-/** `in 14 days`, `today`, `3 days overdue`. */
+/** Formats a due date relative to today, such as `in 14 days`, `today` or `3 days overdue`. */
 export function formatDueIn(dueOn: Day, today: Day): string {
   const days = countDaysBetween(today, dueOn);
   const daysText = formatCount(Math.abs(days), 'day');

@@ -1,8 +1,8 @@
 import type { Day } from '../../base/calendar.ts';
 
 /**
- * The events of reminders in drill#. `after` is the id of the last rehearsal that passed, or null before the first one.
- * The next one that passes starts a new round of reminders, and ends the decisions of the old round.
+ * The reminder events in the drill# stream. `after` is the id of the last passed drill, or null if none has passed.
+ * Each passed drill starts a new round of reminders, in which the previous turn and scheduled date no longer apply.
  */
 interface ReminderEvents {
   /** Written before the message is posted, so that it is posted only once. The result follows as another event. */

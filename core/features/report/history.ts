@@ -30,7 +30,7 @@ export interface PastOperation {
   /** Null while the operation is running. */
   readonly outcome: OperationOutcome | null;
   readonly why: string | null;
-  /** From the request until its end. */
+  /** The time from the request to the end of the operation. */
   readonly took_s: number | null;
   /** How long users could not write. `loss_s` is the upper bound of the data loss. */
   readonly recovery_s: number | null;
@@ -46,7 +46,7 @@ export interface PastOperation {
 
 /** The answer of `npx muster history --json`. */
 export interface HistoryData {
-  /** Null for the newest operations of all applications. */
+  /** The application whose history this is. Null if the list covers all applications. */
   readonly application: string | null;
   readonly page: number;
   readonly pages: number;

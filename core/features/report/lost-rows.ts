@@ -37,7 +37,7 @@ export function listLostRowsInstructions(
       { text: explainSelectionByTime(promotion), commands: [old.addressCommand] },
       { text: 'Delete the copy. It costs money until then.', commands: old.deleteCommands },
     ];
-  // Older ledgers do not name the engine.
+  // Older ledgers do not record the database engine, so add the advice for MySQL as well.
   const otherEngines =
     engine === undefined
       ? ` That needs PostgreSQL. With MySQL, skip the base. ${explainSelectionByTime(promotion)}`

@@ -231,7 +231,10 @@ function listShortServices(topology: Topology, app: ApplicationConfig): readonly
   });
 }
 
-/** Returns whether only this check, and not the watch, has found users without an answer. */
+/**
+ * Returns whether an outage rests only on this status check's single unanswered request, and the watch has not recorded
+ * it.
+ */
 const isUnconfirmedOutage = (topology: Topology): boolean =>
   topology.since?.outage === undefined && topology.home.samples.length === 1 && areUsersUnanswered(topology);
 

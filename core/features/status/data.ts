@@ -123,8 +123,8 @@ export interface ApplicationStatus {
   /** Resources that drills left in the standby and that Muster has not yet removed, one sentence each. */
   readonly leftovers: readonly string[];
   /**
-   * Why Muster could not read its ledger. Then no operation, fence or lock is known, but there may be some. Null if it
-   * was read.
+   * Why Muster could not read its ledger, or null if it could. If set, the status may be missing an operation, a fence
+   * or a lock.
    */
   readonly unread: string | null;
   /** The last and the next drill. Null when all applications are listed, as are `readiness` and `watch`. */
@@ -161,7 +161,7 @@ export interface TrafficStatus {
   readonly names: readonly string[];
   readonly led: TrafficDestination;
   readonly addresses: readonly string[];
-  /** The answers of each resolver and name server for the first name. */
+  /** The answer of each resolver and name server for the first entry of `names`. */
   readonly answers: readonly DnsAnswer[];
 }
 
@@ -286,9 +286,9 @@ export interface FenceStatus {
   readonly seenAt: string | null;
   readonly detail: string;
   readonly isConfirmed: boolean;
-  /** muster.yaml names no service, so only people can stop the region, and confirm it. */
+  /** Set if muster.yaml names no service, so that people must stop the region by hand and confirm that they have. */
   readonly isLeftToPeople?: true;
-  /** Muster lets the region serve the users who have not left it. */
+  /** Set while Muster keeps the old region running, because some users are still routed there. */
   readonly isOpenForUsers?: true;
   /** Set if Muster no longer enforces the fence, because the application's `mode` was lowered. */
   readonly isAbandoned?: true;

@@ -62,8 +62,8 @@ function buildLagStatus(database: Observed<DatabaseObserved>): Pick<DatabaseStat
 }
 
 /**
- * Returns whether the region that does not write follows the one that does. Null if that is unknown, or if there is no
- * database. Pure.
+ * Returns whether the secondary region's database replicates from the writer. Null if that is unknown, or if there is
+ * no database. Pure.
  */
 export function isReplicating({ database }: Topology, app: ApplicationConfig): boolean | null {
   if (database?.known !== true || !database.value.standbyCluster.known) return null;

@@ -13,7 +13,7 @@ import { toMoveEstimate, toRefusalData } from './move.ts';
 /** The answer of `npx muster plan --json`: the plans that people would approve now. */
 export interface PlanData {
   readonly application: string;
-  /** Left out unless muster.yaml sets it. Below `move`, Muster refuses the request even if `refusal` is null. */
+  /** Absent unless muster.yaml sets `mode`. In a mode below `move`, Muster refuses the request even if `refusal` is null. */
   readonly mode?: Mode;
   /** When Muster observed the application. */
   readonly at: string;

@@ -79,7 +79,7 @@ function formatOutageClause(status: StatusFacts): string | undefined {
 /** Returns whether the application runs in the standby, with no running operation that could move it. */
 export const isAwayFromHome = (status: StatusFacts): boolean => isLockOpenToPromote(status) && isPromoted(status);
 
-/** Returns whether another promote would move nothing. It may still add capacity. */
+/** Returns whether the application is already promoted, so that another promote could at most add capacity. */
 export const isPromoted = ({ promote, shortServices }: Pick<StatusFacts, 'promote' | 'shortServices'>): boolean =>
   promote.ready ? shortServices !== undefined : promote.code === 'already-promoted';
 

@@ -116,7 +116,7 @@ function formatDatabaseRole({ database, home, standby }: ApplicationStatus, regi
   return [`replica ${formatDuration(lag_ms / 1000)} behind${ageNote}`];
 }
 
-/** Returns only the most urgent of the things that can wait, and counts the others. */
+/** Formats the first of the non-urgent to-dos, with a count of the rest. */
 function formatToDos([firstToDo, ...otherToDos]: readonly string[]): string | undefined {
   const overflowNote = otherToDos.length === 0 ? '' : ` The details have ${otherToDos.length} more.`;
   return firstToDo === undefined ? undefined : `*To do:* ${firstToDo}.${overflowNote}`;

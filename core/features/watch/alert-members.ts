@@ -89,7 +89,10 @@ export const getPostedAt_ms = (applications: readonly WatchedApplication[], aler
       .map(({ at }) => Date.parse(at)),
   );
 
-/** Returns the newest recent alert in the channel in which one of `others` still fails in the same way. Pure. */
+/**
+ * Finds an existing alert for the member to join: the newest recent alert in the channel that covers another
+ * application with the same ongoing failure. Pure.
+ */
 export function findAlertToJoin(
   member: AlertMember,
   others: readonly WatchedApplication[],

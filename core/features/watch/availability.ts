@@ -143,10 +143,10 @@ const withRegion = (probe: Probe, region: string): Probe =>
   probe.what.endsWith(` in ${region}`) ? probe : { ...probe, what: `${probe.what} in ${region}` };
 
 /**
- * Returns the state to tell people, or `again` if another check has to decide. A change for the worse needs 4 of 5
- * checks, with the first and the last among them. An outage that is over by the last check was a blip. A change for the
- * better needs all 5. People are told the mildest state on which enough checks agree, and never a worse one than the
- * last check found. Pure.
+ * Returns the availability to report, or `again` if more checks are needed. A change for the worse needs 4 of 5 checks,
+ * including the first and the last, so a blip that ends before the last check is ignored. A change for the better needs
+ * all 5. The result is the mildest state on which enough checks agree, and a deterioration is never reported as worse
+ * than the last check. Pure.
  */
 export function debounceAvailability(reported: Availability, samples: readonly Availability[]): Availability | 'again' {
   const [firstSample] = samples;
@@ -265,7 +265,7 @@ export interface WatchEvidence {
   readonly setBackTool?: string;
   /** The regions that a move could lead to, and that did not answer. Left out before version 4 of the ledger. */
   readonly silentTargets?: readonly string[];
-  /** Why the databases allow no move: the standby's is stale, or only people can tell which one counts. */
+  /** Why no move is advised: the standby's database is stale, or Muster cannot tell which database has the newest data. */
   readonly dataAdvice?: string;
   /**
    * A reason not to move to the region `to`. If the current region is completely lost, it is only a warning and

@@ -5,7 +5,7 @@ import { getRegionPlacement, type Placement } from '../../plan/placement.ts';
 export interface FailedChecks {
   readonly at: string;
   readonly count: number;
-  /** Other requests to the same address passed at the same time. */
+  /** True if only a share of the requests failed, while others to the same address passed. */
   readonly isShare: boolean;
 }
 

@@ -84,10 +84,10 @@ export function shouldAnnounceAlert(sentAt: string, history: readonly LedgerEven
 }
 
 /**
- * Returns where people hear of a change. A state worse than all others in this outage is a new message in the channel,
- * and a page if users are not served. So is a damped outage that lasts, and a partial one that reaches all users.
- * Every other change redraws that message and adds a line to its thread.
- * So a home that flaps quickly causes three messages at most, however long it does. Pure.
+ * Decides whether a change gets a new alert in the channel, or updates the existing alert and its thread.
+ * A new alert is posted for the worst state so far in this outage, for a damped outage that persists, and for a partial
+ * outage that reaches all users. It also pages if users are not served. A rapidly flapping home therefore causes at
+ * most three alerts, however long it flaps. Pure.
  */
 export function chooseWatchMessageDestination(
   update: AvailabilityChange | ReceivedAlert,

@@ -5,7 +5,10 @@ import type { WatchEvidence } from './availability.ts';
 
 const MAX_FAILURE_LINES = 5;
 
-/** Returns the region that the name of a check ends with. The users' own path has none. */
+/**
+ * Extracts the region from a probe's text, such as `RDS in us-east-1: no answer`. Undefined for the probe of the users'
+ * address.
+ */
 export const findProbeRegion = (probeText: string): string | undefined =>
   / in (\S+)$/.exec(probeText.replace(/: .*$/s, ''))?.[1];
 

@@ -8,7 +8,10 @@ import {
   WRITE_DOUBT_CODE,
 } from '../../plan/placement.ts';
 
-/** Returns a failed test write, and the switches that may explain it. While writes work, only readiness reports a switch. */
+/**
+ * Returns probes for a failed test write, and for misdirected switches that may explain it. Empty while writes succeed:
+ * only the readiness check then reports such a switch.
+ */
 export function listTestWriteProbes(placement: Placement): readonly Probe[] {
   const { write } = placement;
   if (write?.known === true && write.value.isAccepted) return [];

@@ -12,13 +12,16 @@ export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => wh
 export const needsRepairByHand = (adjustment: FailedAdjustment): boolean =>
   !isRefusedByGuard(adjustment) && !isLeftToOtherOperation(adjustment);
 
-/** Returns what a rollback did and left, for the thread. */
+/** Returns the thread's line on which changes were rolled back, and which were not. */
 export function formatRollback({ done, left }: Adjustments): string {
   const doneText = done.length === 0 ? 'Nothing was rolled back' : `Rolled back: ${formatDoneAdjustments(done)}`;
   return `${doneText}.${formatFailedAdjustments(left, 'NOT rolled back')}`;
 }
 
-/** Returns what the end of the bake did and left in `region`, for the thread. */
+/**
+ * Returns the thread's line on the scale-in of `region` at the end of the bake, including changes that could not be
+ * made.
+ */
 export function formatBakeEnd({ region, done, left }: Adjustments & { readonly region: string }): string {
   const keepsCapacity = left.some(isRefusedByGuard) || (done.length === 0 && left.some(isLeftToOtherOperation));
   const doneText = done.length === 0 ? '' : ` Set: ${formatDoneAdjustments(done)}.`;

@@ -41,7 +41,7 @@ const RETRY_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
   verify: () => 'checks again.',
 };
 
-/** The effect of Confirm on a team's own question. */
+/** The effect of Confirm on a question that one of the team's own steps asks. */
 export const CONFIRM_EFFECT_TEXT = 'answers yes, and Muster continues.';
 
 /** Returns the effect of Retry on a paused step. It follows the word `Retry` in a sentence. */

@@ -9,7 +9,7 @@ type Planned = Pick<Operation, 'plan' | 'facts'>;
 export const isHomePartHealthy = ({ home }: PlanFacts, part: HomePart): boolean =>
   home?.parts.some((observed) => observed.part === part && observed.verdict === 'healthy') === true;
 
-/** Returns how many checks pass in each region, or undefined unless only some of home's do. */
+/** If only some health checks pass at home, returns a sentence on how many pass in each region. Otherwise undefined. */
 export function formatPartialOutage({ plan, facts: { assessment, homeChecks } }: Planned): string | undefined {
   if (homeChecks === undefined || doChecksPass(homeChecks)) return undefined;
   const homeText = `${formatChecks(homeChecks)} in ${plan.from}`;

@@ -9,7 +9,7 @@ import { formatPersonName, getPhase } from './state.ts';
 
 type AskedPause = NonNullable<EventData['question-posted']['pause']>;
 
-/** Returns what replaces the reply that asked about a pause. Undefined while people are still asked about it. */
+/** Renders the "CLOSED" text that overwrites a reply about a paused step. Undefined while that decision is still open. */
 export function renderClosedPauseReply(
   operation: Operation,
   { step, at }: AskedPause,

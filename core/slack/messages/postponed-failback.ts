@@ -2,7 +2,7 @@ import { isWriterMove } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { canFailbackWait } from '../../steps/diagnosis/waiting-failback.ts';
 
-/** Returns whether a failback that can wait has ended without its last approval. */
+/** Returns whether a non-urgent failback ended without its final approval, and so counts as postponed. */
 export function isPostponedFailback(operation: Operation): boolean {
   const { outcome, replacedBy } = operation.ended ?? {};
   const isUnapproved = outcome === 'expired' || outcome === 'declined' || outcome === 'aborted';

@@ -144,8 +144,8 @@ export function formatSoloOrArmedWarning({ rounds }: Operation, config: Config, 
 }
 
 /**
- * Returns a sentence on what happens if no one decides, and when. Empty if the pause has no deadline, as after the
- * point of no return.
+ * Returns a sentence on what happens if no one decides, and when. Empty if the pause has no deadline, which is usual
+ * after the point of no return.
  */
 function formatPauseDeadline(operation: Operation, state: StepState): string {
   const deadline = getPauseDeadline(operation, state);

@@ -24,7 +24,7 @@ function createSkippedStepToDo({ steps }: Operation, step: StepId, instruction: 
   return { ...createToDo(text, `${instruction} Details says how.`), step };
 }
 
-/** Returns the request to move the users that a skipped step has left behind. Empty if there are none. */
+/** Returns the instruction to move users by hand, if a skipped traffic switch has left them in the old region. */
 export function listManualMoveInstructions(operation: Operation): readonly string[] {
   if (!areUsersLeftBehind(operation)) return [];
   const { lostRegion, plan } = operation;

@@ -52,9 +52,9 @@ export interface ThreadUpdate {
 }
 
 /**
- * Returns what is new since `cursor`, oldest first. `rootMessage` is the message above the thread as people see it
- * now, and when it was posted (Unix milliseconds). That post notified people of everything before it. If
- * `rootMessage` is left out, people are not notified.
+ * Returns the thread lines for the events after `cursor`, oldest first. `rootMessage` has the current phase of the
+ * thread's parent message, and when it was posted. Earlier events need no notification, because that post notified
+ * people. Without `rootMessage`, no notification is returned.
  */
 export function buildThreadUpdate(
   operation: Operation,

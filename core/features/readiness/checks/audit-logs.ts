@@ -26,7 +26,7 @@ async function hasLoggingTrail({ read }: CheckContext, region: string): Promise<
   });
   const schema = v.pipe(
     v.object({ IsLogging: v.boolean(), LatestDeliveryError: v.optional(v.string()) }),
-    // A trail has IsLogging even while its bucket refuses the files.
+    // Also check for a delivery error, because `IsLogging` stays true while the trail's bucket rejects the log files.
     v.transform(({ IsLogging, LatestDeliveryError }) => IsLogging && !LatestDeliveryError),
   );
   const statuses = trails.map(({ TrailARN: Name }) =>

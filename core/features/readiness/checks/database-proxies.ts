@@ -16,8 +16,9 @@ import { getDatabaseRules } from '../../../data/kinds.ts';
 import { checkEachEnvReference } from '../containers/env-references.ts';
 
 /**
- * `shop.proxy-0123456789ab.us-east-1.rds.amazonaws.com` -> name, region. A further endpoint of a proxy has a name of its
- * own: `reader.endpoint.proxy-0123456789ab...` (Aurora User Guide, "Working with Amazon RDS Proxy endpoints").
+ * Captures the name and region of an RDS Proxy host, such as `shop.proxy-0123456789ab.us-east-1.rds.amazonaws.com`. An
+ * additional endpoint has its own name: `reader.endpoint.proxy-0123456789ab...` (Aurora User Guide, "Working with
+ * Amazon RDS Proxy endpoints").
  */
 const PROXY_ENDPOINT_PATTERN = /([a-z][a-z0-9-]*)(\.endpoint)?\.proxy-[a-z0-9]+\.([a-z0-9-]+)\.rds\.amazonaws\.com/g;
 const SERVING_STATUSES = ['available', 'modifying'];
@@ -161,7 +162,8 @@ async function checkTargets(
   const database = findDatabaseName(context, 'standby');
   if (!hasOwnDatabase(context, 'standby', targets)) {
     const homeTargets = (await ignoreAbsent(readTargets(context, home))) ?? [];
-    // Tasks may also use a database that Muster does not move.
+    // The proxy may be for another database, which Muster does not move. The targets of home's proxy show whether it
+    // is.
     const isForOwnDatabase =
       database !== undefined && (homeTargets.length === 0 || hasOwnDatabase(context, 'home', homeTargets));
     const id = `no-target ${name}`;

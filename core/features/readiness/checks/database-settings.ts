@@ -112,8 +112,8 @@ async function listOwnParameters(group: AttachedGroup, { read }: CheckContext): 
 }
 
 /**
- * With this parameter, a writer commits only while a secondary cluster keeps up. After a failover between two regions there is
- * none, so AWS advises the default in the secondary region (Aurora User Guide, "Managing RPOs").
+ * With this parameter set, the writer commits only while a secondary cluster keeps up. A failover between two regions
+ * leaves no secondary, so AWS advises keeping the default in the secondary region (Aurora User Guide, "Managing RPOs").
  */
 const RPO_PARAMETER = 'rds.global_db_rpo';
 const RPO_OFF_VALUES: readonly (string | undefined)[] = ['', '-1'];
