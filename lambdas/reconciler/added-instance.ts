@@ -28,7 +28,7 @@ const NAME_TAKEN_CAUSE = { code: 'DBInstanceAlreadyExists', says: 'an instance o
 const getInstanceClient = (app: ApplicationConfig) =>
   getAddedInstanceClient(app, getClientOptions(app, STANDARD_RETRY));
 
-/** Gives a small standby its larger instance once users are served. People make it the writer, which interrupts writes. */
+/** Adds the larger instance to a small standby after `verify`. People fail over to it, because that interrupts writes. */
 export async function addInstanceAfterMove(
   history: ApplicationHistory,
   { ledger, now_ms }: ReconcilerDependencies,
@@ -57,7 +57,7 @@ export async function addInstanceAfterMove(
     return recordNote({ kind: 'instance-ready', instance: id, commands });
   }
   if (instance !== undefined) {
-    // It failed, or people delete it. Muster does not create it again.
+    // A requested instance that is not starting has failed or is being deleted. Muster does not recreate it.
     const isLost = !isInstanceStarting(instance.status) && hasNote('instance-requested');
     return isLost ? recordNote({ kind: 'instance-lost', instance: id, status: instance.status }) : undefined;
   }
@@ -73,7 +73,7 @@ export async function addInstanceAfterMove(
     await recordNote({ kind: 'instance-refused', instance: id, ...cause });
 }
 
-/** Deletes the instance of a request that moved nothing. It holds no data. Returns why it is still there, if it is. */
+/** Deletes the instance added for a request that moved nothing. It holds no data. Returns why it remains, or undefined. */
 export async function deleteAddedInstance(
   app: ApplicationConfig,
   id: string,
@@ -82,7 +82,7 @@ export async function deleteAddedInstance(
   const instance = client === null ? undefined : findInstance(await client.observeCluster(), id);
   if (instance === undefined || instance.status === 'deleting') return undefined;
   if (instance.createdBy === undefined) return { code: 'failing', says: 'Muster did not create it' };
-  // RDS may refuse to delete it until then.
+  // Defer the deletion, because RDS may refuse to delete an instance that is still being created.
   if (instance.status === 'creating') return INSTANCE_DELETION_DEFERRED;
   await client?.delete(id);
   return undefined;

@@ -50,7 +50,7 @@ export async function rollBackEndedOperation(
   if (data !== undefined) await recordRollback(deps.ledger, operation.id, data);
 }
 
-/** Restores what was taken from home, once the fence was lifted because home serves again. */
+/** Undoes the fence's changes at home, after the fence was lifted so that home can serve again. */
 export async function restoreHome(
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
@@ -60,7 +60,7 @@ export async function restoreHome(
   if (operation !== undefined) await restoreHomeAfter(operation, history, deps, guard);
 }
 
-/** Restores what this operation took from home, as far as the guard allows, and records what is left. */
+/** Undoes this operation's changes at home, as far as the guard allows, and records the changes that remain. */
 export async function restoreHomeAfter(
   operation: Operation,
   history: ApplicationHistory,
@@ -69,13 +69,14 @@ export async function restoreHomeAfter(
 ): Promise<void> {
   const { ledger } = deps;
   const app = getApprovedAppOr(history.app, operation);
-  // If operations adopted one another's work, the oldest of them found home in its normal state.
+  // Load operations back to when home was last normal. If they adopted each other's work, the oldest has its original
+  // state.
   const isEarlierWithHomeNormal = (entry: Operation): boolean =>
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
   const { operations } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
   const operationAndEarlier = operations.slice(operations.findIndex(({ id }) => id === operation.id));
   const { restoration: recordedRestore } = operation.home;
-  // Another duty starts these in the standby, perhaps at this moment.
+  // Do not restore these workers at home, because `retryScaleOut` may be starting them in the standby right now.
   const owedWorkers = canRaiseCapacityLater(operation, deps.now_ms)
     ? listSkippedServices(operation).filter(isWorkerService)
     : [];
@@ -85,7 +86,8 @@ export async function restoreHomeAfter(
   const { done, left } = await applySettings(listPendingSettings(settings, recordedRestore), app, guard, deps.now_ms);
   // A worker that the standby has taken over stays there.
   const adjustments = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
-  // If people have pressed Retry meanwhile, the step waits for this record before it fences home again.
+  // Record even an empty restore for a running operation. After Retry, the step waits for it before it fences home
+  // again.
   const data =
     mergeProgress(recordedRestore, adjustments) ??
     (recordedRestore === undefined && operation.ended === undefined ? adjustments : undefined);
@@ -127,7 +129,7 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
   }));
 }
 
-/** Returns what the standby's listener showed before a promote opened it, unless people have put something there. */
+/** Returns the setting that restores the standby's maintenance page. Empty if the listener already shows one. */
 async function listStaticPageSettings(
   { app, name }: ApplicationHistory,
   { ledger }: ReconcilerDependencies,
@@ -146,7 +148,7 @@ async function listStaticPageSettings(
   return change?.resource.name === app.listener.arn ? [{ kind: 'page', role: 'idle', side: 'standby', change }] : [];
 }
 
-/** What was set once is not set again, because people may have changed it since. */
+/** Returns the settings not yet applied. None is applied twice, because people may have changed the resource since. */
 const listPendingSettings = (
   settings: readonly DesiredSetting[],
   recorded: Adjustments | undefined,
@@ -155,7 +157,7 @@ const listPendingSettings = (
 const wasSet = (target: Pick<FailedAdjustment, 'resource' | 'region'>, recorded: Adjustments | undefined): boolean =>
   recorded?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(target)) === true;
 
-/** A refusal of the guard stands while Muster cannot observe the resource. */
+/** Keeps the guard's earlier refusal as the reason while Muster cannot observe the resource. */
 function preserveGuardRefusal(newFailure: FailedAdjustment, recorded: Adjustments | undefined): FailedAdjustment {
   const isUnobserved = newFailure.value === undefined || newFailure.why.code === 'unobserved';
   const earlierRefusal = recorded?.left.find(
@@ -164,7 +166,7 @@ function preserveGuardRefusal(newFailure: FailedAdjustment, recorded: Adjustment
   return isUnobserved && earlierRefusal !== undefined ? earlierRefusal : newFailure;
 }
 
-/** Returns all that is done and left, or undefined if that is no news. To wait for a newer operation is none. */
+/** Merges new progress into the recorded one. Undefined if nothing changed, or if it only waits for a newer operation. */
 function mergeProgress(
   recorded: Adjustments | undefined,
   { done, left: newFailures }: Adjustments,

@@ -13,8 +13,8 @@ import { doBothRegionsClaimWriter } from './disputed-writer.ts';
 const ACTOR = 'muster:reconciler';
 
 /**
- * Keeps the stream of a promote free of gaps while Muster runs. After a gap it records whether people may have brought the
- * application home. The steps wait for that (core/engine/holds.ts).
+ * Writes heartbeats to a promote's stream, so that a gap shows that Muster was interrupted. After a gap, records
+ * whether people may have moved the application home. The steps wait for that record (core/engine/holds.ts).
  */
 export async function recordInterruptionCheck(
   history: ApplicationHistory,
@@ -35,7 +35,7 @@ export async function recordInterruptionCheck(
   }
 }
 
-/** Returns undefined unless two observations agree. */
+/** Returns the event that says whether the application is back home, or undefined unless two observations agree. */
 async function observeAfterInterruption(
   operation: Operation,
   { app }: ApplicationHistory,

@@ -19,10 +19,10 @@ export async function cleanUpDrills(
   for (const [index, drill] of history.operations.entries()) {
     if (KIND_TRAITS[drill.plan.kind].changeOutcome !== 'rolled-back') continue;
     if (drill.ended === undefined || drill.rollback?.left.length === 0) continue;
-    // The rehearsal's own clean-up comes first.
+    // Give the drill's own clean-up step a minute to finish first.
     if (deps.now_ms - Date.parse(drill.ended.at) < 60_000) continue;
     const newerOperations = history.operations.slice(0, index);
-    // Users are served in the standby now, so its capacity stays.
+    // If a newer operation may have moved users to the standby, leave the services' capacity alone.
     const app = newerOperations.some((operation) => isSuccessfulMove(operation) || mayHaveMovedApplication(operation))
       ? { ...getApprovedAppOr(history.app, drill), services: [] }
       : getApprovedAppOr(history.app, drill);

@@ -12,8 +12,9 @@ export const isWriterDisputedWithUsersHome = async (app: ApplicationConfig, plac
   listPossibleUserRegions(placement).join() === app.home && doBothRegionsClaimWriter(app, placement);
 
 /**
- * Returns whether each region names itself as the writer. A standby that wakes up after `force-home.sh` may do so for a
- * while. A home that was left by force does too, but the standby then knows that it is not in sync.
+ * Returns whether each region reports itself as the writer, as a standby may for a while when it recovers after
+ * `force-home.sh`. Home may claim the writer after a forced promote too. That case returns false, because the standby
+ * sees that home is not in sync.
  */
 export async function doBothRegionsClaimWriter(app: ApplicationConfig, placement: Placement): Promise<boolean> {
   const { home, standby } = app;
@@ -25,7 +26,7 @@ export async function doBothRegionsClaimWriter(app: ApplicationConfig, placement
     return membersResult.ok ? membersResult.value?.members.find((member) => member.region === home) : undefined;
   };
   if ((await observeHomeFrom(home))?.isWriter !== true) return false;
-  // After a detach the standby knows home as a writer too. That is no old view: home's database is stale.
+  // After a detach, the standby also sees home as a writer. That is not a dispute, because home's database is stale.
   const homeInStandbyView = await observeHomeFrom(standby);
   return homeInStandbyView?.isWriter === false && homeInStandbyView.synchronization === 'connected';
 }

@@ -82,14 +82,14 @@ export async function enforceFence(
     );
     return reopenForUsers(operation, { ...history, app }, observation, deps, guard);
   }
-  // Muster's own forced move may still run against the old writer.
+  // Do not lift the fence while the forced move may still be replacing the old writer, unless home must serve again.
   const canLiftFence = operation.ended !== undefined || doesNewestNeedHome;
   const hasNoParts = Object.values(observation).flat().length === 0;
   const fenceLift = canLiftFence
     ? await findFenceLift(operation, app, { ...decision, hasNoParts, isStopped }, guard)
     : undefined;
   if (fenceLift !== undefined) return recordLiftAndRestore(fenceLift, operation, history, deps, guard);
-  // An operation holds a fence only while its call that moves the application stands.
+  // Enforce only the fence holder's fence. An operation holds none once its call to move the application is withdrawn.
   if (operation !== fenceHolder || hasNoParts) return;
   const mayBeMovedBack = canLiftFence || !isReplacingOldWriter(operation, new Date(deps.now_ms).toISOString());
   if (
@@ -109,10 +109,16 @@ export async function enforceFence(
   await reportUndoneFence(operation, undoneText, deps);
 }
 
-/** Seconds into the reconciler's minute. Most pods and tasks need longer than these gaps to get their first request. */
+/**
+ * Seconds into the reconciler's minute at which the fence repeats. Most pods and tasks take longer than 15 s to get
+ * their first request.
+ */
 const REPEAT_AT_S = [15, 30, 45];
 
-/** Stops again what another tool keeps starting. With one stop a minute, the old database would get writes half of the time. */
+/**
+ * Repeats the fence while another tool keeps restarting tasks. With only one stop a minute, the old database would get
+ * writes half of the time.
+ */
 async function repeatFence(
   { id }: Operation,
   scope: FenceScope,
@@ -147,7 +153,7 @@ async function findFenceLift(
     return undefined;
   const { plan } = operation;
   const placement = await guard.observePlacement();
-  // Nothing shows then whether home answers, except that its database follows again.
+  // With nothing to fence, the only sign that home is back is its database replicating from the new writer.
   if (hasNoParts && getWriterRegion(placement) !== plan.to) return undefined;
   if (placement.writer === undefined) {
     const areUsersAtHome = (candidate: Placement): boolean =>
@@ -164,9 +170,7 @@ async function findFenceLift(
   return findFenceLiftByWriter(plan, writerRegion, membersResult.ok ? membersResult.value : undefined, isStopped);
 }
 
-/**
- * Lifts the fence once. It restores home at once, and `restoreHome` continues every minute until home has everything.
- */
+/** Records the lift of the fence once, and starts restoring home. `restoreHome` retries the rest every minute. */
 async function recordLiftAndRestore(
   { cause, why, restores }: FenceLift,
   operation: Operation,
@@ -177,7 +181,7 @@ async function recordLiftAndRestore(
   const { ledger } = deps;
   if (!(await isOperationStillNewest(ledger, history))) return;
   const { appended } = await ledger.append(ledger.op(operation.id), (records) => {
-    // Votes and aborts are in streams of their own. A step does not act on a decision before it is in this stream.
+    // Folding without votes and aborts is safe, because a step acts on a decision only after it is in this stream.
     const events = toEvents(records);
     const current = foldOperation(operation.id, events, [], []);
     const isHomeNoLongerNeeded =
@@ -213,7 +217,7 @@ export async function applyFenceChanges(
     if (listFenceActsInForce(operation).some((entry) => isSameAct(entry.act, data.act))) continue;
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
-  // A request may have taken the lock while that was written.
+  // Check the guard again, because a new request may have taken the lock during those writes.
   const refusalAfterRecording = await checkGuard();
   if (refusalAfterRecording !== undefined) return refusalAfterRecording;
   await Promise.all(
@@ -225,14 +229,14 @@ export async function applyFenceChanges(
   return undefined;
 }
 
-/** Records only news. A home that stays unreachable or fenced is not reported every minute. */
+/** Records the fence's state only when it changes, so that an unreachable or fenced home is not reported every minute. */
 async function recordFenceState(
   operation: Operation,
   { fence, detail, atWork, unread }: Omit<FenceDecision, 'changes'>,
   deps: ReconcilerDependencies,
 ): Promise<void> {
   const recorded = getLatestFenceVerdict(operation);
-  // While another tool keeps starting tasks, their number differs at each check.
+  // Do not record `draining` again while another tool keeps starting tasks, whose count differs at each check.
   const isContested = operation.notes.some(({ note }) => note.kind === 'set-back');
   if (isContested && fence === 'draining' && recorded?.fence === fence && recorded.isFromReconciler) return;
   const isNewlyUnread = unread !== undefined && recorded?.unread === undefined;

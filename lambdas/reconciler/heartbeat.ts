@@ -7,7 +7,10 @@ import { tryCall } from '../base/errors.ts';
 
 const HOME_TIMEOUT_MS = 3_000;
 
-/** Tells each home region that Muster runs. Best effort: a home may be lost, and its alarm tolerates some missed minutes. */
+/**
+ * Publishes Muster's heartbeat metric in each home region. Best effort, because a home may be lost and its alarm
+ * tolerates a few missed minutes.
+ */
 export async function sendHeartbeats({ applications }: Config, prefix: string): Promise<void> {
   const homes = new Set(Object.values(applications).map(({ home }) => home));
   const input = {

@@ -29,7 +29,7 @@ export async function restoreIdleMinimums(
   const { operation } = bake;
   const services = app.services.filter((service) => !isWorkerService(service));
   if (services.length === 0 || operation.notes.some(({ note }) => note.kind === 'idle-minimums-set')) return;
-  // A newer request may have raised them again, and its rollback would bring back the minimum that it found.
+  // Wait for a newer request's rollback, which would restore the higher minimums that the request found.
   const isBusy =
     operations.some(({ ended }) => ended === undefined) || findDueRollback(operations, app, deps.now_ms) !== undefined;
   if (isBusy && SIDES.some((side) => hasLaterPendingRollback(app[side], operation, operations, app))) return;

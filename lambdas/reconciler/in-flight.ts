@@ -2,13 +2,13 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { findInFlightCountToRecord } from '../../core/engine/pace.ts';
 import type { MinutelyRunDependencies, RecentOperations } from '../engine/recent-operations.ts';
 
-/** Returns whether an operation is requested and still runs. Then it calls AWS about what it waits for. Pure. */
+/** Returns whether an operation was requested and has not ended, which means that it polls AWS. Pure. */
 export const isInFlight = (operation: Operation | undefined): operation is Operation =>
   operation?.request.requestedAt !== undefined && operation.ended === undefined;
 
 /**
- * Operations share the API rates of one account. So the reconciler tells each how many there are, whenever that number
- * changes.
+ * Records in a running operation how many operations are in flight, whenever that changes. They share one account's API
+ * rate limits, and poll more slowly to fit.
  */
 export async function recordInFlightCount(
   { operations }: RecentOperations,

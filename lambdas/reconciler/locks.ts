@@ -10,11 +10,11 @@ import { emitMetric } from '../base/metric.ts';
 import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
 
 /**
- * The lock, the request and the execution follow within milliseconds. After this time, the function that should have
- * started them has died.
+ * How long a lock may exist without an execution. The request and execution normally follow within milliseconds, so
+ * after this time the function that starts them has crashed.
  */
 const EXECUTION_START_GRACE_S = 120;
-/** An operation must not start long after its request. */
+/** The oldest request for which the reconciler still starts a missing execution. */
 const MAX_REVIVE_AGE_S = 15 * 60;
 
 export type LockDecision =
@@ -26,8 +26,8 @@ export type LockDecision =
 const NO_ACTION: LockDecision = { do: 'nothing' };
 
 /**
- * A lock must not outlive what holds it. Status-change events of Step Functions are best effort (User Guide, "Event
- * delivery"), so every minute the lock is compared with the execution behind it.
+ * Compares the lock with its execution every minute, and starts a missing execution or ends a dead operation. This is
+ * needed because Step Functions' status-change events are best effort (User Guide, "Event delivery").
  */
 export async function reconcileLock(history: RecentOperations, deps: ReconcilerDependencies): Promise<void> {
   const [holder] = history.operations;
@@ -57,7 +57,7 @@ export async function reconcileLock(history: RecentOperations, deps: ReconcilerD
   }
 }
 
-/** Pure. `execution` is undefined if the operation was never requested, because then Muster looks for no execution. */
+/** Decides how to repair a lock. `execution` is undefined if the operation was never requested. Pure. */
 export function decideLockAction(
   lockHolder: Operation,
   execution: ExecutionObservation | undefined,
@@ -91,7 +91,7 @@ export function formatDeadExecution(operation: Operation, status: string, cause:
   return [endText, consequence, command && `To try again: \`${command}\``].filter(Boolean).join('. ');
 }
 
-/** The end, once: it releases the lock, and an alarm rings. */
+/** Ends the operation as failed, which releases the lock and triggers an alarm. Idempotent. */
 export async function endOperationAsFailed(deps: ReconcilerDependencies, id: string, why: string): Promise<void> {
   const { appended } = await deps.ledger.append(deps.ledger.op(id), (records) =>
     records.length === 0 || records.some((record) => record.event.type === 'operation-ended')

@@ -18,7 +18,7 @@ export async function retryPin(history: ApplicationHistory, deps: ReconcilerDepe
   const { pin } = getTrafficClient(history.app);
   if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;
-  // The step did not see users arrive. In that case the pin itself would move them.
+  // Pin only if users are known to be in the new region. Otherwise the pin itself would move them.
   if (
     !hasPassed(getMilestones(operation).usersRouted_ms) &&
     listPossibleUserRegions(await guard.observePlacement()).join() !== region

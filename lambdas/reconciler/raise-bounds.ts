@@ -25,8 +25,8 @@ const CALL_TIMEOUT_MS = 3_000;
 const BOUNDS_SET_NOTE: Note = { kind: 'scaling-bounds-set' };
 
 /**
- * A move starts tasks without the bounds of their scaling where Application Auto Scaling does not answer. They are set as soon as it
- * does, until they are seen to hold.
+ * Sets the scaling bounds that a move left unset because Application Auto Scaling did not answer. Retries every minute
+ * until it observes them.
  */
 export async function retryScalingBounds(
   history: ApplicationHistory,
@@ -46,9 +46,9 @@ export async function retryScalingBounds(
     services.map(async (service) => ({ service, result: await tryCall(client.observe(service)) })),
   );
   const capacityRaises = observations.flatMap(({ service, result }) => {
-    // Not the plan's minimum: the time to give that back may be over.
+    // Use the configured minimum. The plan's higher minimum is temporary, and its release may already be past.
     const { min } = (approvedApp.services.find(({ name }) => name === service.name) ?? service).active;
-    // The count as well: the old bounds may have held it down.
+    // Raise the desired count too, because the old bounds may have capped it.
     const capacity = result.ok ? planCapacityRaise(result.value, { ...service.active, min }) : undefined;
     return capacity === undefined ? [] : [{ service, capacity }];
   });
@@ -72,7 +72,7 @@ export async function retryScalingBounds(
   }
 }
 
-/** Gives back the minimum that a move held at the count. One that people have changed meanwhile stays. */
+/** Lowers the minimums that a move temporarily raised to the desired count. Keeps any that people have since changed. */
 export async function releaseHeldMinimums(
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
@@ -83,7 +83,7 @@ export async function releaseHeldMinimums(
   if (operation === undefined || heldMinimums.length === 0) return;
   const { app } = history;
   const { region } = getIntent(operation).capacity;
-  // The rollback of a later operation would bring back the minimum that it found there.
+  // Wait for a later operation's rollback, which would restore the raised minimum that it found.
   const isRollbackDue = findDueRollback(history.operations, app, deps.now_ms) !== undefined;
   if (isRollbackDue && hasLaterPendingRollback(region, operation, history.operations, app)) return;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;

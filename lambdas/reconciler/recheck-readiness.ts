@@ -5,8 +5,8 @@ import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recen
 const MINUTE_MS = 60_000;
 
 /**
- * Starts the readiness check in the minute after an approved operation has ended, or after its old region follows again. Until then
- * people read a check from before. If that minute's run is missed, the hourly one follows.
+ * Starts a readiness check in the minute after an approved operation ends or its fence is lifted, so that people do not
+ * read outdated findings. If that minute is missed, the hourly check catches up.
  */
 export async function recheckReadiness(
   { operations }: ApplicationHistory,

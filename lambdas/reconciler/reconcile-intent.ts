@@ -30,9 +30,9 @@ const CALL_TIMEOUT_MS = 3_000;
 const ACTOR = 'muster:reconciler';
 
 /**
- * Compares where the application is with where it should be. It stops a worker that runs twice, and calls people once
- * if the rest is theirs to decide. It runs after the other duties, and shares their observation. Without one, it goes by
- * the watch's record, so an application at rest costs one read.
+ * Compares where the application is with where it should be. Stops workers that run in both regions, and notifies
+ * people once about differences that they must resolve. Runs after the other duties and reuses their observation. If
+ * they made none, it uses the watch's record, so an idle application costs one read.
  */
 export async function reconcileIntent(
   history: ApplicationHistory,
@@ -43,7 +43,7 @@ export async function reconcileIntent(
   const { ledger } = deps;
   const intentHolder = findIntentHolder(operations);
   const otherRunningOperation = operations.find(({ ended }) => ended === undefined);
-  // The one whose thread gets the news.
+  // The operation in whose Slack thread the findings appear.
   const operationToNotify =
     otherRunningOperation !== undefined && isMoveUnderWay(otherRunningOperation)
       ? otherRunningOperation
@@ -76,7 +76,7 @@ export async function reconcileIntent(
     }
   }
   await recordDisabledWorkers(operationToNotify, (await guard.peekPlacement()) ?? lastPlacement, deps);
-  // Only a duty that has just tried again knows that the guard still refuses.
+  // Report a guard refusal only if a duty has just retried, as a fresh placement shows. Otherwise it may be outdated.
   const findGuardRefusal = (candidate: Operation) =>
     describeGuardRefusal(candidate, toGuardFacts(lastPlacement), deps.now_ms);
   const blockedOperation =
@@ -87,7 +87,10 @@ export async function reconcileIntent(
     await recordEvent(reloaded, { type: 'intent-blocked', by: ACTOR, data });
 }
 
-/** Ends the request to disable a worker that a planned move left enabled. After a forced move, the fence's verdict does. */
+/**
+ * Records that a worker left enabled by a planned move is now disabled, which clears its to-do. After a forced move,
+ * the fence's verdict does that.
+ */
 async function recordDisabledWorkers(
   move: Operation,
   placement: Placement,
@@ -101,7 +104,10 @@ async function recordDisabledWorkers(
   }
 }
 
-/** People who have asked for an operation read in its plan where the application is. */
+/**
+ * Returns the event for a move outside Muster, or for the application's return. Undefined while an operation runs,
+ * because its plan already shows where the application is.
+ */
 function findIntentEventToRecord(
   name: string,
   facts: GuardFacts,
@@ -116,12 +122,15 @@ function findIntentEventToRecord(
   const { users, writer } = getIntent(intentHolder);
   const isIntentMet =
     listPossibleUserRegions(placement).join() === users && (writer === null || getWriterRegion(placement) === writer);
-  // It may be back before people were told that it had left.
+  // Stopped workers also show a move away, because the application may return before Muster has reported the move.
   const wasMovedAway = intentBlocked?.cause === 'moved' || planWorkerRestart(intentHolder, app).length > 0;
   return wasMovedAway && isIntentMet ? { type: 'intent-met', by: ACTOR, data: {} } : undefined;
 }
 
-/** Gives an application that is back the workers that Muster stopped. Returns undefined while one still stops in the other region. */
+/**
+ * Restarts the workers that Muster stopped, now that the application is back. Returns undefined while a worker is still
+ * stopping in the other region.
+ */
 async function restartWorkers(
   intentHolder: Operation,
   app: ApplicationConfig,
@@ -141,7 +150,7 @@ async function restartWorkers(
 
 type WorkersToStop = ReturnType<typeof findWorkersToStop>;
 
-/** Returns the workers that are off now, or `stopping` if the next run has to tell. */
+/** Stops workers that run in the wrong region. Returns them once off, or `stopping` if the next run must confirm that. */
 async function stopMisplacedWorkers(
   facts: GuardFacts,
   operation: Operation,
@@ -153,7 +162,7 @@ async function stopMisplacedWorkers(
   if (workersToStop === undefined) return undefined;
   const { region, ...workers } = workersToStop;
   const fenceHolder = findFenceHolder(history.operations);
-  // A fence stops them itself.
+  // If the region is fenced, `enforceFence` stops these workers.
   if (
     fenceHolder?.plan.from === region &&
     checkGuardedChange({ kind: 'fence', region, intentHolder: fenceHolder }, facts) === undefined

@@ -7,7 +7,7 @@ import { getRebuildClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { isInFlight } from './in-flight.ts';
 
-/** Begins away from the full hour, when many other schedules run. */
+/** The hourly schedule avoids the full hour, when many other schedules run. */
 const HOURLY = { every_minutes: 60, firstMinute: 55 };
 const HOME_TIMEOUT_MS = 3_000;
 
@@ -25,7 +25,8 @@ export async function recordDatabaseSetup(
   // A cluster that is being created or deleted does not have home's normal setup.
   if (cluster?.status !== 'available' || cluster.instances.length === 0) return;
   const { shape } = cluster;
-  // People take its protection and its instances away one by one, and the new database must have them all.
+  // Keep the last record while people may be deleting the database by hand. They remove its protection and instances
+  // one by one, and the recreated database must have them all.
   const mayBeHalfDeleted =
     !mayDeleteDatabase(app) && cluster.memberOf === undefined && findIntendedRegion(operations) === app.standby;
   await ledger.append(ledger.shape(name), (records) => {

@@ -24,10 +24,12 @@ import { addTestWrite } from '../engine/test-write.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
 
 /**
- * Observes the application every minute while a move, a reprotect or a take-out is open, and records in the operation what has
- * changed. Its message takes its sentence about users from there. And the reported loss relies on no silence of home
- * that was interrupted between two checks. The steps of a planned move react when home is lost
- * (core/engine/holds.ts). Muster runs in the standby, so it never observes that region's loss.
+ * Observes the application every minute during a move, a reprotect or a take-out, and records changes in the operation.
+ * These records have three uses:
+ * - The Slack message says whether users are served.
+ * - The reported loss accounts for a home that answered between two other checks.
+ * - A planned move reacts when home is lost (core/engine/holds.ts).
+ * Muster runs in the standby, so it never observes that region's loss.
  */
 export async function recordPlacementChanges(
   { app, operations }: ApplicationHistory,
@@ -53,7 +55,7 @@ export async function recordPlacementChanges(
       { operations },
     );
   let placement = await observe(mayShareFail(operation) ? COUNTED_CHECKS : 1);
-  // A failure of some seconds is no news.
+  // Confirm the change with a second observation, so that a failure of a few seconds is not recorded.
   if (listPlacementEvents(operation, approvedApp, placement).some((one) => needsSecondObservation(one, operation))) {
     await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     placement = await observe(COUNTED_CHECKS);
@@ -61,7 +63,7 @@ export async function recordPlacementChanges(
   for (let count = 0; count < RECOVERY_CONFIRMATIONS && hasFailingShareEnded(operation, placement); count += 1)
     placement = await observe(COUNTED_CHECKS);
   let events = listPlacementEvents(operation, approvedApp, placement);
-  // While `verify` runs, its larger sample decides whether a failing share has ended.
+  // While `verify` runs, let its larger sample decide whether a partial outage has ended.
   if (hasFailingShareEnded(operation, placement) && (operation.steps.get('verify')?.status ?? 'done') !== 'done')
     events = events.filter(({ type }) => type !== 'users-observed');
   for (const event of events) {
@@ -71,7 +73,10 @@ export async function recordPlacementChanges(
   }
 }
 
-/** Where 30 % fail, ten checks pass once in 35 tries, and thirty in a row once in 44,000. */
+/**
+ * Extra observations that confirm the end of a partial outage. If 30 % of requests fail, ten checks all pass by chance
+ * once in 35 tries, and thirty once in 44,000.
+ */
 const RECOVERY_CONFIRMATIONS = 2;
 
 function hasFailingShareEnded(operation: Operation, placement: Placement): boolean {
@@ -80,11 +85,11 @@ function hasFailingShareEnded(operation: Operation, placement: Placement): boole
   return canWrite === 'all' && last?.canWrite === 'some' && last.routedTo.join() === regions.join();
 }
 
-/** One request would then say "served" or "down" by chance. */
+/** Returns whether only some requests may be failing. A single health check would then pass or fail by chance. */
 function mayShareFail(operation: Operation): boolean {
   const { assessment, home, verdict } = operation.facts;
   return (
-    // A failback has no assessment, and a target without tasks shows its failures only to `verify`.
+    // Use more than the assessment: a failback has none, and a target without tasks first shows failures in `verify`.
     home?.parts.some((part) => part.part === 'frontDoor' && part.verdict === 'impaired') === true ||
     (operation.steps.get('verify')?.status ?? 'done') !== 'done' ||
     getCurrentUserObservation(operation)?.canWrite === 'some' ||
@@ -93,7 +98,7 @@ function mayShareFail(operation: Operation): boolean {
   );
 }
 
-/** An outage that was recorded before the move's own checks passed is over, and one that looks the same is another. */
+/** Returns whether the ledger considers users served. An outage recorded before `verify` passed counts as over. */
 function areUsersBelievedServed(operation: Operation): boolean {
   const users = getCurrentUserObservation(operation);
   return users?.canWrite === 'all' || (users !== undefined && users.at < (getVerifiedAt(operation) ?? ''));
@@ -120,7 +125,7 @@ export function listPlacementEvents(
   const by = 'muster:reconciler';
   const probes = listRegionProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
   const lastVerdict = getLastHomeVerdict(operation);
-  // A load balancer alone proves neither loss nor health. Its answer only ends a silence.
+  // The load balancer alone proves neither that home is lost nor that it is healthy. Its answer only ends `lost`.
   const isHomeFullyObserved = wereApisAsked(placement, app.home);
   const hasHomeAnswered = probes.some(({ result }) => result !== 'silent');
   const isHomeUnchecked = !(operation.plan.forced || isHomeFullyObserved || hasHomeAnswered || operation.lostRegion);
@@ -146,7 +151,7 @@ export function listPlacementEvents(
     !(isHomeFullyObserved || hasHomeAnswered) ||
     homeLoss.isLost === (operation.lostRegion !== undefined);
   const lossEvents = isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: homeLoss } as const];
-  // During a reprotect or a take-out, the watch tells of users.
+  // During a reprotect or a take-out, the watch reports on users, so record only the loss of the region.
   if (!isMove(operation.plan)) return lossEvents;
   return [
     ...lossEvents,
@@ -157,8 +162,8 @@ export function listPlacementEvents(
 }
 
 /**
- * Returns the event that others have moved the writer back, or forth again. After `promote-database`, only
- * `verify` observes it (core/engine/holds.ts).
+ * Returns an event if the writer was moved back outside Muster, or forward again. After `promote-database`, no step
+ * except `verify` observes the writer (core/engine/holds.ts).
  */
 function listWriterMoveEvents(operation: Operation, { writer, at }: UsersObserved): readonly NewEvent[] {
   const { plan } = operation;

@@ -5,9 +5,9 @@ import { invokeRedraw } from '../aws/functions.ts';
 import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { findRootMessage } from '../slack/notify/view.ts';
 
-/** The stream's own retries come first. */
+/** How long a message may lag before it is redrawn. This lets the DynamoDB stream's own retries run first. */
 const STALE_AFTER_MS = 5 * 60_000;
-/** A message that could not be drawn for a day will not be missed any more. */
+/** The reconciler gives up on a Slack message that it could not update for a day. */
 const MAX_REDRAW_AGE_MS = 24 * 3_600_000;
 
 /**
@@ -42,8 +42,8 @@ function isTooOldToRedraw({ ended, home: { intentBlocked, fence }, rollback }: O
 }
 
 /**
- * Returns whether the operation has no message yet. `notify` leaves the first post to the request for approval, which
- * has not come. Pure.
+ * Returns whether the operation still has no Slack message 45 s after its request. `notify` normally posts it on the
+ * approval request, which may not have come. Pure.
  */
 const isFirstPostOverdue = (
   { request: { requestedAt = '' } }: Operation,
@@ -59,7 +59,7 @@ const areReportFilesOverdue = (operation: Operation, viewRecords: readonly Ledge
   !viewRecords.some(({ event }) => event.type === 'report-attached') &&
   now_ms - Date.parse(operation.ended?.at ?? '') > STALE_AFTER_MS;
 
-/** Returns whether the ledger has had news for people for a while that the channel does not show. Pure. */
+/** Returns whether the ledger has events that Slack still does not show after `STALE_AFTER_MS`. Pure. */
 export function isMessageStale(
   opRecords: readonly LedgerRecord[],
   votes: readonly LedgerRecord[],

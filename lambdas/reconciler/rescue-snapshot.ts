@@ -68,7 +68,7 @@ export async function preserveRescueSnapshot(
 const recordRescue = ({ ledger }: ReconcilerDependencies, operationId: string, data: RescueEventData) =>
   ledger.append(ledger.op(operationId), () => ({ type: 'rescue-observed', by: 'muster:reconciler', data }));
 
-/** Returns why waiting does not help, or undefined if it may. */
+/** Returns AWS's message for a permanent refusal, or undefined if a retry may succeed. */
 const findPermanentRefusal = (failure: AwsCallFailure): string | undefined =>
   failure.kind === 'refused' &&
   !isRetryableRefusal(failure) &&
@@ -78,7 +78,10 @@ const findPermanentRefusal = (failure: AwsCallFailure): string | undefined =>
 
 const isPollDue = (now_ms: number): boolean => Math.floor(now_ms / 60_000) % POLL_INTERVAL_MINUTES === 0;
 
-/** Returns the newest operation whose old writer may have unreplicated writes, until their copy is deleted or cannot come. Pure. */
+/**
+ * Returns the newest forced move whose rescue snapshot still needs tracking. Tracking ends when the copy is deleted,
+ * has failed, or never came. Pure.
+ */
 function findOperationToCheckForRescue(operations: readonly Operation[]): Operation | undefined {
   const operation = operations.find(
     (move) => move.ended !== undefined && isForcedMove(move) && hasPassed(getMilestones(move).writerMoved_ms),
@@ -90,7 +93,7 @@ function findOperationToCheckForRescue(operations: readonly Operation[]): Operat
   return state === undefined || state === 'copying' || state === 'refused' || state === 'kept' ? operation : undefined;
 }
 
-/** Returns what the ledger should know of the rescue, or undefined if there is no news. Pure. */
+/** Returns the event data for the rescue snapshot's state, or undefined if there is nothing new to record. Pure. */
 function toRescueEventData(
   rescue: RescueSnapshotState,
   operation: Operation,

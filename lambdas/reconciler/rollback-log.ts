@@ -31,7 +31,7 @@ export async function recordRollback(ledger: Ledger, id: string, data: EventData
   });
 }
 
-/** Records a remark on a step's late work, unless the ledger has it already. */
+/** Records a note about work that the reconciler did for a step, unless the ledger already has that note. */
 export async function recordNoteOnce(ledger: Ledger, id: string, step: StepId, note: Note): Promise<void> {
   await ledger.append(ledger.op(id), (records) =>
     records.some(({ event }) => event.type === 'step-noted' && isSameIgnoringWording(event.data.note, note))

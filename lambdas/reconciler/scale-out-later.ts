@@ -17,13 +17,16 @@ import { recordNoteOnce } from './rollback-log.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 
-/** The approved count may have followed the load. No one would give back a minimum that is raised this late. */
+/**
+ * Returns the capacity for a late scale-out. Uses the approved count, which may have been sized for the load, but keeps
+ * the configured minimum, because nothing would lower a minimum raised this late.
+ */
 export function getLateCapacity(move: Operation, { name, active }: ServiceConfig): CapacityConfig {
   const intendedCount = getIntent(move).capacity.services.find(({ service }) => service === name)?.desired ?? 0;
   return { ...active, desired: Math.min(active.max, Math.max(active.desired, intendedCount)) };
 }
 
-/** Finishes a `scale-out` that people have skipped. A count that was seen set is left alone, so people may lower it. */
+/** Finishes a skipped `scale-out`. Once it has seen a count set, it leaves that count alone, so people can lower it. */
 export async function retryScaleOut(
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
@@ -34,7 +37,7 @@ export async function retryScaleOut(
   const services = move === undefined ? [] : listSkippedServices(move);
   if (move === undefined || services.length === 0 || !canRaiseCapacityLater(move, deps.now_ms)) return;
   const { to: region } = move.plan;
-  // The start is part of that move, so its lock is no obstacle.
+  // This scale-out belongs to the running move, so the guard ignores that move's lock.
   const guard = move.ended === undefined ? createGuard(deps, history, move.id) : sharedGuard;
   const client = createCapacityClient(region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS));
   const record = (note: Note): Promise<void> => recordNoteOnce(deps.ledger, move.id, 'scale-out', note);
@@ -60,7 +63,7 @@ export async function retryScaleOut(
 }
 
 async function canStart(service: ServiceConfig, { plan }: Operation, guard: Guard): Promise<boolean> {
-  // The guard notices a writer that people have moved back only after a successful move.
+  // Check here whether people have moved the writer back. The guard detects that only after a successful move.
   if (getWriterRegion(await guard.observePlacement()) === plan.from) return false;
   const change = isWorkerService(service)
     ? ({ kind: 'start-worker', section: 'services', name: service.name } as const)

@@ -22,8 +22,8 @@ import { getLateCapacity } from './scale-out-later.ts';
 const CALL_TIMEOUT_MS = 3_000;
 
 /**
- * Starts the workers that a move went on without, because users wait for none. It leaves each alone once it was seen
- * switched on, so people may switch it off afterwards.
+ * Starts the workers that a move failed to start, since a move never keeps users waiting for a worker. Leaves a worker
+ * alone once it was seen running, so people can switch it off afterwards.
  */
 export async function retryWorkerStart(
   history: ApplicationHistory,
@@ -35,10 +35,10 @@ export async function retryWorkerStart(
   if (operation === undefined || !isLateWorkerStartDue(operation, deps.now_ms)) return;
   const { workers: region, writer } = getIntent(operation);
   const isRunning = operation.ended === undefined;
-  // The start is part of that move, so its lock is no obstacle.
+  // Starting these workers belongs to the running move, so the guard ignores that move's lock.
   const guard = isRunning ? createGuard(deps, history, operation.id) : sharedGuard;
   const placement = await guard.observePlacement();
-  // The guard notices a writer that people have moved back only after a successful move.
+  // Check here whether people have moved the writer back. The guard detects that only after a successful move.
   if (isRunning && writer !== null && getWriterRegion(placement) !== writer) return;
   const regionPlacement = getRegionPlacement(placement, region);
   const clientArgs = [region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS)] as const;
@@ -82,7 +82,7 @@ export async function retryWorkerStart(
   }
 }
 
-/** Returns the workers that no one has seen switched on. A step that ended at its limit names none, so all count. */
+/** Returns the workers not yet seen running. If `switch-workers` timed out without a list, all workers are candidates. */
 function listPendingWorkers(
   operation: Operation,
   app: ApplicationConfig,

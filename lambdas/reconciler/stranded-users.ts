@@ -27,8 +27,9 @@ import { applySettings } from '../steps/rollback.ts';
 const CALL_TIMEOUT_MS = 3_000;
 
 /**
- * Returns whether the fenced region is to serve the users whom Muster cannot move. An old writer that wakes up takes writes
- * that are lost, and its health page passes. So the region must first have stopped, and its database must be no writer any more.
+ * Returns whether to reopen the fenced region for users whom Muster cannot move. The region must be fully stopped
+ * first, and its database must no longer be a writer. A recovered old writer would pass the health check, yet accept
+ * writes that are lost.
  */
 export async function shouldServeStrandedUsers(
   operation: Operation,
@@ -40,7 +41,7 @@ export async function shouldServeStrandedUsers(
   const placement = await guard.observePlacement();
   if (!areUsersStranded(operation, app, placement)) return false;
   const isSafe = canOldRegionServeSafely(operation, app, placement);
-  // A follower does not become a writer because RDS fails to answer.
+  // Keep an open region open while RDS does not answer. An API failure does not turn a replica into a writer.
   if (isOpenForUsers(operation)) return isSafe !== false;
   if (isSafe !== true || placement.writer === undefined) return isSafe === true;
   const { plan } = operation;
@@ -58,8 +59,8 @@ const isFollowerOf = (membership: GlobalClusterMembership | undefined, { from, t
 };
 
 /**
- * Returns whether the old writer has ended, although the copy of its new volume may take hours. Aurora takes the rescue
- * snapshot when it gives the old volume up, and RDS in that region must name the new writer too.
+ * Returns whether the old writer is gone, without waiting hours for its new volume to sync. Requires the rescue
+ * snapshot, which Aurora takes when it discards the old volume, and that RDS in the old region reports the new writer.
  */
 async function isOldVolumeRetired({ plan, noReturn }: Operation, app: ApplicationConfig): Promise<boolean> {
   const options = getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS));
@@ -79,7 +80,7 @@ export const isWorkerStop = ({ action }: FenceChange, { services }: ApplicationC
   (action.part === 'services' &&
     services.some((service) => service.name === action.service && isWorkerService(service)));
 
-/** Gives the region its serving tasks and listeners back. What fails is tried again a minute later. */
+/** Restarts the region's serving tasks and reopens its listeners. The next minute's run retries any failures. */
 export async function reopenForUsers(
   operation: Operation,
   { app, operations }: ApplicationHistory,

@@ -8,7 +8,7 @@ export async function emitStuckOperationMetric(
   deps: ReconcilerDependencies,
 ): Promise<void> {
   const [newest] = operations;
-  // The ledger is read again only if it matters what Slack shows.
+  // Assume the worst Slack delay first. If the operation is not stuck even then, skip the extra ledger read.
   if (newest === undefined || findStuckReason(newest, deps.now_ms, 0) === undefined) return;
   const why =
     findStuckReason(newest, deps.now_ms) ??

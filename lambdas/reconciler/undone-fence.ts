@@ -10,7 +10,7 @@ import { recordNoteOnce } from './rollback-log.ts';
 
 const ROLLBACK_WINDOW_MS = 10 * 60_000;
 
-/** Muster itself starts the region again at each of these times. */
+/** Returns the scope for accepted stops. It changes whenever Muster itself restarts the region, so no tool is blamed. */
 const getScope = ({ id, home }: Operation): string =>
   [id, 'reconciler', home.states.findLast(({ state }) => state === 'open')?.at, home.intentMetAt].join();
 
@@ -26,7 +26,7 @@ export function describeUndoneFence(
 ): string | undefined {
   const { home, request, steps } = operation;
   const verdict = getLatestFenceVerdict(operation);
-  // A failback that was aborted has started home, and its rollback may still be under way.
+  // Do not blame another tool if a later failback started home's tasks, and its rollback may still be under way.
   const mayMusterHaveStarted = operations.some(
     (later) =>
       later.request.draftedAt > request.draftedAt &&

@@ -21,23 +21,23 @@ import { findLongDrainProblem } from './stop-writes/drains.ts';
 import { listTableBlockers, observeOneRegionTables } from './stop-writes/tables.ts';
 import { getUserMove } from './switch-traffic/move.ts';
 
-/** Why a later step would keep users waiting. `isTransient`: it may end without people. */
+/** A problem that would keep users waiting in a later step. `isTransient` means that it may clear by itself. */
 export interface MoveBlocker {
   readonly why: string;
   readonly isTransient?: true;
 }
 
 const CALL_TIMEOUT_MS = 3_000;
-/** Below the limit of `preflight`. */
+/** How long to wait for a transient blocker. This must stay below the time limit of `preflight`. */
 const MAX_TRANSIENT_WAIT_S = 180;
-/** What `preflight` found is good for so long. The fence and the scale-out may take minutes after it. */
+/** How long the findings of `preflight` stay valid. The fence and the scale-out after it may take minutes. */
 export const PREFLIGHT_VALID_S = 20;
-/** Each check of the gate sends some dozen requests to an application that may be struggling. */
+/** The gate polls slowly, because each check sends dozens of requests to an application that may be struggling. */
 const GATE_POLL_INTERVAL_S = 10;
 
 /**
- * Returns what would stop a move after its point of no return, as far as AWS tells it beforehand. A move from a lost home
- * is never held up: its users wait already.
+ * Returns a foreseeable problem that would stall the move after its point of no return. Never blocks a move from a lost
+ * home, whose users are already down.
  */
 export async function findPlannedMoveBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   if (!canHoldMove(context.operation)) return undefined;
@@ -57,7 +57,7 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
   return mergeBlockers(blockers);
 }
 
-/** One Skip accepts all of them, so people must read all. Those that only people can end come first. */
+/** Merges blockers into one message, because one Skip accepts them all. Blockers that need a person come first. */
 export function mergeBlockers(blockers: readonly (MoveBlocker | undefined)[]): MoveBlocker | undefined {
   const [first, ...others] = blockers
     .filter((blocker) => blocker !== undefined)
@@ -67,7 +67,7 @@ export function mergeBlockers(blockers: readonly (MoveBlocker | undefined)[]): M
   return { ...first, why };
 }
 
-/** What seldom changes is read once, so that the step that moves the writer needs no right to it. */
+/** Only `preflight` checks settings that rarely change, so `promote-database` needs no permission to read them. */
 const isPreflightPending = ({ operation }: StepContext): boolean => operation.steps.get('preflight')?.status !== 'done';
 
 const toBlocker = (why: string | undefined): MoveBlocker | undefined => (why === undefined ? undefined : { why });
@@ -77,7 +77,7 @@ async function findTrafficSwitchBlocker(context: StepContext): Promise<MoveBlock
   return blocker && { ...blocker, why: `Users could not follow the move. ${blocker.why}` };
 }
 
-/** A move that stops the old region first would leave its users waiting for a copy that does not advance. */
+/** Blocks a move that stops writes first if replication is stuck, because users would stay down while it waits. */
 async function findDatabaseCopyBlocker({
   app,
   operation: { plan },
@@ -104,8 +104,9 @@ async function isMissingInDns({ verify }: StepContext['app'], name: string): Pro
 }
 
 /**
- * Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. A
- * check of a name that is gone, such as a load balancer that was rebuilt, keeps them away.
+ * Finds a health check that would keep users from moving. If it was deleted, Route 53 refuses to write its record set,
+ * and routing by an existing set is undefined. If it probes a name that no longer exists, such as a rebuilt load
+ * balancer, it always fails.
  */
 async function findHealthCheckProblem(
   { app }: StepContext,
@@ -126,7 +127,7 @@ async function findHealthCheckProblem(
 export const decideOnMoveBlocker = ({ why, isTransient }: MoveBlocker, elapsed_s: number): Decision<never, never> =>
   isTransient === true && elapsed_s < MAX_TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why };
 
-/** The same at the gate, which has its own time limit, and which people may overrule. */
+/** Like `decideOnMoveBlocker`, for the gate: the step's time limit does not apply, and people may skip the pause. */
 export function decideAtGate(blocker: MoveBlocker, waited_s: number): Decision<never, never> {
   const { why } = blocker;
   return decideOnMoveBlocker(blocker, waited_s).do === 'wait'
@@ -137,7 +138,7 @@ export function decideAtGate(blocker: MoveBlocker, waited_s: number): Decision<n
 type RecordSetsRead = Promise<Result<readonly RecordSet[], AwsCallFailure>>;
 const recordSetsByAttempt = new WeakMap<StepContext, RecordSetsRead>();
 
-/** The blockers and the gate judge the same answer. Route 53 takes only a few calls a second from an account. */
+/** Reads the record sets once per attempt for the blockers and the gate. Route 53 allows only a few calls a second. */
 export function readRecordSetsOnce(context: StepContext): RecordSetsRead {
   const read =
     recordSetsByAttempt.get(context) ??
@@ -149,11 +150,11 @@ export function readRecordSetsOnce(context: StepContext): RecordSetsRead {
 async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { app, operation } = context;
   const { forced, from, oneRegion } = operation.plan;
-  // A health check defeats `writes: one-region`. A closed listener keeps its users out until that is safe.
+  // A health check could move users early and break `writes: one-region`, unless a closed listener keeps them out.
   const mustKeepUsersOut = !forced && oneRegion !== undefined && app.listener === undefined;
   const recordSets = await readRecordSetsOnce(context);
   if (!recordSets.ok) {
-    // An API that fails is the gate's objection. One that throttles will tell soon.
+    // The gate reports a failing Route 53 API. Throttling passes soon, so treat it as a transient blocker here.
     if (
       recordSets.failure.kind === 'throttled' &&
       !forced &&
@@ -186,7 +187,7 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
   return isPreflightPending(context) ? toBlocker(await findHealthCheckProblem(context, setsToDestination)) : undefined;
 }
 
-/** Without a switchover, users are served while `stop-writes` waits for the tables. */
+/** Checks the tables only before a switchover. Otherwise users are served while `stop-writes` waits for the tables. */
 async function findTableBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { plan } = context.operation;
   if (plan.oneRegion === undefined || plan.database.method !== 'switchover') return undefined;

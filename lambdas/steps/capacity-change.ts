@@ -20,9 +20,9 @@ export interface CapacityAction {
 
 export interface CapacityGap {
   readonly change?: StepChange<CapacityAction>;
-  /** Why its scaling bounds are not set. Left out if they are. No user waits for them. */
+  /** Why the service's scaling bounds are not set, if they are not. The move does not wait for them. */
   readonly boundsProblem?: string;
-  /** The bounds were tried in vain, so the old ones may hold the count down: users get the tasks that run. */
+  /** True if setting the bounds failed, so the old bounds may cap the count. The move continues with the running tasks. */
   readonly canBeCappedByBounds?: true;
 }
 
@@ -67,7 +67,7 @@ export const findBoundsAnswer = (notes: Operation['notes'], service: string): { 
     .flatMap(({ note }) => (note.kind === 'scaling-bounds-answered' && note.service === service ? [note] : []))
     .at(-1);
 
-/** What people read of them behind a step's result. */
+/** Returns the suffix for a step's result that lists the scaling bounds that are not set yet. */
 export const formatUnsetBounds = (boundsProblems: readonly string[]): string =>
   boundsProblems.length === 0
     ? ''
@@ -77,9 +77,7 @@ export function createCapacityChange(
   service: ServiceConfig,
   observation: ServiceObserved,
   capacity: Capacity,
-  /**
-   * The activity that took away the capacity that was set before, in words. Left out if it is set for the first time.
-   */
+  /** Describes the scaling activity that removed the capacity set earlier. Omitted the first time the capacity is set. */
   scaleInCause?: string,
 ): StepChange<CapacityAction> {
   const { region, managedBy, unreadParts } = observation;

@@ -19,7 +19,7 @@ import { STANDARD_RETRY } from '../base/clients.ts';
 import { observeStores } from '../data/stores.ts';
 import type { Step } from '../engine/runner/step.ts';
 
-/** The region that users are in may not answer. */
+/** A short timeout for calls to home, which may not answer. */
 const HOME_TIMEOUT_MS = 3_000;
 const OBSERVE_TIMEOUT_MS = 30_000;
 

@@ -37,9 +37,9 @@ export interface GoalObservation {
   readonly services: readonly (Observed<ServiceObserved> | undefined)[];
   /** By service: the activity that took its capacity away, in AWS's words. */
   readonly scaleInCauses: Readonly<Record<string, string>>;
-  /** Other parts that fell back, one sentence each. Muster cannot tell why. */
+  /** Other parts of the goal that were reverted, one sentence each. Muster cannot tell why. */
   readonly regressions: readonly string[];
-  /** The first of those that another tool may manage. */
+  /** The first of the `regressions` that another tool may have caused. */
   readonly undonePart?: 'listener' | 'switch' | 'record';
   /** Parts that Muster could not check, each with the reason. */
   readonly uncheckedParts: readonly string[];
@@ -122,7 +122,7 @@ async function findScaleInCauses(
 async function checkWriter({ operation }: StepContext, database: ReturnType<typeof observeAppDatabase>): GoalCheck {
   const observation = await database;
   if (observation?.known === false) throw new Error(observation.why);
-  // Only the cluster itself shows whether it stands alone.
+  // Require the cluster's own description, because only that shows whether it is detached.
   const cluster = observation?.value.standbyCluster;
   if (cluster?.known === false) throw new Error(cluster.why);
   return findWriterMismatch(operation.plan, observation);
@@ -140,7 +140,7 @@ async function checkListener({ app, operation }: StepContext): GoalCheck {
   return targetGroupArn === activeTargetGroup.arn ? undefined : `listener ${arn} leads to ${destinationText} again`;
 }
 
-/** Checks the workers that the step has seen working. */
+/** Rechecks the workers that `switch-workers` saw running. */
 function startWorkerChecks({ app, operation }: StepContext): readonly (readonly [string, GoalCheck])[] {
   const idleWorkers = getStepData(operation, switchWorkers)?.idle;
   if (idleWorkers === undefined) return [];
@@ -158,7 +158,7 @@ function startWorkerChecks({ app, operation }: StepContext): readonly (readonly 
     });
 }
 
-/** A pin keeps users where they are without their switch. */
+/** Checks that the traffic switch was not reversed. Not needed with a pin, which holds users whatever the switch says. */
 function startTrafficSwitchChecks(context: StepContext): readonly (readonly [string, GoalCheck, 'record'?])[] {
   const { reversalDetector } = getTrafficClient(context.app);
   const switchTrafficData = getStepData(context.operation, switchTraffic);
@@ -170,8 +170,8 @@ function startTrafficSwitchChecks(context: StepContext): readonly (readonly [str
 }
 
 /**
- * Checks where those users are sent whom the health checks do not stand for: users of further names, and users whom a switch
- * driver or shared record sets route otherwise than Muster.
+ * Checks the routing of users that Muster's health checks do not represent: users of additional DNS names, and users
+ * whom a switch driver or shared record sets route differently from Muster's own requests.
  */
 function startDnsNameChecks({ app, operation }: StepContext): readonly (readonly [string, GoalCheck])[] {
   const { from, to } = operation.plan;

@@ -12,7 +12,7 @@ import { type ApplicationHistory, readNewestOperationId } from '../engine/recent
 /** Changes that follow each other within this time share one observation. */
 const OBSERVATION_TTL_MS = 5_000;
 
-/** The gate for every change that no person has just approved. core/steps/guard.ts has its rules. */
+/** Checks every change that Muster makes without a fresh approval. core/steps/guard.ts has the rules. */
 export interface Guard {
   /** Returns a placement that is a few seconds old at most. */
   observePlacement(): Promise<Placement>;
@@ -24,7 +24,7 @@ export interface Guard {
   check(change: GuardedChange): Promise<GuardRefusal | undefined>;
 }
 
-/** `ownOperationId` is the operation that asks, if it rolls back its own changes. */
+/** `ownOperationId` is the operation that makes the changes. The guard ignores that operation's lock. */
 export function createGuard(
   { ledger, observer = AWS_OBSERVER }: Dependencies,
   { name, app, operations }: Omit<ApplicationHistory, 'lockedAt'>,
@@ -50,7 +50,8 @@ export function createGuard(
   };
   const check: Guard['check'] = async (change) => {
     const placement = await observePlacement();
-    // A request takes the lock first and acts afterwards. So whichever of the two comes second sees the other.
+    // Reread the lock. A request takes it before it acts, so either this check sees the request, or the request sees
+    // the change.
     const [newestOperation] = operations;
     const lockHolderId = await readNewestOperationId(ledger, name);
     if (lockHolderId !== undefined && lockHolderId !== newestOperation?.id)
@@ -58,7 +59,7 @@ export function createGuard(
     const isOtherOperationRunning =
       newestOperation !== undefined && newestOperation.ended === undefined && newestOperation.id !== ownOperationId;
     const reloadedOperation = isOtherOperationRunning ? await loadOperation(ledger, newestOperation.id) : undefined;
-    // The same worker may start in the other region next.
+    // Expire the cached placement after a stop, because the next check may start the same worker in the other region.
     if (change.kind === 'stop-worker') freshUntil_ms = 0;
     const intentHolder = findIntentHolder(
       reloadedOperation === undefined ? operations : [reloadedOperation, ...operations.slice(1)],

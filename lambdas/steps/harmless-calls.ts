@@ -7,8 +7,8 @@ import type { Dependencies } from '../engine/dependencies.ts';
 import { type Refusal, writeSpareKey } from '../traffic/stop/spare-key.ts';
 
 /**
- * Tries, with a step's own role, what IAM's simulation cannot judge. Every such call of a step is made here, and none
- * changes an application. For a bucket, it returns what S3 refused. For the self-test, it throws.
+ * Tests permissions that IAM's policy simulator cannot evaluate, with real calls under the step's own role. All such
+ * calls are here, and none changes an application. Returns S3's refusal in a bucket test, and throws in the self-test.
  */
 export async function makeHarmlessCalls(
   { operation, step, trial }: StepInput,

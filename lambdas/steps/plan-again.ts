@@ -17,7 +17,7 @@ import type { Topology } from '../../core/plan/topology.ts';
 import { hashText } from '../base/digest.ts';
 import { getPlanner } from '../plan/planners.ts';
 
-/** Keeps the method that a person chose over the proposal, as long as it is possible. */
+/** Plans the operation again from a new observation. Keeps the method that a person chose, if it is still possible. */
 export function planAgain(
   operation: Pick<Operation, 'application' | 'request' | 'plan' | 'planHash' | 'facts' | 'home' | 'steps'>,
   app: ApplicationConfig,
@@ -30,7 +30,7 @@ export function planAgain(
   const topology = {
     ...observedTopology,
     ...(isHomeStillLost ? { since: outageStarts } : {}),
-    // A reprotect stays with the region that people were asked about.
+    // A reprotect keeps rebuilding the region that its approval request named.
     ...(isRebuildOnly(operation.plan) && { intendedRegion: isStandbyRebuild(operation.plan) ? app.home : app.standby }),
     earlier: facts.earlier,
     lastWriter: facts.lastWriter,
@@ -57,7 +57,7 @@ export function planAgain(
   return ok({ ...result.value, facts: correctFactsForSkippedSync(operation, result.value.plan, result.value.facts) });
 }
 
-/** Returns the refusal of a new plan for a pause. The operation holds the lock, so a new request would be refused too. */
+/** Formats a failed replan for a pause. Advises aborting first, because this operation's lock blocks any new request. */
 export function formatReplanRefusal(refusal: Refusal): string {
   const text = formatRefusal(refusal);
   return /`\/dr (promote|failback) /.test(text) ? `${text} Abort this operation before you request another.` : text;

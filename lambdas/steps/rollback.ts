@@ -23,7 +23,7 @@ import { undoOwnCall } from './own/call.ts';
 
 const HOME_TIMEOUT_MS = 3_000;
 
-/** Only the reconciler may delete an instance. Returns why it is still there, if it is. */
+/** Deletes an added instance, which only the reconciler may do. Returns why it remains, or undefined. */
 export type DeleteInstance = (app: ApplicationConfig, id: string) => Promise<FailedAdjustment['why'] | undefined>;
 export const INSTANCE_DELETION_DEFERRED = {
   code: 'deferred',
@@ -68,7 +68,7 @@ async function applyGuardedSetting(
   }
   let target: Exclude<DesiredSetting, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
-    // People or scaling may have started more than Muster had stopped.
+    // Never restore a count below the current one. People or auto scaling may have started more than Muster stopped.
     const count = getRegionPlacement(await guard.observePlacement(), setting.change.region).services[
       setting.service.name
     ];
@@ -91,13 +91,13 @@ const withDesiredAtLeast = (capacity: Capacity, desired: number): Capacity => ({
   max: capacity.max === undefined ? undefined : Math.max(capacity.max, desired),
 });
 
-/** Returns what a setting can do to users. No user knows the name of a rehearsal. */
+/** Classifies a setting for the guard. Undefined for a drill's test record, which no user resolves. */
 function toGuardedChange(setting: DesiredSetting, app: ApplicationConfig): GuardedChange | undefined {
   const { region, before } = setting.change;
   switch (setting.kind) {
     case 'service': {
       if (setting.role === 'shared') return { kind: 'keep-capacity', region };
-      // A stopped worker only gets its bounds, which takes nothing from users who are there.
+      // A worker that stays at 0 only gets new bounds, which removes no capacity from users.
       const desiredCounts = [getPreviousCapacity(setting.change).desired, (setting.change.after as Capacity).desired];
       if (setting.role === 'idle' && isWorkerService(setting.service) && desiredCounts.every((count) => count === 0))
         return { kind: 'keep-capacity', region };

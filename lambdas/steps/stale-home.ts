@@ -18,7 +18,7 @@ import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 
-/** Home is the side that is rebuilt here, whatever the plan's direction (`orientAppForRebuild`). */
+/** Returns the rebuild client. Its "home" is the side being rebuilt, which may be the standby (`orientAppForRebuild`). */
 export function requireRebuildClient({ configuredApp }: Pick<StepContext, 'configuredApp'>): RebuildClient {
   const client = getRebuildClient(configuredApp, getClientOptions(configuredApp, STANDARD_RETRY));
   if (client === null) throw new Error('there is no database to make again');
@@ -42,15 +42,15 @@ export async function findRebuildBlocker(
 ): Promise<string | undefined> {
   const { application, plan } = context.operation;
   const client = requireRebuildClient(context);
-  // People remove the tag to use the instance again. IAM would refuse too, but only after people had approved.
+  // People remove the stale tag to reuse the instance. IAM would deny the deletion too, but only after the approval.
   if (isStandbyRebuild(plan) && homeCluster.isTaggedAsStale !== true)
     return `${client.homeDatabaseName} is no longer tagged as stale, so it may be in use. Check who removed the tag`;
-  // The roles are those of the last deployment, and so are the names that they reach.
+  // Pass the deployed configuration, because the IAM roles cover only the resource names of the last deployment.
   return client.findRebuildBlocker(homeCluster, engineVersion, context.config.applications[application]?.database);
 }
 
 export interface StaleHomeHistory {
-  /** Until when the writer has everything that home had. UTC, ISO 8601. */
+  /** The time up to which the current writer has all of home's data. UTC, ISO 8601. */
   readonly copiedUntil: string | null;
   /** The result of the newest failback that kept a snapshot since the writer left home. */
   readonly earlierSnapshot: StaleSnapshotData | undefined;
@@ -86,11 +86,11 @@ export async function loadStaleHomeHistory(
 const hasBegunDeletion = ({ steps }: Operation): boolean =>
   (steps.get('delete-stale')?.acts ?? []).some(({ act }) => act.kind !== 'take-snapshot');
 
-/** A promote that was declined, or that found the writer moved, knows nothing of what was copied. */
+/** Counts only a promote that moved the writer itself. A declined or adopting promote has not measured replication. */
 const hasMovedWriterAway = (operation: Operation): boolean =>
   KIND_TRAITS[operation.plan.kind].sides.to === 'standby' && getStepData(operation, promoteDatabase)?.by != null;
 
-/** Older operations are about an earlier stay in the standby. */
+/** The search for history ends at such a move, because older operations belong to an earlier stay in the standby. */
 const hasMovedWriterHome = (operation: Operation): boolean =>
   KIND_TRAITS[operation.plan.kind].sides.to === 'home' && getStepData(operation, promoteDatabase) !== undefined;
 
@@ -103,7 +103,7 @@ export async function readRecordedShape({ ledger, operation }: StepContext): Pro
 /** Returns how to create home's database. People may have deleted the old cluster's instances before its snapshot. */
 export async function readShapeToCreate(context: StepContext): Promise<DatabaseShape | undefined> {
   const shape = getStepData(context.operation, snapshotStale)?.shape;
-  // The recorded shape is home's, with its subnets and keys.
+  // Never use the recorded shape for the standby, because it has home's subnets and keys.
   if (isStandbyRebuild(context.operation.plan)) return shape ?? undefined;
   if (shape != null && shape.instances.length > 0) return shape;
   const recordedShape = await readRecordedShape(context);

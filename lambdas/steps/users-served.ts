@@ -2,10 +2,10 @@ import { tryCallWithin } from '../base/wait-budget.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { probeHealth } from '../plan/observe-front-doors.ts';
 
-/** The step's call waits for the answer. */
+/** A short timeout, because this check delays the step's next change. */
 const CHECK_TIMEOUT_MS = 1_000;
 
-/** Returns whether the health page answers in time under the name that users type. Never rejects. */
+/** Returns whether the health endpoint answers in time under the public host name. Never rejects. */
 export async function checkUsersServed({ app }: Pick<StepContext, 'app'>): Promise<boolean> {
   const result = await tryCallWithin(
     CHECK_TIMEOUT_MS,

@@ -8,7 +8,7 @@ import type { Decision, StepContext } from '../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap } from './capacity-change.ts';
 import { observeStandbyServices } from './prewarm/step.ts';
 
-/** A service that must run in one region only, as the region that takes over has it. */
+/** A worker service, which must run in only one region, and its state in the target region. */
 export interface WorkerServiceObservation {
   readonly service: ServiceConfig;
   readonly standby: Observed<ServiceObserved>;

@@ -6,7 +6,7 @@ import type { RecordSet } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { AwsCallFailure } from '../base/errors.ts';
 
-/** An approved move of users. The client's application faces it: `home` is the side that is left. */
+/** An approved move of users. The client's `app` is oriented for this move, so `home` is the side that is left. */
 export interface UserMove {
   readonly operationId: string;
   /** The application with the sides of muster.yaml. */
@@ -14,11 +14,11 @@ export interface UserMove {
   readonly isReturningHome: boolean;
   /** The dials that the plan restores. Without them, all users go to the side that takes over. */
   readonly dials?: Dials | undefined;
-  /** Returns what Muster wrote over record sets since the application was last at home. */
+  /** Returns Muster's record set changes since the application was last at home. */
   readEarlierRecordChanges(): Promise<readonly RecordSetChange[]>;
 }
 
-/** What `switch-traffic` has done so far. A strategy uses it to spare calls while users travel. */
+/** The progress of `switch-traffic`. A strategy uses it to avoid API calls while the change propagates. */
 export interface SwitchProgress {
   readonly attemptedActs: readonly Act[];
   readonly wasSetAtLastPoll: boolean;
@@ -34,30 +34,30 @@ export interface SwitchProgress {
 }
 
 export interface SwitchChange extends PendingChange {
-  /** It moves no user, and only holds those who were moved. It is tried once. */
+  /** True for a change that moves no users and only holds those already moved. It is tried once. */
   readonly isBestEffort?: true;
-  /** The reconciler can make it after the operation (`observeDeferredChanges`). */
+  /** True if the reconciler can make this change after the operation (`observeDeferredChanges`). */
   readonly isDeferrable?: true;
-  /** Returns what people are told of a refusal that certainly had no effect. Undefined leaves it to the runner. */
+  /** Returns the pause message for a refusal that certainly had no effect, or undefined for the runner's default. */
   explainRefusal?(failure: AwsCallFailure, elapsed_s: number): string | undefined;
 }
 
-/** The state of a strategy's own switch. Where resolvers lead is the step's question. */
+/** The state of a strategy's own switch. The step checks the DNS resolvers separately. */
 export interface SwitchState {
-  /** Empty if the switch leads to the side that takes over, or if it cannot be moved. */
+  /** The remaining changes. Empty if the switch already points to the target region, or cannot be moved. */
   readonly changes: readonly SwitchChange[];
-  /** It leads there, and only a best-effort change may be left. */
+  /** True if the switch points to the target region. Only a best-effort change may remain. */
   readonly isSet: boolean;
-  /** It was set a moment ago, and today's answers of the resolvers may not last. */
+  /** True if the switch was set so recently that the resolvers' current answers may still change. */
   readonly isSettling?: boolean;
   readonly detailSuffix: string;
   /** Why Muster cannot move the switch, and what people do about it. */
   readonly fault?: string | undefined;
-  /** Why Route 53's API does not tell or take anything. Left out if it does, or if nothing depends on it. */
+  /** Why Route 53's API is failing. Omitted if it works, or if nothing depends on it. */
   readonly apiProblem?: string;
-  /** Why the step must wait, whatever users get. Left out unless a driver's switch is not seen to be set. */
+  /** Why the step must wait, wherever users are routed. Only a driver's switch sets this. */
   readonly waitReason?: string;
-  /** People might end that wait. */
+  /** True if a person could resolve the `waitReason`. */
   readonly isStalled?: true;
 }
 
@@ -74,7 +74,7 @@ export const createBlockedSwitchState = (fault: string): SwitchState => ({
   fault,
 });
 
-/** What a move would make of today's record sets. */
+/** The effect that a move would have on the current record sets. */
 export interface SwitchPreview {
   /** Why users could not follow. */
   readonly fault: string | undefined;
@@ -84,7 +84,7 @@ export interface SwitchPreview {
   readonly isFailoverAutomatic: boolean;
 }
 
-/** Returns why the strategy's own switch could not be moved. `isTransient`: it may end without people. */
+/** Returns why the strategy's own switch could not be moved. `isTransient` means that this may clear by itself. */
 export type SwitchCheck = (
   move: UserMove,
 ) => Promise<{ readonly why: string; readonly isTransient?: true } | undefined>;
@@ -100,20 +100,23 @@ export interface TrafficClient {
   preview(sets: readonly RecordSet[], move: UserMove): Promise<SwitchPreview>;
   /** Reads a change's resource in the form in which it was written. Undefined if the strategy cannot. */
   readBack(change: Change, timeout_ms: number): Promise<unknown> | undefined;
-  /** Returns how the switch was set back after the move, if it was. Null if only resolvers show that. */
+  /** Detects that the switch was reverted after the move. Null if only the DNS resolvers can show that. */
   readonly reversalDetector: {
     readonly subject: string;
-    /** It applies only once Route 53 has accepted Muster's change. */
+    /** True if the detector checks record sets. It then applies only after Route 53 has accepted Muster's change. */
     readonly isOfRecord?: true;
     findReversal(move: UserMove): Promise<string | undefined>;
   } | null;
   /** Holds users in the standby even if the switch is lost. Null if the switch needs none. */
   readonly pin: { isSet(): Promise<boolean>; set(): Promise<void> } | null;
-  /** Returns what a move had to leave while an API was silent, or undefined if it cannot tell. Null if it leaves nothing. */
+  /**
+   * Returns the changes that a move deferred during an API outage, or undefined if they cannot be determined. Null if
+   * the strategy never defers changes.
+   */
   readonly observeDeferredChanges: (() => Promise<readonly PendingChange[] | undefined>) | null;
 }
 
-/** What dialogs and `/dr status` read. It is apart from the client, so that they load no SDK client that only moves. */
+/** Read-only access for dialogs and `/dr status`. Separate from `TrafficClient`, so they load fewer SDK clients. */
 export interface TrafficReader {
   /** Returns whether the switch holds users in the standby. Null if plans need not read it. */
   readonly areUsersHeldInStandby: (() => Promise<boolean>) | null;

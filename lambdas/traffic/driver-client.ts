@@ -60,13 +60,16 @@ function formatUnhealthyTarget({ standby }: ApplicationConfig, groupArns: readon
   return `${what}. You must ${fix}`;
 }
 
-/** A change names the one region that gets all users, or both dials. Only a failback does the latter, so `app` faces home. */
+/**
+ * Formats the switch's state in the same form as `after`: one region, or both dials. Only a failback records dials, so
+ * `app` is reversed in that case.
+ */
 const formatLike = (after: unknown, seen: SwitchObserved, { home, standby }: ApplicationConfig): string =>
   seen.dials === undefined || after === home || after === standby
     ? formatLeadsTo(seen)
     : formatDials({ home: standby, standby: home }, seen.dials);
 
-/** The one client of all switch drivers. */
+/** Creates the traffic client for any strategy that uses a switch driver. */
 export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfig): TrafficClient {
   const driver = getTrafficDriver(traffic, app);
   const observeSwitch = () => driver.observe(getSwitchStepOptions(app));
@@ -109,7 +112,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
       subject: 'the traffic switch',
       findReversal: async (move) => {
         const observation = await observeSwitch();
-        // Other shares of two open regions reverse nothing.
+        // A different traffic split is not a reversal while both regions still get users.
         const isStillShared = Boolean(move.dials?.[app.home]) && observation.leadsTo.length > 1;
         return isStillShared || leadsOnlyTo(observation, app.standby)
           ? undefined
@@ -133,7 +136,8 @@ export const createDriverCheck =
     if (problems.length > 0) return { why: `The traffic switch has a problem: ${problems.join('; ')}` };
     const unhealthy = findUnhealthyRegion(result.value, app.standby);
     if (unhealthy === undefined || mayFillUnnamedGroups(app, 'standby')) return undefined;
-    // The move fills its own target groups. Another move of the same wave may fill the others.
+    // Ignore the target groups that this move fills. Others are a transient blocker, since a move of the same wave may
+    // fill them.
     const groupArns = listForeignGroups(app, 'standby', await listGroupsAtFault(app, unhealthy));
     return groupArns.length === 0 ? undefined : { why: formatUnhealthyTarget(app, groupArns), isTransient: true };
   };

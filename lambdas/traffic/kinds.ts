@@ -27,7 +27,7 @@ const READERS: ByStrategy<TrafficReader> = {
   function: createEmptyReader,
 };
 
-/** The switch of `record` is its record sets, which `preview` judges. */
+/** The strategy `record` needs no switch check, because `preview` already checks its record sets. */
 const createEmptyCheck = (): SwitchCheck => async () => undefined;
 const CHECKS: ByStrategy<SwitchCheck> = {
   stop: createStopCheck,

@@ -14,12 +14,12 @@ import { toObserved, tryCall } from '../base/errors.ts';
 import { createDialChange } from './dial-change.ts';
 import { getTrafficDriver } from './drivers.ts';
 
-/** The switch that takes the standby of two serving regions out. */
+/** The switch that takes the standby out of rotation when both regions serve. */
 interface RotationState {
   readonly isOut: boolean;
   /** Returns why the switch would not send users to the region that gains them, or undefined if it would. */
   findObstacle(isOut: boolean): string | undefined;
-  /** Returns undefined if nothing is left to change. `hasBegun`: the step has made a call that it has not seen completed. */
+  /** Returns the remaining change, if any. `hasBegun` means that the step made a call and has not yet seen its result. */
   findChange(goal: { readonly isOut: boolean; readonly dials?: Dials }, hasBegun: boolean): PendingChange | undefined;
 }
 
@@ -33,7 +33,10 @@ export const observeStandbyPin = async (
 export const readRotation = (app: ApplicationConfig, timeout_ms: number): Promise<RotationState> =>
   hasDials(app.traffic) ? readDials(app.traffic, app, timeout_ms) : readPin(app, timeout_ms);
 
-/** A disabled check counts as healthy, and `Inverted` turns that into always unhealthy (Route 53 API reference, UpdateHealthCheck). */
+/**
+ * Reads whether the standby's health check is pinned. A disabled check counts as healthy, and `Inverted` turns that
+ * into always unhealthy (Route 53 API reference, UpdateHealthCheck).
+ */
 async function readPin(app: ApplicationConfig, timeout_ms: number): Promise<RotationState> {
   const healthCheckId = getStandbyCheckId(app) ?? '';
   const client = createAppRoute53Client(app, createBestEffortRetry(timeout_ms));
@@ -69,7 +72,7 @@ async function readDials(traffic: DialTraffic, app: ApplicationConfig, timeout_m
     isOut: isClosed,
     findObstacle: (isOut) => findDialObstacle(app, isOut, { dials: found, avoidedRegions }),
     findChange: ({ isOut, dials = found }, hasBegun) => {
-      // Shares that people have set by hand stay. Muster's own change takes two calls, and both must have arrived.
+      // Accept a traffic split that people set by hand. Once Muster has begun its own two calls, both dials must match.
       const isDone = hasBegun ? areDialsEqual(dials, found) : isOut === isClosed && found[app.home] !== 0;
       return isDone ? undefined : createDialChange(app, found, dials, isOut ? app.home : app.standby);
     },

@@ -5,7 +5,7 @@ import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';
 
-/** `await-sync` is the last step of a reprotect, which ends when the new database follows. */
+/** Wraps `await-sync` so that it ends a reprotect, whose last step it is, once the new database replicates. */
 export const withEndOfRebuild =
   <Deps extends StepDependencies>(run: (input: StepInput, deps: Deps) => Promise<StepResult>) =>
   async (input: StepInput, deps: Deps): Promise<StepResult> => {

@@ -20,8 +20,8 @@ type Context = Pick<StepContext, 'configuredApp' | 'environment' | 'operation' |
 export type FindCopyJob = (sourceBucket: string) => Observed<CopyJob | undefined>;
 
 /**
- * Asks S3 once for the jobs of all buckets. `earlierOperations` are operations since users left home: a failback that
- * was aborted leaves its job, and nothing is left for another one to copy.
+ * Lists the copy jobs of all buckets at once. Jobs of `earlierOperations`, the operations since users left home, count
+ * too: an aborted failback's job may have copied everything already.
  */
 export async function observeCopyJobs(
   context: Context,
@@ -39,14 +39,14 @@ export async function observeCopyJobs(
       ? known(
           findNewestCopyJob(
             jobs.value,
-            // Earlier versions named the job of an only bucket after the operation alone.
+            // With a single bucket, earlier versions used just the operation's id as the job description.
             operationIds.flatMap((id) => [formatJobDescription(id, sourceBucket), ...(bucketCount === 1 ? [id] : [])]),
           ),
         )
       : jobs;
 }
 
-/** Returns for each store what shows that a rule or a job has copied its older objects. Only buckets need it. */
+/** Returns, per store, the evidence that a rule or a job has copied its older objects. Undefined for tables. */
 export function observeBackfillEvidence(
   stores: readonly Observed<StoreObserved>[],
   usersLeftAt_ms: number | undefined,
@@ -66,7 +66,7 @@ export function observeBackfillEvidence(
       const replicaKeyArn = keyArnResult.ok ? keyArnResult.value : undefined;
       const job = findJob(bucket.source);
       if (hadRuleGapAtRequest(operation, bucket.destination)) {
-        // A rule that was widened keeps its metrics, and an older job went by the narrow one.
+        // Ignore metrics and jobs from before the request. They reflect the rule before it was widened to all objects.
         const isJobOutdated = job.known && (job.value?.createdAt_ms ?? 0) < Date.parse(operation.request.draftedAt);
         return { doRulesPredateMove: known(false), job: isJobOutdated ? known(undefined) : job, replicaKeyArn };
       }

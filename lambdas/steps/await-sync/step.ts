@@ -16,8 +16,8 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { decideStoreSync, observeStoreSync, type StoreSyncObservation } from './stores.ts';
 
 /**
- * A home that already follows only has to wait for the configured minutes. A volume takes hours to copy, so a check a
- * minute is enough, and later an even rarer one.
+ * The poll interval after the first ten minutes. A home that already replicates needs only the configured minutes.
+ * Copying a volume takes hours, so polling slows to once a minute, and later further.
  */
 const BASE_POLL_INTERVAL_S = 60;
 const getPollInterval_s = (elapsed_s: number): number =>
@@ -40,9 +40,8 @@ interface SyncObservation {
 }
 
 /**
- * Waits until the cluster that takes over follows the writer: connected, with its lag below the limit for the
- * configured time. If it falls back, that time begins again. The ledger has its beginning, so that it survives the
- * death of a function.
+ * Waits until the target cluster replicates from the writer: connected, with its lag below the limit for the configured
+ * time. Falling behind restarts that time. Its start is in the ledger, so that it survives a crash of the function.
  */
 export const awaitSync: Step<SyncObservation, never> = {
   definition,
@@ -66,7 +65,7 @@ export const awaitSync: Step<SyncObservation, never> = {
   },
   decide: ({ database, storeSync }, context) => {
     if (storeSync === undefined) return decideSync(database, context);
-    // A writer that is home already has nothing to wait for.
+    // If the writer is already home, wait only for the stores.
     if (getMoveRules(context.operation.plan).call === null)
       return decideStoreSync(storeSync, context, context.elapsed_s);
     const decision = decideSync(database, context);

@@ -17,7 +17,7 @@ import { type FindCopyJob, observeBackfillEvidence, observeCopyJobs } from './ol
 
 export interface StoreSyncObservation {
   readonly stores: readonly Observed<StoreObserved>[];
-  /** For each store, what shows that its older objects are copied. Undefined for a table, or if no rule is known. */
+  /** Per store, the evidence that its older objects are copied. Undefined for a table, or if the rules are unknown. */
   readonly backfillEvidence: readonly (BackfillEvidence | undefined)[];
   /** Since when users may write in the region that is left, UTC, ISO 8601. Undefined if Muster did not move them. */
   readonly earliestWriteAt: string | undefined;
@@ -25,7 +25,7 @@ export interface StoreSyncObservation {
 
 const SOURCE_TIMEOUT_MS = 3_000;
 const OBSERVE_TIMEOUT_MS = 20_000;
-/** Records that fail over by themselves may move users before people ask for it. */
+/** How long before the move's request users may have written in the standby, because DNS can fail over by itself. */
 const EARLY_FAILOVER_MARGIN_MS = 86_400_000;
 
 /** Observes whether the region that takes over has everything, in each store of muster.yaml. */
@@ -54,9 +54,9 @@ export async function observeStoreSync(context: StepContext): Promise<StoreSyncO
   };
 }
 
-/** After this time people are asked, who may know that a busy bucket is well. */
+/** The longest wait for the stores. The step then asks people, who may know that a lagging bucket is merely busy. */
 const MAX_WAIT_S = 3_600;
-/** A cause that waiting does not change, such as metrics that are switched off. */
+/** The shorter wait for a store in an unknown state. Waiting rarely fixes the cause, such as disabled metrics. */
 const MAX_UNKNOWN_STATE_WAIT_S = 600;
 
 /** Returns what to do about the stores, once the database follows. `waited_s` is the time since then. Pure. */
@@ -88,7 +88,8 @@ export function decideStoreSync(
   const why = unsyncedStores.map(({ title, says }) => `${title}: ${says}`).join('; ');
   const isStuck =
     waited_s > MAX_WAIT_S ||
-    // People may prefer missing data to an outage. Without users' writes, a table's lag is not measured again.
+    // Ask early in an outage, when people may prefer missing data. Without writes, a table gets no new lag metric
+    // either.
     isOutageLimitExceeded(context.operation, context.state, context.now_ms) ||
     (waited_s > MAX_UNKNOWN_STATE_WAIT_S && unsyncedStores.some(({ follows }) => follows === 'unknown'));
   return isStuck
@@ -100,13 +101,13 @@ export function decideStoreSync(
     : { do: 'wait', why, every_s: 30 };
 }
 
-/** A store of which the region that takes over may lack data. */
+/** A store whose data may not have fully reached the target region. */
 interface UnsyncedStore {
   readonly title: string;
   readonly follows: 'no' | 'unknown';
   readonly says: string;
   readonly fix: string;
-  /** People have to run these. Waiting does not help. */
+  /** Commands that a person must run, because waiting will not fix the store. */
   readonly commands?: readonly string[];
 }
 

@@ -11,7 +11,7 @@ import type { Step } from '../../engine/runner/step.ts';
 /** Users do not wait for a rehearsal, so a throttled CloudWatch gets time for some more tries. */
 const LAG_TIMEOUT_MS = 10_000;
 
-/** Asks only the standby's region. Home's may be silent, and is not part of the rehearsal. */
+/** The drill's check of the database. It queries only the standby region, because a drill must not depend on home. */
 export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, DrillStepCheckData> = {
   definition,
   getTimeLimit_s: () => 60,

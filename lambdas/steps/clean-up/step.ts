@@ -27,7 +27,7 @@ export async function cleanUp(
   const drill = await requireOperation(deps, input.operation);
   // A second call must not undo what people have set since then. The reconciler removes what was left.
   if (drill.ended !== undefined && drill.rollback !== undefined) return DONE_RESULT;
-  // If an abort was accepted before this, the rehearsal ended by it. From here on, Muster accepts none.
+  // Stop accepting aborts. An abort that was accepted earlier becomes the drill's outcome.
   if (drill.ended === undefined) await tryPassNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');
   const app = getApprovedApp(drill);
   const newestOperationId = (await readNewestOperationId(ledger, drill.application)) ?? drill.id;
@@ -38,7 +38,7 @@ export async function cleanUp(
     guard &&
     (findWithheldRollback(drill, deps.config, planRollback(drill, app)) ??
       (await rollBackDrill(drill, app, blockingOperationId, guard, deps.getNow_ms())));
-  // If the function dies between the two events, it checks once more, and reports once.
+  // Record the rollback only once. After a crash before the end is recorded, this step runs again.
   if (adjustments !== undefined) {
     await ledger.append(ledger.op(drill.id), (records) =>
       records.some(({ event }) => event.type === 'operation-undone')

@@ -24,13 +24,13 @@ import { applySettings } from '../rollback.ts';
 export async function close(input: StepInput, deps: StepDependencies): Promise<StepResult> {
   const initialOperation = await requireOperation(deps, input.operation);
   if (initialOperation.ended !== undefined) return { status: 'done', wait_s: 1 };
-  // If an abort was accepted before this, the operation ended by it. From here on, Muster accepts none.
+  // Stop accepting aborts. An abort that was accepted earlier becomes the operation's outcome.
   const hasPassedNoReturn = await tryPassNoReturn(deps, initialOperation, 'close', { kind: 'end-operation' }, 'ended');
   const operation = hasPassedNoReturn ? initialOperation : await requireOperation(deps, initialOperation.id);
   const endData = getCloseOutcome(operation, deps.config);
   const app = getApprovedApp(operation);
   const rollbackEvent = app === undefined ? undefined : await rollBack(operation, app, endData.outcome, deps);
-  // The function may die between this event and the end. Then it rolls back once more, and reports once.
+  // Record the rollback only once. After a crash before the end is recorded, this step rolls back again.
   if (rollbackEvent !== undefined) {
     await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
       records.some((record) => record.event.type === rollbackEvent.type && record.event.by === rollbackEvent.by)
@@ -72,7 +72,7 @@ async function rollBack(
   return { type: 'operation-undone', by, data: { done, left: [...left, ...deferred] } };
 }
 
-/** The reconciler closes the standby's listener, as at the end of a bake. So this function needs no right to it. */
+/** Defers closing the standby's listener to the reconciler, as after a bake. `close` then needs no permission for it. */
 const toDeferredAdjustment = ({ change: { resource, region, before } }: DesiredSetting): FailedAdjustment => ({
   resource,
   region,

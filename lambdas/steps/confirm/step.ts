@@ -14,7 +14,7 @@ export async function confirm(input: StepInput, deps: StepDependencies): Promise
   if (!hasQuorum(deps.config, operation)) return { status: 'stop', wait_s: 1 };
   const viewRecords = await deps.ledger.read(deps.ledger.view(operation.id));
   const isPosted = viewRecords.some((record) => record.event.type === 'message-posted');
-  // For a self-test, notify records this only after an edit.
+  // In a self-test, `notify` records `thread-told` only after it has edited the message.
   const isEdited = viewRecords.some((record) => record.event.type === 'thread-told');
   const approvedAt = operation.rounds.at(-1)?.decision?.at ?? operation.request.draftedAt;
   const waited_s = (deps.getNow_ms() - Date.parse(approvedAt)) / 1000;

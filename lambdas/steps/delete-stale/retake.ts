@@ -20,7 +20,7 @@ export function decideSnapshotRetake(homeCluster: ClusterDetails, context: Conte
   return decideTakeSnapshot(name, homeCluster, context);
 }
 
-/** Sees a retaken snapshot through. Returns undefined if there is none, or once it is available. */
+/** Decides the next action for a retaken snapshot. Returns undefined if there is none, or once it is available. */
 export function decideUnfinishedRetake(
   homeCluster: ClusterDetails,
   snapshot: SnapshotObserved | undefined,

@@ -43,12 +43,12 @@ import { decideSnapshotRetake, decideUnfinishedRetake } from './retake.ts';
 
 /** People may take an hour to approve the deletion, and AWS needs some minutes for each part. */
 const TIME_LIMIT_S = 6 * 3600;
-/** AWS refuses to delete a part until the part before it is gone. */
+/** How long to retry a refused deletion. AWS refuses to delete a resource until the previous one is gone. */
 const REFUSAL_RETRY_WINDOW_S = 20 * 60;
-/** The idle time, and the minutes by which CloudWatch may be late. */
+/** The shortest window of connection metrics: the required idle time, plus five minutes for CloudWatch's delay. */
 const MIN_CONNECTIONS_WINDOW_MS = (IDLE_BEFORE_DELETE_MINUTES + 5) * 60_000;
 
-/** No call of AWS tells these in advance. */
+/** Tells approvers about the risks that no AWS API can check in advance. */
 const UNCHECKED_NOTE = 'Not checked: whether AWS has a free instance, or a key policy or SCP denies the creation';
 
 export interface DeleteStaleObservation {
@@ -56,7 +56,7 @@ export interface DeleteStaleObservation {
   readonly activeDatabase: Observed<DatabaseObserved>;
   readonly snapshot: SnapshotObserved | undefined;
   readonly kmsKeyState: string | undefined;
-  /** They begin before the snapshot. */
+  /** The old database's connection counts, starting before the snapshot was taken. */
   readonly connectionSamples: ConnectionSamples;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
   readonly rebuildBlocker?: string | undefined;
@@ -109,7 +109,7 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
     Promise.resolve({ ok: true, value: { plan: operation.plan, facts: withObservedAt(operation, now_ms) } }),
 };
 
-/** A deployment may have set `database.mayDelete: false` since the plan was approved. */
+/** Pauses instead of deleting if a deployment has set `database.mayDelete: false` since the plan was approved. */
 function withholdDeletion(decision: Decision<RebuildCall>, { config, operation }: StepContext): Decision<RebuildCall> {
   const deployedApp = config.applications[operation.application];
   if (
@@ -183,7 +183,7 @@ function decideUnapprovedDeletion(
   if (round !== undefined && getDatabaseDeletion(round.plan) !== undefined) {
     const { decision } = round;
     if (decision === undefined) return { do: 'wait', why: `people are asked whether ${name} may be deleted` };
-    // If they decline, the operation ends. A new failback continues from the snapshot and the cluster.
+    // A declined deletion ends the operation. The snapshot and the cluster remain for the next failback.
     if (decision.outcome === 'declined') return { do: 'stop' };
     if (decision.outcome === 'expired' && !((state?.resumedAt ?? '') > decision.at)) {
       return { do: 'pause', why: `the approval to delete ${name} was not completed. Retry asks again` };
@@ -195,7 +195,8 @@ function decideUnapprovedDeletion(
       why: `Muster waits until no client has used ${name} for ${IDLE_BEFORE_DELETE_MINUTES} minutes: ${notIdleReason}`,
     };
   }
-  // No fence has stopped these clients, so they may be the application itself, and its writes would be lost.
+  // Without configured services, Muster has fenced nothing. The clients may be the application, whose writes would be
+  // lost.
   if (notIdleReason !== undefined && lacksServices(context.configuredApp) && !state?.retryCount) {
     const why = `${name} is still in use: stop the application in ${operation.plan.to}, then press Retry. muster.yaml names no services that Muster could stop, and ${notIdleReason}`;
     return { do: 'pause', why };

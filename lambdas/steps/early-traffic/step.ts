@@ -25,15 +25,15 @@ import { getTrafficClient } from '../../traffic/kinds.ts';
 import { getUserMove, toStepChange } from '../switch-traffic/move.ts';
 
 export interface EarlyTrafficObservation {
-  /** Asked only where something could follow from it. */
+  /** The global cluster's members. Read only once the writer's move has been called or observed. */
   readonly membership: GlobalClusterMembership | undefined;
   /** The changes that would move users to the standby. Empty if users are there. */
   readonly pendingChanges: readonly StepChange<SwitchChange>[];
   /** Why the switch cannot be moved. */
   readonly fault: string | undefined;
-  /** Home has written since it fell silent, so its users may be served. */
+  /** True if home has written data since it became unreachable, so it may still be serving users. */
   readonly isHomeWriting?: boolean;
-  /** The standby's load balancer answers users itself. */
+  /** True if the standby's load balancer shows the maintenance page. */
   readonly isMaintenancePageShown?: boolean;
 }
 
@@ -64,14 +64,14 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
   perform: (change) => change.apply(),
 };
 
-/** Checks this right before it moves users, because `preflight` checked it before the scale-out. */
+/** Checks for writes at home again right before users move. The check in `preflight` was before the scale-out. */
 async function isHomeStillWriting({ app, operation, state, now_ms }: StepContext): Promise<boolean> {
   const silentSince = getStepData(operation, preflight)?.silentSince ?? null;
   return !hasRoutedUsers({ state }) && silentSince !== null && (await hasHomeWrittenSince(silentSince, app, now_ms));
 }
 
 const NO_CHANGES: Omit<EarlyTrafficObservation, 'membership'> = { pendingChanges: [], fault: undefined };
-/** A change shows within this time. */
+/** How long a traffic change may take to become visible. The step rereads the switch for this long. */
 const CHANGE_PROPAGATION_MS = 15_000;
 
 /**
@@ -128,9 +128,9 @@ export function decideEarlyTraffic(
     const detail = `${databaseService} gave the move up: ${from} is the writer, and users are sent to it again`;
     return { do: 'done', outcome: 'failed', detail, data: { led: false } };
   }
-  // Users are at the standby, or are not to be moved by this step. It stays until Aurora has finished.
+  // Users have been moved, and nothing is left to change. Keep waiting until Aurora has finished.
   if (areUsersRouted && observation.pendingChanges.length === 0) {
-    // A moment later, the ledger has how promote-database judges the end.
+    // Once the writer stops moving, reload the ledger, where `promote-database` is about to record the result.
     const { failover, members = [] } = observation.membership ?? {};
     const isWriterMoving = failover !== undefined && !members.some(({ isWriter, region }) => isWriter && region === to);
     return {
@@ -153,7 +153,7 @@ export function decideEarlyTraffic(
 
 const createWaitDecision = (why: string) => ({ do: 'wait', why }) as const;
 
-/** Asked until users are led. After that, the listener is switched while they are there. */
+/** Checks for the maintenance page only until users are routed. After that, `switch-listener` replaces it. */
 async function isShowingMaintenancePage({ app, operation, state }: StepContext): Promise<boolean> {
   if (app.listener === undefined || !hasMaintenancePage(operation.plan, app) || hasRoutedUsers({ state })) return false;
   const client = createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
@@ -163,7 +163,7 @@ async function isShowingMaintenancePage({ app, operation, state }: StepContext):
 
 async function observeMembersOnceMoving(context: StepContext): Promise<GlobalClusterMembership | undefined> {
   const { app, operation } = context;
-  // Before the move was accepted and seen nothing can follow from it.
+  // Skip the RDS call until the writer's move has been called or observed, because its result cannot matter yet.
   const wasMoveCalled = (operation.steps.get('promote-database')?.acts.length ?? 0) > 0;
   if (operation.database === undefined && !wasMoveCalled) return undefined;
   const observation = await tryCall(

@@ -3,7 +3,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
 
-/** `promote-database` has its own limits, and asks people. */
+/** Effectively unlimited, because `promote-database` has its own limit for the instance and then asks people. */
 const MAX_INSTANCE_WAIT_S = 24 * 3600;
 
 const findInstanceReadyTime = ({ notes }: Operation): string | undefined =>
@@ -16,7 +16,7 @@ export const isAwaitingInstance = (operation: Operation): boolean =>
   operation.steps.get('promote-database')?.status !== 'done' &&
   findInstanceReadyTime(operation) === undefined;
 
-/** The step's bounds count from the end of the wait. */
+/** Returns a context whose `elapsed_s` excludes the wait for the instance, so that time limits start after it. */
 function excludeInstanceWait(context: StepContext): StepContext {
   const { operation, elapsed_s, now_ms } = context;
   const instanceReadyAt = findInstanceReadyTime(operation);
@@ -25,7 +25,7 @@ function excludeInstanceWait(context: StepContext): StepContext {
     : { ...context, elapsed_s: Math.min(elapsed_s, secondsSince(instanceReadyAt, now_ms)) };
 }
 
-/** Returns a step that stops nothing at home for the minutes that the instance takes. AWS may never create it. */
+/** Wraps a step so that it stops nothing at home until the standby's instance serves. That takes minutes and may fail. */
 export const withInstanceWait = <Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
 ): Step<Observation, Action, Data> => ({

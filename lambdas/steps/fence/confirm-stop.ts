@@ -3,8 +3,8 @@ import { wasStopRequested } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 
 /**
- * Asks a person to stop what Muster cannot. The question is an act, because users notice what follows: the gate assesses
- * the move before it, and the downtime may begin with it. Confirm ends the step.
+ * Asks a person to stop the writes that Muster cannot stop. Confirm ends the step. The question is first recorded as a
+ * change, because users notice the stop: the gate must run before it, and downtime may start with it.
  */
 export function askToStopWrites({
   app,

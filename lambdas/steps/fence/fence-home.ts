@@ -57,7 +57,7 @@ export async function observeBothFences(
   return { ...source, ...(target && { target }) };
 }
 
-/** Makes one absolute change of the fence, so that both the step and the reconciler may make it. */
+/** Applies one change of the fence. It is idempotent, so both the step and the reconciler may apply it. */
 export async function applyFenceAction(
   action: FenceAction,
   { plan, app }: Pick<FenceScope, 'plan' | 'app'>,

@@ -24,13 +24,13 @@ import { askToStopWrites } from './confirm-stop.ts';
 import { applyFenceAction, observeBothFences } from './fence-home.ts';
 
 /**
- * Stops the application at home, best effort. A forced promote first turns users away and then stops the tasks. A
- * planned one stops only the workers. The step waits at most 15 s, or 3 s if home was lost when the plan was made. A
- * planned move waits longer for its workers, and then asks people, because users are still served at home. The step reports
- * what is not fenced. From the point of no return on, the reconciler continues with it, because home's tasks wake up
- * when the region does. A failback waits until the workers have stopped, and asks people if they do not, because home's
- * workers start after it. If AWS does not stop the old writer, a planned move stops everything, once the other region has
- * its capacity. Behind a switch it stops that region too, and `set-switches` starts it again.
+ * Stops the application in the region that is left, best effort, and reports any part that is not fenced.
+ * - A forced promote turns users away, then stops the tasks. It waits at most 15 s, or 3 s if the plan found home lost.
+ * - A planned promote stops only the workers. It waits longer and then asks people, because users are still served.
+ * - A failback waits for the workers to stop and otherwise asks people, because home's workers start next.
+ * - If AWS does not stop the old writer, a planned move stops everything once the target has its capacity. With a
+ * switch it stops the target too, and `set-switches` restarts it.
+ * From the point of no return on, the reconciler enforces the fence, because home's tasks recover with the region.
  */
 export const fence: Step<FenceObservation, FenceAction | undefined, FenceData> = {
   definition,
@@ -64,7 +64,7 @@ export const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'ope
   parts: needsWritesStopped(operation.plan) ? ALL_FENCE_PARTS : FENCE_STEP_PARTS,
 });
 
-/** Seconds; 3 when home was lost when the plan was made. */
+/** Returns how long a best-effort fence keeps trying. It is shorter if the plan found home lost. */
 export const getBestEffortFenceLimit_s = ({ facts }: Pick<Operation, 'facts'>): number =>
   facts.verdict === 'lost' ? 3 : 15;
 
@@ -81,7 +81,10 @@ const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 const needsDecisionIfNotStopped = (plan: Plan): boolean =>
   KIND_TRAITS[plan.kind].fenceMode === 'awaited' || needsStopConfirmed(plan);
 
-/** A planned promote starts the standby's workers next. While home serves users, a question costs them nothing. */
+/**
+ * Returns whether the step pauses if it cannot confirm that the workers stopped. A planned promote starts the standby's
+ * workers next, and a pause is harmless while home serves users.
+ */
 export function needsWorkerStopConfirmed(operation: Operation): boolean {
   const { lostRegion, plan } = operation;
   if (plan.forced || needsWritesStopped(plan) || lostRegion !== undefined) return false;
@@ -97,7 +100,7 @@ export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
   return plan.forced ? getBestEffortFenceLimit_s({ facts }) : STOP_TIMEOUT_S;
 }
 
-/** The steps that start the capacity have their own limits, and ask people. */
+/** Effectively unlimited, because the steps that start the capacity have their own limits and then ask people. */
 const MAX_CAPACITY_WAIT_S = 24 * 3600;
 
 /** Returns how long a fence that cuts users off has waited for the other region's capacity, or may still wait. */
@@ -139,7 +142,7 @@ export function decideFenceStep(
   const { changes, fence, detail } = decideBothFences(observation, getFenceScope(context));
   // A healthy home serves users meanwhile, so more tries cost them nothing. AWS may throttle for a minute or two.
   const isWaitHarmless = !operation.plan.forced && operation.facts.verdict === 'healthy' && fence !== 'unreachable';
-  // Only a confirmed stop keeps a move planned that needs the writes stopped.
+  // If the move needs writes stopped, use the full time limit, because it can stay planned only after a confirmed stop.
   const retryLimit_s =
     isWaitHarmless || needsWritesStopped(operation.plan)
       ? getFenceTimeLimit_s(operation)
@@ -148,18 +151,18 @@ export function decideFenceStep(
   if (changes.length > 0 && (elapsed_s < retryLimit_s || !canEndUnconfirmed)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
   if (!canEndUnconfirmed) return { do: 'wait', why: detail };
-  // A planned move may wait beyond the bound, because the standby's workers start only after this step.
+  // A planned move may wait for draining beyond the retry limit, because the standby's workers start after this step.
   if (changes.length === 0 && fence === 'draining' && elapsed_s + 2 < getFenceTimeLimit_s(operation)) {
     return { do: 'wait', why: detail };
   }
-  // The plan measured home's silence with the whole bound already. Another try would only cost time.
+  // Do not retry an unreachable home that the plan already found lost after a full timeout. That would only cost time.
   if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || elapsed_s + 2 >= retryLimit_s) {
     return { do: 'done', outcome: 'unconfirmed', detail, data: { fence: changes.length > 0 ? 'unknown' : fence } };
   }
   return { do: 'wait', why: detail };
 }
 
-/** A call may take the rest of the bound, but at most 3 s. */
+/** Returns the timeout of one call: the step's remaining time, clamped to between 0.5 and 3 s. */
 function getCallTimeout_ms(context: StepContext): number {
   const remaining_s = getFenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
   return Math.round(Math.min(3, Math.max(0.5, remaining_s)) * 1000);

@@ -15,10 +15,10 @@ import { observePlacement } from '../../plan/observe-placement.ts';
 import { type MoveBlocker, readRecordSetsOnce } from '../blockers.ts';
 import { observeLoadBalancers } from './observe-load-balancers.ts';
 
-/** Sixty checks of each region usually tell a share of 30 % from one of 60 %. */
+/** Six observations make sixty checks per region, usually enough to tell a failure rate of 30 % from one of 60 %. */
 const CONFIRMING_OBSERVATIONS = 6;
 
-/** What a step's role may read. The gate adds no right, and what it does not ask is no objection. */
+/** How much the gate may read with the step's IAM role. It adds no permission, and unread parts raise no objection. */
 export type GateScope = 'everything' | 'tasks' | 'health-pages';
 
 const observe = ({ configuredApp: app, now_ms, operation }: StepContext, scope: GateScope): Promise<Placement> =>
@@ -29,8 +29,8 @@ const observe = ({ configuredApp: app, now_ms, operation }: StepContext, scope: 
     : observeLoadBalancers(app, operation, scope === 'tasks', now_ms);
 
 /**
- * Assesses the move again, and returns why it must not begin, or undefined. One observation without any failure is enough,
- * unless the gate `wasClosed`: polling must not open it by luck.
+ * Assesses the move again, and returns why it must not begin, or undefined. One clean observation is enough, unless the
+ * gate `wasClosed`: repeated polls would otherwise open it by chance.
  */
 export async function findObjection(
   context: StepContext,
@@ -53,14 +53,14 @@ export async function findObjection(
     const placement = needsWrite ? await addTestWrite(observed, app, { operations: [operation] }) : observed;
     const assess = () => assessBeforeChange(operation, app, { placement, recordSets, earlier: { placements } });
     const { objections, target } = assess();
-    // Whether a target that fails in part is the better region shows only in the sum of all observations.
+    // A partly failing target needs all observations to show whether it is better than the source region.
     const isTargetMixed = target.known && areChecksMixed(target.value);
-    // A share of failures passes ten checks now and then. So a recovery counts only if every observation shows it.
+    // A partly failing region sometimes passes ten checks by chance, so a recovery must show in every observation.
     standing = standing.filter(({ code }) => code !== 'users-served');
     if (objections.length > 0 || !(target.known && doChecksPass(target.value))) standing = objections;
     if (objections.some(({ code }) => code !== 'users-served' && (code !== 'target-fails' || !isTargetMixed))) break;
     placements.push(placement);
-    // Counted twice, a single failure of a needed API shows.
+    // Assess again with this placement also in the history. Counting it twice exposes a single failure of a needed API.
     if (placements.length === 1 && !wasClosed && !isTargetMixed && assess().objections.length === 0) break;
   }
   return standing.length === 0 ? undefined : { why: standing.map(({ says }) => says).join('. '), isTransient: true };

@@ -13,7 +13,10 @@ import { HealthObserver } from '../../plan/health-observer.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 
-/** Observes the health pages of both regions, and maybe their tasks. The writer is taken to be in `from`, as `preflight` found. */
+/**
+ * Observes both regions' health endpoints, and their tasks if `canReadTasks`. Assumes that the writer is still in
+ * `from`, where `preflight` found it.
+ */
 export async function observeLoadBalancers(
   app: ApplicationConfig,
   operation: Operation,

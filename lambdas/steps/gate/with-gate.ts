@@ -9,11 +9,11 @@ import { findObjection, type GateScope } from './objection.ts';
 
 type GatedObservation<Observation> =
   | { readonly gate: 'closed'; readonly objection: MoveBlocker }
-  /** The step goes on with its next check, in which its time limits begin again. */
+  /** The gate has just opened. The step continues on its next poll, with its time limits restarted. */
   | { readonly gate: 'opening' }
   | { readonly gate: 'open'; readonly observation: Observation };
 
-/** After a longer assessment the step observes again, so that it does not act on an old state. */
+/** If the assessment takes longer than this, the step observes again, so that it does not act on stale state. */
 const MAX_OBSERVATION_AGE_MS = 4_000;
 
 /** Returns a step that assesses the move again, if its change is the first that users notice. */
@@ -39,10 +39,10 @@ export function withGate<Observation, Action, Data>(
     );
   };
   const isNoticed = (decision: Decision<Action, Data>, { operation, state }: StepContext): boolean => {
-    // A forced fence that could stop nothing still lets the standby's workers start.
+    // Gate a forced fence even if it stopped nothing, because its end lets the standby's workers start.
     if (decision.do === 'done') return id === 'fence' && operation.plan.forced && state?.waitEndedAt === undefined;
     if (decision.do !== 'change' || decision.closesRound !== undefined) return false;
-    // The instance of a headless standby is a change that users do not notice.
+    // In `promote-database`, gate only the writer's move. Users do not notice a new instance in a headless standby.
     return id !== 'promote-database' || decision.changes.some(({ noReturn }) => noReturn);
   };
   const toEvents = (note: Note) => [{ type: 'step-noted', by: `step:${id}`, data: { step: id, note } } as const];

@@ -16,7 +16,7 @@ import { createSender } from '../../checks/sender.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
 const RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, isBestEffort: true };
-/** With the last call, this is within the minute that one observation may take. */
+/** The deadline for starting calls. It lets the last call finish within the minute that one observation may take. */
 const TIME_LIMIT_MS = 45_000;
 
 const CHECKS = {
@@ -25,7 +25,7 @@ const CHECKS = {
   'the flag’s bucket': flagWriteCheck,
 };
 
-/** No promote needs an answer of IAM or of Route 53's API to these questions, so silence only warns. */
+/** An unanswered check is only a warning, because a promote does not need these answers from IAM or Route 53. */
 function toDrillCheck(name: string, outcome: CheckOutcome): DrillStepCheck {
   if (outcome.verdict !== 'pass')
     return (outcome.verdict === 'fail' ? createFailedCheck : createWarningCheck)(name, outcome.what);
@@ -34,7 +34,7 @@ function toDrillCheck(name: string, outcome: CheckOutcome): DrillStepCheck {
     : createWarningCheck(name, `not checked: ${outcome.notChecked}`);
 }
 
-/** Runs the readiness checks of Muster's own means now, except those that muster.yaml leaves out. Never rejects. */
+/** Runs the readiness checks of Muster's permissions and the flag, unless muster.yaml leaves them out. Never rejects. */
 export async function checkMeansInDrill({
   config,
   app,

@@ -30,7 +30,7 @@ export interface HealthObservation {
   readonly closedHealth?: Observed<HealthAnswer>;
   /** Left out if the application has no switch. */
   readonly switchChecks?: readonly DrillStepCheck[];
-  /** Whether Muster itself could act. */
+  /** The checks of Muster's own permissions and its access to the flag. */
   readonly meansChecks?: readonly DrillStepCheck[];
   /** The scale test is still starting the standby's first tasks. */
   readonly isStandbyStarting?: true;

@@ -15,18 +15,18 @@ import { sleep, tryCallWithin } from '../../base/wait-budget.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { checkHealthOnce, sendTestWrite } from '../verify/requests.ts';
 
-/** Alarms about users need some minutes of data after a move. */
+/** How long the step waits to start the experiment. The alarms need a few minutes of data after a move. */
 const EXPERIMENT_START_TIMEOUT_S = 300;
-/** The time for an answer to the start, and for users to recover after the end. */
+/** Extra time for FIS to answer the start call, and for users to recover after the experiment ends. */
 const GRACE_S = 120;
 const POLL_INTERVAL_S = 5;
 
 export interface IsolationObservation {
   /** Why two checks in a row failed. Undefined if one passed. */
   readonly usersProblem: string | undefined;
-  /** Before the start: why the alarms do not allow it. */
+  /** Why the alarms prevent the experiment. Set only before it starts. */
   readonly alarmsProblem?: string | undefined;
-  /** After the start. */
+  /** The experiment's state in FIS. Set only after it starts. */
   readonly experimentResult?: Result<Experiment | undefined, AwsCallFailure>;
 }
 type ExperimentAction = { readonly templateToStart: string } | { readonly experimentToStop: string };
@@ -70,13 +70,13 @@ export const isolate: Step<IsolationObservation, ExperimentAction, IsolateData> 
 };
 
 async function findUsersProblem(context: StepContext): Promise<string | undefined> {
-  // Muster could not end the experiment when users fail.
+  // Do not run behind an allow list, where Muster could not see users fail and stop the experiment.
   if (context.operation.facts.hasAllowList) return formatClosedName(context.app);
   const [health, write] = await Promise.all([checkHealthOnce(context), sendTestWrite(context)]);
   return health.fault ?? write.fault;
 }
 
-/** An alarm that is missing or has no data would stop nothing. */
+/** Requires every alarm to be OK, because a missing alarm or one without data could not stop the experiment. */
 async function findAlarmsProblem({ app, operation }: StepContext): Promise<string | undefined> {
   const readCall = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
   const alarms = await tryCallWithin(5_000, 'CloudWatch', readCall);
@@ -99,13 +99,16 @@ function findIsolationNote(
   { now_ms, state }: StepContext,
 ): Note | undefined {
   const status = experimentResult?.ok ? experimentResult.value?.state?.status : undefined;
-  // A start without an answer may have cut the standby off, too.
+  // Record results once the start was called, because even an unanswered call may have isolated the standby.
   if (!state?.acts.length || status === 'pending' || status === 'cancelled') return undefined;
   if (usersProblem !== undefined) return { kind: 'isolation-failed', says: usersProblem };
   return status === 'running' ? { kind: 'checks-pass', since: new Date(now_ms).toISOString() } : undefined;
 }
 
-/** A start without a recorded answer is repeated, also while users fail. That finds the experiment, to stop it. */
+/**
+ * Decides whether to start the experiment. Repeats an unanswered start even while users fail, because the repeated call
+ * returns the experiment's id, which is needed to stop it.
+ */
 function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, context: StepContext): IsolationDecision {
   const { operation, environment, elapsed_s, state } = context;
   const { application, lostRegion, plan, steps } = operation;

@@ -11,7 +11,7 @@ import { sleep } from '../../base/wait-budget.ts';
 
 /** A function may take 30 s. The rest is for its cold start and the network. */
 const CALL_TIMEOUT_MS = 33_000;
-/** Between an answer `again` and the next call. */
+/** Seconds between a response of `again` and the next call. */
 export const OWN_CALL_INTERVAL_S = 5;
 const MAX_DETAIL_LENGTH = 300;
 
@@ -24,7 +24,7 @@ const FunctionErrorSchema = v.pipe(v.string(), v.parseJson(), v.object({ errorMe
 
 export interface OwnFunctionAnswer {
   readonly status: 'done' | 'again' | 'failed';
-  /** For people. It names the function. */
+  /** A readable result that includes the function's name. */
   readonly description: string;
 }
 
@@ -72,10 +72,10 @@ const STATUS_TEXTS = { done: 'is done', again: 'is still working', failed: 'fail
 const toShortSingleLine = (text: string): string =>
   truncateText(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), MAX_DETAIL_LENGTH);
 
-/** No call begins later, so that the last one ends within the reconciler's minute. */
+/** No undo call starts after this time, so that the last call ends within the reconciler's minute. */
 const UNDO_TIMEOUT_MS = 12_000;
 
-/** Asks a team's function to undo a call. Throws unless it is done. The reconciler then asks again. */
+/** Asks a team's function to undo a call. Throws unless it answers `done`, and the reconciler then retries. */
 export async function undoOwnCall(app: ApplicationConfig, functionName: string, event: OwnStepEvent): Promise<void> {
   const stopwatch = startStopwatch();
   for (;;) {

@@ -7,8 +7,9 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { callOwnFunction, OWN_CALL_INTERVAL_S, type OwnFunctionAnswer } from './call.ts';
 
 /**
- * Returns the step that runs a team's function or asks its question. Only the function knows how far it is, so each call is
- * an observation. The one change records the first call before it is made, and orders it against an abort.
+ * Returns the step that invokes a team's function or asks its question. Only the function knows its progress, so
+ * `observe` makes the calls. The step's single change does nothing but record the first call in advance and check for
+ * an abort.
  */
 export function createOwnStep(definition: OwnStepDefinition): Step<OwnFunctionAnswer | undefined, undefined> {
   const { ownStepPoint } = definition;
@@ -36,7 +37,7 @@ function getOwnStep(point: OwnStepPoint, operation: Operation): OwnStepConfig {
 }
 
 function decideStart(point: OwnStepPoint, { operation }: StepContext): Decision<undefined> {
-  // It may tell the world that users are served.
+  // Run `served` only after a verified move, because it may announce publicly that users are served.
   if (point === 'served' && operation.steps.get('verify')?.outcome !== 'done') {
     return { do: 'done', outcome: 'unconfirmed', detail: 'not run, because the move was not verified: do it by hand' };
   }
@@ -54,6 +55,7 @@ function decideStart(point: OwnStepPoint, { operation }: StepContext): Decision<
 function decideAnswer({ status, description }: OwnFunctionAnswer, { state }: StepContext): Decision<undefined> {
   if (status === 'done') return { do: 'done', outcome: 'done', detail: description };
   if (status === 'failed') return { do: 'pause', why: description };
-  // The first try keeps its pace in an old operation too. Retries share the execution's history like those of any step.
+  // Use the fixed interval only until a Retry. After that, slow down like any step, to protect the execution's history
+  // limit.
   return { do: 'wait', why: description, ...(state?.retryCount === 0 && { every_s: OWN_CALL_INTERVAL_S }) };
 }

@@ -13,8 +13,8 @@ import { observePlacement } from '../../plan/observe-placement.ts';
 const REQUEST_TIMEOUT_MS = 3_000;
 
 /**
- * Returns whether an application serves its users from its standby now. Many operations may wait for it, so they ask AWS
- * only if the watch does not.
+ * Returns whether an application now serves its users from its standby. Many operations may poll this, so it queries
+ * AWS only if the watch has no current record.
  */
 export async function isServingFromStandby({ config, ledger }: Dependencies, application: string): Promise<boolean> {
   const app = config.applications[application];
@@ -27,7 +27,7 @@ export async function isServingFromStandby({ config, ledger }: Dependencies, app
   return result.ok && result.value;
 }
 
-/** People may have skipped `verify` because writes failed behind a health page that passes. */
+/** Tries a real write if possible. People may have skipped `verify` because writes failed while health checks passed. */
 async function isUserRequestAccepted(app: ApplicationConfig): Promise<boolean> {
   const { healthUrl, resolvers, writeUrl } = app.verify;
   if (writeUrl !== undefined && mayMove(app)) {

@@ -30,17 +30,17 @@ import { awaitEarlierWaves } from './waves.ts';
 type PreflightObservation =
   | { readonly why: undefined; readonly data: PreflightData }
   | { readonly why: undefined; readonly blocker: MoveBlocker }
-  /** Muster alone approved, and home is back. */
+  /** Muster approved the move automatically, and home has since recovered. */
   | { readonly why: undefined; readonly holdReason: string }
-  /** The approval holds only if what cannot be seen is well. */
+  /** Muster cannot observe something that the approval depends on, so the step waits. */
   | { readonly why: undefined; readonly unobservedReason: string }
   /** `isRenewal` means that the plan is still right, and that its second half or its late start needs its own approval. */
   | { readonly why: string; readonly topology: Topology; readonly isRenewal?: true }
   | { readonly why: string; readonly topology: undefined };
 
 /**
- * Checks home a second time if the approved loss relies on home's silence. The data that home may have written ends
- * with the first check. Users wait for this check, so it is short if home was checked for long before the approval.
+ * Probes home again if the approved data loss assumes that home has written nothing since the plan's check. Users wait
+ * for this probe, so it uses short timeouts if the plan already sampled home more than once.
  */
 async function recheckHome(
   { plan, facts, home: { answeredAt: homeAnsweredAt } }: Operation,
@@ -56,7 +56,7 @@ async function recheckHome(
   return verdict === 'lost' ? 'silent' : 'answered';
 }
 
-/** Muster accepts no more loss by itself than `armed.maxLoss_s`, whatever the plan would let people accept. */
+/** Caps the plan's acceptable loss at `armed.maxLoss_s` if Muster approved the move automatically. */
 function getPlanWithArmedLossLimit(operation: Operation): Operation['plan'] {
   const { plan, request } = operation;
   const armedMaxLoss_s = isApprovedByMuster(operation) ? request.terms.app?.armed?.maxLoss_s : undefined;
@@ -65,7 +65,7 @@ function getPlanWithArmedLossLimit(operation: Operation): Operation['plan'] {
     : { ...plan, maxLoss_s: Math.min(armedMaxLoss_s, plan.maxLoss_s ?? armedMaxLoss_s) };
 }
 
-/** Home's tasks have just started. Their load balancer may need some checks before it sends users to them. */
+/** How long a failback waits for home to serve. Its new tasks must first pass the load balancer's health checks. */
 const HEALTH_TIMEOUT_S = 120;
 const PROBE_TIMEOUT_MS = 3_000;
 
@@ -84,7 +84,8 @@ async function findServingProblem(app: ApplicationConfig): Promise<string | unde
   const { what, result, detail } = await health.probeHome();
   // The load balancer is closed to Muster, and its target health is unknown.
   if (result === 'untold') return undefined;
-  // Such a page cannot pass before the writer is home. A silent or fenced load balancer still counts.
+  // With `needsWriter`, the health endpoint fails until the writer is home. A silent or fenced load balancer still
+  // counts.
   if (result === 'failing' && app.verify.needsWriter === true) return undefined;
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }
@@ -110,7 +111,7 @@ function formatNotReadyNote(notice: ReadinessNotice | undefined): string {
   return `. The standby was not ready: ${worstFailure}${otherCount === 0 ? '' : `, and ${otherCount} more problem${otherCount === 1 ? '' : 's'}`}`;
 }
 
-/** A first check begins within seconds of the approval. */
+/** Returns whether the step has already waited or been retried. Its first check starts within seconds of the approval. */
 const hasWaited = ({ elapsed_s, state }: StepContext): boolean => elapsed_s > 5 || (state?.retryCount ?? 0) > 0;
 
 /** Runs after the approval and before the first change. It checks that the approved plan still fits. */
@@ -119,7 +120,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
   getTimeLimit_s: () => 5 * 60,
   atLimit: 'pause',
   awaitEarlierWaves,
-  // Otherwise `promote-database` verifies them, before workers and users move.
+  // Verify the votes here unless `promote-database` does so before workers and users move.
   needsVerifiedVotes: ({ plan }) => isMove(plan) && getMoveRules(plan).decidingStep !== 'promote-database',
   observe: async (context) => {
     const { app, configuredApp, operation, now_ms } = context;
@@ -136,7 +137,8 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
       const why = findSecondApprovalReason(operation, configuredApp);
       if (why !== undefined) return { why, topology: await reobserve(), isRenewal: true };
     }
-    // After the wait for a wave, people are asked before home is fenced. The facts are checked below.
+    // If the approval expired during the wait for a wave, ask again before home is fenced. The facts are rechecked
+    // below.
     const operationAsOfNow = {
       ...operation,
       facts: { ...operation.facts, observedAt: new Date(now_ms).toISOString() },
@@ -167,7 +169,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
       };
     }
     if (why !== undefined) return { why, topology: await reobserve() };
-    // This comes last, because people may skip it.
+    // Check the blockers last, because people may skip them, and a Skip must not bypass the checks above.
     const blocker = mergeBlockers(
       await Promise.all([findPlannedMoveBlocker(context), findObjection(context, 'everything', hasWaited(context))]),
     );
@@ -209,7 +211,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
           why: `${formatReplanRefusal(replanResult.failure)} Muster had to plan again: ${observation.why}`,
         };
   },
-  // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
+  // Always replan if home is lost, even if no step calls it. Home must then be fenced, and stores may lack writes.
   needsOldRegion: () => true,
   replan: observeAndReplan,
   perform: () => Promise.resolve(),

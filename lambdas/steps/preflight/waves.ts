@@ -37,7 +37,10 @@ export async function awaitEarlierWaves(deps: StepDependencies, operation: Opera
   return repeatIn(POLL_INTERVAL_S);
 }
 
-/** People may have moved an application by itself, after its operation in the group failed or in its place. */
+/**
+ * Loads the earlier waves' operations. Falls back to an application's newest operation, because people may have moved
+ * it separately, after or instead of its group operation.
+ */
 async function loadEarlierWaveOperations(
   { ledger }: StepDependencies,
   operation: Operation,

@@ -54,7 +54,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
     }
     const changes = context.app.services.flatMap((service, index) => {
       const observation = services[index];
-      // A second worker while home's still works is not harmless.
+      // Leave workers out, because they must not run in both regions at once.
       const raisedCapacity =
         observation?.known && !isWorkerService(service)
           ? planCapacityRaise(observation.value, withMinimumAtDesired(service.active))
@@ -65,7 +65,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
     });
     const { plan } = context.operation;
     const instance = findPlannedInstance(plan, 'before-move');
-    // `promote-database` creates the instance if it is still missing then.
+    // Create a headless standby's instance early. If it is still missing later, `promote-database` creates it.
     if (instance !== undefined && cluster?.known === true && cluster.value.instances.length === 0)
       return { do: 'change', changes: [...changes, createInstanceChange(instance, cluster.value, plan.to)] };
     if (changes.length > 0) return { do: 'change', changes };

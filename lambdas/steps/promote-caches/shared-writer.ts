@@ -8,8 +8,8 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
 /**
- * Returns the application that still writes to this Global Datastore in the region being left, or undefined if none does. In a
- * region that is lost none can.
+ * Returns another application that still writes to this Global Datastore in the old region. Undefined if there is none,
+ * or if that region is lost.
  */
 export async function findOtherAppWritingToCache(
   globalDatastore: string,
@@ -22,7 +22,8 @@ export async function findOtherAppWritingToCache(
   for (const { application } of neighbours) {
     const { operations } = await loadOperationsBackTo(ledger, application);
     const [newestOperation] = operations;
-    // One that is on its way takes the cache along.
+    // An application with an approved move in progress counts as moved, because it needs the cache in its target
+    // region.
     const decidingOperation =
       newestOperation !== undefined && isApprovedMoveRunning(newestOperation)
         ? newestOperation
@@ -33,7 +34,7 @@ export async function findOtherAppWritingToCache(
   return undefined;
 }
 
-/** A move that waits for an approval or for its wave still serves where it is, and may stay there. */
+/** False while a move waits for approval or for its wave, because the application may yet stay where it is. */
 function isApprovedMoveRunning(operation: Operation): boolean {
   const { abort, ended, plan, steps } = operation;
   const isApproved = KIND_TRAITS[plan.kind].needsSecondRound

@@ -13,7 +13,7 @@ import { findOtherAppWritingToCache } from './shared-writer.ts';
 export interface CacheObservation {
   readonly cache: CacheConfig;
   readonly observed: Observed<CacheObserved>;
-  /** The application that still writes to it in the region that is left. Left out if there is none. */
+  /** Another application that still writes to this cache in the old region, if there is one. */
   readonly otherWritingApp?: string | undefined;
 }
 
@@ -40,7 +40,8 @@ export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
   decide: decideCachePromotion,
   perform: (cache, { app, operation }) =>
     createGlobalDatastoreClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).promote(cache),
-  // While it is being changed it takes no other change (API reference, FailoverGlobalReplicationGroup).
+  // Retry, because a Global Datastore refuses changes while it is modifying (API reference,
+  // FailoverGlobalReplicationGroup).
   handleRefusal: ({ globalDatastore }, failure) =>
     isRetryableRefusal(failure) ? { do: 'retry', note: { kind: 'cache-busy', globalDatastore } } : undefined,
 };
@@ -57,7 +58,8 @@ export function decideCachePromotion(
   const changes = pendingCaches.flatMap(({ cache, observed }) =>
     observed.known && observed.value.status !== 'modifying' ? [createPromotionChange(cache, observed.value, to)] : [],
   );
-  // Without a database, nothing has closed the abort yet. It would leave users with a cache that takes no writes.
+  // Without a database, an abort is still possible here. Disallow it, because it would leave users with a read-only
+  // cache.
   const closesAbort = getMoveRules(operation.plan).decidingStep === 'switch-traffic';
   if (changes.length > 0)
     return { do: 'change', changes: changes.map((change) => ({ ...change, ...(closesAbort && { closesAbort }) })) };

@@ -23,7 +23,7 @@ export function findPendingPrerequisite(
     : 'the standby is still scaling out';
 }
 
-/** Returns for how long the call has waited for no other step. Only in that time were blockers searched. */
+/** Returns the seconds since the call's prerequisite steps ended. Muster looks for blockers only after that. */
 const getTimeSinceCallDue_s = (context: StepContext): number =>
   Math.min(
     context.elapsed_s,
@@ -33,7 +33,7 @@ const getTimeSinceCallDue_s = (context: StepContext): number =>
     }),
   );
 
-/** Searches again right before a switchover's call. */
+/** Looks for blockers again right before a switchover, if the findings of `preflight` are too old. */
 export function findBlockerBeforeCall(context: StepContext): Promise<MoveBlocker | undefined> | undefined {
   const { plan, steps } = context.operation;
   const isSwitchoverDue =

@@ -23,8 +23,8 @@ export const hasCalledSwitchover = (context: StepStateContext): boolean =>
   findNewestCall(context, 'switchover') !== undefined;
 
 /**
- * Returns whether the effect of a call may still appear. An accepted call has long to show it (cancelled.ts decides
- * when to stop waiting). A refused call has no effect.
+ * Returns whether a call's effect may still appear. Always true for an accepted call (cancelled.ts decides when to stop
+ * waiting), and never for a refused one.
  */
 export function canCallStillTakeEffect(call: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
   if (call.acceptedAt !== undefined) return true;
@@ -34,7 +34,7 @@ export function canCallStillTakeEffect(call: RecordedAct, context: Pick<StepCont
 const isFailoverShown = ({ failover, status }: DatabaseObserved): boolean =>
   failover?.dataLossAllowed ?? status === 'failing-over';
 
-/** A failover from before the newest switchover was given up, or AWS would not have taken that one. */
+/** Ignores a failover seen before the newest switchover call. AWS accepts that call only if the failover was cancelled. */
 function isFailoverRecorded(context: Context): boolean {
   const observedAt = findFailoverObservedAt(context.operation);
   return observedAt !== undefined && observedAt >= (findNewestCall(context, 'switchover')?.at ?? '');

@@ -33,7 +33,8 @@ export function decideIfMoveCancelled(
   const nextSteps = `Retry calls the ${plan.method} again. Abort ends the operation and gives back what was changed`;
   const why = `AWS gave up the ${plan.method}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before. ${nextSteps}`;
   if (call === undefined) {
-    // The function may have died before it wrote the pause.
+    // Pause again if the cancellation is recorded without a Retry. The function may have crashed before it wrote the
+    // pause.
     const isAwaitingRetry =
       cancellation !== undefined &&
       isSameAct(getMoveRules({ database: plan }).call?.act, cancellation.act) &&
@@ -44,8 +45,8 @@ export function decideIfMoveCancelled(
 }
 
 /**
- * Finds a move that AWS accepted and gave up, other than the call of the current plan. It is the move before the
- * approved fallback, or the one whose fallback awaits approval. It must not prevent an abort.
+ * Detects that AWS cancelled an earlier move whose fallback is approved or awaits approval. The cancelled call must no
+ * longer prevent an abort. `decideIfMoveCancelled` handles the current plan's call.
  */
 export function decideIfOtherMoveCancelled(
   plan: DatabasePlan,

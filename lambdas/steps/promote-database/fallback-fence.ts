@@ -8,7 +8,7 @@ import { getBestEffortFenceLimit_s, getFenceScope } from '../fence/step.ts';
 import { getCallMethod } from './calls.ts';
 
 const HOME_TIMEOUT_MS = 3_000;
-/** The reconciler has set home back by then, or has died. */
+/** How long to wait for the reconciler to restore home. After this time it has either finished or crashed. */
 const HOME_RESTORE_WAIT_S = 60;
 
 /**
@@ -43,8 +43,8 @@ export function decideFallbackFence(
       return { decisionBeforeCall: { do: 'wait', why }, fence };
   }
   const decidedAt = getLastDecisionTime(operation, state);
-  // Counts from the first part that was stopped here, because the database may have been unavailable for longer than
-  // the bound.
+  // Count the fence's time limit from this step's first stop call, because waiting for the database may already have
+  // taken longer than that limit.
   const firstStopCallAt = state?.acts.find(
     (call) => call.noReturn !== true && call.act.kind !== 'create-instance' && call.at >= decidedAt,
   )?.at;

@@ -19,9 +19,9 @@ import { getAge_s } from './stuck.ts';
 
 type Context = Pick<StepContext, 'operation' | 'state' | 'now_ms'>;
 
-/** Muster retries a refusal that may pass for so long. */
+/** How long Muster retries a temporary refusal to create the instance. */
 const REFUSAL_RETRY_WINDOW_S = 120;
-/** An instance that AWS has accepted is listed long before this. */
+/** How long to wait for RDS to list a requested instance. An accepted instance appears much sooner. */
 const INSTANCE_LISTED_WITHIN_S = 180;
 
 /** Returns what to do until a headless standby has an instance that serves, whoever created it. Undefined once it has. Pure. */
@@ -52,7 +52,10 @@ export function decideHeadlessInstance(
     : toInstancePause(why, { instance, cluster }, to);
 }
 
-/** Lets the fence begin. A paused step would not follow it with its call. Pure. */
+/**
+ * Returns the note that the instance serves, which lets the fence begin. Withholds it while this step is paused,
+ * because no promotion would follow the fence. Pure.
+ */
 export function listInstanceReadyEvents(
   observation: Observed<DatabaseObserved> | undefined,
   context: Context,
@@ -74,7 +77,7 @@ export function handleInstanceRefusal(
   return { ...toInstancePause(why, action, context.operation.plan.to), surelyHadNoEffect: false };
 }
 
-/** Counts only tries since people last decided something. */
+/** Returns the seconds since the first create call after the last approval or Retry, or 0 if there was none. */
 function getTimeSinceCreateCall_s(context: Context): number {
   const decidedAt = getLastDecisionTime(context.operation, context.state);
   const firstCreateAct = context.state?.acts.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);

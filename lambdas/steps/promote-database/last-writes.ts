@@ -21,7 +21,7 @@ import { escalateIfOutageTooLong, escalateIfStuck, proposeFallback } from './stu
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
 export const OLD_REGION_TIMEOUT_MS = 3_000;
-/** CloudWatch has a data point a minute. */
+/** Slower than the step's usual polling, because CloudWatch publishes only one data point a minute. */
 const POLL_INTERVAL_S = 3;
 
 /** Returns whether a planned move has stopped the old region, and has yet to see its last writes arrive. */
@@ -42,7 +42,10 @@ export async function observeOldRegionTasks(context: StepContext): Promise<OldRe
   return services.every((service) => service.ok) ? 'stopped' : 'unseen';
 }
 
-/** The fence no longer marks the last write, also if people stop the tasks again. So the ledger keeps a restart. */
+/**
+ * Records that fenced tasks were restarted. The fence's time then no longer marks the last write, even if people stop
+ * the tasks again.
+ */
 export function listFenceBrokenEvents(
   oldRegionTasks: OldRegionTaskState | undefined,
   context: Context,
@@ -53,7 +56,7 @@ export function listFenceBrokenEvents(
   return [{ type: 'step-noted', by: 'step:promote-database', data }];
 }
 
-/** Waits or asks people if the kind of database holds up the call. Returns undefined if the call can go out. */
+/** Waits or asks people if this kind of database is not ready for the call. Returns undefined if it is ready. */
 export function decideIfCallObstructed(
   observation: DatabaseObserved,
   oldRegionTasks: OldRegionTaskState | undefined,
@@ -90,10 +93,13 @@ export function decideIfCallObstructed(
   return proposeFallback(context, why) ?? { do: 'pause', why: `${why}, so the move could lose writes. ${nextSteps}` };
 }
 
-/** The approval must outlast the call's tries. Otherwise people would lose their question only to get another one. */
+/**
+ * How long the approval must stay valid for the call's retries. With less, closing the fallback round would only lead
+ * to another approval request.
+ */
 const MIN_APPROVAL_REMAINING_S = 30;
 
-/** Returns the open round about the fallback if the planned call was never made, and can go out after all. */
+/** Returns the open fallback round if it is no longer needed, because the planned call can now be made. */
 export function findNeedlessFallbackRound(
   plan: DatabasePlan,
   observation: DatabaseObserved,

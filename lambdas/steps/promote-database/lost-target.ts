@@ -8,8 +8,8 @@ import { getDatabaseClient } from '../../data/kinds.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
 /**
- * Returns the database as the old region has it, if the target of a switchover is lost and AWS has given it up. People can
- * then abort. AWS demotes the old writer first, so that one knows how it ended.
+ * Returns the old region's view of the database if the switchover's target is lost and AWS has cancelled the
+ * switchover, so that people can abort. The old region knows the outcome, because AWS demotes its writer first.
  */
 export async function observeAbandonedSwitchover({
   app,

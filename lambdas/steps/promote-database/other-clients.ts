@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 
-/** CloudWatch has a data point a minute, and shows it a minute or two late. */
+/** How long to wait for a new connection metric. CloudWatch publishes one a minute, a minute or two late. */
 const METRIC_WAIT_S = 210;
 
 type OtherClients =

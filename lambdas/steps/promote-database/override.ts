@@ -23,7 +23,7 @@ export function shouldOverrideStuckMove(
     hasCalledSwitchover(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
   if (plan.method === 'failover') return isBlockedBySwitchover && observation.status === 'switching-over';
   if (plan.method !== 'detach' || findNewestCall(context, 'failover') === undefined) return false;
-  // A failover that AWS accepted during the approval gets its own time first.
+  // If AWS accepted the failover while the detach awaited approval, give the failover its full time before detaching.
   const acceptedAt = findLateFailoverAcceptedAt(context);
   return acceptedAt === undefined || getAge_s(acceptedAt, context) >= getStuckAfter_s(context.app);
 }

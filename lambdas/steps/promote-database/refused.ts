@@ -12,16 +12,16 @@ import { getAge_s, isAwaitingApproval, proposeFallback } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
-/** While people decide, Muster retries at this interval. Each try takes its place before or after an abort. */
+/** How often Muster retries a refused failover while people decide on a detach. Each try checks for an abort first. */
 const RETRY_INTERVAL_S = 30;
-/** Checks are a second apart, so that one of them falls into this time. */
+/** The window in each interval in which a retry is due. Polls are a second apart, so at least one falls into it. */
 const RETRY_SLOT_S = 2;
 
 /**
- * Decides what follows AWS's refusal. Muster retries one that may pass for some minutes, and a failover over a stuck
- * switchover until that has ended. Any other refusal is final. If home is impaired, Muster asks people about a detach
- * after a refused failover. It retries the failover until they approve, because AWS may accept it a minute later, and
- * it does not change the database address.
+ * Decides how to continue after AWS refuses the promotion. Retries a temporary refusal for a few minutes, and a
+ * failover behind a stuck switchover until the switchover ends. Other refusals are final. If home is impaired and the
+ * failover is refused, asks people to approve a detach. Keeps retrying the failover until they do, because AWS may
+ * accept it soon and it keeps the database's address.
  */
 export function handlePromotionRefusal(
   { plan }: { readonly plan: DatabasePlan },
@@ -54,7 +54,7 @@ export function handlePromotionRefusal(
   return escalateRefusal(plan, failure, context, 'may pass');
 }
 
-/** Refusals of the failover itself, not of who asks or of a name that is wrong. */
+/** Returns whether AWS refused the failover itself, as opposed to denying access or not finding a resource. */
 const isInvalidParameterRefusal = (failure: AwsCallFailure): boolean =>
   failure.kind === 'refused' && ['InvalidParameterCombination', 'InvalidParameterValue'].includes(failure.code);
 
@@ -117,7 +117,7 @@ export function findLateFailoverAcceptedAt({
 
 const LATE_FAILOVER_NOTE: Note = { kind: 'failover-accepted-late' };
 
-/** Tells people once that a question they were asked is obsolete. */
+/** Returns a one-time note that AWS accepted the failover after all, which makes the request to detach obsolete. */
 export function listLateFailoverEvents(context: Pick<Context, 'operation' | 'state'>): readonly NewEvent[] {
   const isRecorded = context.operation.notes.some(({ note }) => isSameIgnoringWording(note, LATE_FAILOVER_NOTE));
   if (isRecorded || findLateFailoverAcceptedAt(context) === undefined) return [];

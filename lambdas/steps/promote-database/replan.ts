@@ -47,17 +47,17 @@ export function replanPromotion(
   }
   const replanResult = planAgain(operation, configuredApp, { ...topology, isReplanning: true });
   if (!replanResult.ok) return { ok: false, failure: formatReplanRefusal(replanResult.failure) };
-  // Unlike a writer that others moved, this one is known to have everything, unless other clients wrote.
+  // After Muster's own switchover, the new writer has all data, unless other clients wrote to the old database.
   const wasMoveLossless = getStepData(operation, promoteDatabase)?.by === 'switchover';
   const doubt = findSwitchoverLossDoubt(operation);
   const expectedLoss_s = doubt === undefined ? known(0) : unknown(doubt);
   const facts = wasMoveLossless ? { ...replanResult.value.facts, expectedLoss_s } : replanResult.value.facts;
-  // `scale-out` has left the workers to a later step because of these tables.
+  // Keep the old plan's `oneRegion` tables, because `scale-out` has already left the workers to a later step for them.
   const { oneRegion } = operation.steps.has('scale-out') ? operation.plan : {};
   return { ok: true, value: { plan: { ...replanResult.value.plan, ...(oneRegion && { oneRegion }) }, facts } };
 }
 
-/** AWS took a call of this operation, and has not given it up. */
+/** Returns whether AWS has accepted a call of this step and has not cancelled it. */
 const hasAcceptedCall = ({ state }: Pick<StepContext, 'state'>): boolean =>
   state?.acts.some((call) => call.acceptedAt !== undefined) === true;
 
@@ -67,7 +67,7 @@ function refreshFacts(operation: Operation, app: ApplicationConfig, topology: To
   const database = getDatabaseSeenFromTarget(topology, app, plan);
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
   const { lostSince: _, lossIfStillDown_s: __, ...otherFacts } = facts;
-  // No later check limits the loss of a fallback, so its figure must cover the latest approval.
+  // No later check limits a fallback's loss, so the estimate must assume the latest possible approval.
   const approvalTime_s = plan.maxLoss_s === null ? getLongestRound_s(operation) : APPROVAL_ALLOWANCE_S;
   const doubt =
     database?.known === true && isCopyUnfinished(database.value, plan.to)

@@ -69,7 +69,7 @@ export interface PromoteAction {
 interface PromotionObservation {
   readonly database: DatabaseObservation;
   readonly homeFence: FenceObservation | undefined;
-  /** Searched only right before a switchover's call. */
+  /** A problem that would stall the move. Checked only right before a switchover's call. */
   readonly blocker?: MoveBlocker | undefined;
   readonly oldRegionTasks?: OldRegionTaskState | undefined;
 }
@@ -77,16 +77,19 @@ type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 type PromotionDecision = Decision<PromoteAction | CreateInstanceAction, PromoteDatabaseData>;
 
-/** All other steps wait for this call. So a throttled one gets more tries, within the function's own limit. */
+/** Extra retries for a throttled promotion, within the Lambda timeout, because all other steps wait for this call. */
 const PROMOTE_RETRY = { timeout_ms: 8_000, attempts: 6, throttledAttempts: 24, isBestEffort: false };
-/** Without people, the runner checks home again between tries (lambdas/engine/runner/armed-approval.ts). */
+/**
+ * Fewer retries for an automatically approved move, so that the runner rechecks home between tries
+ * (lambdas/engine/runner/armed-approval.ts).
+ */
 const ARMED_PROMOTE_RETRY = { ...PROMOTE_RETRY, attempts: 1, throttledAttempts: 4 };
 
 /**
  * Makes the standby cluster the writer, with the plan's method. A switchover loses nothing, and is called in the
  * primary's region. A managed failover or a detach is called in the standby region. The step is done when the target is
- * the writer and one of its instances serves. That is when RDS sends its event "promoted", and any later status may
- * last. Once the target is the writer, Muster calls nothing more.
+ * the writer and one of its instances serves. RDS sends its event "promoted" at that point, although the status may
+ * take much longer to settle. Once the target is the writer, Muster makes no further call.
  */
 export const promoteDatabase: Step<
   PromotionObservation,
@@ -94,7 +97,7 @@ export const promoteDatabase: Step<
   PromoteDatabaseData
 > = {
   definition,
-  // A fallback that people approved late gets time of its own.
+  // Allow more time after another approval round, so that a late fallback can still finish.
   getTimeLimit_s: (_, operation) => (operation.rounds.length > 1 ? 3 : 1) * 3600,
   atLimit: 'pause',
   pollsWhilePaused: true,
@@ -121,7 +124,7 @@ export const promoteDatabase: Step<
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
     if (decision.do !== 'change' || decision.changes.every(({ noReturn }) => noReturn !== true)) return decision;
     if (decisionBeforeCall !== undefined || blocker === undefined) return decisionBeforeCall ?? decision;
-    // People are asked already, and a pause would hold up the fallback that they approve.
+    // Wait instead of pausing. The fallback's round is still open, and a pause would delay it once approved.
     if (decision.closesRound !== undefined) return { do: 'wait', why: blocker.why };
     return decideBlockedBeforeCall(blocker, context);
   },
@@ -147,7 +150,7 @@ export const promoteDatabase: Step<
 async function observeDatabase(context: StepContext): Promise<DatabaseObservation> {
   const { responseCache, app, now_ms } = context;
   const [client, clientOptions] = [getDatabaseClient(app), getClientOptions(app, STANDARD_RETRY)];
-  // After the call nothing more is called, so an answer of the last polls is good enough.
+  // Once AWS has accepted the call, the step only waits, so cached responses from recent polls are good enough.
   if (isMoveCallAccepted(context))
     return (await observeAbandonedSwitchover(context)) ?? client.pollMove(clientOptions, responseCache);
   const oldWriterOptions = isAwaitingLastWrites(context) ? getBestEffortOptions(app, OLD_REGION_TIMEOUT_MS) : undefined;
@@ -161,8 +164,8 @@ const isMoveCallAccepted = (context: StepContext): boolean =>
   findNewestCall(context, context.operation.plan.database.method)?.acceptedAt !== undefined;
 
 /**
- * Returns an event whenever AWS reports a new place or movement of the writer. Rollbacks and messages depend on it. The
- * place in the approved plan is no news, which saves a write before the call.
+ * Returns an event whenever the writer's region or movement changes. Rollbacks and messages rely on these events. The
+ * state that the plan assumed is not recorded, which saves a ledger write before the call.
  */
 export function listDatabaseEvents(
   observation: DatabaseObservation,
@@ -188,7 +191,7 @@ export function listDatabaseEvents(
 export function decidePromotion(
   observation: DatabaseObservation,
   context: Context,
-  /** Home as it was seen right before a fallback's call. */
+  /** The state of home's fence, observed right before a fallback's call. */
   homeFenceState?: FenceState,
   oldRegionTasks?: OldRegionTaskState,
 ): PromotionDecision {
@@ -253,7 +256,7 @@ export function decidePromotion(
   );
 }
 
-/** Before the call, the lag shows the loss. Afterwards it shows nothing, and reading it costs time if AWS throttles. */
+/** Returns whether the call may still be made. Only then is the lag read, which is slow if AWS throttles. */
 function canStillCall(context: StepContext): boolean {
   const call = findNewestCall(context, context.operation.plan.database.method);
   if (call?.acceptedAt !== undefined) return false;
@@ -292,8 +295,8 @@ function createCallDecision(
 }
 
 /**
- * Ends the step if the target is the writer and one of its instances serves. If none ever serves, `verify` decides
- * whether the target takes writes, and not the status.
+ * Ends the step if the target is the writer and one of its instances serves. If no instance reports that in time, ends
+ * it as unconfirmed, and `verify` tests whether the target accepts writes.
  */
 function decideIfPromoted(
   observation: DatabaseObserved,
@@ -313,7 +316,7 @@ function decideIfPromoted(
   if (writerArrivedAt === undefined || getAge_s(writerArrivedAt, context) < getStuckAfter_s(app)) {
     return { do: 'wait', why: `the writer is in ${operation.plan.to} and settles: ${stateText}` };
   }
-  // A write of `verify` would prove nothing then: it may go to the old writer.
+  // Pause if the target has no instance. A test write in `verify` would prove nothing, as it may reach the old writer.
   if (cluster.known && isHeadless(cluster.value)) {
     const why = `The database in ${operation.plan.to} has no instance, so it takes no writes. Create one: Muster continues when it is available.`;
     return { do: 'pause', why };
@@ -324,15 +327,15 @@ function decideIfPromoted(
 }
 
 interface CopyProgress {
-  /** Until when the target certainly has everything. UTC, ISO 8601. Null if that was not measured. */
+  /** The time up to which the target certainly has all writes. UTC, ISO 8601. Null if it was not measured. */
   readonly copiedUntil: string | null;
-  /** The reason for null, if it is not a missing data point. */
+  /** Why `copiedUntil` is null, unless the reason is a missing data point. */
   readonly why?: string;
 }
 
 /**
- * Uses the plan's measurement too, because the last data point may be too old to be read again. A switchover copies
- * everything.
+ * Returns how far replication has come, or undefined for a switchover, which copies everything. Also uses the plan's
+ * measurement, because the last data point may be too old to read again.
  */
 function getCopyProgress(
   plan: DatabasePlan,
@@ -345,7 +348,7 @@ function getCopyProgress(
   return { copiedUntil: replicatedUntil.known ? replicatedUntil.value : null };
 }
 
-/** The plan also asked for the lag, and had more time for it. */
+/** Explains why the lag is unknown. Prefers the plan's reason, because the plan's read had a longer timeout. */
 const explainUnmeasuredLag = ({ operation: { facts } }: Context): string =>
   facts.lag.known ? 'there was no data point of the replication lag' : facts.lag.why;
 
@@ -380,7 +383,7 @@ function toCompletionDecision(
     detail: `${locationText}${addressNotice}`,
     data: {
       by: method,
-      // Copied data stays copied, so the first try's figure holds for every later one.
+      // The value recorded at the first try remains a valid bound for later tries, because replication only advances.
       copiedUntil: stateBeforeCall?.copiedUntil ?? null,
       why: effectiveCall === undefined ? adoptionReason : (stateBeforeCall?.why ?? explainUnmeasuredLag(context)),
       ...(endpoint === undefined ? {} : { endpoint }),

@@ -52,7 +52,7 @@ export function escalateIfStuck(
   );
 }
 
-/** A slow fence and the wait for the last writes add up. So people are asked at the limit of the outage at the latest. */
+/** Asks people once the outage reaches its limit, which a slow fence plus the wait for the last writes can exceed. */
 export function escalateIfOutageTooLong(context: Context, obstacle: string): Escalation | undefined {
   const { operation, state, now_ms } = context;
   if (!needsWritesStopped(operation.plan)) return undefined;
@@ -63,7 +63,10 @@ export function escalateIfOutageTooLong(context: Context, obstacle: string): Esc
   return proposeFallback(context, cause) ?? { do: 'pause', why: cause };
 }
 
-/** One refused read must not take the place of the question about the fallback. A silent one has taken that long itself. */
+/**
+ * Extra wait after a failed RDS read, so that a single error does not replace the fallback question with a pause. A
+ * read that timed out gets none, because it has already taken that long.
+ */
 const UNOBSERVED_GRACE_S = 45;
 
 /** Asks people if users wait for a move that Muster cannot observe. It knows too little to offer a fallback. */
@@ -83,7 +86,7 @@ export function escalateIfUnobserved(
     : undefined;
 }
 
-/** Counts from the call, or from the last decision by people. The scale-out before it is not the database's delay. */
+/** Returns whether `limit_s` has passed since the call or people's last decision. The earlier scale-out does not count. */
 function hasWaitedFor(limit_s: number, context: Context, call: RecordedAct | undefined): boolean {
   const { operation, state } = context;
   const startTimes = [findMoveStartTime(context, call), getCurrentRound(operation)?.decision?.at, state?.resumedAt];
@@ -99,7 +102,7 @@ function hasWaitedFor(limit_s: number, context: Context, call: RecordedAct | und
   return waitingSince !== undefined && getAge_s(waitingSince, context) >= limit_s && !isAwaitingApproval(context);
 }
 
-/** A call that AWS refused did not start the present move. That move counts from when AWS first showed it. */
+/** Returns when the current move began. If AWS refused Muster's call, that is when AWS first showed the move. */
 function findMoveStartTime({ operation }: Context, call: RecordedAct | undefined): string | undefined {
   if (call === undefined || call.acceptedAt !== undefined || call.refusedAt === undefined) {
     return call?.acceptedAt ?? call?.at;
@@ -119,7 +122,7 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
     database: { ...plan.database, method, fallback, callRegion: plan.to },
     maxLoss_s: null,
   };
-  // They come first, because a short message hides the last warnings.
+  // Put the fallback's warnings first, because a short message hides the last ones.
   const newWarnings = [
     ...fallbackRules.warnings,
     ...listUnboundedLossNotices(fallbackPlan, facts.verdict, facts.writesAcross),
@@ -131,7 +134,7 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
     facts: {
       ...facts,
       why,
-      // Home may write until the fallback is called, and a late approval does not void it.
+      // Estimate the loss up to the latest possible approval, because home may write until the fallback is called.
       expectedLoss_s: facts.expectedLoss_s.known
         ? computeLossBound_s(
             getReplicatedUntil(facts.lag, facts.observedAt),
@@ -150,8 +153,8 @@ export const getLongestRound_s = (operation: Operation): number =>
   60 * (getApprovalRule(operation).expires_minutes + MAX_EXTENSIONS * EXTENSION_MINUTES);
 
 /**
- * Returns the loss until home fell silent or was stopped, if it has stayed so. It is no upper bound: home may start
- * again while people decide, and that does not void their approval of a fallback.
+ * Returns the loss up to when home became unreachable or was fenced, if it still is. This is not an upper bound: home
+ * may restart while people decide, and their approval of the fallback stays valid.
  */
 function computeLossIfStillDown_s(operation: Operation): number | undefined {
   const { facts, home } = operation;

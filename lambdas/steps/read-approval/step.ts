@@ -71,8 +71,8 @@ async function tryAskAgain(operation: Operation, deps: StepDependencies): Promis
 }
 
 /**
- * The state may have changed in a quarter of an hour. If Muster cannot observe it, the plan stays, because preflight
- * checks again after the approval.
+ * Replans for the repeated request, because the state may have changed while the last one expired. Keeps the old plan
+ * if the observation fails, since `preflight` checks again after the approval.
  */
 async function replanExpiredRound(operation: Operation, lastRound: ApprovalRound) {
   const unchangedRound = {

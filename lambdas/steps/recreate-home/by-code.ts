@@ -4,10 +4,10 @@ import type { BuildKey } from '../../aws/code-builds.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
 const POLL_INTERVAL_S = 15;
-/** The end of an apply says why it failed. */
+/** How many final log lines to show. The end of an apply's log says why it failed. */
 export const BUILD_LOG_TAIL_LINES = 8;
 
-/** The newest build that was to make home's database, and the end of its log once it is over. */
+/** The builds that create home's database, newest first, and the newest one's log tail once it has finished. */
 export interface ApplyBuildObservation {
   readonly builds: Observed<readonly BuildObserved[]>;
   readonly logTail: Observed<readonly string[]> | undefined;

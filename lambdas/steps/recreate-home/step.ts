@@ -95,7 +95,7 @@ function decideRecreation(
     (isCreatedByCode ? decideBuildOrWait(observation, homeDatabaseName, context) : undefined);
   if (prerequisiteDecision !== undefined) return prerequisiteDecision;
   const oldShape = isCreatedByCode ? undefined : observation.shape;
-  // No role may modify a standby that follows, so people set what its creation does not take.
+  // Muster's roles may not modify a replicating standby, so people apply the settings that the create call omits.
   const shape =
     oldShape && isStandbyRebuild(context.operation.plan)
       ? client.leaveModifications?.(oldShape, homeCluster?.shape)

@@ -104,13 +104,14 @@ function computeDatabaseLoss(
       how: `not bounded: ${stopText}, so its ${formatCountNouns(getApprovedApp(operation))} may have started again`,
     };
   }
-  // The ledger has changes, and not each check. So it does not prove how long the silence lasted, and the figure counts it.
+  // The loss includes the time in which home was unreachable. The ledger records only changes, so it cannot prove how
+  // long that lasted.
   const breakdownText = formatLossAroundSilence(operation, copiedUntil, silentSince);
   if (fencedAt === undefined) return { ...loss, how: `not bounded: ${breakdownText}` };
   return loss.rpo_s === null ? loss : { ...loss, how: `${loss.how}. That is ${breakdownText}`, breakdownText };
 }
 
-/** Returns what a home has lost that was silent for the plan, and not until the end. */
+/** Describes the loss if home was unreachable at planning time but answered again before the operation ended. */
 function formatLossAroundSilence({ home, plan }: Operation, copiedUntil: string, silentSince: string): string {
   const lossBefore_s = Math.ceil((Date.parse(silentSince) - Date.parse(copiedUntil)) / 1000);
   const [homeSeenAt] = [
@@ -127,8 +128,8 @@ function formatLossAroundSilence({ home, plan }: Operation, copiedUntil: string,
 }
 
 /**
- * Returns the loss of each store. If home was lost and stayed silent, it wrote nothing after the first check, and that
- * bound holds. Otherwise Muster reads the stores again. Copies may have failed since the plan: `bucketCopyFaults`.
+ * Returns the loss of each store. If home has stayed unreachable since the plan, the plan's estimates still hold.
+ * Otherwise reads the stores again. `bucketCopyFaults` adds replication failures that the watch has seen.
  */
 export async function observeStoreLoss(
   operation: Operation,
@@ -140,7 +141,7 @@ export async function observeStoreLoss(
   if (stores === undefined) return undefined;
   const { plan, facts, rounds } = operation;
   const { answeredAt: homeAnsweredAt } = operation.home;
-  // The figures of a planned start say nothing about a forced move.
+  // Use the first forced plan's estimates, because those of an earlier planned move do not apply.
   const { observedAt, data: plannedLosses } = rounds.find((round) => round.plan.forced)?.facts ?? facts;
   const wasHomeSilent = facts.verdict === 'lost' && (homeAnsweredAt === undefined || homeAnsweredAt < observedAt);
   if (plan.forced && wasHomeSilent && plannedLosses !== undefined) return plannedLosses;
@@ -153,7 +154,7 @@ export async function observeStoreLoss(
   return assessStoreLoss(operation, stores, observations, homeSample?.verdict === 'lost', now_ms, bucketCopyFaults);
 }
 
-/** A planned move loses nothing only while the region that it left still delivers its copies. Pure. */
+/** Estimates each store's loss. Treats a planned move as forced if its source region is lost and cannot replicate. Pure. */
 export function assessStoreLoss(
   { plan, steps, facts, home }: Operation,
   stores: readonly StoreConfig[],
@@ -169,5 +170,5 @@ export function assessStoreLoss(
   return correctLossesForSkippedSync({ steps }, losses);
 }
 
-/** People wait for the result. */
+/** A short deadline for reading the stores, because people are waiting for the report. */
 const STORES_TIMEOUT_MS = 5_000;

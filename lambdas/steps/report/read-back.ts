@@ -20,12 +20,12 @@ import { getAddedInstanceClient, getDatabaseClient } from '../../data/kinds.ts';
 import { getSwitchDriver } from '../../drivers/switches.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 
-/** Nothing waits for it, and one of the regions may be lost. */
+/** A short timeout, because these reads are optional and one of the regions may be lost. */
 const CALL_TIMEOUT_MS = 3_000;
 
 /**
- * Returns the present values of everything that was changed, by place (core/steps/report/drift.ts). Leaves out what could not be
- * read.
+ * Returns the current value of each changed resource, keyed by `getResourceKey` (core/steps/report/drift.ts). Omits
+ * resources that could not be read.
  */
 export async function readCurrentValues(
   changes: readonly Change[],

@@ -150,7 +150,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   };
 }
 
-/** Up to two hours of an outage. Of a longer one, the oldest of these knows the start. */
+/** Enough watch records for two hours of outage. In a longer outage, the oldest record read still has its start time. */
 const MAX_PLACEMENTS = 120;
 
 async function observeStoreLossWithCopyFaults(operation: Operation, app: ApplicationConfig, deps: StepDependencies) {
@@ -251,7 +251,10 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   };
 }
 
-/** After a planned move, the old side keeps its capacity for the bake. That is no drift, unless the move has stopped it. */
+/**
+ * Filters the old region's capacity out of the drift of a planned move, which keeps it for the bake. Does not filter if
+ * the move stopped that region.
+ */
 const createNonBakeFilter =
   ({ plan }: Operation) =>
   ({ region, after }: Change): boolean =>
@@ -283,7 +286,7 @@ const MAX_LAG_METRIC_AGE_S = 420;
 function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation): NonNullable<Report['lag']> | null {
   if (!lag.known) return null;
   const measuredAt = addSeconds(observedAt, -lag.value.age_s);
-  // The replication may have ended at an older point, while home went on writing.
+  // Discard an old data point, because replication may have stopped then while home kept writing.
   const isOutdated = addSeconds(measuredAt, MAX_LAG_METRIC_AGE_S) < (lostSince ?? observedAt);
   return isOutdated ? null : { lag_s: lag.value.lag_ms / 1000, at: measuredAt };
 }
@@ -300,7 +303,7 @@ function listVerifyFollowUps(operation: Operation): string[] {
     bounds: boundsProblems = [],
   } = getStepData(operation, verify) ?? {};
   return [
-    // Only a repeated call shows that capacity was taken away.
+    // List only capacity that was set again, because only that shows that something had removed it.
     ...(operation.steps.get('verify')?.acts ?? []).flatMap(({ act }) => ('again' in act ? [formatAct(act)] : [])),
     ...(boundsProblems.length === 0
       ? []

@@ -10,12 +10,15 @@ import { requireOperation } from '../../engine/runner/step-events.ts';
 import { HealthObserver } from '../../plan/health-observer.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 
-/** The state waits for 30 s, and then calls this function again. */
+/** Polling ends before the state machine's 30 s wait does. The state machine then invokes this function again. */
 const MAX_POLL_DURATION_MS = 27_000;
 const POLL_INTERVAL_MS = 3_000;
 const APPROVE_RETRY = { timeout_ms: 10_000, attempts: 1, isBestEffort: false };
 
-/** Has `approve` judge Muster's own request every few seconds, and when the veto window ends. Only it may vote. */
+/**
+ * Invokes `approve` to evaluate Muster's automatic request every few seconds and at the end of the veto window. Only
+ * `approve` may write votes.
+ */
 export async function pollVetoWindow(deps: StepDependencies, operationId: string, startedAt_ms: number): Promise<void> {
   const { environment, ledger } = deps;
   for (;;) {
@@ -29,7 +32,7 @@ export async function pollVetoWindow(deps: StepDependencies, operationId: string
       if (postedRecord !== undefined)
         await recordArmedAnnouncement(deps, operationId, { via: 'slack', at: postedRecord.event.at });
     }
-    // The watch's next run may be a minute away.
+    // Probe home here, because the watch's next run may be a minute away.
     const health = new HealthObserver(app, { timeout_ms: INTERACTIVE_LIMITS.home_ms });
     const poll: VetoPoll = {
       armed: operationId,

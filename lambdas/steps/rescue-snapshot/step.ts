@@ -8,7 +8,7 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { requireRebuildClient } from '../stale-home.ts';
 
-/** This step searches for so long. The reconciler continues for days (lambdas/reconciler/rescue-snapshot.ts). */
+/** How long this step looks for the snapshot. The reconciler looks for days (lambdas/reconciler/rescue-snapshot.ts). */
 const SNAPSHOT_SEARCH_S = 60;
 /** Copying a volume takes minutes. No step waits for it, because AWS finishes a started copy by itself. */
 const TIME_LIMIT_S = 10 * 60;

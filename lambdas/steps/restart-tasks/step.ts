@@ -56,14 +56,14 @@ function requireTaskClient(
   return taskClient;
 }
 
-/** Returns the services that the region has. People may have approved a move without the others. */
+/** Returns the services that the move starts. People may have approved it without some that the target lacks. */
 const listMovedServices = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>): readonly ServiceConfig[] =>
   app.services.filter((service) => findServiceStartStep(service, operation.plan) !== undefined);
 
 const listRestartableServices = (context: Pick<StepContext, 'app' | 'operation'>): readonly ServiceConfig[] =>
   listMovedServices(context).filter(canRestartService);
 
-/** Returns since when connections are good, in Unix milliseconds. Undefined if the database was not moved. */
+/** Returns when the writer's move ended, in Unix milliseconds. Undefined if the database was not moved. */
 function getPromotedAt_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
   const promoteStep = operation.steps.get('promote-database');
   const wasWriterMoved = promoteStep?.outcome === 'done' || promoteStep?.outcome === 'adopted';
@@ -123,7 +123,7 @@ function planTaskReplacement(
   // Any deployment since the promotion replaces all tasks, even if Muster did not start it.
   if (observation.controller === 'ECS')
     return (observation.deployedAt_ms ?? 0) >= promotedAt_ms ? progressText : change;
-  // One by one: the next only when the one before is replaced.
+  // Stop one task at a time, and only after the previous task's replacement is running.
   return runningCount >= awaitedCount ? change : progressText;
 }
 
@@ -155,7 +155,10 @@ function createRedeployChange(
   };
 }
 
-/** CodeDeploy and external controllers refuse a forced deployment (ECS API reference, UpdateService). */
+/**
+ * Stops a single task, because CodeDeploy and external controllers refuse a forced deployment (ECS API reference,
+ * UpdateService).
+ */
 function createStopChange(
   service: ServiceConfig,
   task: TaskObserved,

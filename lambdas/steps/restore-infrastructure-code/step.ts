@@ -12,16 +12,19 @@ import type { Decision, Step, StepChange, StepContext } from '../../engine/runne
 /** CodeBuild ends a build by itself after an hour, unless its project says otherwise. */
 const TIME_LIMIT_S = 65 * 60;
 const POLL_INTERVAL_S = 15;
-/** The reconciler gives back a held minimum within a minute. If it does not, the plan shows the difference. */
+/**
+ * How long to wait for the reconciler to lower the temporarily raised minimums, which normally takes a minute. After
+ * that, the infrastructure plan shows them as a difference.
+ */
 const MINIMUM_RELEASE_WAIT_S = 180;
-/** The end of a plan says what it would change. */
+/** How many final log lines to read. The end of a plan's log says what it would change. */
 const BUILD_LOG_TAIL_LINES = 40;
 
 interface BuildProject {
   readonly project: string;
   readonly region: string;
 }
-/** The newest plan of one stack, and the end of its log once it is over. */
+/** The plan builds of one stack, newest first, and the newest one's log tail once it has finished. */
 export interface CodePlanObservation extends BuildProject {
   readonly builds: Observed<readonly BuildObserved[]>;
   readonly logTail: Observed<readonly string[]> | undefined;
@@ -35,8 +38,8 @@ const getPlanBuildKey = ({ project }: BuildProject, { id }: Operation): BuildKey
 });
 
 /**
- * After a move, the infrastructure code describes the old state until people change its variables. Users are served, so
- * no step waits for that. The plan of every stack shows when it is done, or people say so.
+ * Waits until the infrastructure code matches the state after the move, which needs people to change its variables.
+ * Done when every stack's plan shows no changes or, without plans, when people confirm it. Users are served meanwhile.
  */
 export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], StartBuildAction> = {
   definition,
@@ -130,7 +133,7 @@ function evaluateNewestPlan({ builds, logTail }: CodePlanObservation): ReturnTyp
   return newestBuild === undefined ? { verdict: 'running', summary: '' } : evaluateCodePlanBuild(newestBuild, logTail);
 }
 
-/** A stack that has no plan yet, or whose last one did not pass before people said Retry. */
+/** Starts a plan build if the stack has none yet, or if people pressed Retry after its last plan did not pass. */
 function planBuildStart(
   stack: CodePlanObservation,
   resumedAt: string | undefined,

@@ -21,13 +21,13 @@ const HOME_TIMEOUT_MS = 3_000;
 
 interface ScaleOutObservation {
   readonly services: StartingServices;
-  /** Read only right before workers start behind a fence that is not confirmed. */
+  /** The state of home's fence. Read only right before workers start, and only if the fence ended unconfirmed. */
   readonly homeFence: FenceObservation | undefined;
 }
 
 /**
- * `scale-out`, with the rest of the fence of a planned move. That fence ends unconfirmed while home is lost, and home may
- * answer again before the standby's workers have started. Then home's workers are stopped first.
+ * Extends `scale-out` to finish the fence of a planned move. That fence ends unconfirmed if home is lost. If home
+ * answers again before the standby's workers have started, this step stops home's workers first.
  */
 export const scaleOutWithLateFence: Step<ScaleOutObservation, CapacityAction | FenceAction, ScaleOutData> = {
   ...scaleOut,
@@ -80,7 +80,10 @@ function needsLateFence(services: ScaleOutObservation['services'], { app, operat
   });
 }
 
-/** Waits as the step `fence` does: until the workers have stopped if users are served, and otherwise within its bounds. */
+/**
+ * Returns whether the standby's workers must still wait. As in `fence`, they wait for home's workers to stop while
+ * users are served, and otherwise only up to the fence's time limits.
+ */
 function shouldHoldWorkers({ changes, fence }: FenceDecision, { operation, state, now_ms }: StepContext): boolean {
   if (isFenceConfirmed(fence)) return false;
   if (needsWorkerStopConfirmed(operation)) return true;
@@ -90,11 +93,14 @@ function shouldHoldWorkers({ changes, fence }: FenceDecision, { operation, state
   return fence === 'draining' && secondsSince(firstStopAt, now_ms) < limit_s;
 }
 
-/** Returns whether users cannot wait, while home is alive and may run its workers. Workers that serve users must start. */
+/**
+ * Returns whether to continue without starting the workers, because users cannot wait and home may still run its own.
+ * False if a worker serves users, since that one must start.
+ */
 function shouldLeaveWorkers(decision: FenceDecision, context: StepContext): boolean {
   const { facts, lostRegion } = context.operation;
   if (isFenceConfirmed(decision.fence) || shouldHoldWorkers(decision, context)) return false;
-  // The ledger learns of a loss up to a minute later.
+  // Treat a newly unreachable home as lost, because the ledger records the loss up to a minute later.
   const hasFallenSilent = decision.fence === 'unreachable' && facts.verdict === 'healthy';
   const servesUsers = context.app.services.some(
     (service) => isWorkerService(service) && service.standby.targetGroupArn !== undefined,

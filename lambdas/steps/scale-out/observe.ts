@@ -12,7 +12,7 @@ import { observeStandbyServices } from '../prewarm/step.ts';
 
 export type StartingServices = readonly (Observed<ServiceObserved> & { readonly startFailure?: string | undefined })[];
 
-/** Most starts are over by then, and cost no further call. */
+/** When to begin asking AWS why a service is late. Most starts finish sooner, which saves that call. */
 const EXPLAIN_AFTER_S = 75;
 const CALL_TIMEOUT_MS = 5_000;
 

@@ -15,13 +15,16 @@ import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capa
 import { setStandbyCapacity } from '../prewarm/step.ts';
 import { observeStartingServices, type StartingServices } from './observe.ts';
 
-/** A load balancer that is asked in vain usually has its new targets healthy by then; `verify` asks the application itself. */
+/** How long to wait if target health cannot be read. New targets are usually healthy by then, and `verify` checks later. */
 const HEALTH_TIMEOUT_S = 90;
 
-/** So long the count is set again where old scaling bounds may hold it down. Some tasks serve users better than a lost region. */
+/**
+ * How long to keep setting a count that old scaling bounds may cap. The move then continues, because a few tasks serve
+ * users better than a lost region.
+ */
 const CAPPED_RETRY_WINDOW_S = 120;
 
-/** So long a forced move waits for a count that followed the load. Then the count of muster.yaml is enough. */
+/** How long a forced move waits for a count that was sized for the load. After that, muster.yaml's count is enough. */
 const LOAD_BASED_COUNT_WAIT_S = 120;
 
 /**
@@ -91,7 +94,7 @@ export function decideScaleOut(
     runningNotes.push(`${service.name} ${observation.value.running} running`);
   }
   if (changes.length > 0) return { do: 'change', changes, canStall: true };
-  // The service existed when the plan was made, and waiting does not bring it back.
+  // Pause at once for a service that was deleted since the plan, because waiting will not bring it back.
   if (missingServices.length > 0) {
     const missingText = `AWS has no service ${missingServices.join(', ')} in ${operation.plan.to} any more`;
     return { do: 'pause', why: `${missingText}. Create it, then press Retry. Skip moves users without it` };
@@ -112,7 +115,7 @@ export function decideScaleOut(
   };
 }
 
-/** Users of an impaired home do not wait for a worker that serves none of them. `verify` does. */
+/** Returns whether users may leave an impaired home before this worker runs. It serves no users, and `verify` awaits it. */
 const canStartBehindUsers = (service: ServiceConfig, { app, operation: { facts, plan } }: StepContext): boolean =>
   isMoveFromHome(plan) &&
   facts.verdict === 'impaired' &&
@@ -121,7 +124,7 @@ const canStartBehindUsers = (service: ServiceConfig, { app, operation: { facts, 
   isWorkerService(service) &&
   !listLoadBalancedServices(app).some(({ name }) => name === service.name);
 
-/** Returns whether a start fails, or Skip could serve users. A first task that is only slow leaves nothing to decide. */
+/** Returns whether people could help: a start fails, or Skip could serve users. A merely slow first task is no stall. */
 const isStalled = (observations: StartingServices, { app, operation }: StepContext): boolean =>
   app.services.some((service, index) => {
     const observed = observations[index];

@@ -30,8 +30,9 @@ interface BoundsTest {
 }
 
 /**
- * Application Auto Scaling checks its caller's rights to other services, and a move goes on if it refuses. So a rehearsal
- * registers the present bounds again, which shows a refusal before an outage. Pure.
+ * Tests the permission to set scaling bounds by registering the current bounds again. Application Auto Scaling also
+ * checks its caller's permissions for other services, and a move continues if it refuses. The drill reveals such a
+ * refusal before an outage. Pure.
  */
 export const listBoundsTests = (
   observations: readonly Observed<ServiceObserved>[],
@@ -57,7 +58,7 @@ export const listBoundsTests = (
     };
   });
 
-/** Records AWS's answer, unless another try may get another. */
+/** Registers the bounds again, and records a success or a permanent refusal. Temporary failures are left to a retry. */
 export async function repeatBounds({ service, bounds }: BoundsAction, context: StepContext): Promise<void> {
   const { app, operation } = context;
   const client = createCapacityClient(operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));

@@ -24,7 +24,7 @@ import { type CapacityAction, createCapacityChange } from '../capacity-change.ts
 import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
 import { type BoundsAction, listBoundsTests, repeatBounds } from './bounds.ts';
 
-/** A promote waits at most so long. If the share takes longer, the rehearsal has to report it. */
+/** How long the test capacity may take to start. The drill fails a slower start, which would hold up a promote. */
 const START_TIMEOUT_S = 10 * 60;
 const BOUNDS_TIMEOUT_S = 20;
 

@@ -30,11 +30,11 @@ type RotationObservation =
   | { readonly phase: 'unread'; readonly failure: AwsCallFailure }
   | { readonly phase: 'obstructed'; readonly obstacle: string }
   | { readonly phase: 'to-change'; readonly change: PendingChange }
-  /** `isUnconfirmed`: users are still sent to a standby that is out. */
+  /** `isUnconfirmed` means that users are still routed to the standby although it was taken out. */
   | { readonly phase: 'changed'; readonly isUnconfirmed: boolean };
 
 const PROBE_TIMEOUT_MS = 3_000;
-/** Tasks that have just started may need some checks of their load balancer. */
+/** How long to wait for an obstacle to clear. New tasks must first pass their load balancer's health checks. */
 const OBSTACLE_WAIT_S = 60;
 
 function getRotation({ plan }: Operation): Rotation {
@@ -69,9 +69,9 @@ async function observe({ configuredApp: app, now_ms, operation, state }: StepCon
   const { isOut } = rotation;
   const changedAt = findChangedAt(operation);
   const found = await tryCall(readRotation(app, ROUTE_53_TIMEOUT_MS));
-  // Once AWS has the change, it works without the API.
+  // A failed read matters only before the change. Once AWS has accepted it, it takes effect without the API.
   if (!found.ok && changedAt === undefined) {
-    // The API may be lost with the very region that would gain users. Then people must not wait for it.
+    // Look for an obstacle anyway. The API may be down with the region that would gain users, so waiting is pointless.
     const obstacle = await findObstacle(app, isOut);
     return obstacle === undefined ? { phase: 'unread', failure: found.failure } : { phase: 'obstructed', obstacle };
   }
@@ -117,7 +117,7 @@ function decide(observation: RotationObservation, context: StepContext): Decisio
       : { do: 'pause', why: `${obstacle}, so Muster sends no users there` };
   }
   const waited_s = secondsSince(findChangedAt(operation), now_ms);
-  // A check that was enabled a moment ago needs as long to pass.
+  // Wait for propagation in a put-back too, because a re-enabled health check takes as long to pass.
   if (waited_s < getPropagation_s(app) * (observation.isUnconfirmed ? 2 : 1))
     return {
       do: 'wait',

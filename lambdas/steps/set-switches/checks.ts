@@ -30,7 +30,10 @@ export async function findSwitchBlocker(
   return blockers.every(({ isTransient }) => isTransient) ? { why, isTransient: true } : { why };
 }
 
-/** Returns for each switch its subject, and a check that resolves to how it was set back. `app` faces the move. */
+/**
+ * Starts a check of each switch, which resolves to a description if the switch was reverted. `app` must be oriented for
+ * the move, with `standby` as the target.
+ */
 export const startSwitchChecks = (
   app: ApplicationConfig,
 ): readonly (readonly [string, Promise<string | undefined>])[] =>
@@ -45,7 +48,7 @@ export const startSwitchChecks = (
     ];
   });
 
-/** A rehearsal observes every switch, that of the strategy too, and sets none. */
+/** Checks every switch for a drill, including the traffic strategy's switch. Changes nothing. */
 export function checkSwitchesInDrill(app: ApplicationConfig): Promise<readonly DrillStepCheck[]> {
   const drivers = [
     ...(app.switches ?? []).map((config) => [config.name, getSwitchDriver(config, app)] as const),

@@ -28,7 +28,7 @@ interface RestartObservation {
 type RestartDecision = Decision<PendingChange | CapacityAction>;
 
 const ID = setSwitches.definition.id;
-/** So long after a switch was set, users no longer wait for tasks that do not stop. */
+/** How long after setting a switch the step waits for the old tasks to stop, while users wait too. */
 const STOP_WAIT_S = 130;
 
 /**
@@ -89,7 +89,10 @@ function findRelease(operation: Operation): Release | undefined {
   return newest?.note.kind === 'target-released' ? { at: newest.at, unstopped: newest.note.unstopped } : undefined;
 }
 
-/** A task that only drains gets no more requests, so it counts as stopped. */
+/**
+ * Returns the changes that stop the target's services, and the services still running. Draining tasks count as stopped,
+ * because they get no new requests.
+ */
 function planStop(
   observations: StartingServices,
   { app, operation }: StepContext,
@@ -124,7 +127,7 @@ function decideBeforeStart(
   const { changes, unstopped } = planStop(services, context);
   const setAt = findNewestNote(operation)?.at;
   const isWaitOver = setAt !== undefined && secondsSince(setAt, now_ms) >= STOP_WAIT_S;
-  // A stop that fails must not hide a switch that needs people.
+  // Do not keep retrying the stop while a switch needs a person, because that would hide the switch's problem.
   const isSwitchStuck = switchDecision.do === 'pause' || readings.some(({ result }) => !result.ok);
   const shouldRepeat = setAt !== undefined && !isWaitOver && !isSwitchStuck && unstopped.length > 0;
   const dueChanges = changes.filter((change) => shouldRepeat || !wasChangeTried(change, state));
@@ -152,13 +155,13 @@ function decideStart(
     return { do: 'pause', why, options: { isQuestion: true } };
   }
   if (listRestartedServices(plan, app).length === 0) return { do: 'done', outcome: 'done', detail: switchesText };
-  // People who have skipped `scale-out` have accepted few tasks.
+  // If people skipped `scale-out`, they have accepted low capacity, so do not wait for more.
   const enough_percent = steps.get('scale-out')?.outcome === 'skipped' ? 1 : app.enough_percent;
   const startContext = { ...context, app: { ...app, enough_percent }, elapsed_s: secondsSince(at, now_ms) };
   const decision = decideScaleOut(services, startContext);
   if (decision.do === 'wait') return isWriterMoved(operation) ? decision : waitForEarlierStep(decision.why);
   if (decision.do !== 'done') return decision;
-  // Workers start after this step, so it watches the switches until then.
+  // Keep watching the switches until the writer has moved, because the workers start right after this step.
   if (!isWriterMoved(operation))
     return waitForEarlierStep(`the new ${formatCountNouns(context.app)} wait for their database`);
   if (unstopped.length === 0)

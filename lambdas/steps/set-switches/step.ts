@@ -16,10 +16,10 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 
 const ID = definition.id;
 const TIME_LIMIT_S = 10 * 60;
-/** Route 53 accepts ten calls a second from an account, and a team pays for each call of its function. */
+/** Poll slowly, because Route 53 allows an account ten calls a second, and a team pays for each call of its function. */
 export const POLL_INTERVAL_S = 5;
 
-/** `promote-database` has its own limits, and asks people. */
+/** Effectively unlimited, because `promote-database` has its own time limits and then asks people. */
 const MAX_WRITER_WAIT_S = 72 * 3600;
 
 export const waitForEarlierStep = (why: string): Extract<Decision<never>, { do: 'wait' }> => ({
@@ -29,7 +29,7 @@ export const waitForEarlierStep = (why: string): Extract<Decision<never>, { do: 
   ignoresTimeLimit: true,
 });
 
-/** Sets each switch, sees it, and waits until its old answer has expired. */
+/** Sets each switch, confirms the new value, and waits until cached copies of the old value have expired. */
 export const setSwitches: Step<readonly SwitchReading[], PendingChange> = {
   definition,
   getTimeLimit_s: (_, operation) => TIME_LIMIT_S + getWaitForSteps_s(operation),
@@ -77,7 +77,7 @@ function decideSwitch(
     const why = `Muster cannot read the switch ${name} (${text})`;
     if (kind === 'refused') return { do: 'pause', why: `${why}: correct that` };
     if (kind === 'throttled' || !getSwitchKind(config).needsRoute53) return wait(why);
-    // Nothing else can move the name, so Muster asks for as long as it takes.
+    // Retry without a time limit, because only Route 53's API can move this DNS name.
     const apiWhy = `the Route 53 API does not answer (${text}), and the switch ${name} needs it. Muster tries again`;
     const every_s = secondsSince(operation.noReturn?.at ?? state?.startedAt, now_ms) < 180 ? POLL_INTERVAL_S : 60;
     return { do: 'wait', why: apiWhy, every_s, ignoresTimeLimit: true, waitsFor: 'route53-api' };
@@ -110,7 +110,10 @@ function findSetSince({ notes }: Operation, name: string): string | undefined {
   return newest?.note.kind === 'switch-seen' && newest.note.isSet ? newest.at : undefined;
 }
 
-/** Without a database, the switches move just before the users. A failback has done these steps, and stops writes afterwards. */
+/**
+ * Returns the extra steps to wait for in a promote without a database, where switches move just before the users. A
+ * failback needs none: it has already scaled out, and it stops writes later.
+ */
 function listEarlierSteps({ plan }: Operation): readonly StepId[] {
   return isWriterMove(plan) || KIND_TRAITS[plan.kind].movesTo !== 'standby'
     ? []

@@ -28,7 +28,7 @@ export interface SmokeTestResponse {
   readonly error?: string | undefined;
 }
 
-/** Runs each smoke test once. A test that passes only the second time has found a fault. */
+/** Runs each smoke test once, without retries, because a test that passes only on a retry has found a fault. */
 export const smokeTests: Step<readonly DrillStepCheck[], never, DrillStepCheckData> = {
   definition,
   getTimeLimit_s: () => 3 * 60,
@@ -82,7 +82,7 @@ async function runSmokeTest(
   }
   if (!address.known) return createUnmeasuredCheck(name, address.why);
   const result = await sendToStandby(app, test.url, address.value, test.within_ms + 1_000);
-  // A test that expects 403 must not pass by the load balancer's own.
+  // If the load balancer blocks Muster, its 403 must not pass a test that expects 403 from the application.
   if (result.isTurnedAway && (await isStandbyClosed()))
     return createUnmeasuredCheck(name, `${formatClosed(app.standby)}: use \`kind: lambda\``);
   if (

@@ -20,7 +20,7 @@ const POLL_INTERVAL_S = 30;
 
 export interface StaleClusterObservation {
   readonly homeCluster: ClusterDetails | undefined;
-  /** Under the name that this try gives it, whosever it is. */
+  /** The snapshot that has this attempt's name, even if it belongs to another database or operation. */
   readonly snapshot: SnapshotObserved | undefined;
   readonly kmsKeyState: string | undefined;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
@@ -128,7 +128,7 @@ function decideSnapshot(
   };
 }
 
-/** The old cluster no longer exists. An earlier failback may have kept its data. */
+/** Ends the step when the old cluster no longer exists, with an earlier failback's snapshot if there is one. */
 function adoptEarlierSnapshot(earlierSnapshot: StaleSnapshotData | undefined): Decision<string, StaleSnapshotData> {
   if (earlierSnapshot !== undefined) {
     return {

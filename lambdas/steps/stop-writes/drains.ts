@@ -6,7 +6,7 @@ import { tryCall } from '../../base/errors.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
-/** The switchover and the copy of the last writes need the rest of an outage's limit. */
+/** The longest acceptable drain. It leaves 180 s of the outage limit for the switchover and the last writes' copy. */
 const MAX_DRAIN_S = MAX_OUTAGE_S - 180;
 
 /** Returns why users would wait for too long until the tasks of the region that is left have stopped. */

@@ -19,7 +19,10 @@ interface StopWritesObservation {
 }
 
 const CALL_TIMEOUT_MS = 3_000;
-/** Users are cut off, or wait to move. After this time people decide. A load balancer drains for 5 minutes by default. */
+/**
+ * How long the step waits before it asks people, while users are down or waiting to move. It allows for a load
+ * balancer's default drain of 5 minutes.
+ */
 const MAX_WAIT_S = 15 * 60;
 
 /**
@@ -29,12 +32,12 @@ const MAX_WAIT_S = 15 * 60;
  */
 export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   definition,
-  // It also waits for the database, whose own step asks people. `decide` has the limit for the rest.
+  // This limit is long because it includes `promote-database`, which has its own. `decide` applies `MAX_WAIT_S`.
   getTimeLimit_s: () => 6 * 3600,
   delaysUsers: () => true,
   atLimit: 'pause',
   pollInterval_s: 2,
-  // Users are cut off, so it goes on as soon as the last task has ended.
+  // Users are down during a pause, so continue automatically once the last task has stopped.
   pollsWhilePaused: true,
   observe: async (context) => {
     const [oldRegionFence, tables] = await Promise.all([
@@ -55,7 +58,7 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   perform: (action, context) =>
     applyFenceAction(action, getStopScope(context), context.config, CALL_TIMEOUT_MS, context.now_ms),
   handleRefusal: (_, failure) => handleFenceRefusal(failure),
-  // Until then `promote-database` asks.
+  // Until the writer has moved, `promote-database` handles the loss of the old region.
   needsOldRegion: isWriterMoveDone,
   replan: observeAndReplan,
 };
@@ -71,7 +74,7 @@ const getStopScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>
   parts: ['services', 'workers'] as const,
 });
 
-/** Since when nothing has run there, Unix milliseconds. */
+/** Returns since when nothing has run in the old region, in Unix milliseconds. */
 function getWritesStoppedAt_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
   const lastNote = operation.notes.findLast(({ step }) => step === 'stop-writes')?.note;
   return lastNote?.kind === 'writes-stopped' ? Date.parse(lastNote.since) : undefined;
@@ -99,7 +102,7 @@ export function decideStopWrites(
   const { changes, fence, detail } = decideFence(oldRegionFence, getStopScope(context));
   if (changes.length > 0) return { do: 'change', changes, canStall: true };
   if (fence !== 'fenced') {
-    // Tasks that drain end by themselves, and so does throttling.
+    // Only an API failure counts as a stall. Draining and throttling end by themselves.
     const apiFailure = findApiFailure(oldRegionFence);
     return apiFailure === undefined ? waitOrPause(detail) : waitOrPause(`${detail} (${apiFailure})`, true);
   }

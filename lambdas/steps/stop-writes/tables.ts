@@ -6,7 +6,7 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { observeStores } from '../../data/stores.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
-/** In the order of the plan's `oneRegion`. */
+/** One observation per table, in the order of the plan's `oneRegion`. */
 export type TableObservations = readonly Observed<StoreObserved>[];
 
 export function observeOneRegionTables({

@@ -17,7 +17,7 @@ export interface ListenerSwitchObservation {
   readonly desiredTargetGroup: ActiveTargetGroup;
 }
 
-/** Points the standby's listener to the application, and no longer to its target while it stood by. */
+/** Makes the standby's listener forward to the application instead of its idle target, such as a maintenance page. */
 export const switchListener: Step<ListenerSwitchObservation | undefined, ForwardAction> = {
   definition,
   getTimeLimit_s: () => 5 * 60,

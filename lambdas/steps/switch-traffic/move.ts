@@ -16,7 +16,7 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { Decision, StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { SwitchChange, UserMove } from '../../traffic/client.ts';
 
-/** Returns what a strategy may know of the operation. */
+/** Returns the facts about the operation that a traffic strategy needs. */
 export const getUserMove = (context: StepContext): UserMove => ({
   operationId: context.operation.id,
   configuredApp: context.configuredApp,
@@ -40,7 +40,7 @@ export const isReturningToBothRegions = (context: StepContext): boolean =>
 export const findRecordChangeAcceptedAt = ({ notes }: Operation): string | undefined =>
   notes.findLast(({ note }) => note.kind === 'record-change-accepted')?.at;
 
-/** Records that Route 53 took a change, so that no later round asks it for a known answer. */
+/** Records that Route 53 accepted a change, so that later polls need not query its API again. */
 export async function recordRoute53Acceptance({ ledger, operation }: StepContext, changeId: string): Promise<void> {
   await ledger.append(ledger.op(operation.id), () => ({
     type: 'step-noted',
@@ -49,10 +49,10 @@ export async function recordRoute53Acceptance({ ledger, operation }: StepContext
   }));
 }
 
-/** The API of a region that half works often fails only a share of the calls. */
+/** How long to retry Route 53 quickly. In an impaired region, an API often fails only some of its calls. */
 const QUICK_RETRIES_FOR_S = 120;
 
-/** Muster asks this API for as long as it takes: nothing else can move the users whom no health check has moved. */
+/** Waits for Route 53's API without a time limit, because nothing else can move users that no health check has moved. */
 export function createRoute53WaitDecision(
   why: string,
   { app, now_ms, operation, state }: StepContext,
@@ -80,13 +80,14 @@ export function getRoute53Wait_s(operation: Operation): number {
 }
 
 /**
- * Returns whether users of a failback have arrived although some are led to the region that was left. Latency, weighted and
- * similar record sets may do that, as they did before the move. The change has had its time to reach all resolvers.
+ * Returns whether a failback's traffic change is complete although some users still reach the standby. Latency,
+ * weighted and similar record sets route to both regions, as before the move. The change must have had time to reach
+ * all resolvers.
  */
 export function isTrafficSharedAgain(context: StepContext): boolean {
   const { operation, app, state, now_ms } = context;
   const acceptedAt = findRecordChangeAcceptedAt(operation);
-  // The sets may never have been moved, and the resolvers' answer then says as little as on any day.
+  // If both regions serve and no record set needed a change, the step is done, whichever region the resolvers return.
   if (acceptedAt === undefined && isReturningToBothRegions(context)) return (state?.acts.length ?? 0) === 0;
   if (acceptedAt === undefined || !isReturningHome(context)) return false;
   const sets = (state?.acts ?? []).flatMap(({ change }) => change?.sets ?? []);
@@ -99,8 +100,8 @@ export function isTrafficSharedAgain(context: StepContext): boolean {
 }
 
 /**
- * What Muster wrote over each record set since the application was last at home. Where muster.yaml has named another
- * load balancer since, the old sets lead to that one.
+ * Returns Muster's record set changes since the application was last at home. If muster.yaml now names another load
+ * balancer for home, the sets to restore point to that one.
  */
 async function loadEarlierRecordChanges({
   configuredApp,
@@ -125,6 +126,6 @@ async function loadEarlierRecordChanges({
   return listNewestRecordMoves(movesAway.map(listRebasedChanges));
 }
 
-/** What an operation wrote over record sets in Route 53, oldest first: its steps, and then the reconciler. Pure. */
+/** Returns an operation's Route 53 record set changes, oldest first: the steps', then the reconciler's. Pure. */
 const listRecordSetChanges = ({ steps, home }: Operation): readonly RecordSetChange[] =>
   [...[...steps.values()].flatMap(({ acts }) => acts), ...home.fenceActs].flatMap(({ change }) => change?.sets ?? []);

@@ -34,7 +34,7 @@ import { isWriterBackNow } from './writer.ts';
 /** The state of the strategy's own switch, and the resolvers' answers. */
 export interface SwitchObservation extends SwitchState {
   readonly routing: Observed<TrafficObserved>;
-  /** Asked only before a change. */
+  /** True if the writer is back in the old region. Checked only right before a change. */
   readonly isWriterBack?: boolean;
 }
 
@@ -75,7 +75,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
     if (observation.apiProblem !== undefined && (!doResolversSpeakForAll(context) || !areUsersFullyRouted(observation)))
       return createRoute53WaitDecision(observation.apiProblem, context);
-    // The runner asks people as soon as the reconciler has seen it too (core/engine/holds.ts).
+    // Only wait here. The runner pauses the step once the reconciler also sees the writer back (core/engine/holds.ts).
     if (observation.isWriterBack === true)
       return { do: 'wait', why: `the writer is in ${context.operation.plan.from} again, so Muster moves no users` };
     const areChangesDeferred = shouldDeferChanges(observation, context);
@@ -131,7 +131,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   perform: (change) => change.apply(),
 };
 
-/** The sides of the answer are the plan's: in a failback, `home` is the region that is left. */
+/** Describes where users are still routed. `answer` follows the plan, so `home` is always the region that is left. */
 function formatCurrentRouting(
   answer: Exclude<TrafficObserved['answer'], 'standby'>,
   { app, operation }: StepContext,
@@ -163,7 +163,10 @@ function canResolversBeStale({ app, operation, now_ms }: StepContext): boolean {
   );
 }
 
-/** Muster's resolvers may have given the standby before the change, too. So only the time tells that the others have it. */
+/**
+ * Returns whether other resolvers may still cache the old shared record sets. This goes by time alone, because Muster's
+ * own resolvers may have returned the standby even before the change.
+ */
 function maySharedSetsBeCached({ app: { traffic }, operation, now_ms }: StepContext): boolean {
   const acceptedAt = findRecordChangeAcceptedAt(operation);
   if (acceptedAt === undefined || !mayShareUsers(traffic) || !isMoveFromHome(operation.plan)) return false;
@@ -171,8 +174,9 @@ function maySharedSetsBeCached({ app: { traffic }, operation, now_ms }: StepCont
 }
 
 /**
- * A health check may have moved users before Muster did. If the old region is alive and not fenced, that check can pass again
- * until Muster's switch takes effect, while resolvers still give their cached answer.
+ * Returns whether a health check that moved users before Muster did could still move them back. If the old region is
+ * alive and unfenced, the check may pass again before Muster's change takes effect, and cached DNS answers would hide
+ * that.
  */
 function mayHealthCheckLeadBack({ app: { traffic }, operation, state, now_ms }: StepContext): boolean {
   const { canFailOverWithoutMuster, propagation_s } = getTrafficRules(traffic);
@@ -183,7 +187,10 @@ function mayHealthCheckLeadBack({ app: { traffic }, operation, state, now_ms }: 
   return switchedAt !== undefined && secondsSince(switchedAt, now_ms) < getTrafficTtl_s(traffic) + propagation_s;
 }
 
-/** Without a region header, `verify` could take an answer of the region that is left for one of the new region. */
+/**
+ * Returns whether the new traffic dials may still be propagating. Without a region header, `verify` could mistake a
+ * response from the old region for one from the new region.
+ */
 function mayDialsStillSpread({ avoidedRegions }: TrafficObserved, { app, state, now_ms }: StepContext): boolean {
   if (!hasDials(app.traffic) || app.verify.regionHeader !== undefined || avoidedRegions?.includes(app.home))
     return false;
@@ -193,7 +200,10 @@ function mayDialsStillSpread({ avoidedRegions }: TrafficObserved, { app, state, 
 
 const DEFER_CHANGES_AFTER_S = 30;
 
-/** A change that Route 53 does not take must not hold up `verify` and later waves, once a health check has moved the users. */
+/**
+ * Returns whether to leave failing Route 53 changes to the reconciler. Once a health check has moved the users, those
+ * changes must not hold up `verify` and later waves.
+ */
 const shouldDeferChanges = (observation: SwitchObservation, context: StepContext): boolean =>
   context.elapsed_s >= DEFER_CHANGES_AFTER_S &&
   areUsersFullyRouted(observation) &&
@@ -201,8 +211,8 @@ const shouldDeferChanges = (observation: SwitchObservation, context: StepContext
   observation.changes.every((change) => change.isDeferrable && wasTried(context, change));
 
 /**
- * Without a database that was moved before, only this change decides which region serves. If an abort comes first, home
- * gets its users back. If this change does, the standby keeps them. The pin only holds what the flag has done.
+ * Without a database, the traffic change decides which region serves, so Muster accepts no abort after it. An abort
+ * that comes first keeps users at home. The pin is exempt, because it only holds users that the flag has moved.
  */
 const withAbortOrdering = (change: SwitchChange, { operation }: StepContext): StepChange<SwitchChange> =>
   getMoveRules(operation.plan).decidingStep === 'switch-traffic' && !change.isBestEffort

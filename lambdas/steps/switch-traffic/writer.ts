@@ -8,8 +8,8 @@ import type { StepContext } from '../../engine/runner/step.ts';
 const RDS_TIMEOUT_MS = 1_000;
 
 /**
- * Returns whether the region that was left has the writer again at this moment. The ledger may know that a minute later.
- * Users may wait, so only the region that takes over is asked, and no answer counts as no.
+ * Returns whether the writer is back in the old region right now, which the ledger may show only a minute later. Users
+ * may be waiting, so this queries only the target region, and returns false on a failure or timeout.
  */
 export async function isWriterBackNow({ app, operation, now_ms }: StepContext): Promise<boolean> {
   const { plan } = operation;

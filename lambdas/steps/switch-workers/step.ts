@@ -14,7 +14,7 @@ import type { CapacityAction } from '../capacity-change.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';
 import { decideWorkerServices, observeWorkerServices, type WorkerServiceObservation } from '../worker-services.ts';
 
-/** Home's answer about a worker. `not-asked` means that home's time is used up. */
+/** The result of reading a worker at home. `not-asked` means that the time budget for home is used up. */
 export type HomeWorkerResult =
   | { readonly kind: 'seen'; readonly value: WorkerObserved }
   | { readonly kind: 'failed'; readonly failure: AwsCallFailure }
@@ -32,17 +32,17 @@ export interface WorkerAction {
   readonly shouldEnable: boolean;
 }
 
-/** Home is given this long in all, from the step's start. */
+/** The total time budget for calls to home, counted from the step's start. */
 const HOME_BUDGET_S = 3;
-/** Once home has answered, one call more costs at most this. */
+/** The timeout of each further call to home, once home has answered. */
 const HOME_TIMEOUT_MS = 1_000;
-/** A planned move waits so long for an event source mapping, which takes messages until it is `Disabled`. */
+/** How long a planned move waits for an event source mapping, which consumes messages until it is `Disabled`. */
 const DISABLING_WAIT_S = 60;
 
 /**
- * Moves the workers that may run in one region only to the standby. It first disables home's, as far as home answers
- * within its bound, and then enables the standby's. It names workers that stay enabled at home or idle in the standby,
- * and never assumes their state. Users wait for no worker beyond the step's limit.
+ * Moves the workers to the standby. Disables home's workers first, as far as home answers within its time budget, and
+ * then enables the standby's. Reports workers that stay enabled at home or idle in the standby, and never assumes their
+ * state. Ends at its time limit, so that users do not wait for a worker.
  */
 export const switchWorkers: Step<
   readonly (WorkerPairObservation | WorkerServiceObservation)[],
@@ -112,7 +112,7 @@ async function observeWorkers(context: StepContext): Promise<readonly WorkerPair
 
 type WorkerOrServiceDecision = Decision<WorkerAction | CapacityAction, WorkersData>;
 
-/** Makes the changes of both at once. Done when both are done. */
+/** Merges the decisions for workers and worker services. Their changes run together, and both must be done. */
 function mergeDecisions(
   workersDecision: WorkerOrServiceDecision | undefined,
   servicesDecision: WorkerOrServiceDecision | undefined,
@@ -144,8 +144,8 @@ export function getHomeCallTimeout_ms(context: Pick<StepContext, 'state' | 'elap
 }
 
 /**
- * Returns whether home is worth a question still: it answers in a planned move, and may after a call of this step, or
- * if it answered the last check of its fence.
+ * Returns whether home is likely to answer after its time budget: the move is planned, home answered the fence's last
+ * check, or this step has already made a change there.
  */
 function isHomeWorthCalling({ state, operation }: Pick<StepContext, 'state' | 'operation'>): boolean {
   const { plan } = operation;
@@ -171,7 +171,7 @@ export function decideWorkers(
     context.state?.acts.some((recordedAct) => isSameAct(recordedAct.act, change.act)) === true;
   const untriedHomeChanges = homeChanges.filter((change) => !wasTried(change));
   const isWithinHomeBudget = context.elapsed_s < HOME_BUDGET_S;
-  // Disable home's first, once. So a worker runs in only one region if home answers.
+  // Try once to disable home's workers first. If home answers, no worker then runs in both regions.
   if (isWithinHomeBudget && untriedHomeChanges.length > 0) return { do: 'change', changes: untriedHomeChanges };
   const isAwaited = (home: HomeWorkerResult): boolean =>
     !forced && context.elapsed_s < DISABLING_WAIT_S && isDisabling(home);
@@ -207,7 +207,7 @@ function buildDoneDecision(
 ): Decision<WorkerAction, WorkersData> {
   const { from, to, forced } = context.operation.plan;
   const unstoppedWorkers = pairs.flatMap(({ worker, home }) => {
-    // A forced move has not waited, and Lambda finishes what it has accepted.
+    // A forced move counts `Disabling` as stopped without waiting, because Lambda completes an accepted change.
     const why = forced && isDisabling(home) ? undefined : findReasonWorkerMayRun(home, from);
     return why === undefined ? [] : [{ worker: worker.name, why }];
   });

@@ -15,8 +15,9 @@ import type { Decision, Step, StepChange, StepContext } from '../../engine/runne
 
 const RESOLVE_TIMEOUT_MS = 3_000;
 /**
- * "Changes generally propagate to all Route 53 name servers within 60 seconds" (API reference, ChangeResourceRecordSets). A
- * resolver that asks earlier remembers that there is no such name, for a quarter of an hour by the zone's own SOA record.
+ * How long to wait before resolving the new record. "Changes generally propagate to all Route 53 name servers within 60
+ * seconds" (API reference, ChangeResourceRecordSets). An earlier query would make the resolver cache the missing name
+ * for 15 minutes, as the zone's SOA record says.
  */
 const PROPAGATION_DELAY_S = 65;
 
@@ -31,8 +32,8 @@ export interface TestRecordObservation {
 }
 
 /**
- * Creates a separate record for the length of a rehearsal. An existing record that points to the standby is left from
- * an earlier rehearsal.
+ * Creates a temporary DNS record for a drill. Reuses a record that already points to the standby, because an earlier
+ * drill left it.
  */
 export const testRecord: Step<TestRecordObservation, string, DrillStepCheckData> = {
   definition,
@@ -65,7 +66,7 @@ export function isTestRecordPropagated(
   return sets.length > 0 && now_ms >= Date.parse(createdAt) + PROPAGATION_DELAY_S * 1000;
 }
 
-/** Pure. */
+/** Creates the test record if it is missing, then checks where the resolvers say it points. Pure. */
 export function decideTestRecord(
   { sets, answers }: TestRecordObservation,
   { app, operation, state }: Pick<StepContext, 'app' | 'operation' | 'state'>,

@@ -12,8 +12,8 @@ import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner
 import { observeAndReplan } from '../promote-database/replan.ts';
 
 /**
- * Reads the operation that holds the fence from the ledger, as the reconciler does. Without one, there is nothing to
- * end.
+ * Lifts the fence of the operation that holds it, which it finds in the ledger as the reconciler does. Does nothing if
+ * no operation holds one.
  */
 const endFence: Step<Operation | undefined, Operation> = {
   definition,
@@ -23,7 +23,7 @@ const endFence: Step<Operation | undefined, Operation> = {
     findFenceHolder((await loadOperationsBackTo(ledger, operation.application)).operations),
   decide: (fenceHolder, { operation, state }) => {
     const region = operation.plan.to;
-    // People have approved the end of this region's fence, and of no other.
+    // Never lift another region's fence, because the approval covers only this region.
     if (fenceHolder?.plan.from !== region) {
       const outcome = (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted';
       return { do: 'done', outcome, detail: `Muster no longer fences ${region}` };

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Side } from '../../../core/base/side.ts';
 
-/** The faults of a region's own load balancer. A region whose health page fails gets no write. */
+/** The faults found through a region's own load balancer. The test write is skipped if the health endpoint fails. */
 export interface RegionFaults {
   readonly health?: string | undefined;
   readonly write?: string | undefined;
@@ -17,13 +17,14 @@ export function evaluateBothRegions(
   regions: Pick<ApplicationConfig, Side>,
   { home, standby }: Readonly<Record<Side, RegionFaults>>,
 ): BothRegionsVerdict {
-  // The same requests pass under the users' name, so the load balancers are only closed to Muster.
+  // If both regions fail, assume that their load balancers block Muster, since the same requests pass under the public
+  // name.
   const commonFault = (home.health && standby.health) ?? (home.write && standby.write);
   if (commonFault !== undefined) return { uncheckedPart: `each region by itself (${commonFault})` };
   const homeFault = home.health ?? home.write;
   if (homeFault !== undefined) return { fault: `users in ${regions.home} are not served: ${homeFault}` };
   if (standby.write !== undefined) return { fault: `users in ${regions.standby} cannot write: ${standby.write}` };
-  // A broken standby may be the reason for the failback. Its health check keeps users away.
+  // A failing standby is not a fault. It may be the reason for the failback, and its health check keeps users away.
   return standby.health === undefined
     ? {}
     : { uncheckedPart: `whether all users have left the failing ${regions.standby} (${standby.health})` };

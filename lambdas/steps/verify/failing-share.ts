@@ -1,13 +1,16 @@
 import { COUNTED_CHECKS, formatChecks } from '../../../core/plan/checks.ts';
 
 const ROUNDS = 2;
-/** Where 30 % fail, 19 of 20 pass once in 150 tries, and `verify` tries again and again. */
+/**
+ * Use more rounds after a failure. If 30 % of requests fail, 19 of 20 still pass once in 150 tries, and `verify` tries
+ * many times.
+ */
 const ROUNDS_AFTER_FAILURE = 4;
-/** One failure is noise. */
+/** A single failed request is tolerated as noise. */
 const MAX_FAILURES = 1;
 
 /**
- * Returns the fault of a region that fails a share of its requests. A few checks in a row pass there sooner or later.
+ * Detects a region that fails some of its requests, where a short series of checks would eventually pass by chance.
  * `check` sends one request, and resolves to its fault.
  */
 export async function findFailingShare(check: () => Promise<string | undefined>): Promise<string | undefined> {

@@ -28,8 +28,8 @@ interface HealthCheckResult {
 }
 
 /**
- * Checks once, by the rule of `switch-traffic`: at least one resolver must answer, and all that do must agree that all
- * is well.
+ * Checks the health endpoint once through each resolver. As in `switch-traffic`, at least one resolver must answer, and
+ * the check must pass through all that do.
  */
 export async function checkHealthOnce(context: StepContext): Promise<HealthCheckResult> {
   const { app } = context;
@@ -45,7 +45,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
     verifyConfig.resolvers.map(async (resolver) => {
       const [addresses, homeAddresses = [], standbyAddresses = [], frontAddress] = await Promise.all([
         tryResolve(resolver, getHostToResolve(app)),
-        // Home's name may be as lost as home is.
+        // Home's DNS name may not resolve while home is lost.
         tryResolve(resolver, traffic.home.target),
         tryResolve(resolver, traffic.standby.target),
         resolveFront(app, [resolver]),
@@ -89,14 +89,17 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   };
 }
 
-/** An accelerator's addresses are the same for both regions. Without a region header, its dials and their health tell. */
+/**
+ * Infers the serving side from the traffic switch if there is no region header. An accelerator has the same addresses
+ * for both regions, so only its dials and endpoint health show the side.
+ */
 async function findSideBySwitch(app: ApplicationConfig): Promise<TrafficObserved['answer'] | undefined> {
   if (hasZone(app.traffic) || app.verify.regionHeader !== undefined) return undefined;
   const routing = await observeUserTraffic(app);
   return routing.known && !routing.value.isIncomplete ? routing.value.answer : undefined;
 }
 
-/** A row of checks that passes at the first try is enough, unless the plan saw the target fail in part. */
+/** Samples more requests for a partial failure, unless this is the first attempt and the plan saw no such failure. */
 export async function countChecksIfInDoubt({ app, operation, state }: StepContext): Promise<string | undefined> {
   const { target } = operation.facts.assessment ?? {};
   if (state === undefined && !(target?.known && areChecksMixed(target.value))) return undefined;
@@ -125,7 +128,10 @@ export async function checkBothRegions({ configuredApp: app, operation }: StepCo
 const askForHealth = (app: ApplicationConfig, purpose: 'user' | 'probe', address: string): Promise<ApplicationAnswer> =>
   askApplication(app, { purpose, url: app.verify.healthUrl, address, timeout_ms: REQUEST_TIMEOUT_MS });
 
-/** A CDN's copy may be from before the move, so its origin counts instead, unless that is closed to Muster. */
+/**
+ * Requests the health endpoint. If a CDN answers from its cache, which may predate the move, uses the origin's response
+ * instead, unless the origin blocks Muster.
+ */
 async function askPastCache(
   app: ApplicationConfig,
   address: string,
@@ -150,7 +156,7 @@ const isAnySideAccepted = async (context: StepContext): Promise<boolean> =>
   getStepData(context.operation, switchTraffic)?.isShared === true ||
   (needsResponseToLocateUsers(context) && (await isHomeSilent(context.app)));
 
-/** A write counts unless the region that is left has answered it. The side of another host, such as a CDN, may be unknown. */
+/** Sends the test write, and rejects an answer from the old region. Accepts an unknown region, as behind a CDN. */
 export async function sendTestWrite(
   context: StepContext,
   isClosed = false,

@@ -23,7 +23,10 @@ export const createArcClient = (traffic: ArcTraffic, app: ApplicationConfig): Tr
   observeDeferredChanges: null,
 });
 
-/** A safety rule may answer with the same error as a conflict that passes. Users wait meanwhile, so people are asked soon. */
+/**
+ * How long to retry a conflict. It is short because users are waiting, and a safety rule's permanent refusal may have
+ * the same error as a temporary conflict.
+ */
 const CONFLICT_RETRY_WINDOW_S = 45;
 
 async function observeControls(traffic: ArcTraffic, app: ApplicationConfig): Promise<SwitchState> {

@@ -13,12 +13,12 @@ import { toCallFailure } from '../../base/errors.ts';
 
 type AppLocation = Pick<ApplicationConfig, 'account' | 'home'>;
 
-/** Any endpoint of the cluster can do everything, so a silent one costs no more than this. */
+/** A short timeout per endpoint, because any other endpoint of the cluster can handle the same call. */
 const ENDPOINT_TIMEOUT_MS = 3_000;
 
 /**
- * Asks one endpoint after the other, until one answers. Those outside the region that users leave come first. A refusal
- * is an answer. Throws the last failure if all five fail.
+ * Tries the cluster's endpoints in turn, starting outside the region that users leave. Throws a refusal at once, and
+ * the last failure if all five endpoints fail.
  */
 async function callAnyEndpoint<T>(
   app: AppLocation,

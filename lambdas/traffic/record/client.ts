@@ -38,7 +38,10 @@ import {
 } from '../client.ts';
 import { previewWithUnchangedSets } from '../preview.ts';
 
-/** If users have not arrived by then, another tool may have set the record back. People hear of that within 3 minutes. */
+/**
+ * The longest time to trust an accepted change while users have not arrived. Muster then rereads the records, so that
+ * people learn within 3 minutes if another tool has reverted them.
+ */
 const MAX_UNREAD_S = 160;
 
 type WriteRecordSets = (changes: readonly RecordSetChange[]) => Promise<unknown>;
@@ -66,7 +69,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
       : createBlockedSwitchState(`${fault}: move it by hand`);
   }
 
-  /** Writes the record sets again that were there before users left. */
+  /** Plans restoring the record sets to their state before users left home. */
   async function planFailbackRestore(sets: readonly RecordSet[], move: UserMove): Promise<RecordRestorePlan> {
     const plan = planRecordRestore(sets, await move.readEarlierRecordChanges(), traffic);
     const fault = plan.fault ?? findZeroWeightFault(sets, plan.moves, traffic);
@@ -75,8 +78,9 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
 
   async function observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const { recordChangeAcceptedAgo_s: acceptedAgo_s } = progress;
-    // Without an accepted change, a health check may have moved the users. They would return when home recovers.
-    // Once Route 53 has accepted it, the resolvers decide: the API may be down afterwards, or have no news.
+    // After Route 53 has accepted the change, rely on the resolvers, because the API may be down and has nothing to
+    // add. Before that, always read the records: users that only a health check has moved would return when home
+    // recovers.
     if (acceptedAgo_s !== undefined && !progress.hasOtherOwner) {
       const trustedFor_s = Math.min(traffic.ttl_s + DNS_PROPAGATION_S, MAX_UNREAD_S);
       if ((await progress.haveUsersArrived()) || acceptedAgo_s <= trustedFor_s) return DONE_SWITCH_STATE;
@@ -102,11 +106,11 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     };
   }
 
-  /** Resolvers show a reversal only after the TTL. If the API does not answer, they alone decide. */
+  /** Checks Route 53 for a reverted record, which resolvers would show only after the TTL. Undefined if the API fails. */
   async function findReversal({ isReturningHome }: UserMove): Promise<string | undefined> {
     const result = await tryCall(readRecordSets(app, createBestEffortRetry(ROUTE_53_TIMEOUT_MS)));
     if (!result.ok) return undefined;
-    // A failback restores sets with a routing policy, which may lead to both regions.
+    // In a failback, ignore sets with a routing policy, because those may correctly point to both regions.
     const sets = result.value.filter(({ SetIdentifier }) => !isReturningHome || SetIdentifier === undefined);
     const stray = sets.map(summarizeRecordSet).find(({ target }) => isTargetInSourceRegion(target, traffic));
     return stray && `in Route 53, ${stray.name} no longer leads to ${app.standby}`;
@@ -145,7 +149,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
   };
 }
 
-/** Writing these record sets, as the ledger has it: one change for all names. */
+/** Returns a single change, as the ledger records it, that writes the record sets of all names. */
 function toSwitchChange(
   changes: readonly RecordSetChange[],
   { standby }: RecordTraffic,

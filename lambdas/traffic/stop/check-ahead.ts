@@ -8,7 +8,7 @@ import type { SwitchCheck } from '../client.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 
-/** Finds a flag that could not be written. To read the flag tells nothing: S3 answers 404 with and without its bucket. */
+/** Checks that the flag's bucket exists in the standby. Reading the flag would return 404 with or without the bucket. */
 export const createStopCheck =
   ({ flag: { bucket } }: StopTraffic, app: ApplicationConfig): SwitchCheck =>
   async ({ configuredApp: { standby }, isReturningHome }) => {

@@ -26,7 +26,7 @@ import {
 
 /** The pin is only mentioned in the step's result, so reading it must not delay that. */
 const SHORT_PIN_TIMEOUT_MS = 1_000;
-/** Checkers and resolvers usually follow the flag within two minutes. */
+/** When users count as overdue. Route 53's checkers and the resolvers usually follow the flag within two minutes. */
 const USERS_OVERDUE_S = 150;
 
 export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): TrafficClient {
@@ -45,7 +45,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     });
 
   async function observeMoveAway(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
-    // The step waits for the resolvers' answers. It need not read a flag every second that stood a moment ago.
+    // Do not reread a flag that was set at the last poll. The step is then only waiting for the resolvers.
     if (!progress.wasSetAtLastPoll && !(await hasFlag(move))) return planPutFlag(move);
     const pinChange: SwitchChange = {
       act: { kind: 'pin-health-check', healthCheck: healthCheckId },
@@ -59,8 +59,8 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
         );
       },
     };
-    // The pin is read only after users have arrived, because a silent control plane would delay each check of the resolvers.
-    // Users who are overdue may be held at home by the check itself.
+    // Read the pin only after users have arrived, because an unresponsive Route 53 API would slow every poll. Also read
+    // it if users are overdue, because the health check itself may be holding them at home.
     const wasPinTried = progress.attemptedActs.some((act) => isSameAct(act, pinChange.act));
     const haveUsersArrived = wasPinTried && (await progress.haveUsersArrived());
     const areUsersOverdue = !haveUsersArrived && (progress.getTimeSinceChangeFrom_s('watching') ?? 0) > USERS_OVERDUE_S;
@@ -79,8 +79,8 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
   }
 
   /**
-   * Flag and pin go only when the writer is home, because AWS does not document what a health check shows first when it
-   * is enabled again (docs/internals/decisions/moves.md, "Failback").
+   * Plans removing the flag and the pin. This happens only once the writer is home, because AWS does not document a
+   * re-enabled health check's first status (docs/internals/decisions/moves.md, "Failback").
    */
   async function observeMoveHome(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const region = move.configuredApp.standby;
@@ -96,7 +96,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       apply: () => unpinHealthCheck(app, healthCheckId),
     };
     const changes = [...(isFlagPresent ? [removeFlagChange] : []), ...(mode === 'watching' ? [] : [unpinChange])];
-    // A disabled check may keep its last result, and then leads users to the standby once more.
+    // Let a re-enabled health check settle. It may still have its old result, and briefly route users to the standby.
     const isSettling =
       (progress.getTimeSinceChangeFrom_s('held-home') ?? Number.POSITIVE_INFINITY) <
       getHealthCheckSettleTime_s(traffic);

@@ -11,14 +11,15 @@ import { createClientConfig } from '../../base/clients.ts';
 /** The application that owns the health check. */
 type AppAccount = Pick<ApplicationConfig, 'account'>;
 
-/** Always best effort, because Route 53's control plane is in us-east-1. */
+/** A short, best-effort timeout, because Route 53's control plane is in us-east-1, which may be the lost region. */
 const ROUTE53_TIMEOUT_MS = 3_000;
 export const createRoute53Client = (app: AppAccount, timeout_ms: number): Route53Client =>
   new Route53Client(createClientConfig('us-east-1', getBestEffortOptions(app, timeout_ms)));
 
 /**
- * `Disabled` counts as healthy, and `Inverted` turns that into always unhealthy (Route 53 API reference, UpdateHealthCheck).
- * So a `pinned` check keeps PRIMARY out even if the flag's endpoint is lost. `force-home.sh` leaves it `held-home`.
+ * Reads the health check's mode. A `pinned` check is disabled and inverted, so it is always unhealthy and keeps users
+ * off the PRIMARY record even if the flag's endpoint is lost (Route 53 API reference, UpdateHealthCheck). A `held-home`
+ * check is only disabled, so it is always healthy. `force-home.sh` leaves it in that mode.
  */
 export async function readHealthCheckMode(
   app: AppAccount,

@@ -9,7 +9,7 @@ export interface Refusal {
   readonly text: string;
 }
 
-/** Writes and deletes the spare key as a move does the flag. Throws if S3 does not answer. */
+/** Tests write access to the flag's bucket by writing and deleting a spare key. Throws if S3 does not answer. */
 export async function writeSpareKey({ applications }: Config, bucket: string): Promise<{ readonly refusal?: Refusal }> {
   const users = Object.values(applications).flatMap((app) =>
     app.traffic.strategy === 'stop' && app.traffic.flag.bucket === bucket ? { app, key: app.traffic.flag.key } : [],
