@@ -1,4 +1,4 @@
-/** Another tool, such as Argo CD, and a part of the application that both it and Muster change. */
+/** Records that another tool, such as Argo CD, manages a resource that Muster also changes. */
 export interface Controller {
   readonly tool: string;
   readonly part: 'count' | 'record' | 'switch' | 'listener' | 'test-record';

@@ -5,7 +5,7 @@
 export type Need = RegionNeed | DriverNeed;
 
 export interface RegionNeed {
-  /** `compute` stands for the `neededApi` of every service. */
+  /** The API that is needed. `compute` covers the APIs that scale the application's services (`ComputeRules.neededApi`). */
   readonly api: 'rds' | 'compute' | 'route-53';
   readonly region: string;
 }

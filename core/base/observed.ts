@@ -22,7 +22,7 @@ export const unknown = (why: string, code?: string): Unobserved => ({
 /** No answer came in time. */
 export const isUnanswered = (observed: Observed<unknown>): boolean => !observed.known && observed.code === 'silent';
 
-/** The code of a value that Muster did not ask for, because it had no credentials for the application's account. */
+/** The error code for a read that was not attempted, because Muster had no credentials for the application's account. */
 export const NO_CREDENTIALS_CODE = 'no-credentials';
 
 export const lacksCredentials = (observed: Observed<unknown>): boolean =>

@@ -42,10 +42,10 @@ export interface StreamNames {
   app(application: string): Stream;
   shape(application: string): Stream;
   drill(application: string): Stream;
-  /** The locks that people have set, and the operations that passed them (core/engine/person-locks.ts). */
+  /** The locks that people have set, and the operations that ran despite them (core/engine/person-locks.ts). */
   lock(application: string): Stream;
   ready(application: string): Stream;
-  /** The state of the service for users, as people were last told. */
+  /** Whether users are served, as the watch last reported it. */
   watch(application: string): Stream;
   /** Where the watch observed the application (core/engine/placement-history.ts). */
   placement(application: string): Stream;

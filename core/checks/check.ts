@@ -92,7 +92,7 @@ export interface CheckContext {
   readonly servicesSuspendedByMuster?: readonly string[];
   /** A failback has left the standby, and Muster has not made it idle again yet. */
   readonly isScaleInPending?: boolean;
-  /** Reads Muster's own account, also before a deployment. Left out if the caller cannot. */
+  /** Reads from Muster's own account, even before Muster is deployed. Undefined if the caller has no access to it. */
   readonly readMusterAccount?: ReadAws | undefined;
   /** The paging settings. Set only in the hourly run, because doctor checks the topic with Muster's deployment instead. */
   readonly paging?: Config['paging'];
@@ -125,7 +125,7 @@ export type CheckOutcome =
       readonly id: string;
       readonly what: string;
       readonly fix: string;
-      /** The key of the application in muster.yaml that keeps an armed Muster from moving. */
+      /** The setting in muster.yaml that prevents an armed promote, such as `traffic.routing`. */
       readonly key?: string;
       readonly controller?: Controller;
     };

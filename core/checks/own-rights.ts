@@ -143,7 +143,7 @@ async function simulateRight(
   });
   return fill(arnsOfApp).flatMap((arn) =>
     evaluations.flatMap((evaluation) => {
-      // IAM answers once for the action, or once for each resource.
+      // IAM returns either one result per action with nested resource results, or one result per resource. Handle both.
       const { EvalResourceName: name = arn, ResourceSpecificResults: results, EvalDecision } = evaluation;
       const ownResult = results.find(({ EvalResourceName }) => EvalResourceName === arn);
       if (ownResult === undefined && name !== arn && allArns.includes(name)) return [];
@@ -151,7 +151,8 @@ async function simulateRight(
       const isVital =
         !right.isFailbackOnly && arn.split(':')[3] !== app.home && !DISPENSABLE_ACTION_PATTERN.test(action);
       const companyDenial = findCompanyDenial({ ...evaluation, ...ownResult });
-      // A failback is asked about patterns, which its own role may narrow to protect another application.
+      // For failback-only actions, report only denials by company policies. These actions are simulated on wildcard
+      // ARNs, which Muster's own role may deny in part to protect another application.
       if (right.isFailbackOnly && companyDenial === undefined) return [];
       const cause =
         companyDenial ?? (decision === 'explicitDeny' ? 'a policy denies it' : 'no policy of the role allows it');

@@ -39,7 +39,7 @@ export interface ComputeRules {
   readonly scalingPartsToSuspend: readonly string[];
   /** True if min and max have a different API from the count, so that setting them can fail while the count succeeds. */
   readonly hasSeparateBoundsApi: boolean;
-  /** Whether a move may end with the count set and the bounds not. The reconciler then sets them. */
+  /** True if a move may finish with the count set but without min and max. The reconciler sets those later. */
   readonly canLackBounds: boolean;
   /** Returns the runbook's scaling commands. A count of 0 also suspends auto scaling, and any other count resumes it. */
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];

@@ -13,7 +13,7 @@ export type SharedResourceKind =
   | 'table'
   | 'bucket';
 
-/** One key of an application that names a part of AWS. */
+/** A reference from an application's configuration to an AWS resource. */
 interface ResourceReference {
   readonly kind: SharedResourceKind;
   /** The resource's name or ARN in `muster.yaml`. */

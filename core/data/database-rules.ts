@@ -134,7 +134,7 @@ export interface MoveRules {
   readonly isLossless: boolean;
   /** Why a planned move loses nothing. Null without a database, where the loss depends only on the data stores. */
   readonly losslessReason: string | null;
-  /** The step whose first change decides which region serves. */
+  /** The step that commits the move: its first change determines which region will serve users. */
   readonly decidingStep: 'promote-database' | 'switch-traffic';
   /**
    * The state of the source region's database after the move. `stale` means that it remains a separate, writable

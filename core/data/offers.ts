@@ -7,7 +7,7 @@ export interface VersionOffer {
   readonly ExportableLogTypes?: readonly string[] | undefined;
 }
 
-/** RDS API reference, OrderableDBInstanceOption. A class has one for each type of storage. */
+/** RDS returns one offer per instance class and storage type (RDS API reference, OrderableDBInstanceOption). */
 export interface InstanceOffer {
   readonly DBInstanceClass?: string | undefined;
   readonly StorageType?: string | undefined;

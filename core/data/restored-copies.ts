@@ -15,7 +15,7 @@ export interface ForcedPromotion {
   readonly copiedUntil: string | undefined;
   /** When Muster saw the new writer. A database at home that was created later is not the old writer. */
   readonly promotedAt: string;
-  /** The old writer keeps its data until a rebuild deletes it. */
+  /** True if the old writer remains a separate database, and so keeps its data until a rebuild deletes it. */
   readonly isOldWriterKept: boolean;
   readonly rescueSnapshot: string | undefined;
 }
@@ -27,7 +27,7 @@ export interface RestoredCopy {
   readonly restoreCommands: readonly string[];
   /** Prints `host:port`. */
   readonly addressCommand: string;
-  /** They name only the copy, and have no variable. */
+  /** The commands that delete the copy. They name it literally, without shell variables, so they cannot hit production. */
   readonly deleteCommands: readonly string[];
 }
 
@@ -46,5 +46,8 @@ export const formatStaleSnapshotFilter = (createTimeField: string, promotedAt: s
 export const REQUIRE_SNAPSHOT_COMMAND =
   '[ -n "$snapshot" ] || { echo "RDS lists no available snapshot of the old writer. Try again later, unless it was deleted." >&2; exit 1; }';
 
-/** With `--output text`, the command line applies a query to each page. So a list is read as JSON. */
+/**
+ * Prints a query's result as one word. It uses JSON, because with `--output text` the AWS CLI applies the query to each
+ * page of results separately.
+ */
 export const AS_ONE_WORD = `--output json | tr -d '"'`;

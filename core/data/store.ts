@@ -58,7 +58,7 @@ export interface StoreLoss {
   /** The table, or home's bucket. */
   readonly name: string;
   readonly loss: 'none' | 'up-to' | 'not-measured';
-  /** Seconds of writes. Null if it was not measured. */
+  /** The seconds of writes that may be lost, or null if this was not measured. */
   readonly rpo_s: number | null;
   readonly how: string;
   /** The store's known replication faults, if there are any. */

@@ -30,8 +30,8 @@ export const DeploymentSchema = v.strictObject({
   /** Creates a CloudWatch dashboard that shows whether Muster works. */
   dashboard: v.optional(booleanSchema, true),
   /**
-   * Keeps one receiver warm, at about the price of a small machine (docs/reference/costs.md). Changing it changes the
-   * request URL.
+   * Keeps one instance of the receiver function warm, which costs about as much as a small server
+   * (docs/reference/costs.md). Changing this key changes Slack's request URL.
    */
   warmReceiver: v.optional(booleanSchema, false),
   /**

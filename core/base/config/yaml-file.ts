@@ -143,7 +143,8 @@ function checkDuplicateKeys(
     const keyPath = [...path, getKeyName(key)];
     const [firstPair] = indexByKey(node).get(getKeyName(key)) ?? [];
     const nestedProblems = checkDuplicateKeys(value, findNodeLine, keyPath);
-    // `{ revenue: 12,000,000 }` has two keys `000` without a value. Another check refuses them as keys.
+    // Ignore duplicates without a value, such as the two keys `000` in `{ revenue: 12,000,000 }`. The check for unknown
+    // keys reports those.
     if (firstPair === pair || getKeyName(key) === MERGE_KEY || value === null) return nestedProblems;
     const linesText = [firstPair?.key, key].map(findNodeLine).join(' and ');
     return [

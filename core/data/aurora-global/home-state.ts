@@ -112,5 +112,8 @@ function evaluateReplication(
   };
 }
 
-/** CloudWatch has the lag once a minute, with a delay. An older data point means that no data is copied. */
+/**
+ * If the newest lag data point is older than this, replication has stopped. CloudWatch publishes one a minute, with a
+ * delay.
+ */
 const MAX_LAG_AGE_S = 300;

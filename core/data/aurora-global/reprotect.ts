@@ -6,7 +6,10 @@ import { toClusterArn } from '../rebuild.ts';
 import type { AuroraApp } from './config.ts';
 import { evaluateHomeDatabase } from './home-state.ts';
 
-/** Muster rebuilds only home's cluster. The standby's rejoins by itself after every move home. */
+/**
+ * Plans a reprotect. Only home's cluster is ever rebuilt, because the standby's cluster rejoins by itself after a
+ * failback.
+ */
 export function planAuroraRebuild(app: AuroraApp, facts: RebuildFacts): Result<RebuildPlan, Refusal> {
   const { application, side } = facts;
   const observed = facts.database.value;

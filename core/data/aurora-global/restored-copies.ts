@@ -11,7 +11,7 @@ import {
   type RestoredCopy,
 } from '../restored-copies.ts';
 
-/** For the copy of a cluster that has no provisioned instance. */
+/** The instance class of a restored copy if the original cluster has no provisioned instance. */
 const DEFAULT_INSTANCE_CLASS = 'db.r6g.large';
 
 export function planAuroraCopies(promotion: ForcedPromotion): RestoredCopies {
@@ -55,7 +55,11 @@ const listDetachedRestore = ({ home, copyNames, promotedAt }: ForcedPromotion): 
   'fi',
 ];
 
-/** The first snapshot after the failover counts: a later one belongs to another. Home's daily backups lack the lost rows. */
+/**
+ * Returns the commands that restore the rescue snapshot. If its name is unknown, they use the first match after the
+ * failover, because a later one belongs to a later failover. Daily backups are excluded, because they lack the lost
+ * rows.
+ */
 function listRescueRestore(
   { home, copyNames, rescueSnapshot }: ForcedPromotion,
   baseTime = REQUIRED_BASE_TIME,
@@ -88,13 +92,16 @@ const RESTORE_OPTIONS =
 const formatRestoreByTime = ({ region, name }: NamedDatabase, copy: string, timeOption: string): string =>
   `aws rds restore-db-cluster-to-point-in-time --region ${region} --source-db-cluster-identifier ${name} --db-cluster-identifier ${copy} ${timeOption} ${RESTORE_OPTIONS}`;
 
-/** Without a version, RDS takes the region's default one (API reference, RestoreDBClusterFromSnapshot). */
+/**
+ * Returns the commands that restore a snapshot with its own engine version. RDS would otherwise use the region's
+ * default version (API reference, RestoreDBClusterFromSnapshot).
+ */
 const listSnapshotRestore = ({ region }: NamedDatabase, copy: string, snapshot: string): readonly string[] => [
   `version=$(aws rds describe-db-cluster-snapshots --region ${region} --db-cluster-snapshot-identifier ${snapshot} --query 'DBClusterSnapshots[0].EngineVersion' --output text)`,
   `aws rds restore-db-cluster-from-snapshot --region ${region} --snapshot-identifier ${snapshot} --db-cluster-identifier ${copy} --engine "$engine" --engine-version "$version" ${RESTORE_OPTIONS}`,
 ];
 
-/** A restored cluster has no instance, and takes one only when it is available. */
+/** Returns the commands for one restored copy. A restored cluster has no instance, so they add one once it is available. */
 function planCluster(
   { region, name }: NamedDatabase,
   copy: string,

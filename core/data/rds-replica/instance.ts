@@ -6,7 +6,7 @@ import { isInstanceArnOfSide, type ReplicaApp, toInstanceArn } from './config.ts
 
 export const SUPPORTED_REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
 
-/** `force-home.sh` tags the replica that it promotes, until it can tag the standby's instance as stale. */
+/** The tag that `force-home.sh` puts on the replica that it promotes. It is removed once the standby is tagged as stale. */
 export const FORCED_HOME_TAG = 'muster:forced-home-from';
 
 /** Returns whether `force-home.sh` has promoted this instance, and has not fenced the old writer yet. */

@@ -49,7 +49,10 @@ export function planReplicaCopies(promotion: ForcedPromotion): RestoredCopies {
   };
 }
 
-/** The commands round the log's time down. They ignore a later promotion's line, and a time that is not UTC. */
+/**
+ * Returns the commands that set BASE_TIME to the last completed transaction in the replica's log, rounded down to
+ * seconds. They ignore log lines from a later promotion, and times that are not in UTC.
+ */
 function listBaseTimeCommands({ standby, calledAt, copiedUntil, promotedAt }: ForcedPromotion): readonly string[] {
   const replica = `--region ${standby.region} --db-instance-identifier ${standby.name}`;
   const files =

@@ -14,7 +14,7 @@ export function createArcRunbook(
   const from = getOtherSide(to);
   const getEndpointRank = (endpoint: string): number =>
     Number(parseArcEndpointRegion(endpoint) === app[from]) - Number(parseArcEndpointRegion(endpoint) === app[to]);
-  // The region that is left may be lost, so its endpoint comes last.
+  // Try the source region's endpoint last, because that region may be down.
   const orderedEndpoints = endpoints.toSorted((a, b) => getEndpointRank(a) - getEndpointRank(b));
   const [firstArgs, ...otherArgs] = orderedEndpoints.map(
     (endpoint) => `--region ${parseArcEndpointRegion(endpoint)} --endpoint-url ${shellQuote(endpoint)}`,

@@ -18,7 +18,7 @@ function evaluateRollout(
   if (deployments.some(({ rolloutState }) => rolloutState === 'FAILED')) {
     return fail(`failed ${id}`, `the last deployment of ${label} failed`, describeCommand);
   }
-  // Without a circuit breaker a deployment that cannot succeed stays under way for ever.
+  // Warn of a running deployment too: without a circuit breaker, a failing deployment stays in progress indefinitely.
   const isRolloutUnderWay =
     deployments.length > 1 ||
     deployments.some(({ rolloutState }) => rolloutState === 'IN_PROGRESS') ||
