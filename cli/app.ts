@@ -15,7 +15,7 @@ const USAGE = `usage: muster app [--config muster.yaml]
 
 exit status: 0 described, 1 CloudFormation would refuse it, 2 wrong usage`;
 
-/** CDK says where it reads the description; by hand it is written into the folder that CDK itself would choose. */
+/** Creates the CDK app. Its output goes to CDK_OUTDIR, which the CDK CLI sets, or else to CDK's default, `cdk.out`. */
 function createApp(config: Config): App {
   try {
     return createMusterApp(config, {
@@ -23,7 +23,7 @@ function createApp(config: Config): App {
       context: NO_RESOURCE_LIMIT_CONTEXT,
     }).app;
   } catch (error) {
-    // A flag of cdk deploy with a value that its key cannot have.
+    // A context flag of `cdk deploy` has a value that is invalid for its configuration key.
     if (error instanceof InvalidConfigError) throw new UsageError(error.message);
     throw error;
   }

@@ -12,12 +12,12 @@ import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
 import type { Artifacts } from '../sandbox/world/deployment.ts';
 import { loadBundles, type SdkTransport } from './built.ts';
 
-/** The example. Throws InvalidConfigError. */
+/** Loads a configuration file, by default the package's example muster.yaml. Throws InvalidConfigError. */
 export async function loadConfigOrExample(file = resolvePackagePath('muster.yaml')): Promise<Config> {
   return loadConfigFile(file);
 }
 
-/** The bundles, built if anything changed, and the committed state machines. */
+/** Loads the Lambda bundles, rebuilt if a source has changed, and the committed state machine definitions. */
 export async function loadArtifacts(config: Config, transport: SdkTransport = 'wire'): Promise<Artifacts> {
   const bundleTexts = await loadBundles(transport);
   const bundleArtifacts =
@@ -43,14 +43,15 @@ export async function loadMachines(): Promise<Artifacts['machines']> {
   return Object.fromEntries(machines);
 }
 
-/** A configuration, and the bundles that carry it. */
+/** A configuration, and the Lambda bundles that embed it. */
 export interface LoadedDeployment {
   readonly config: Config;
   readonly artifacts: Artifacts;
 }
 
 /**
- * A scenario's own configuration, checked like any other, and bundles that carry it; with what it deploys in the middle.
+ * Applies a scenario's changes to the configuration, validates the result and loads its bundles. If the scenario
+ * redeploys while it runs, `artifacts.next` holds the second deployment.
  */
 export async function loadScenarioDeployment(
   baseConfig: Config,

@@ -2,7 +2,7 @@ import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { isAccessDenied, toCallFailure } from '../lambdas/base/errors.ts';
 import { UsageError } from './usage.ts';
 
-/** A command must not hang; a throttled call is tried three times. */
+/** These limits keep a command from hanging. A throttled call gets three attempts. */
 const REQUEST_TIMEOUT_MS = 10_000;
 const MAX_ATTEMPTS = 3;
 
@@ -34,8 +34,8 @@ export interface AwsIdentity {
 }
 
 /**
- * Returns the caller's identity. GetCallerIdentity needs no permission (STS API reference), so a refusal is about the
- * credentials.
+ * Returns the caller's identity. GetCallerIdentity needs no permission (STS API reference), so a rejected call means
+ * that the credentials are invalid.
  */
 export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
   const sts = new STSClient(createCliClientConfig(region));
@@ -52,7 +52,7 @@ export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
   try {
     const { Account = '?', Arn = '?' } = await sts.send(new GetCallerIdentityCommand({}));
     const midpoint_ms = (sentAt_ms + Date.now()) / 2;
-    // The header has whole seconds: half of one is added, as the best estimate.
+    // The Date header is truncated to whole seconds, so add half a second for the best estimate.
     const clockSkew_ms = dateHeader === undefined ? undefined : Math.round(Date.parse(dateHeader) + 500 - midpoint_ms);
     return { account: Account, arn: Arn, clockSkew_ms };
   } catch (error) {
@@ -72,7 +72,7 @@ export function describeIdentityFailure(
   };
 }
 
-/** The SDK parses an endpoint of the environment or the profile at the first call. */
+/** Returns a UsageError if the endpoint in the environment or profile is not a URL. The SDK notices at its first call. */
 function toEndpointError(error: unknown): UsageError | undefined {
   const { code, input } = (error ?? {}) as { code?: string; input?: string };
   return code === 'ERR_INVALID_URL'
@@ -110,14 +110,14 @@ function toCredentialsError(error: unknown, region: string): NoCredentials | und
   return undefined;
 }
 
-/** How a failed read is reported. `isDenied`: the caller lacks the permission; otherwise the service failed. */
+/** Describes a failed AWS call. `isDenied` is true if the caller lacks the permission. */
 export function describeAwsError(error: unknown): { readonly isDenied: boolean; readonly text: string } {
   const failure = toCallFailure(error);
   if (failure.kind === 'refused') {
     const isDenied = isAccessDenied(error);
     return { isDenied, text: isDenied ? `AccessDenied (${failure.code})` : failure.text };
   }
-  // A person at a terminal can repair the connection, and needs the connection's own message for that.
+  // Include the original network error, which the user needs to repair the connection.
   if (failure.kind === 'silent') return { isDenied: false, text: `no answer (${String(error)})` };
   return { isDenied: false, text: failure.text };
 }

@@ -9,7 +9,7 @@ import { UsageError } from './usage.ts';
 
 const NON_BROWSER_OPTIONS = ['speed', 'port-base', 'talk', 'json'] as const;
 
-/** `muster sandbox --browser`: the incident channel and both regions as a page, until a signal ends it. Throws UsageError. */
+/** Runs `muster sandbox --browser`: serves a web view of the channel and both regions until stopped. Throws UsageError. */
 export async function runBrowserSandbox(args: readonly string[]): Promise<number> {
   const conflictingOption = NON_BROWSER_OPTIONS.find((name) =>
     args.some((arg) => arg === `--${name}` || arg.startsWith(`--${name}=`)),
@@ -55,7 +55,7 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
     console.error(`muster sandbox: ${error instanceof Error ? error.message : String(error)}`);
     process.exit(1);
   });
-  // Other worlds may follow the first one.
+  // Never resolve: the server keeps running, because the user can start further simulations from the browser.
   return new Promise(() => undefined);
 }
 

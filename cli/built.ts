@@ -3,18 +3,18 @@ import { brotliDecompressSync } from 'node:zlib';
 import { LAMBDA_BUNDLES } from '../core/operations/functions.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 
-/** Defined in a package alone (scripts/build-cli.ts): it has all that is built, and nothing to build with. */
+/** Defined only in the packaged CLI (scripts/build-cli.ts), which contains prebuilt bundles and no build tools. */
 declare const MUSTER_IS_PACKAGED: true | undefined;
 
 /**
- * How the functions' AWS calls travel in the sandbox. `wire`: by the SDK over HTTP, in the bundles that are deployed.
- * `direct`: without, in bundles of their own (simulator/lambda/direct); the same run, and several times as fast.
+ * How the Lambda functions call AWS in the sandbox. `wire` uses the deployed bundles, with the SDK and HTTP. `direct`
+ * uses separate bundles that bypass both (simulator/lambda/direct). It gives the same results several times as fast.
  */
 export type SdkTransport = 'wire' | 'direct';
 
-/** In a checkout, builds the bundles of which a source has changed. */
+/** In a git checkout, rebuilds the bundles whose sources have changed. */
 export async function ensureBuilt(transport: SdkTransport): Promise<void> {
-  // In this form esbuild leaves the build itself out of the package.
+  // Keep this exact condition: it lets esbuild remove the build scripts from the package as dead code.
   if (typeof MUSTER_IS_PACKAGED === 'undefined') {
     const { buildDeployed, buildDirect } = await import('../scripts/build.ts');
     await (transport === 'direct' ? buildDirect() : buildDeployed());
@@ -23,7 +23,7 @@ export async function ensureBuilt(transport: SdkTransport): Promise<void> {
 
 const bundleCache = new Map<SdkTransport, Promise<Readonly<Record<string, string>>>>();
 
-/** The text of each bundle, without a configuration. Read once a process: a test file plays dozens of scenarios. */
+/** Returns each bundle's code, without a configuration. Cached per process, as a test file runs dozens of scenarios. */
 export function loadBundles(transport: SdkTransport): Promise<Readonly<Record<string, string>>> {
   const texts = bundleCache.get(transport) ?? ensureBuilt(transport).then(() => readBundles(transport));
   bundleCache.set(transport, texts);

@@ -10,7 +10,8 @@ const CDK_JSON_CONTENT = { app: 'npx --no-install muster app' };
  * nothing to say.
  */
 export async function writeCdkFileIfMissing(configPath: string): Promise<string | undefined> {
-  // `muster app` reads muster.yaml: a file of another name is a draft, or one of several.
+  // `muster app` reads muster.yaml by default. A file with another name is a draft or one of several: write no
+  // cdk.json.
   if (basename(configPath) !== 'muster.yaml') return undefined;
   const file = join(dirname(configPath), 'cdk.json');
   if (!(await exists(file))) {

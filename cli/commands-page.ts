@@ -12,7 +12,7 @@ const ROLE_NAMES: Readonly<Record<RequiredRole, string>> = {
 
 const toSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
-/** Returns what a command prints for `--help`, as a block. A process for each command would take ten times as long. */
+/** Captures a command's `--help` output as a code block. Spawning a process per command would take ten times as long. */
 async function renderHelp(printHelp: () => Promise<number>): Promise<string> {
   const { log } = console;
   const lines: string[] = [];
@@ -37,7 +37,7 @@ async function renderLocalCommands(): Promise<string> {
   return parts.join('\n\n');
 }
 
-/** Returns the page with today's commands and options. People write its other sections. */
+/** Regenerates the sections on commands and options in the command reference. The other sections are handwritten. */
 export async function renderCommandsPage(page: string): Promise<string> {
   const rows = COMMANDS.map(({ usage, description, role, takesGroup, vote }: CommandSpec) => [
     `\`${usage}\``,

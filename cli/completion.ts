@@ -1,4 +1,4 @@
-/** For bash, and for zsh, which reads the same: commands, then the options that a command's own help names, then files. */
+/** Returns the completion script for bash and zsh. It completes commands, the options in their help texts, and files. */
 export const renderCompletionScript = (commands: readonly string[]): string => `\
 [ -n "$ZSH_VERSION" ] && autoload -U +X bashcompinit && bashcompinit
 _muster() {

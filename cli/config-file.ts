@@ -4,10 +4,10 @@ import type { ConfigResult } from '../core/config/parse.ts';
 import { InvalidConfigError, loadConfigFile, parseConfigFile, printConfigWarnings } from '../infra/config-file.ts';
 import { UsageError } from './usage.ts';
 
-/** `muster.yaml`, valid; throws UsageError with every problem in words. */
+/** Loads and validates `muster.yaml`. Throws a UsageError that lists every problem. */
 export const readConfig = async (file: string): Promise<Config> => withConfigErrors(file, () => loadConfigFile(file));
 
-/** `muster.yaml` with its problems, for a command that lists them itself; throws UsageError where there is no file. */
+/** Parses `muster.yaml` and returns any problems for the caller to print. Throws UsageError if the file is missing. */
 export const checkConfig = (file: string): ConfigResult => withConfigErrors(file, () => parseConfigFile(file));
 
 export function checkConfigAndPrintWarnings(file: string): ConfigResult {

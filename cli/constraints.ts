@@ -15,7 +15,7 @@ const USAGE = `usage: npm run constraints -- FOLDER
 
   FOLDER  the models of botocore: 'data' in its package (pip download botocore), or beside an AWS command line`;
 
-/** A shape of the models that AWS publishes with botocore, as far as it is read here. */
+/** A shape in botocore's service models, reduced to the fields that this script reads. */
 interface ModelShape {
   readonly type: string;
   readonly enum?: readonly string[];
@@ -34,7 +34,7 @@ interface Model {
   readonly shapes: Readonly<Record<string, ModelShape>>;
 }
 
-/** By the service's id in the SDK for JavaScript. */
+/** Returns botocore's service models, keyed by the service's id in the SDK for JavaScript. */
 function readModels(folder: string): ReadonlyMap<string, Model> {
   const models = new Map<string, Model>();
   for (const service of readdirSync(folder, { withFileTypes: true })) {
@@ -61,7 +61,7 @@ function extractConstraints(service: Service, model: Model): Structures {
     const itemRule = collectMemberRule(shape.member ?? shape.value);
     const keyRule = collectMemberRule(shape.key);
     const rule: Rule = {
-      // The SDK exports the values of nearly every enum, and has the newest; a list of its own is for the others.
+      // Refer to an enum by name if the SDK exports it, because the SDK has the newest values. Otherwise list them.
       ...(shape.enum === undefined ? {} : { enum: name in schemas ? name : shape.enum }),
       ...(shape.min === undefined || shape.enum !== undefined ? {} : { min: shape.min }),
       ...(shape.max === undefined || shape.enum !== undefined ? {} : { max: shape.max }),
@@ -90,13 +90,13 @@ function extractConstraints(service: Service, model: Model): Structures {
     const input = sdkOperations.get(name)?.input.getName();
     if (model.operations[name] === undefined && input !== undefined) structures[input] = {};
   }
-  // An input without constraints stays: a test sees by it that the list knows the operation.
+  // Keep input structures even without constraints. A test uses them to check that each operation is covered.
   const shouldKeepStructure = ([name, rules]: [string, object]): boolean =>
     inputShapeNames.includes(name) || !(name in model.shapes) || Object.keys(rules).length > 0;
   return Object.fromEntries(Object.entries(structures).filter(shouldKeepStructure));
 }
 
-/** The patterns are Java's. Those that JavaScript cannot read are left out, and those that a short text keeps busy. */
+/** Returns false if JavaScript cannot parse a model's Java regex, or if the regex backtracks badly on short input. */
 function isParsableAndFastPattern(pattern: string): boolean {
   try {
     const anchoredPattern = new RegExp(`^(?:${pattern})$`, 'u');
@@ -108,7 +108,7 @@ function isParsableAndFastPattern(pattern: string): boolean {
   }
 }
 
-/** A line for each structure, so that a new version of the models can be read as a diff. */
+/** Writes one line per structure, so that an update of the models gives a readable diff. */
 function serializeConstraints(services: readonly (readonly [string, Structures])[]): string {
   const blocks = services.map(([id, structures]) => {
     const lines = Object.entries(structures).map(

@@ -29,10 +29,10 @@ ${OPTION_USAGE_LINES.join('\n')}
 
 exit status: 0 printed, 2 wrong usage`;
 
-/** Options of a question to Muster, not of the arithmetic here. */
+/** The options of the remote command `cost`, as opposed to the figures for the local calculation. */
 const REMOTE_OPTIONS = ['--json', '--region', '--url', '--config', '--prefix'];
 
-/** With figures it reckons here, without an account; without them it asks Muster what `/dr cost` asks. */
+/** With figures as options, calculates locally without AWS. Without figures, queries the deployed Muster like `/dr cost`. */
 export function costCommand(args: readonly string[]): Promise<number> {
   const givenOptions = args.filter((arg) => arg.startsWith('-')).map((arg) => arg.split('=')[0] ?? '');
   if (givenOptions.every((option) => REMOTE_OPTIONS.includes(option))) return remoteCommand('cost', args);
@@ -66,7 +66,7 @@ export function costCommand(args: readonly string[]): Promise<number> {
   });
 }
 
-/** `--churn -5` becomes `--churn=-5`: a figure that is refused by its name, and no option `-5`. */
+/** Turns `--churn -5` into `--churn=-5`, so that the error is about `--churn` and not about an unknown option `-5`. */
 const joinNegativeValues = (args: readonly string[]): string[] =>
   args.flatMap((arg, index) => {
     if (/^-[\d.]/.test(arg)) return [];

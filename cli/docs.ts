@@ -8,7 +8,7 @@ import { configSchema, SCHEMA_FILE } from '../scripts/schema.ts';
 import { stepsPage } from '../scripts/steps.ts';
 import { renderCommandsPage } from './commands-page.ts';
 
-/** The pages that come from the code. Each function takes the present page, and keeps the parts that people write. */
+/** The generated documentation files. Each function takes the current text, and keeps its handwritten sections. */
 export const GENERATED_PAGES: Readonly<Record<string, (page: string) => string | Promise<string>>> = {
   'docs/reference/commands.md': renderCommandsPage,
   'docs/reference/configuration.md': (page) => configurationPage(page, JSON.parse(configSchema())),

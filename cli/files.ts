@@ -12,12 +12,12 @@ export async function exists(file: string): Promise<boolean> {
 }
 
 /**
- * Writes a whole file or none: a full disk or an early end leaves an old file as it was. Without `canOverwrite` one that is
- * there, even since a moment ago, is left alone and an error thrown.
+ * Writes a file completely or not at all: a full disk or a crash leaves an existing file unchanged. Without
+ * `canOverwrite`, throws if the file exists, even if it was created just now.
  */
 export async function writeWholeFile(file: string, content: string | Uint8Array, canOverwrite: boolean): Promise<void> {
   const oldStats = await stat(file).catch(() => undefined);
-  // What is no ordinary file, such as /dev/stdout, cannot be replaced by another one.
+  // Replace only regular files by renaming. Special files, such as /dev/stdout, are written directly.
   if (canOverwrite && oldStats?.isFile() === true)
     return replaceAtomically(await realpath(file), content, oldStats.mode);
   try {
@@ -39,7 +39,7 @@ async function replaceAtomically(file: string, content: string | Uint8Array, mod
 }
 
 /**
- * Before anything is read, not after: throws UsageError where `writeWholeFile` would fail. `flag`: the option that
+ * Throws UsageError if `writeWholeFile` would fail. Commands call it before their slow work. `flag` is the option that
  * names the file.
  */
 export async function requireWritableOutput(flag: string, file: string, canOverwrite: boolean): Promise<void> {

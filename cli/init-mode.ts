@@ -13,7 +13,7 @@ const QUESTION = `What may Muster do? A higher mode needs a deployment, which ma
   move     also promote and fail back
 Mode (empty: observe)`;
 
-/** Returns undefined for a script that names no mode. */
+/** Returns the mode from --mode or from a prompt. Returns undefined if there is neither the flag nor a terminal. */
 export async function promptForMode(
   flagValue: string | undefined,
   { prompt, terminal }: InitQuestions,

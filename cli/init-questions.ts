@@ -19,7 +19,7 @@ export class InitQuestions {
     if (text !== '') this.#answersAsFlags.push(flag, text);
   }
 
-  /** Asks again until the answer is valid. A flag that is wrong ends the command. */
+  /** Returns the flag's value, or else prompts until the answer is valid. An invalid flag value throws UsageError. */
   readonly prompt = async (
     flag: string,
     flagValue: string | undefined,
@@ -48,7 +48,7 @@ export class InitQuestions {
     console.error(`\nTo keep your answers, continue with:\n  npx muster init ${words.join(' ')}`);
   }
 
-  /** An open terminal takes Ctrl-C for an ordinary key, which would not end a long reading. */
+  /** Runs `work` with raw mode off. In raw mode, Ctrl-C sends no SIGINT, so it could not interrupt a long discovery. */
   async runWithoutTerminal<T>(work: () => Promise<T>): Promise<T> {
     const { stdin } = process;
     if (stdin.isRaw !== true) return work();

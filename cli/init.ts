@@ -144,7 +144,7 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
 
-/** Returns the exit status if the account cannot be read. */
+/** Asks the questions, runs discovery and writes the file. Returns an exit status if the account cannot be read. */
 async function draftAndWrite(
   values: InitOptions,
   questions: InitQuestions,
@@ -155,7 +155,7 @@ async function draftAndWrite(
   const discovery = await questions.runWithoutTerminal(() => readDiscovery(scope));
   if (typeof discovery === 'number') return discovery;
   const writesThrough = await promptForWriteEndpoints(discovery.drafts, values['writes-through'], questions.terminal);
-  // The flag has one value for all applications.
+  // `--writes-through` applies to all applications, so add it to the resume command only if all answers agree.
   const [endpoint = '', ...otherEndpoints] = new Set(writesThrough.values());
   if (values['writes-through'] === undefined && otherEndpoints.length === 0)
     questions.keepAnswer('--writes-through', endpoint);
@@ -205,7 +205,7 @@ async function promptForReplacedStandbys(
   return names;
 }
 
-/** A file that is there is overwritten when a person says so, and never otherwise. */
+/** Asks before overwriting an existing file. Returns false if there is none, and throws UsageError without a yes. */
 async function confirmOverwrite(outFile: string, terminal: Interface | undefined): Promise<boolean> {
   if (!(await exists(outFile))) return false;
   const answer = terminal && (await readLine(terminal, `${outFile} is there already. Overwrite it? [y/N] `));
@@ -247,7 +247,7 @@ async function promptForAnswers(
     getAnswerUnlessAsking(values.team),
     "Slack workspace id (T...) or the channel's address in a browser (empty: muster setup finds the ids)",
     (text) => {
-      // https://app.slack.com/client/T.../C... names both.
+      // A pasted https://app.slack.com/client/T.../C... contains the channel's id as well as the workspace's.
       pastedChannelId = parsePastedId('channel', text);
       return createValidator(
         '--team',
@@ -352,7 +352,7 @@ const requireWriteEndpoint = createValidator(
   v.pipe(v.string(), v.values(['cluster', 'global'], "write 'cluster' or 'global'")),
 );
 
-/** As many as the quorum of `renderConfig` needs. */
+/** The minimum number of approvers, which matches the quorum that `renderConfig` writes. */
 const MIN_APPROVERS = 2;
 
 async function promptForApprovers(
@@ -378,7 +378,7 @@ async function promptForApprovers(
   return people;
 }
 
-/** `Ana Souza:U024BE7LH,U0ANA2`. A name alone is looked up in Slack, or gets a placeholder without a token. */
+/** Parses `Ana Souza:U024BE7LH,U0ANA2`. A name without ids is looked up in Slack, or gets a placeholder without a token. */
 async function resolveApprover(
   text: string,
   slackTeamId: string,

@@ -10,7 +10,7 @@ import type { World } from '../sandbox/world/world.ts';
 import { renderMessage, withNames } from '../simulator/slack/render.ts';
 import { formatElapsedClock, formatRehearsalHeadline } from './report-text.ts';
 
-/** How many seconds of the world pass in one real second. */
+/** How many simulated seconds pass in one real second. */
 const SPEEDUP = 38;
 const FRAME_MS = 100;
 
@@ -42,7 +42,7 @@ export class LiveView {
     });
   }
 
-  /** Lets as much real time pass as the pace asks for, drawing as it goes. */
+  /** Sleeps for the real time that corresponds to a simulated interval, and redraws the view meanwhile. */
   async advance(from_ms: number, to_ms: number): Promise<void> {
     let remaining_ms = (to_ms - from_ms) / SPEEDUP;
     this.#draw(from_ms);

@@ -48,7 +48,7 @@ export interface ManifestOptions {
   readonly name: string;
 }
 
-/** The manifest as an object. Throws UsageError for what Slack would refuse, or would accept and then fail with. */
+/** Builds the Slack app's manifest. Throws UsageError for values that Slack would reject, or that would fail later. */
 export function buildManifest({ url, command, name }: ManifestOptions): object {
   const request_url = parseRequestUrl(url);
   if (!/^\/[a-z0-9_-]+$/.test(command)) {
@@ -66,7 +66,8 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
   return {
     display_information: { name: botName, description, background_color: '#1d2b3a' },
     features: {
-      // Direct messages need their tab: those to Muster, and those that it sends when it cannot post in its channel.
+      // The Messages tab is required for direct messages: those to Muster, and its own if it cannot post in its
+      // channel.
       app_home: { home_tab_enabled: true, messages_tab_enabled: true, messages_tab_read_only_enabled: false },
       bot_user: { display_name: botName, always_online: true },
       slash_commands: [

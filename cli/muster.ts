@@ -17,7 +17,7 @@ function ignoreClosedPipe(): void {
   }
 }
 
-/** The commands that Muster answers, as after `/dr` in Slack. This command line has a help text of its own. */
+/** The `/dr` commands that are sent to the deployed Muster. Excludes `help`, which this command line answers itself. */
 const REMOTE_COMMANDS = COMMANDS.filter((row) => !Object.hasOwn(LOCAL_COMMANDS, row.name) && row.role !== 'anyone');
 
 /** Commands about this command line itself. */
@@ -87,7 +87,7 @@ async function main(args: readonly string[]): Promise<number> {
   return 2;
 }
 
-/** The SDK reads it from the environment, where a profile goes before keys. */
+/** Moves `--profile` from the arguments to AWS_PROFILE, which the SDK prefers over access keys in the environment. */
 function moveProfileFlagToEnv(args: readonly string[]): readonly string[] {
   const index = args.findIndex((arg) => /^--profile(=|$)/.test(arg));
   if (index < 0) return args;
@@ -99,7 +99,7 @@ function moveProfileFlagToEnv(args: readonly string[]): readonly string[] {
 }
 const MISSING_PROFILE_TEXT = '--profile needs the name of a profile of ~/.aws/config';
 
-/** Such a Node 20 lacks functions of `node:vm` and `node:zlib`; every other command runs on it. */
+/** Node 20.0 to 20.17 lack parts of `node:vm` and `node:zlib`. Only the simulation and `muster package` need these. */
 const isUnsupportedNode20 = (version: string): boolean => /^v20\.(\d|1[0-7])\./.test(version);
 
 async function runCli(): Promise<number> {
@@ -114,7 +114,7 @@ async function runCli(): Promise<number> {
       console.error(`This is Node ${process.version}: the simulation and the package need Node 20.18 or later.`);
       return 2;
     }
-    // Errors that people can fix never come here: usage.ts explains them first.
+    // Any error that gets here is a bug, because usage.ts has already handled those that the user can fix.
     console.error('This is a defect of Muster. With MUSTER_DEBUG=1 it shows where: add that to your report.');
     if (process.env['MUSTER_DEBUG'] !== undefined) console.error(stack);
     return 1;

@@ -1,9 +1,12 @@
 import type { Config } from '../core/base/config/schema.ts';
 
-/** Stand for Slack's ids until the app exists: the app needs the URL, the URL the deployment, the deployment the file. */
+/**
+ * Placeholders for Slack's ids. They break a cycle: creating the Slack app needs the deployed URL, and deploying needs
+ * a valid muster.yaml with the app's ids.
+ */
 export const SLACK_ID_PLACEHOLDERS = { team: 'T0PLACEHOLDER', app: 'A0PLACEHOLDER', channel: 'C0PLACEHOLDER' } as const;
 
-/** An account belongs to one person, so each person has a placeholder of their own. */
+/** Each person gets a distinct placeholder, because two people must not share a Slack account in muster.yaml. */
 export const formatPersonPlaceholder = (ordinal: number): string => `U0PLACEHOLDER${ordinal}`;
 
 export const isPlaceholderSlackId = (id: string): boolean => id.includes('PLACEHOLDER');

@@ -1,12 +1,12 @@
 import { formatDuration } from '../core/base/units.ts';
 
-/** The last line of a terminal, which is drawn again and again. A file or a pipe gets nothing of it. */
+/** A status line that is redrawn in place at the bottom of a terminal. Writes nothing to a file or a pipe. */
 export interface ProgressLine {
   /** An empty text removes the line. */
   show(text: string): void;
-  /** Takes the line away while `print` writes. */
+  /** Hides the status line while `print` writes, and then redraws it. */
   printAbove(print: () => void): void;
-  /** Prints a line that stays. */
+  /** Prints a permanent line above the status line, if the stream is a terminal. */
   printOnTerminal(text: string): void;
 }
 
@@ -21,7 +21,7 @@ export function createProgressLine(stream: {
   const write = (text: string): void => void (stream.isTTY === true && stream.write(`${ERASE_LINE}${text}`));
   return {
     show(text) {
-      // A line that wraps cannot be erased.
+      // Truncate to the terminal's width, because a wrapped line cannot be erased.
       shown = text.slice(0, (stream.columns || 80) - 1);
       write(shown);
     },
@@ -34,7 +34,7 @@ export function createProgressLine(stream: {
   };
 }
 
-/** Runs differ tenfold in length, and the first ones also compile the code. */
+/** The remaining time is estimated only after this many runs. Durations vary tenfold, and early runs include compilation. */
 const MIN_RUNS_FOR_ESTIMATE = 5;
 
 export function formatSearchProgress(

@@ -2,11 +2,11 @@ import { createInterface, type Interface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import { UsageError } from './usage.ts';
 
-/** Ctrl-C, Ctrl-D or the end of the input: the person at the terminal has left. */
+/** Thrown if the user presses Ctrl-C or Ctrl-D at a prompt, or if the input ends. */
 export class PromptCancelled extends Error {
   override readonly name = 'PromptCancelled';
 }
-/** As a shell counts a process that Ctrl-C ended: 128 and the signal's number. */
+/** The shell's conventional exit status after Ctrl-C: 128 plus the number of SIGINT. */
 export const CANCELLED_EXIT_STATUS = 130;
 
 /** Returns the person's answer to a question. Throws PromptCancelled. */
@@ -42,7 +42,7 @@ export async function promptUntilValid<T>(
 
 export const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer);
 
-/** One line; throws PromptCancelled when there will be none. */
+/** Prompts for one line. Throws PromptCancelled if the input closes first. */
 export async function readLine(terminal: Interface, question: string): Promise<string> {
   const cancellation = new AbortController();
   const cancel = (): void => cancellation.abort();

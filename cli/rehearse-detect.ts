@@ -30,7 +30,7 @@ interface DetectionReport {
   readonly quiet: BlipsPlayed;
 }
 
-/** The times to detect one kind of loss, over all seeds. Null if no message came in one of them. */
+/** The median and worst time to detect one kind of outage, over all seeds. Null stands for a run without an alert. */
 interface DetectionTimes {
   readonly loss: string;
   readonly p50_s: number | null;

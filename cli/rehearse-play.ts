@@ -63,7 +63,7 @@ function formatProgress(world: World): string {
   return `SIMULATED ${formatElapsedClock((world.clock.now_ms() - START_MS - WARM_UP_MS) / 1000)}  ${activity}`;
 }
 
-/** Writes the operation's report as a page. Returns false if no operation has ended. */
+/** Writes the operation's report as an HTML file. Returns false if no operation has ended. */
 async function writeReport(
   world: World,
   id: string,

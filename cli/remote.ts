@@ -26,7 +26,7 @@ const OPTIONS_HELP = `  --json           print only JSON; while it watches, one 
 It needs your AWS sign-in, and not Slack. Answer questions in the terminal, or with lines on the standard input.
 exit status: 0 done, 1 refused, not answered, or the operation did not succeed, 2 wrong usage, 3 the answer is no`;
 
-/** `muster status shop`: what `/dr status shop` is in Slack. */
+/** Sends a command to the deployed Muster. For example, `muster status shop` equals `/dr status shop` in Slack. */
 export async function remoteCommand(name: string, args: readonly string[]): Promise<number> {
   const commandSyntax = findCommand(name)?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
   const usage = `usage: ${commandSyntax} [options]\n\n${getReportOptionsHelp(name)}${OPTIONS_HELP}`;
@@ -84,14 +84,17 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
   });
 }
 
-/** Help needs no sign-in. The first word may be any application. Only muster.yaml knows whether one is called `help`. */
+/**
+ * Detects `help` or `<app> help` locally, so that it needs no sign-in. Checks muster.yaml for an application named
+ * `help`.
+ */
 async function isHelpRequested(words: readonly string[], file = 'muster.yaml'): Promise<boolean> {
   if (words.length > 2 || !isHelpWord(words.at(-1) ?? '')) return false;
   const applications = (await exists(file)) ? Object.keys((await readConfig(file)).applications) : words.slice(0, -1);
   return isHelpRequest(words, applications);
 }
 
-/** Into the file that was named, if one was; nothing is written where there is no report. */
+/** Runs the command, and writes its output to the document's file, if any. Writes nothing if the command fails. */
 async function runAndWriteDocument(
   { file }: ReportDocument,
   terminal: Terminal,
@@ -126,7 +129,7 @@ export function openTerminal(commandName: string): Terminal & { close(): void } 
         });
       }
       lines ??= reader[Symbol.asyncIterator]();
-      // Lines may have come ahead of their questions, and the end behind them: a closed reader cannot prompt.
+      // Piped input may have ended while lines are still buffered. A closed reader cannot prompt, so print directly.
       if (isClosed) process.stderr.write(question);
       else {
         reader.setPrompt(question);
@@ -134,7 +137,7 @@ export function openTerminal(commandName: string): Terminal & { close(): void } 
       }
       const { value, done } = await lines.next();
       if (done !== true) return value;
-      // What comes next must not stand behind the question.
+      // End the prompt's line, so that the next output starts on a new line.
       process.stderr.write('\n');
       return undefined;
     },
@@ -149,9 +152,9 @@ interface ConnectOptions {
   readonly prefix?: string | undefined;
 }
 
-/** `command` may work for a minute. */
+/** Longer than the minute for which the Lambda function `command` may run. */
 const REQUEST_TIMEOUT_MS = 70_000;
-/** The header `Date` has whole seconds, and arrives late. */
+/** A smaller clock skew is ignored, because the `Date` header has only whole seconds and includes network delay. */
 const TOLERATED_CLOCK_SKEW_MS = 10_000;
 
 export async function connectToMuster({
@@ -184,7 +187,7 @@ export async function connectToMuster({
     createId: () => randomUUID(),
     send: async ({ url: target, ...request }) => {
       const answer = await fetch(target, { ...request, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-      // Signatures follow the server's clock, as those of the AWS SDKs do. A fast sandbox is far ahead of this machine.
+      // Sign later requests with the server's time, as the AWS SDKs do. An accelerated sandbox's clock runs far ahead.
       const serverAhead_ms = Date.parse(answer.headers.get('date') ?? '') - Date.now();
       if (!Number.isNaN(serverAhead_ms))
         clockSkew_ms = Math.abs(serverAhead_ms) < TOLERATED_CLOCK_SKEW_MS ? 0 : serverAhead_ms;
@@ -193,7 +196,7 @@ export async function connectToMuster({
   };
 }
 
-/** `https://abc.lambda-url.us-west-2.on.aws/` says it. */
+/** Extracts the region from a function URL or API Gateway URL, such as `https://abc.lambda-url.us-west-2.on.aws/`. */
 const parseUrlRegion = (url: string | undefined): string | undefined =>
   /\.(?:lambda-url|execute-api)\.([a-z0-9-]+)\./.exec(url ?? '')?.[1];
 

@@ -22,7 +22,7 @@ interface Button {
   readonly message: Message;
 }
 
-/** Types, presses and fills in as one person after another, until the user quits. */
+/** Runs the REPL of `muster sandbox --talk`, in which the user acts in the simulated Slack as any configured person. */
 export async function runRepl(world: World): Promise<void> {
   const terminal = openTerminal('sandbox');
   const slackIdsByPerson = new Map(Object.entries(world.config.people).map(([id, { slack }]) => [id, slack[0] ?? '']));
@@ -45,7 +45,7 @@ export async function runRepl(world: World): Promise<void> {
       else if (commandWord === 'wake') world.wake(inputArgs[0] ?? '');
       else if (line !== '') await runInput(person, line, buttons, terminal, (message) => !printedByTs.has(message.ts));
     } catch (error) {
-      // The screen does not offer this action.
+      // The simulated Slack throws for an action that is not available, such as a removed button. Print why and go on.
       console.log(error instanceof Error ? error.message : String(error));
     }
   }
@@ -78,7 +78,7 @@ async function runInput(
   if (delayedModal !== undefined) await answerModal(person, await waitForLoadedModal(person, delayedModal), terminal);
 }
 
-/** A dialog opens empty, and is filled within seconds; one that only tells has nothing to submit. */
+/** Waits until a dialog, which opens empty, has its buttons. Falls back to the current dialog if none appear. */
 const waitForLoadedModal = (person: Person, emptyModal: View): Promise<View> =>
   person.waitForModal(/\] \[[^\]]+\]$/, { timeout_s: 20 }).catch(() => person.waitForModal().catch(() => emptyModal));
 
@@ -92,7 +92,7 @@ async function answerModal(person: Person, view: View, terminal: Terminal): Prom
     return planModal === undefined ? person.dismiss() : answerModal(person, planModal, terminal);
   }
   if (view.content['submit'] === undefined) return person.dismiss();
-  // As Muster made it.
+  // The cast is safe, because Muster itself built this view.
   const values = await promptForModal(view.content as unknown as ModalView, { ...terminal, show });
   if (values === undefined) return person.dismiss();
   for (const [field, value] of Object.entries(values)) if (value !== '') await person.fill(field, value);

@@ -20,7 +20,7 @@ interface DocumentOptions {
 }
 
 export interface ReportDocument {
-  /** The data of a report -> its text. Throws RemoteCommandError where it is none. */
+  /** Renders a report's data as text. Throws RemoteCommandError if the data is not a report. */
   render(data: object | undefined): string;
   /** If left out, the document is printed. */
   readonly file?: string;
@@ -49,7 +49,7 @@ export async function chooseReportDocument(
 
 const SUPPORTED_REPORT_VERSION: OperationReport['version'] = 1;
 
-/** As the deployed Muster sent it, which may be another one than this. */
+/** Checks the report's format version, because the deployed Muster may be a different release than this command line. */
 function requireReport(data: object | undefined): OperationReport {
   if (data !== undefined && 'version' in data && data.version === SUPPORTED_REPORT_VERSION)
     return data as OperationReport;

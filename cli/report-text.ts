@@ -101,7 +101,7 @@ const formatPromoteFigures = (result: RehearsalResult): readonly string[] => [
   ...formatOverhead(result.overhead_s, result.lowerBound_s, ', the least that this scenario allows after approval'),
 ];
 
-/** A store: what Muster reports, and what it lacks in truth. */
+/** Formats one data store's line: the loss that Muster reports, and the writes really missing in the simulator. */
 const formatStoreLossLine = (store: NonNullable<RehearsalResult['data']>[number]): string =>
   `  ${formatStoreName(store)}: Muster says ${formatStoreLoss(store)} (${store.how}); missing in truth: ${formatCount(store.missing, 'write')}${prefixIfMeasured(' of ', store.trueLoss_s)}`;
 
@@ -161,14 +161,14 @@ const formatMeasurement = (value_s: number | null): string =>
 const prefixIfMeasured = (prefix: string, value_s: number | null): string =>
   value_s === null ? '' : `${prefix}${formatDuration(value_s)}`;
 
-/** A terminal cannot look up the account in a mention. */
+/** Replaces Slack mentions with the names from muster.yaml, because a terminal cannot resolve user ids. */
 const replaceMentions = (text: string, people: Config['people']): string =>
   text.replace(
     /<(?:@|!subteam\^)(\w+)>/g,
     (_, slackId: string) => `@${Object.values(people).find(({ slack }) => slack.includes(slackId))?.name ?? slackId}`,
   );
 
-/** `+06:41` from zero, `+2:06:41` after two hours. */
+/** Formats an elapsed time as `+06:41`, or with hours as `+2:06:41`. */
 export function formatElapsedClock(elapsed_s: number): string {
   const rounded_s = Math.max(0, Math.round(elapsed_s));
   const padTwoDigits = (n: number): string => String(n).padStart(2, '0');

@@ -36,7 +36,7 @@ interface SandboxOptions {
   readonly isJson: boolean;
 }
 
-/** The world is this old when its ports open: targets are healthy, metrics exist, caches are warm. */
+/** The simulated time that passes before the ports open, so that targets are healthy, metrics exist and caches are warm. */
 const WARM_UP_MS = 6 * 60_000;
 
 /** `muster sandbox ...`: the simulated world on local ports, until a signal ends it. */
@@ -60,7 +60,7 @@ export const runSandbox = (args: readonly string[]): Promise<number> =>
     await (isInteractive ? Promise.race([stopSignal, runRepl(world)]) : stopSignal);
     await listeners.close();
     if (!isJson) console.log('\nThe sandbox is closed.');
-    // The world's own clock would keep the process alive.
+    // Exit explicitly, because the simulated clock's timers would keep the process alive.
     process.exit(0);
   });
 
@@ -88,20 +88,20 @@ async function openSandbox({
   return { world, listeners: await openPorts({ world, speed, portBase }) };
 }
 
-/** Reports a defect and goes on. A world with a defect is still more useful than none. */
+/** Logs an uncaught exception without exiting, because the sandbox usually remains usable. */
 function reportDefect(error: Error): void {
   console.error(`muster sandbox: a defect of the sandbox, which goes on: ${error.stack ?? error.message}`);
   console.error('If something looks wrong from now on, start it again.');
 }
 
-/** The first signal ends the sandbox in order; a second one, if that should hang, at once. */
+/** Resolves on SIGINT or SIGTERM, for a graceful shutdown. Repeating the signal kills the process at once. */
 function waitForStopSignal(): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
   });
 }
 
-/** The world's own clock would keep the process alive. */
+/** Reports a port that is in use. Exits explicitly, because the simulated clock would keep the process alive. */
 function exitIfPortTaken(error: unknown): never {
   if (!(error instanceof PortTaken)) throw error;
   console.error(`muster sandbox: ${error.message}: another program uses it, or you may not open it`);

@@ -1,6 +1,9 @@
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
 
-/** What a new team should try, in this order. A team's own file has other names than the example, so there are more than ten. */
+/**
+ * The scenarios to recommend first, in order. Has more than FIRST_COUNT, as a team's file offers other ones than the
+ * example.
+ */
 const FIRST_NAMES = [
   ...['home-region-lost', 'planned', 'after-managed-failover', 'after-region-lost', 'rehearsal', 'slow-database'],
   ...['without-slack', 'replica', 'group-in-waves', 'armed-home-lost', 'own-steps', 'users-moved-people-asleep'],

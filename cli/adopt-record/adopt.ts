@@ -48,11 +48,11 @@ export async function adoptRecord(
   if (!isConfirmed) {
     const answer = await terminal.prompt('Send it? Type yes: ');
     if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptRecordError('you did not answer yes');
-    // The question may have been open for long.
+    // Read the health checks again, because the prompt may have been open for a long time.
     await requireHealthyFlagCheck(dependencies, traffic, { shouldWait: false });
     await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
   }
-  // Printed first, because the answer to the change may be lost.
+  // Print the undo command before sending the change, because Route 53's response may be lost.
   terminal.print(
     `Keep this command. It undoes the change:\n${formatUndoCommand(traffic, diffRecordSets(pairSets, oldSets))}`,
   );
@@ -61,13 +61,16 @@ export async function adoptRecord(
 
 async function readRecordSets({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<readonly RecordSet[]> {
   const sets: RecordSet[] = [];
-  // One after the other, because all of an account's calls to Route 53 share one rate.
+  // Read the names sequentially, because all of an account's calls to Route 53 share one rate limit.
   for (const name of listRecordNames(traffic))
     sets.push(...(await listRecordSetsByName(route53, traffic.hostedZoneId, name)));
   return sets;
 }
 
-/** The checks of home, today's and the pair's, must be healthy. Returns those whose status could not be read. */
+/**
+ * Throws unless home's health checks are healthy, both those of the current records and `traffic.homeCheckId`. Returns
+ * the ids of the checks whose status could not be read.
+ */
 async function requireHealthyHomeChecks(
   dependencies: AdoptDependencies,
   traffic: StopTraffic,
@@ -96,7 +99,8 @@ async function sendChanges(
     route53.send(new ChangeResourceRecordSetsCommand({ HostedZoneId: traffic.hostedZoneId, ChangeBatch })),
   );
   if (!sendResult.ok) {
-    // The SDK repeats a call whose answer was lost, and Route 53 then refuses it. So only the zone tells.
+    // The change may have succeeded despite the error: the SDK retries a call whose response was lost, and Route 53
+    // rejects the retry. Read the zone to find out.
     const readResult = await tryCall(readRecordSets(dependencies, traffic));
     if (!readResult.ok || diffRecordSets(readResult.value, pairSets).length > 0) {
       if (readResult.ok && sendResult.failure.kind === 'refused') {

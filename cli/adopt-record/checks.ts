@@ -16,7 +16,7 @@ export interface AdoptDependencies {
   readonly route53: Route53Client;
   readonly timer: Clock;
   readonly terminal: Terminal;
-  /** Only for Muster's own endpoint behind API Gateway. */
+  /** Sends a test request to the flag endpoint. Set only if Muster serves that endpoint through API Gateway. */
   readonly askFlag?: AskFlag | undefined;
 }
 
@@ -34,7 +34,10 @@ const readHealthCheckIfExists = ({ route53 }: AdoptDependencies, id: string) =>
 
 const FAILBACK_FIRST_HINT = 'The pair would send all users to the standby. After a promote, run `/dr failback` first';
 
-/** Returns once the flag's check is healthy, and throws AdoptRecordError if it will not be. `shouldWait` waits for its first data. */
+/**
+ * Returns if the flag's health check is healthy, and throws AdoptRecordError otherwise. With `shouldWait`, first waits
+ * until the checkers report a steady result.
+ */
 export async function requireHealthyFlagCheck(
   dependencies: AdoptDependencies,
   { healthCheckId: id, flag }: StopTraffic,
@@ -72,10 +75,13 @@ export async function requireHealthyFlagCheck(
   if (routeProblem !== undefined) throw new AdoptRecordError(routeProblem);
 }
 
-/** Types whose checkers report. The others follow other checks, an alarm or a routing control. */
+/** The health check types that have checker reports. Other types follow child checks, an alarm or a routing control. */
 const CHECKER_TYPE_PATTERN = /^(HTTP|TCP)/;
 
-/** Throws AdoptRecordError if one of the team's own checks keeps users away from home. Returns false if no API tells. */
+/**
+ * Returns true if one of the team's own health checks is healthy, and false if Route 53's API does not show its status.
+ * Throws AdoptRecordError if the check is unhealthy, which keeps users away from home.
+ */
 export async function tryVerifyHealthy(dependencies: AdoptDependencies, id: string): Promise<boolean> {
   const config = await readHealthCheckIfExists(dependencies, id);
   if (config === undefined || !CHECKER_TYPE_PATTERN.test(config.Type ?? '')) return false;
@@ -87,7 +93,10 @@ export async function tryVerifyHealthy(dependencies: AdoptDependencies, id: stri
   );
 }
 
-/** Returns the id of PRIMARY's check: the flag's, or with `homeCheckId` the one that needs both to be healthy. */
+/**
+ * Returns the id of the health check for the PRIMARY record. That is the flag's check or, with `homeCheckId`, the
+ * calculated check that requires both checks to be healthy.
+ */
 export async function readPrimaryCheckId({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<string> {
   const { healthCheckId, homeCheckId } = traffic;
   if (homeCheckId === undefined) return healthCheckId;

@@ -32,7 +32,7 @@ export const AUDIT_ACTIONS: ReadonlySet<string> = new Set([
   'scheduler:ListSchedules',
   'secretsmanager:ListSecrets',
   'sts:GetCallerIdentity',
-  // AWS also demands these two for wafv2:GetWebACLForResource.
+  // wafv2:GetWebACLForResource also requires the next two permissions.
   'elasticloadbalancing:GetLoadBalancerWebACL',
   'wafv2:GetWebACL',
 ]);
@@ -42,7 +42,7 @@ export const AUDIT_POLICY = {
   Statement: [{ Sid: 'MusterAudit', Effect: 'Allow', Action: [...AUDIT_ACTIONS].toSorted(), Resource: '*' }],
 } as const;
 
-/** The SDK gets its credentials with these. They need no right in the audit's policy. */
+/** The calls with which the SDK obtains credentials. They need no permission in the audit's policy. */
 export const SIGN_IN_ACTIONS: ReadonlySet<string> = new Set([
   'awsssoportal:GetRoleCredentials',
   'signin:CreateOAuth2Token',

@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 
-/** An answer that the audit gives up. The SDK does not ask again. `isEndless`: it would have taken all time or memory. */
+/**
+ * An AWS response that the audit rejects. The SDK does not retry the call. `isEndless` is true if reading on would have
+ * taken unbounded time or memory.
+ */
 export class UnusableAnswer extends Error {
   readonly isEndless: boolean;
   constructor(message: string, isEndless: boolean) {
@@ -12,7 +15,7 @@ export class UnusableAnswer extends Error {
 
 const MAX_BODY_MB = 16;
 
-/** Returns a copy of a body that has ended. The SDK limits only the wait for the headers. */
+/** Buffers a response body, so that the audit's limits cover it. The SDK's timeout covers only the headers. */
 export async function readWholeBody(body: AsyncIterable<Uint8Array>): Promise<Readable> {
   const chunks: Uint8Array[] = [];
   let size_bytes = 0;
@@ -22,7 +25,7 @@ export async function readWholeBody(body: AsyncIterable<Uint8Array>): Promise<Re
     chunks.push(chunk);
   }
   const whole = Buffer.concat(chunks);
-  // The SDK would take a proxy's page with the status 404 for a missing resource.
+  // Reject HTML, because the SDK would mistake a proxy's 404 response for a missing resource.
   if (/^\s*<(!doctype )?html/i.test(whole.toString('utf8', 0, 100)))
     throw new UnusableAnswer('a web page answered, perhaps that of a proxy', false);
   return Readable.from([whole], { objectMode: false });
@@ -30,7 +33,7 @@ export async function readWholeBody(body: AsyncIterable<Uint8Array>): Promise<Re
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** These say "there is none", or "it is there", with an empty answer. */
+/** The actions for which an empty response is valid. It means "there is none" or "the resource exists". */
 export const ACTIONS_WITH_EMPTY_ANSWER: readonly string[] = [
   'codebuild:ListBuildsForProject',
   'cognito-idp:ListUserPoolReplicas',
@@ -41,7 +44,7 @@ export const ACTIONS_WITH_EMPTY_ANSWER: readonly string[] = [
   'wafv2:GetWebACLForResource',
 ];
 
-/** Throws for an answer without any field. It would look like an empty list, which proves that a standby is missing. */
+/** Throws if a response has no fields. It would look like an empty list, and the audit would report a missing standby. */
 export function requireContent(action: string, { $metadata: _, ...fields }: Fields): void {
   if (!ACTIONS_WITH_EMPTY_ANSWER.includes(action) && Object.values(fields).every((value) => value == null))
     throw new UnusableAnswer('its answer is empty', false);
@@ -49,7 +52,7 @@ export function requireContent(action: string, { $metadata: _, ...fields }: Fiel
 
 const CURSOR_KEY_PATTERN =
   /^(nextToken|(Next)?Marker|ContinuationToken|(Start|Next)Record\w+|(ExclusiveStart|LastEvaluated)TableName)$/i;
-/** A filtered list may have some empty pages in a row. */
+/** The limit for identical result pages in a row. A filtered list can legitimately return several empty ones. */
 const MAX_EQUAL_PAGES = 15;
 
 function splitCursor({ $metadata: _, ...fields }: Fields): { readonly cursor: string; readonly content: string } {
@@ -61,14 +64,14 @@ function splitCursor({ $metadata: _, ...fields }: Fields): { readonly cursor: st
   };
 }
 
-/** Notices a list whose pages make no progress. One that always has new items ends at its reader's limit of pages. */
+/** Detects pagination that makes no progress. A list that keeps returning new items ends at the caller's page limit. */
 export class PageTracker {
   readonly #lastPages = new Map<string, { readonly hash: string; readonly count: number }>();
 
   requireProgress(call: string, input: Fields, output: Fields): void {
     const asked = splitCursor(input);
     if (asked.cursor === '') return;
-    // Beside `IsTruncated`, `Marker` only repeats the request's.
+    // In a response with `IsTruncated`, `Marker` only echoes the request's marker, so it is not the next cursor.
     const answered = splitCursor('IsTruncated' in output ? { ...output, Marker: undefined } : output);
     const list = `${call} ${asked.content}`;
     const hash = createHash('sha256').update(answered.content).digest('hex');

@@ -2,14 +2,14 @@ import { type Document, isMap, isNode, isScalar } from 'yaml';
 import { CHECKS_BY_PART, type CheckName, ROUTING_CHECKS } from './parts.ts';
 import type { Finding } from './result.ts';
 
-/** A value that may be wrong. A failure that rests on it proves nothing. */
+/** A guessed configuration value. A failed check that depends on the guess is reported as unknown. */
 export interface Doubt {
-  /** Follows "That rests on". */
+  /** Names the guess. Completes the sentence "That rests on ..." in the finding. */
   readonly cause: string;
   readonly checks: readonly CheckName[];
-  /** A failure that names this key rests on it too. */
+  /** A configuration key. A failure of any check depends on the guess if its text contains this key. */
   readonly key?: string;
-  /** Left out: any part. */
+  /** The id of the application part that the guess affects. Undefined means all parts. */
   readonly part?: string;
 }
 
@@ -57,7 +57,7 @@ function listSectionAssumptions(section: string, text: string): readonly Assumpt
   });
 }
 
-/** Returns a failure as unknown if it rests on a value that may be wrong. */
+/** Downgrades a failed finding to `unknown` if it depends on a guessed value. */
 export function applyDoubts(finding: Finding, doubts: readonly Doubt[]): Finding {
   const doubt = doubts.find(
     ({ checks, key, part }) =>

@@ -13,7 +13,7 @@ import { hasDriver } from './observe.ts';
 import type { CheckName, Problem } from './parts.ts';
 import { NOT_ASKED_ID } from './reader.ts';
 
-/** These are about a deployed Muster, and not about the application. */
+/** The checks that an audit skips, because they examine a deployed Muster and not the application. */
 const DEPLOYMENT_CHECKS: readonly CheckName[] = ['lambda-concurrency', 'armed', 'isolation', 'own-parts', 'own-rights'];
 
 interface CheckResults {
@@ -25,7 +25,7 @@ interface CheckResults {
 const toName = ({ id, title }: ReadinessCheck): CheckName =>
   id ?? (title === SERVICES_CHECK.title ? 'services' : 'settings');
 
-/** Runs the checks of readiness, except those that muster.yaml leaves out or that need an open part. */
+/** Runs the readiness checks, except those that muster.yaml leaves out or that need a value that is not filled in. */
 export async function runChecks(context: CheckContext, skippedChecks: readonly CheckName[]): Promise<CheckResults> {
   const { app } = context;
   const leftOut: readonly { readonly check: CheckName; readonly why: string }[] = [
@@ -58,9 +58,9 @@ function toProblems(app: ApplicationConfig, check: CheckName, outcome: CheckOutc
       const subject = check === 'switches' ? 'a switch' : 'the traffic';
       return [{ check, verdict, what: `the driver of ${subject} was not asked: an audit invokes no function`, fix }];
     }
-    // Each of these services has a finding that says so.
+    // Avoid a duplicate: `listUnseenServices` already reports each service whose driver was not called.
     if (app.services.some(hasDriver)) return [];
   }
-  // A quota is shared, so its check also meets the missing service of another application.
+  // The quota check covers all applications, so a missing service may be another application's. Report it as unknown.
   return [{ check, verdict: check === 'quotas' && id.startsWith('absent ') ? 'unknown' : verdict, what, fix }];
 }

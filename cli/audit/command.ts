@@ -111,7 +111,7 @@ function parseStandbyUrls(texts: readonly string[]): ReadonlyMap<string, string>
   return urls;
 }
 
-/** A terminal shows one line that changes. A log gets a line for each stage. */
+/** Runs the audit and shows its progress: one updating line in a terminal, or one line per stage in a log. */
 async function runWithProgress(source: AuditSource, options: AuditOptions): Promise<Audit | number> {
   const progress = createProgressLine(process.stderr);
   let loggedStage = '';

@@ -3,7 +3,7 @@ import { DEMO_APPLICATIONS, plantDemoFaults } from '../../sandbox/audit/demo-fau
 import { loadMachines } from '../artifacts.ts';
 import type { AuditOptions, AuditSource } from './run.ts';
 
-/** Runs an audit on a simulated account with typical faults. From then on, this process has none of its user's AWS settings. */
+/** Runs an audit on a simulated account with typical faults. Removes the user's AWS variables from this process for good. */
 export async function withDemoAccount<T>(
   audit: (source: AuditSource, options: AuditOptions) => Promise<T>,
 ): Promise<T> {
@@ -14,7 +14,7 @@ export async function withDemoAccount<T>(
   );
   try {
     plantDemoFaults(world);
-    // A profile goes before keys, and the endpoint of one service before that of all.
+    // Delete the user's AWS variables. A profile or a per-service endpoint would override the demo's keys and endpoint.
     for (const name of Object.keys(process.env)) if (/^AWS_(?!SDK_JS_)/i.test(name)) delete process.env[name];
     Object.assign(process.env, environment);
     return await audit({ pair: REGIONS, stateFiles: [] }, { standbyUrls, isPaced: false });

@@ -14,7 +14,7 @@ export interface HealthAccess {
   readonly hasOtherEndpoint: boolean;
 }
 
-/** An answer for the verdict to judge, or why this machine has none. */
+/** The health endpoint's answer, or in `gaps` the reasons why this machine could not get one. */
 interface HealthEvidence {
   readonly answer?: HealthAnswer;
   readonly gaps: readonly Problem[];
@@ -28,7 +28,7 @@ const reportGap = (what: string, fix: string): Problem => ({
   side: 'standby',
 });
 
-/** Sends at most two GETs, and follows no redirect. */
+/** Probes the standby's health endpoint with at most two GET requests. Follows no redirect. */
 export async function askHealthEndpoint(
   name: string,
   app: ApplicationConfig,
@@ -49,7 +49,7 @@ export async function askHealthEndpoint(
     gaps: [reportGap(`the health endpoint in ${standby} ${why}`, fix)],
   });
   if (url === undefined) {
-    // The open key is a finding already.
+    // The address is a placeholder for a key that is not filled in, and that key already has a finding.
     if (`${verify.healthUrl} ${traffic.standby.target}`.includes(STAND_IN_DOMAIN)) return { gaps: [] };
     if (hasOtherEndpoint) return toUnknown('was not asked, because AWS_ENDPOINT_URL or the profile names an endpoint');
     if (app.listener !== undefined) return toUnknown('was not asked, because a maintenance page may answer for it');
@@ -64,7 +64,7 @@ export async function askHealthEndpoint(
   if (status < 500) return toUnknown(`answers this machine with ${detail}`);
   if (verify.needsWriter === true)
     return toUnknown(`answers ${detail}, and needs the writer`, `name one that needs none: --standby-url ${name}=URL`);
-  // The verdict takes one failure for chance.
+  // Send a second request, because the verdict treats a single failure as transient.
   const second = await ask();
   return second.ok && second.value.status >= 500
     ? { answer: { result: 'failing', detail, checks: { ok: 0, of: 2 } }, gaps: [] }

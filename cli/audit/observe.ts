@@ -14,15 +14,15 @@ import { createCapacityClient } from '../../lambdas/compute/capacity.ts';
 import { observeStores } from '../../lambdas/data/stores.ts';
 import { observeAppDatabase } from '../../lambdas/plan/observe.ts';
 
-/** It includes the wait for a call's turn. The guard limits each answer. */
+/** The timeout of an observation, including the wait for the rate limiter. The guard also limits each response. */
 const LIMIT_MS = 120_000;
-/** Calls that are not best effort get the short limits of a function in the same region. */
+/** Sets `isBestEffort`, because other calls get short timeouts that are meant for a Lambda function in the same region. */
 const RETRY: RetryPolicy = { timeout_ms: LIMIT_MS, attempts: 3, isBestEffort: true };
 
 export const hasDriver = (service: ServiceConfig): boolean =>
   getComputeRules(service).callsByPurpose.scale.includes('lambda:InvokeFunction');
 
-/** Reads only AWS's APIs. `observeTopology` would also ask resolvers and call drivers. */
+/** Builds the topology from AWS APIs alone. `observeTopology` would also query DNS resolvers and invoke drivers. */
 export async function observeAsIfHomeWereLost(application: string, app: ApplicationConfig): Promise<Topology> {
   const now_ms = Date.now();
   const at = new Date(now_ms).toISOString();

@@ -3,16 +3,19 @@ import { SIDES, type Side } from '../../core/base/side.ts';
 import type { RegionPair } from '../usage.ts';
 import type { Finding, Part, PartResource } from './result.ts';
 
-/** Beside readiness: `settings` stands for the checks without an id, and the others for what the verdict observes. */
+/**
+ * The name of a check in an audit. `settings` stands for the readiness checks that have no id. The other extra names
+ * label the findings of discovery, the plan and the verdict.
+ */
 export type CheckName =
   | ReadinessCheckId
   | ('settings' | 'services' | 'discovery' | 'no-standby' | 'account' | 'plan' | 'lag' | 'health' | 'needs-home');
 
-/** A finding whose place may still be open. */
+/** A finding whose `part` and `side` may be missing. `locateProblem` fills them in. */
 export type Problem = Pick<Finding, 'verdict' | 'what' | 'fix'> &
   Partial<Pick<Finding, 'part' | 'side'>> & { readonly check: CheckName };
 
-/** They judge how users are moved. */
+/** The checks of the mechanism that moves users between regions. */
 export const ROUTING_CHECKS: readonly CheckName[] = [
   ...(['record-sets', 'health-check', 'flag-endpoint', 'flag-bucket', 'routing-controls', 'traffic-switch'] as const),
   ...(['both-regions', 'routing', 'checker-regions', 'ttl', 'name-servers', 'accelerated-recovery'] as const),
@@ -66,7 +69,7 @@ function toPart(kind: Part['kind'], value: unknown): Part {
   return { id, kind, name: name ?? kind, home: toResource('home'), standby: toResource('standby') };
 }
 
-/** Returns the parts of an application as it is written, so with those that are still to fill in. */
+/** Returns an application's parts from its unvalidated YAML, including the parts that are not filled in yet. */
 export const listParts = (written: unknown): readonly Part[] =>
   Object.entries(PART_KINDS).flatMap(([key, kind]) =>
     [toFields(written)[key]]
@@ -76,20 +79,23 @@ export const listParts = (written: unknown): readonly Part[] =>
       .map((value) => toPart(kind, value)),
   );
 
-/** Returns the id of the part that has a key, such as `services`, `0`, `standby`. */
+/** Returns the id of the part that contains a key path, such as `['services', '0', 'standby']`. */
 export function findPartId(written: unknown, [section = '', index]: readonly string[]): string | null {
   const [kind, value] = [PART_KINDS[section], toFields(written)[section]];
   return kind === undefined ? null : toPart(kind, Array.isArray(value) ? value[Number(index)] : value).id;
 }
 
-/** Several kinds of parts have security groups. A finding about them begins with its part. */
+/** Returns the kind of part that a security group finding is about, judged by the finding's text. */
 function findGuardedKind(what: string): Part['kind'] | undefined {
   if (what.startsWith('the load balancer ')) return 'traffic';
   if (what.startsWith('the database ')) return 'database';
   return what.includes(' inbound ') ? 'service' : undefined;
 }
 
-/** A check tells the kind of the part. Its text tells the region, and which of several parts it means. */
+/**
+ * Adds the part and the region to a problem. The check determines the kind of part. The problem's text is searched for
+ * the region and for the part's name.
+ */
 export function locateProblem(problem: Problem, parts: readonly Part[], regions: RegionPair): Finding {
   const { check, verdict, what, fix } = problem;
   const candidates = parts.filter(({ kind }) =>
@@ -104,9 +110,9 @@ export function locateProblem(problem: Problem, parts: readonly Part[], regions:
   const named =
     candidates.length === 1 ? candidates[0] : (findNamed(what.split(/[^\w.-]+/)) ?? findNamed(what.split(/\W+/)));
   const { part = named?.id ?? null } = problem;
-  // A standby that refers to home names home's region, and is itself at fault.
+  // A `home-references` finding mentions the home region, but the fault is in the standby, so `side` overrides this.
   const namedSide = (['standby', 'home'] as const).find((side) => what.includes(`in ${regions[side]}`));
-  // An ARN or a host name has its region inside.
+  // The region may also appear only inside an ARN or a host name.
   const isOfStandby = what.includes(regions.standby) && !ROUTING_CHECKS.includes(check);
   const side =
     check === 'home-references' && verdict !== 'unknown'

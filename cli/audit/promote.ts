@@ -21,15 +21,15 @@ export function toAuditedPromote(app: ApplicationConfig, { plan, facts }: PlanWi
   return { method, methodTitle, loss_s, downtime_s, steps };
 }
 
-/** A resource that AWS does not have counts as seen. */
+/** Returns whether an observation failed. A "not found" response counts as a successful observation. */
 const isUnseen = (observed: Observed<unknown> | undefined): boolean =>
   observed?.known === false && !isNotFound(observed);
 
-/** Without the database, the planner's refusal says nothing about the standby. */
+/** Returns whether the database could not be read. A refused plan then proves nothing about the standby. */
 export const isDatabaseUnseen = ({ database }: Topology): boolean =>
   isUnseen(database?.known ? database.value.standbyCluster : database);
 
-/** Returns what a plan lacks or warns of if home is lost. */
+/** Returns the problems of a promote with home lost: unreadable services, replication lag and dependencies on home. */
 export const listPlanProblems = (app: ApplicationConfig, topology: Topology): readonly Problem[] => [
   ...listUnseenServices(app, topology),
   ...judgeLag(app, topology).map((each): Problem => ({ ...each, check: 'lag', side: 'standby' })),

@@ -9,7 +9,7 @@ import type { FailedCall, Guard } from './guard.ts';
 import type { Finding } from './result.ts';
 
 export const DEPLOY_FIX = 'deploy with mode: observe, whose readiness checks see that (docs/start/install.md)';
-/** The subject of a question that the audit may not ask, such as one to a driver. */
+/** The finding id for a call that the audit is not allowed to make, such as invoking a driver. */
 export const NOT_ASKED_ID = 'not-asked';
 const MAX_ERROR_LENGTH = 200;
 
@@ -24,7 +24,7 @@ export function describeFailedRead({ action, region, isDenied, errorText }: Fail
     : { what: `${call} failed: ${errorText.slice(0, MAX_ERROR_LENGTH)}`, fix: suggestRetry() };
 }
 
-/** Returns undefined if the error is an answer: the resource does not exist, or is in another region. */
+/** Converts a failed call. Returns undefined if the error only means that the resource is absent or in another region. */
 export function toFailedRead({ action, region, error }: FailedCall): FailedRead | undefined {
   const isAbsent = isNotFoundError(error) && (error as Error).name !== 'ValidationError';
   if (isAbsent || findOtherBucketRegion(error, region) !== undefined) return undefined;
@@ -32,12 +32,16 @@ export function toFailedRead({ action, region, error }: FailedCall): FailedRead 
   return { action, region, isDenied, errorText };
 }
 
-/** Answers the checks. Unlike the hourly run, it names each call that fails, and still asks the rest of that service. */
+/**
+ * Creates the AWS reader for the checks. Unlike the hourly readiness run, it reports each failed call separately, and
+ * keeps making other calls to the same service.
+ */
 export function createAuditReader(guard: Guard): ReadAws {
   const send = createSdkReader(createCliClientConfig);
   return createCachedReader({
     send: async (asked) => {
-      // Both tell whether a bucket is in a region, but s3:ListBucket would let the policy list every object.
+      // Substitute s3:GetBucketVersioning, which also shows the bucket's region. s3:ListBucket would allow listing
+      // objects.
       const call: typeof asked =
         asked.action === 's3:ListBucket' ? { ...asked, action: 's3:GetBucketVersioning' } : asked;
       const { endpoint: _, ...regionalCall } = call;
@@ -54,7 +58,7 @@ export function createAuditReader(guard: Guard): ReadAws {
         throw new ReadError(failedRead.isDenied ? 'denied' : 'silent', id, what, fix);
       }
     },
-    // The guard keeps the rates, for discovery and plans too.
+    // The guard already rate-limits all calls, including those of discovery and planning.
     rateLimiter: null,
     deadline_ms: Number.POSITIVE_INFINITY,
     suggestPermissionFix,

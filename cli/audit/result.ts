@@ -1,16 +1,16 @@
 import type { Side } from '../../core/base/side.ts';
 import type { Verdict } from '../../core/engine/verdict/reasons.ts';
 
-/** What `muster audit` has found. `--json` prints it, and the text and the page show it. All texts are plain. */
+/** The result of `muster audit`, from which the JSON, text and HTML outputs are made. All strings are plain text. */
 export interface Audit {
   readonly version: 1;
   /** UTC, ISO 8601. */
   readonly at: string;
   readonly account: string;
-  /** The worst of the applications. At best `unknown` if none was found, or if a failed read may have hidden one. */
+  /** The worst verdict of all applications. At best `unknown` if none was found, or if a failed read may have hidden one. */
   readonly verdict: Verdict['answer'];
   readonly applications: readonly ApplicationAudit[];
-  /** What belongs to no application, and the reads that failed in the search for applications. */
+  /** Notes on the resources that belong to no application, and on the reads that failed during discovery. */
   readonly notChecked: readonly string[];
   /** The number of calls to AWS, by IAM action. */
   readonly calls: Readonly<Record<string, number>>;
@@ -21,9 +21,9 @@ export interface ApplicationAudit {
   readonly verdict: Verdict['answer'];
   readonly home: string;
   readonly standby: string;
-  /** From the users to the data. */
+  /** The application's parts in request order: traffic first, data stores and caches last. */
   readonly parts: readonly Part[];
-  /** Null without a database, or without a recent measurement. */
+  /** The replication lag. Null without a database, or without a recent measurement. */
   readonly lag_s: number | null;
   /** What Muster would do if home were lost now. Null if it cannot be planned. */
   readonly promote: AuditedPromote | null;
@@ -31,7 +31,7 @@ export interface ApplicationAudit {
   readonly findings: readonly Finding[];
   /** The ids of the checks that passed. */
   readonly passed: readonly string[];
-  /** The values that no API tells, and that the audit has used. */
+  /** The values that the audit guessed, because no API provides them. */
   readonly assumed: readonly string[];
   readonly notChecked: readonly string[];
 }
@@ -41,12 +41,12 @@ export interface Part extends Readonly<Record<Side, PartResource>> {
   /** Unique within the application, such as `database` or `service web`. */
   readonly id: string;
   readonly kind: 'traffic' | 'service' | 'worker' | 'database' | 'store' | 'cache';
-  /** For `traffic`, the name that users ask for. */
+  /** The part's name. For `traffic`, the DNS name that users resolve. */
   readonly name: string;
 }
 
 export interface PartResource {
-  /** `named`: the account or muster.yaml names one. `absent`: a complete listing has none. */
+  /** `named`: the account or muster.yaml names the resource. `absent`: a complete listing does not contain it. */
   readonly state: 'named' | 'absent' | 'not-seen';
   readonly name: string | null;
 }
@@ -56,9 +56,9 @@ export interface Finding {
   readonly verdict: 'fail' | 'unknown' | 'warn';
   readonly what: string;
   readonly fix: string;
-  /** The `id` of the part that it concerns. Null if it concerns no single part. */
+  /** The `id` of the affected part. Null if the finding is not about a single part. */
   readonly part: string | null;
-  /** Null if it concerns no single region. */
+  /** The affected region. Null if the finding is not about a single region. */
   readonly side: Side | null;
 }
 
@@ -66,7 +66,7 @@ export interface AuditedPromote {
   readonly method: string | null;
   readonly methodTitle: string;
   readonly loss_s: number | null;
-  /** An estimate, from the least to the most. */
+  /** The estimated downtime, as minimum and maximum. */
   readonly downtime_s: readonly [number, number];
   readonly steps: readonly { readonly title: string; readonly region: string; readonly calls: readonly string[] }[];
 }

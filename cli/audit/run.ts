@@ -24,16 +24,19 @@ interface Scope extends Pick<Audit, 'account' | 'notChecked'> {
   readonly mayLackApplication?: boolean;
 }
 
-/** Enough to keep each API at its rate while some applications wait for a silent one. */
+/** High enough to use each API's full rate limit while some applications wait for an unresponsive API. */
 const APPLICATIONS_AT_ONCE = 8;
 
-/** Audits the account of the SDK's credentials. Without any, it prints why and returns the exit status. Throws UsageError. */
+/**
+ * Audits the account of the SDK's credentials. If there are no valid credentials, prints the reason and returns an exit
+ * status. Throws UsageError.
+ */
 export async function runAudit(source: AuditSource, options: AuditOptions = {}): Promise<Audit | number> {
   const { standbyUrls = new Map<string, string>(), onProgress } = options;
   let [stage, callCount] = ['Looking for applications', 0];
   const guard = installGuard(options, () => {
     callCount += 1;
-    // The first call signs in, and is followed by a line of its own.
+    // Show no progress for the first call. It checks the credentials, and that check prints its own line.
     if (callCount > 1) onProgress?.(stage, callCount);
   });
   const scope = await readScope(source, [...standbyUrls.keys()]);
@@ -87,7 +90,7 @@ function requireSubjects(namesWithUrl: readonly string[], subjects: readonly Sub
     );
 }
 
-/** Nothing of another account can be seen, and unseen is not the same as absent. */
+/** Skips the checks of an application in another account, where they would report invisible resources as absent. */
 function limitToAccount(subject: Subject, callerAccount: string): Subject {
   const { account = callerAccount } = subject;
   if (account === callerAccount) return subject;

@@ -32,12 +32,12 @@ export async function readFileSubjects(file: string): Promise<readonly Subject[]
     refuseErrors(result.failure.filter(({ key, value }) => !isIgnoredKey(key) && value !== TO_FILL_IN_TEXT));
   const text = decodeConfigFile(await readFile(file));
   const { subjects, errors } = parseSubjects(text.ok ? text.value : '', `write its value in ${file}`);
-  // Stand-ins have moved the lines.
+  // Omit the line numbers, because the inserted placeholders have shifted the lines.
   refuseErrors(errors.map((error) => ({ ...error, line: undefined })));
   return subjects;
 }
 
-/** Returns what the search for applications could not read, and what it found outside of them. */
+/** Returns notes on the reads that failed during discovery, and on the resources that belong to no application. */
 export const listUncovered = ({ drafts, inventory, failedReads }: Discovery): readonly string[] => [
   ...failedReads.map((read) => `what one call would show: ${describeFailedRead(read).what}`),
   ...renderUnclaimedFooter(drafts, inventory).flatMap((line) => /^# {3}(\w.* .*: .*)/.exec(line)?.[1] ?? []),
@@ -45,13 +45,13 @@ export const listUncovered = ({ drafts, inventory, failedReads }: Discovery): re
   ...inventory.notes,
 ];
 
-/** Each draft is parsed alone, so that an odd one leaves the others valid. */
+/** Converts a draft to an audit subject. Drafts are parsed separately, so that an invalid one cannot affect the others. */
 export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discovery): Subject {
   const { pair } = discovery;
   const failedReads = discovery.failedReads.filter((read) => mayChangeDraft(read, draft, discovery));
   const fix = `run npx muster discover --home ${pair.home} --standby ${pair.standby}, complete its file, and audit with --config muster.yaml`;
   const lines = ['version: 1', ...renderNewRegions(pair), 'applications:'];
-  // What runs it, as far as that is unseen, is one finding and not one for each open key.
+  // Render only the services that were seen. Unseen compute then gets one finding, instead of one per unfilled key.
   const seen = { ...draft, services: toCompleteListing(draft.services.items), eks: undefined, unclaimedServices: [] };
   const { subjects, errors } = parseSubjects(
     [...lines, ...renderApplication(seen, discovery, NO_ANSWERS), ''].join('\n'),
@@ -92,7 +92,7 @@ function listComputeGaps({ eks, services, homeOnlyServices }: ApplicationDraft, 
   return services.isComplete ? [] : [{ ...gap, what: 'it may have more services than were seen', fix }];
 }
 
-/** Returns the services that muster.yaml could not hold as they are. */
+/** Returns the services that the rendered draft omits: those that exist only in home, and EKS workloads. */
 function listUnwrittenServices({ eks, homeOnlyServices }: ApplicationDraft): readonly Part[] {
   const toResource = ([name, ...others]: readonly string[]): PartResource =>
     name === undefined || others.length > 0 ? { state: 'not-seen', name: null } : { state: 'named', name };
@@ -113,18 +113,21 @@ const createEmptySubject = ({ name }: ApplicationDraft, { pair }: Discovery): Su
   ...{ parts: [], gaps: [], skippedChecks: [], assumed: [], doubts: [] },
 });
 
-/** Without these lists, a draft may have another strategy than the application, or lack a store or a cache. */
+/** Returns the checks that a failed read makes unreliable: the draft may have the wrong strategy, or lack a cache. */
 function toDoubts({ action }: FailedRead): readonly Doubt[] {
   const cause = `a guess, because ${action} failed`;
   if (/^(route53|globalaccelerator|cloudfront):/.test(action)) return [{ cause, checks: [...ROUTING_CHECKS, 'plan'] }];
   return action.startsWith('elasticache:') ? [{ cause, checks: ['caches'] }] : [];
 }
 
-/** Any zone may have a name for the database, which the draft would have moved with a switch. */
+/**
+ * A failed Route 53 read makes the check `database-names` unreliable. Any unread zone may hold a DNS name of the
+ * database, for which the draft would have added a switch.
+ */
 const toSwitchDoubts = ({ action }: FailedRead): readonly Doubt[] =>
   action.startsWith('route53:') ? [{ cause: `a guess, because ${action} failed`, checks: ['database-names'] }] : [];
 
-/** Returns the parts whose standby a complete listing lacks. */
+/** Returns a problem for each part that has no standby, as proved by a complete listing of that region. */
 function listAbsences(draft: ApplicationDraft, discovery: Discovery): readonly Problem[] {
   const report = (part: string, label: string): Problem => ({
     check: 'no-standby',

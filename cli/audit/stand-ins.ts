@@ -2,12 +2,12 @@ import { type Document, isSeq } from 'yaml';
 import { SIDES } from '../../core/base/side.ts';
 import { CAPACITY_CHECKS, CHECKS_BY_PART, type CheckName, ROUTING_CHECKS } from './parts.ts';
 
-/** Ends the host names that stand in for open keys. No such host exists (RFC 2606), and none is asked. */
+/** The domain of the placeholder hosts for unfilled keys. It cannot exist (RFC 2606), and is never requested. */
 export const STAND_IN_DOMAIN = 'audit.invalid';
 
 /**
- * Takes the parts with open keys out of an application, so that the rest is valid and can be checked. A part that every
- * application needs gets a stand-in. Returns the checks that cannot judge it then.
+ * Removes the parts with unfilled or invalid ("open") keys from an application, so that the rest is valid and can be
+ * checked. A mandatory part is replaced by a placeholder. Returns the checks that must be skipped as a result.
  */
 export function removeOpenParts(
   document: Document,
@@ -27,7 +27,7 @@ export function removeOpenParts(
       openKeys.some((open) => key.startsWith(open.join('.'))) ? undefined : get(key);
     const record = findKnown('traffic.record');
     const [home, standby] = SIDES.map((side) => findKnown(`traffic.${side}.target`));
-    // This strategy names nothing in the account that another check would read.
+    // Use the strategy `function` as the placeholder, because it names no resource that another check would read.
     set('traffic', {
       strategy: 'function',
       function: { observe: `${name}-observe`, set: `${name}-set` },

@@ -49,7 +49,7 @@ function listLines(app: ApplicationAudit): readonly string[] {
   ];
 }
 
-/** A name from the account must neither control the terminal nor begin a line of its own. */
+/** Replaces control characters and indents line breaks, so that a resource name cannot forge terminal output. */
 const toPrintable = (line: string): string =>
   line
     .split('\n')

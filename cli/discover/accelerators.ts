@@ -69,7 +69,10 @@ function createAcceleratorApp(
   };
 }
 
-/** Users of a load balancer behind an accelerator come through it, so a record beside it is no application of its own. */
+/**
+ * Merges both lists. If an accelerator and a DNS record lead to the same load balancer, users are assumed to come
+ * through the accelerator. The record then becomes a note instead of a separate application.
+ */
 export function preferAccelerators(
   acceleratorApps: readonly DiscoveredApp[],
   recordApps: readonly DiscoveredApp[],

@@ -25,8 +25,8 @@ interface Workload {
 }
 
 /**
- * Applications without a record that was seen. Beside others that have one, only those with a load balancer in both regions
- * or behind CloudFront or an accelerator count: the rest may be anything.
+ * Returns the applications for which no DNS record was found. If other applications do have a record, a workload counts
+ * only with a load balancer in both regions, or behind CloudFront or an accelerator. Other workloads may be anything.
  */
 export function findAppsWithoutRecord(
   inventory: Inventory,
@@ -44,7 +44,7 @@ export function findAppsWithoutRecord(
         : [];
     });
   if (apps.length + appsWithRecord.length > 0) return unsetSharedRecordNames(apps, appsWithRecord);
-  // A state may hold only the database of an application.
+  // A Terraform state may hold only the database of an application.
   const [database] = inventory.home.loadBalancers.isComplete ? [] : listUsableDatabases(inventory);
   return database === undefined ? [] : [createBlankApp(database.globalCluster, inventory)];
 }
@@ -53,7 +53,7 @@ export function findAppsWithoutRecord(
 export const createBlankApp = (title: string, inventory: Inventory): DiscoveredApp =>
   createAppFromWorkload({ title, ecsClusterNames: [], balancers: [] }, inventory);
 
-/** A cluster that surely has no target group and no namesake in the standby only runs jobs. */
+/** Returns false for a cluster that only runs jobs: it has no target group, and no cluster of that name in the standby. */
 const mayHaveUsers = ({ title, balancers, ecsClusterNames }: Workload, { home, standby }: Inventory): boolean =>
   balancers.length > 0 ||
   !home.services.isComplete ||
@@ -65,8 +65,8 @@ const mayHaveUsers = ({ title, balancers, ecsClusterNames }: Workload, { home, s
   );
 
 /**
- * Gives each API whose integrations were not seen the services behind an internal load balancer: those that its domain
- * names, or the only ones for the only API.
+ * Guesses the backend of each API Gateway API whose integrations were not seen. Among the workloads behind internal
+ * load balancers, it picks the one named in the API's domain, or the only one if there is only one API.
  */
 export function attachGatewayWorkloads(apps: readonly DiscoveredApp[], inventory: Inventory): readonly DiscoveredApp[] {
   const isUnattachedGateway = ({ traffic: { home }, loadBalancerArn }: DiscoveredApp): boolean =>
@@ -145,7 +145,7 @@ function createAppFromWorkload({ title, ecsClusterNames, balancers }: Workload, 
   const targetGroupArns = balancer === undefined ? [] : listTargetGroupArnsBehind(balancer.arn, home);
   const hosts = findTargetGroupsByArn(home.targetGroups.items, targetGroupArns).flatMap((group) => group.hosts ?? []);
   const certificateName = findNameOnCertificate(balancer, hosts);
-  // Its record leads elsewhere, or is a region's own: a move must not replace it.
+  // Do not propose a name that is in use. Its record points elsewhere or is regional, so a move must not replace it.
   const isHostNameInUse = (host: string): boolean =>
     findRecordSetsByExactName(inventory, host).length > 0 || listEdgeNames(inventory).has(host);
   const recordName =
@@ -179,8 +179,8 @@ function createAppFromWorkload({ title, ecsClusterNames, balancers }: Workload, 
 }
 
 /**
- * Returns the name that the certificate was made for. Of several names that have nothing in common, none is the
- * application's for sure; those of the listener's rules are candidates, too.
+ * Returns the certificate's domain name if there is only one, apart from `www.` and wildcards. Otherwise returns the
+ * certificate's names and the hosts of the listener rules as candidates.
  */
 function findNameOnCertificate(balancer: LoadBalancer | undefined, hosts: readonly string[]): SearchResult<string> {
   const names = (balancer?.certificates?.names ?? []).filter((name) => !name.startsWith('*.'));
@@ -190,7 +190,7 @@ function findNameOnCertificate(balancer: LoadBalancer | undefined, hosts: readon
     : toNotSeenResult([...new Set([...names, ...hosts])]);
 }
 
-/** The zone that proved the certificate's domain, or else the smallest public zone that its names are in. */
+/** Returns the zone that validated the certificate, or else the most specific public zone that contains its names. */
 function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>): SearchResult<string> {
   const { hostedZoneId, names = [] } = balancer?.certificates ?? {};
   if (hostedZoneId !== undefined) return toKnownResult(hostedZoneId);
@@ -206,7 +206,7 @@ function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>
   );
 }
 
-/** One name cannot be two applications': if a certificate is used for both, a person decides. */
+/** Unsets a record name that several applications share through one certificate, so that the user must choose. */
 function unsetSharedRecordNames(
   apps: readonly DiscoveredApp[],
   otherApps: readonly DiscoveredApp[],

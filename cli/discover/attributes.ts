@@ -1,6 +1,6 @@
 import { asString } from '../../core/base/json.ts';
 
-/** Reads attributes of Terraform state, whose types nothing guarantees. */
+/** The attributes of a resource in Terraform state. Their types are not guaranteed, so the helpers below check them. */
 export type TerraformAttributes = Readonly<Record<string, unknown>>;
 
 export const getResourceArn = (attributes: TerraformAttributes): string =>

@@ -29,7 +29,7 @@ export function findBalancersForGroups(
   return findBalancersByArn(loadBalancers.items, arns);
 }
 
-/** Sorts target groups so that the users' comes first: behind their load balancer, a public one, port 443, port 80. */
+/** Sorts the user-facing target group first. The criteria are `preferredArns`, a public load balancer, port 443, port 80. */
 export function sortTargetGroupsPublicFirst(
   arns: readonly string[],
   inventory: RegionInventory,
@@ -53,7 +53,7 @@ export function findSoleUserFacingBalancer(balancers: readonly LoadBalancer[]): 
   return others.length === 0 ? balancer : undefined;
 }
 
-/** The same load balancer in the other region: what runs behind it has its counterpart there, or else its name is alike. */
+/** Finds the matching load balancer in the other region: by the services behind it, or else by a similar name. */
 export function findCounterpartBalancer(
   balancer: LoadBalancer,
   sourceInventory: RegionInventory,
@@ -86,7 +86,7 @@ export function findCounterpartBalancer(
   return pairBySuffix(balancer, byName, listings, formatCandidate);
 }
 
-/** Returns all load balancers as candidates, if nothing shows which one it is. */
+/** Returns all of a region's load balancers as candidates, for an application whose load balancer is unknown. */
 export const suggestAllBalancers = memoize(
   ({ loadBalancers }: RegionInventory): SearchResult<LoadBalancer> =>
     toSearchResult<LoadBalancer>(

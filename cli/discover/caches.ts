@@ -33,7 +33,7 @@ export function readGlobalDatastores(pair: RegionPair, reader: AccountReader): P
   });
 }
 
-/** The secondary names its Global Datastore, and the Global Datastore its primary. */
+/** Returns the Global Datastores in Terraform state. A secondary refers to its datastore, which refers to its primary. */
 export function listTerraformCaches(resources: readonly TerraformResource[], pair: RegionPair): readonly CacheConfig[] {
   const groups = resources.filter(({ type }) => type === 'aws_elasticache_replication_group');
   const getGroupId = ({ attributes }: TerraformResource): string =>

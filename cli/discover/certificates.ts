@@ -5,8 +5,8 @@ import { readListeners } from './listeners.ts';
 import type { AccountReader } from './reader.ts';
 
 /**
- * Returns the region with the names on its load balancers' certificates. It reads only the certificates of load
- * balancers without a record.
+ * Adds the domain names on each load balancer's certificates to a region's inventory. Reads only the certificates of
+ * load balancers that no DNS record points to.
  */
 export async function addCertificateNames(
   inventory: RegionInventory,
@@ -20,7 +20,7 @@ export async function addCertificateNames(
     ({ host }) => !records.some((record) => record.target === host),
   );
   const namesByBalancer = new Map<LoadBalancer, readonly string[]>();
-  // One after the other: a large account has hundreds, and would be throttled.
+  // Read sequentially: a large account has hundreds of load balancers, and parallel calls would be throttled.
   for (const balancer of balancersWithoutRecord)
     namesByBalancer.set(balancer, await readCertificateNames(balancer.arn, inventory.region, reader));
   const items = inventory.loadBalancers.items.map((item) => {
@@ -41,7 +41,7 @@ async function readCertificateNames(
     .flatMap((listener) => listener.Certificates ?? [])
     .flatMap((certificate) => certificate.CertificateArn ?? []);
   const names: string[] = [];
-  // A certificate that was uploaded to IAM is not ACM's.
+  // Skip certificates that were uploaded to IAM, because ACM cannot describe them.
   for (const CertificateArn of new Set(arns.filter((arn) => arn.includes(':acm:')))) {
     const { items } = await reader.list(region, 'acm:DescribeCertificate', async () => {
       const { Certificate } = await acm.send(new DescribeCertificateCommand({ CertificateArn }));

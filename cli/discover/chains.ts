@@ -6,13 +6,13 @@ import type { AliasOrCname, Inventory, LoadBalancer } from './inventory.ts';
 import { createLookup, indexBy, memoize } from './lookup.ts';
 import type { SearchResult } from './search-result.ts';
 
-/** Where a chain of names ends in one of the two regions: at a load balancer, or at a domain of API Gateway. */
+/** The end of a chain of aliases and CNAMEs: a load balancer or an API Gateway domain in one of the two regions. */
 export interface DnsChainEnd {
   readonly side: Side;
   readonly host: string;
 }
 
-/** Users outside resolve no name of a private zone. */
+/** Returns the records outside private hosted zones, which users on the internet cannot resolve. */
 export const listPublicRecords = memoize(({ records, zones }: Inventory): readonly AliasOrCname[] => {
   const privateZoneIds = new Set(zones.items.filter((item) => item.isPrivate).map((item) => item.id));
   return records.items.filter((item) => !privateZoneIds.has(item.zoneId));
@@ -34,7 +34,7 @@ export function findAnsweringRecordSets(inventory: Inventory, host: string): rea
 /** Returns the names that lead to a host, directly or through other names. */
 export function listNamesLeadingTo(inventory: Inventory, host: string): readonly string[] {
   const names = new Set([host]);
-  // A set also visits what is added meanwhile, and nothing twice: records may form a loop.
+  // Iterating a Set also visits the names added in the loop, each only once, so a cycle of records is harmless.
   for (const name of names)
     for (const set of findRecordsByTarget(listPublicRecords(inventory), name)) names.add(set.name);
   return [...names].slice(1);
@@ -43,7 +43,7 @@ export function listNamesLeadingTo(inventory: Inventory, host: string): readonly
 export const parseApiGatewayRegion = (host: string): string | undefined =>
   /\.execute-api\.([a-z0-9-]+)\.amazonaws\.com/.exec(host)?.[1];
 
-/** Returns the side of a load balancer or an API. If it was not read, its name tells the region. */
+/** Returns whether a load balancer or API is in home or the standby, from the inventory or the region in its host name. */
 export function findSide(inventory: Inventory, host: string): Side | undefined {
   const region = parseLoadBalancerRegion(host) ?? parseApiGatewayRegion(host);
   return SIDES.find(
@@ -51,7 +51,7 @@ export function findSide(inventory: Inventory, host: string): Side | undefined {
   );
 }
 
-/** Follows aliases and CNAMEs from a host. It stops at CloudFront and Global Accelerator, where no record decides. */
+/** Follows aliases and CNAMEs from a host. Stops at CloudFront and Global Accelerator, which do not route by record. */
 const listDnsChainEnds = memoize(
   (inventory: Inventory, startHost: string): readonly DnsChainEnd[] => {
     const hosts = new Set([startHost]);
@@ -82,8 +82,8 @@ export function findBalancerBehind(
 }
 
 /**
- * Returns the names that stand for one region, and so never move. Such a name leads to one region only, and something
- * chooses between it and another, or it is called after its region.
+ * Returns the DNS names that belong to one region, and that a move never changes. Such a name resolves to one region
+ * only. It is also named after that region, or is a target of a routing policy or of a multi-region edge service.
  */
 export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<string> => {
   const records = listPublicRecords(inventory);
@@ -99,7 +99,7 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
     const otherSideNames = findSameBaseNames(removeLocationLabels(name)).filter(
       (otherName) => (findSideOfName(otherName) ?? end.side) !== end.side,
     );
-    // Of `app` and `app-dr`, the first is the users' name.
+    // Only a name with a location label is regional: `app-dr` is, while `app` is the name that users resolve.
     const labelCount = name.split(/[.-]/).length;
     return otherSideNames.length > 0 && labelCount > removeLocationLabels(name).split(/[.-]/).filter(Boolean).length;
   };
@@ -119,13 +119,13 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
   return regionalNames;
 });
 
-/** Returns where a record set leads, if a move must change the set itself and no name behind it. */
+/** Returns the end of a record's chain if its target is fixed to one region, so that a move must change this record. */
 export function findEndOfRegionalTarget(inventory: Inventory, { target }: AliasOrCname): DnsChainEnd | undefined {
   const isRegionalTarget = findSide(inventory, target) !== undefined || listRegionalNames(inventory).has(target);
   return isRegionalTarget ? findSingleRegionChainEnd(inventory, target) : undefined;
 }
 
-/** Returns whether a host leads to a load balancer in home that the account surely does not list. */
+/** Returns whether a host resolves to a load balancer in home that is missing from the account's complete listing. */
 export function isUnlistedBalancer(inventory: Inventory, host: string): boolean {
   const end = findSingleRegionChainEnd(inventory, host);
   const { home } = inventory;

@@ -9,14 +9,14 @@ import type { DiscoveredApp } from './discovered-app.ts';
 import { draftEks, type EksDraft } from './eks.ts';
 import type { EcsService, Inventory, RegionInventory, ScalingGroup } from './inventory.ts';
 
-/** What runs an application in home. */
+/** The compute resources that run an application in the home region. */
 export interface Compute {
   readonly ecsServices: readonly EcsService[];
   readonly scalingGroups: readonly ScalingGroup[];
   readonly eks?: EksDraft;
-  /** Nothing else can be behind its load balancer. */
+  /** True if no other compute can be behind the application's load balancer. */
   readonly isComplete: boolean;
-  /** No target group ties them to the application, but there is no other application. */
+  /** Set if no target group links the resources to the application, and they were assigned because it is the only one. */
   readonly isGuessed?: true;
 }
 
@@ -25,7 +25,7 @@ interface Claims {
   readonly claimedResources: Set<string>;
 }
 
-/** Returns what runs an application, given the ECS services that it has claimed. */
+/** Returns an application's compute resources, given the ECS services that are already assigned to it. */
 export function findCompute(
   app: DiscoveredApp,
   ecsServices: readonly EcsService[],
@@ -66,7 +66,7 @@ const countUnexplainedGroups = ({ targetGroupArns }: DiscoveredApp, home: Region
       findScalingGroupsBehind(home.scalingGroups.items, arn).length === 0,
   ).length;
 
-/** Claims the only cluster or Auto Scaling group without a target group. Among several, a person chooses. */
+/** Claims the only cluster or Auto Scaling group without a target group. If there are several, the user must choose. */
 function claimUntiedCompute(home: RegionInventory, { claimedResources }: Claims): Compute {
   const ecsServices = home.services.items.filter(isUntied);
   const scalingGroups = home.scalingGroups.items.filter(isUntied);

@@ -6,7 +6,7 @@ import { formatNameList } from './yaml.ts';
 
 const findRecordsByName = createLookup<AliasOrCname>(({ name }) => name);
 
-/** Returns whether another zone leads the same name to the standby. */
+/** Returns whether another hosted zone has a record of the same name that points to the standby region. */
 export const hasZonePerRegion = (
   { records, standby }: Inventory,
   { name, zoneId: homeZoneId }: AliasOrCname,
@@ -16,7 +16,7 @@ export const hasZonePerRegion = (
       zoneId !== homeZoneId && (findDataEndpointKind(target, standby.region) || hasRegionCode(target, standby.region)),
   );
 
-/** Returns a note for each database, proxy or cache of home that has names of the team's own, in any zone. */
+/** Returns a note for each database, proxy or cache in home that has custom DNS names which Muster does not move. */
 export function listDataNameNotes(inventory: Inventory, switchedNames: readonly string[] = []): readonly string[] {
   const { records, home } = inventory;
   const findByTarget = indexBy(records.items, ({ target }) => target);

@@ -14,7 +14,7 @@ import {
 /** An Aurora global cluster, whose members may be known or not, or an instance with its read replica. */
 export interface DatabaseDraft {
   readonly isReplica?: true;
-  /** For a replica, the name of its source. */
+  /** The global cluster's id. For a read replica, the id of its source instance. */
   readonly globalCluster: string;
   readonly home: SearchResult<string>;
   readonly standby: SearchResult<string>;
@@ -25,7 +25,10 @@ export interface DatabaseDraft {
 interface DatabaseHints {
   /** The words in the names of the application and its ECS clusters. */
   readonly nameStems: readonly string[];
-  /** For `shop`, this is true of `shop-admin-db` if there is an application `shop-admin`. */
+  /**
+   * Returns whether a database is named after another application. For the application `shop`, this is true of
+   * `shop-admin-db` if there is also an application `shop-admin`.
+   */
   readonly isNamedAfterOther: (id: string) => boolean;
   /** There is no other application that the database could belong to. */
   readonly isOnlyApplication: boolean;
@@ -47,7 +50,7 @@ export function findDatabase(
     );
   }
   const { home, standby } = inventory;
-  // Instances outside a cluster, such as read replicas, are listed in `unmoved`.
+  // Instances outside a cluster, such as read replicas, are listed in `unmovedResources`.
   const listings = [
     listGlobalClusters(inventory),
     home.databaseClusters,
@@ -78,7 +81,10 @@ export const listUsableDatabases = memoize((inventory: Inventory): readonly Data
   ...listReplicaPairs(inventory),
 ]);
 
-/** The standby's read replicas of an instance at home that is no replica itself. A source in another region is an ARN. */
+/**
+ * Returns the standby's read replicas whose source is an instance in home that is not itself a replica. RDS identifies
+ * a source in another region by its ARN.
+ */
 function listReplicaPairs({ home, standby }: Inventory): readonly DatabaseDraft[] {
   return standby.unmovedResources.items.flatMap(({ name, replicationSource = '', engine = '' }) => {
     const sourceId = getArnResourceId(replicationSource);
@@ -127,7 +133,10 @@ const indexUsableDatabases = memoize((inventory: Inventory) => {
   };
 });
 
-/** Those whose names are, begin with, or have in them an application's words. Its own name comes first among the words. */
+/**
+ * Returns the databases whose name equals, begins with or contains a name stem, in that order of preference. The first
+ * entry of `nameStems` is the application's name.
+ */
 export function findDatabasesNamedAfter(nameStems: readonly string[], inventory: Inventory): readonly DatabaseDraft[] {
   const { findByStem, findByPrefix, findByWordRun } = indexUsableDatabases(inventory);
   const [applicationName = ''] = nameStems;
@@ -141,8 +150,9 @@ export function findDatabasesNamedAfter(nameStems: readonly string[], inventory:
 }
 
 /**
- * Global clusters with all members that are known. Members also name their global cluster themselves. In Terraform that may be
- * all there is: after a first apply the global cluster lists no member, and it may be in another state file, or in none.
+ * Returns the global clusters, completed from the member clusters that refer to them. In Terraform state, these
+ * references may be the only source: after a first apply the global cluster lists no members, and it may be in another
+ * state file, or in none.
  */
 const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory): Listing<GlobalCluster> => {
   const clusters = [...home.databaseClusters.items, ...standby.databaseClusters.items];
@@ -166,7 +176,7 @@ const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory
   return { items, isComplete: globalClusters.isComplete && unlisted.length === 0 };
 });
 
-/** DocumentDB and Neptune have global clusters too, which RDS lists with its own (API reference, DescribeGlobalClusters). */
+/** Filters out DocumentDB and Neptune, whose global clusters RDS also lists (API reference, DescribeGlobalClusters). */
 const isAurora = ({ engine }: GlobalCluster): boolean => engine === '' || engine.startsWith('aurora');
 
 function findMemberId(
@@ -207,7 +217,10 @@ export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, invento
   ];
 }
 
-/** State that has no instance of either cluster keeps its instances elsewhere. */
+/**
+ * Returns a note if the standby cluster has no instance. Returns none if Terraform state has no instance of either
+ * cluster, because the instances are then managed elsewhere.
+ */
 function listHeadlessNotes(database: DatabaseDraft, { home, standby }: Inventory): readonly string[] {
   const cluster = findCluster(database.standby, standby);
   const areInstancesKnown =

@@ -21,8 +21,8 @@ import { toKnownResult, toNotSeenResult } from './search-result.ts';
 import { type DnsNameGroup, splitByApplication } from './shared-balancer.ts';
 
 /**
- * Finds applications by the records that decide between the regions, and those without a record by the services that run
- * in home.
+ * Finds applications by the DNS records that route users to a region. Applications without such a record are found by
+ * the services that run in home.
  */
 export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
   const recordsByName = groupBy(listPublicRecords(inventory), (record) => `${record.zoneId} ${record.name}`);
@@ -31,7 +31,7 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
     (name) => name.homeHost,
   );
   const appsWithRecord = [...namesByHomeHost].flatMap(([host, routedNames]) => {
-    // Beside a name that leads to home, a simple one that leads to the standby is the standby's own.
+    // If another name points to home, treat a simple record that points to the standby as a regional name.
     const isStandbyOnlyName = (name: RoutedName): boolean =>
       name.servingSide === 'standby' &&
       !name.hasSeveralSets &&
@@ -67,7 +67,7 @@ const findZonesById = createLookup<Zone>((zone) => zone.id);
 const compareHostNames = (a: string, b: string): number =>
   Number(isWildcardName(a)) - Number(isWildcardName(b)) || a.length - b.length;
 
-/** The shortest name of an application is its record. */
+/** Creates an application from its DNS names. The shortest name becomes `traffic.record`. */
 function createAppFromNames(
   { names, targetGroupArns }: DnsNameGroup<RoutedName>,
   balancerArn: string | undefined,
@@ -85,7 +85,7 @@ function createAppFromNames(
       (!name.hasSeveralSets || name.home.target === home.target),
   );
   const unmovedNames = others.filter((name) => !movedNames.includes(name) && !otherZoneCopies.includes(name));
-  // A name that only follows the record is what users type, unless it is a longer form of it, such as `www`.
+  // A name that points to the record is probably the one that users type, unless it is a subdomain such as `www`.
   const dependentNames = listNamesLeadingTo(inventory, record).filter(
     (name) => !listRegionalNames(inventory).has(name),
   );
@@ -138,7 +138,10 @@ function createAppFromNames(
   };
 }
 
-/** A host that is called as its load balancer or a database is the users', even if a distribution fetches files from it. */
+/**
+ * Returns whether a host's first label matches the name of its load balancer or of a database. Such a host counts as
+ * user-facing, even if a CloudFront distribution uses it as an origin.
+ */
 function isApplicationName(host: string, balancerHost: string, inventory: Inventory): boolean {
   const [label = ''] = host.split('.');
   if (label.includes('origin')) return false;
@@ -151,7 +154,7 @@ const findHostUnderWildcard = (wildcard: string, inventory: Inventory): string |
     .map((label) => `${label}${wildcard.slice(1)}`)
     .find((host) => findRecordSetsByExactName(inventory, host).length === 0);
 
-/** Custom domains of API Gateway in both regions whose records were not seen. */
+/** Returns an application for each API Gateway custom domain that exists in both regions and has no known record. */
 function listGatewayAppsWithoutRecord(
   inventory: Inventory,
   hostsWithRecord: ReadonlySet<string>,

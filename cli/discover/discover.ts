@@ -48,7 +48,7 @@ async function discover(args: readonly string[]): Promise<number> {
   }
   const pair = requireRegionPair(values.home, values.standby, values['any-region']);
   const outPath = values.out ?? 'muster.yaml';
-  // Checked before minutes of reading, not after.
+  // Check the output path first, because reading the account takes minutes.
   if (outPath !== '-') await requireWritableOutput('--out', outPath, values.force === true);
   const scope = { pair, stateFiles: listStateFiles(values.tfstate, positionals), isOffline: values.offline === true };
   const result = await runDiscovery(scope, NO_ANSWERS);
@@ -59,7 +59,7 @@ async function discover(args: readonly string[]): Promise<number> {
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
 
-/** A shell that expands `--tfstate *.tfstate` puts all files but the first behind the flag. Throws UsageError. */
+/** Returns all state files. With `--tfstate *.tfstate`, all but the first arrive as positionals. Throws UsageError. */
 export function listStateFiles(
   optionFiles: readonly string[] = [],
   extraFiles: readonly string[] = [],
@@ -77,11 +77,11 @@ export interface DiscoveryScope {
 
 export interface DiscoveryResult extends RenderedConfig {
   readonly failedReadCount: number;
-  /** The ARN with which the account was read. */
+  /** The ARN of the IAM identity that read the account. */
   readonly callerArn: string | undefined;
 }
 
-/** Reads everything there is and writes the file's text, or tells why not and gives the exit status. */
+/** Reads all sources and returns the drafted muster.yaml. On failure, prints the reason and returns the exit status. */
 export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers): Promise<DiscoveryResult | number> {
   const discovery = await readDiscovery(scope);
   return typeof discovery === 'number' ? discovery : renderDiscovery(discovery, answers);
@@ -123,7 +123,7 @@ export async function readDiscovery({ pair, stateFiles, isOffline }: DiscoverySc
   };
 }
 
-/** Returns who is signed in. If STS does not tell, it prints why and returns the exit status. */
+/** Returns the caller's identity. If the STS call fails, prints the reason and returns the exit status. */
 export async function checkCredentials(region: string): Promise<AwsIdentity | number> {
   try {
     return await readCallerIdentity(region);
@@ -135,7 +135,7 @@ export async function checkCredentials(region: string): Promise<AwsIdentity | nu
   }
 }
 
-/** One line an action and region, however many clusters it was asked about. */
+/** Keeps one failed read per action and region, even if the call failed for many resources. */
 function dedupeFailedReads({ failedReads }: AccountReader): AccountReader['failedReads'] {
   return [...new Map(failedReads.map((read) => [`${read.action} ${read.region}`, read])).values()];
 }

@@ -5,19 +5,19 @@ import { listWordRuns, toNameStem } from './names.ts';
 import type { SearchResult } from './search-result.ts';
 import type { StrategyDraft } from './strategy.ts';
 
-/** How users come to an application. */
+/** The drafted `traffic` section: the DNS names and targets through which users reach an application. */
 export interface TrafficDraft {
   readonly record: SearchResult<string>;
-  /** No record was seen: its name is on the load balancer's certificate. */
+  /** True if no DNS record was found, and `record` was taken from the load balancer's certificate. */
   readonly isRecordFromCertificate: boolean;
-  /** Further names that move with it. */
+  /** Further DNS names that move together with `record`. */
   readonly additionalNames: readonly string[];
-  /** Names that lead to the record, and so need no move. */
+  /** DNS names that point to `record`, and therefore follow it without being changed. */
   readonly dependentNames?: readonly string[];
-  /** The host of the health address, if it is not the record. */
+  /** The host name of the health endpoint, if it differs from `record`. */
   readonly healthHost?: string | undefined;
   readonly routing?: Routing | undefined;
-  /** Only if the sets send users to both regions. It is undefined within if the standby's set has no health check. */
+  /** Set if users are routed to both regions. `standbyCheckId` is undefined if the standby's record has no health check. */
   readonly bothRegions?: { readonly standbyCheckId: string | undefined } | undefined;
   readonly zoneId: SearchResult<string>;
   readonly home: SearchResult<DnsTarget>;
@@ -38,13 +38,13 @@ export interface DnsTarget {
 export interface DiscoveredApp {
   readonly title: string;
   readonly traffic: TrafficDraft;
-  /** In home. */
+  /** The ARN of the application's load balancer in the home region. */
   readonly loadBalancerArn: string | undefined;
-  /** Home's target groups that its names lead to. */
+  /** The target groups in home that the application's DNS names route to. */
   readonly targetGroupArns: readonly string[];
   /** ECS clusters known to be the application's without looking at its load balancer. */
   readonly ecsClusterNames: readonly string[];
-  /** The region that its record points to now. */
+  /** The region that the application's record points to now. */
   readonly servingSide: 'home' | 'standby' | undefined;
   readonly notes: readonly string[];
 }
@@ -55,7 +55,7 @@ export const toDnsTargetResult = (result: SearchResult<LoadBalancer>): SearchRes
 
 const findAppsByTitleStem = createLookup<DiscoveredApp>((app) => toNameStem(app.title, []));
 
-/** Returns the applications whose name is in a resource's name; of `shop` and `shop-admin`, the longer one first. */
+/** Returns the applications whose name occurs in a resource's name, longest first: `shop-admin` before `shop`. */
 export const findAppsNamedIn = memoize(
   (apps: readonly DiscoveredApp[], name: string): readonly DiscoveredApp[] =>
     findAppsByTitleStem(apps, listWordRuns(name)).toSorted((a, b) => b.title.length - a.title.length),

@@ -18,25 +18,25 @@ import { claimServices, draftServices, type ServiceDraft } from './services.ts';
 import { draftSwitches } from './switches.ts';
 import { classifyWorkers, formatWorker, type WorkerPair } from './workers.ts';
 
-/** One application as far as the sources show it: what they do not show is `not seen`, never left out. */
+/** The draft of one application. A value that the sources do not show is marked `not seen`, and never omitted. */
 export interface ApplicationDraft {
   readonly name: string;
   readonly database: SearchResult<DatabaseDraft>;
   readonly switches: readonly NameSwitch[];
   readonly services: Listing<ServiceDraft>;
-  /** No target group ties `services` to it. */
+  /** True if no target group links `services` to the application, so that they are a guess. */
   readonly areServicesGuessed?: boolean | undefined;
-  /** Set if it runs on EKS, or seems to. `services` is then not complete. */
+  /** Set if the application runs on EKS, or seems to. `services` is then incomplete. */
   readonly eks?: EksDraft | undefined;
-  /** Its services that the standby surely lacks. They are not in `services`. */
+  /** The services that are known to have no counterpart in the standby. They are not in `services`. */
   readonly homeOnlyServices: readonly string[];
   readonly unclaimedServices: readonly string[];
   readonly workers: readonly WorkerDraft[];
-  /** What it stores beside its database. */
+  /** The application's replicated DynamoDB tables and S3 buckets. */
   readonly stores: readonly StoreConfig[];
   readonly caches: readonly CacheConfig[];
   readonly traffic: TrafficDraft;
-  /** The path that the front service's target group asks. */
+  /** The health check path of the user-facing target group. */
   readonly healthPath: SearchResult<string>;
   /** The port of home's load balancer, if users reach it directly and without TLS. */
   readonly httpOnlyPort: number | undefined;
@@ -44,7 +44,7 @@ export interface ApplicationDraft {
   readonly notes: readonly string[];
 }
 
-/** A schedule, rule or mapping that works in one region only. */
+/** A schedule, EventBridge rule or event source mapping that is enabled in one region only. */
 export interface WorkerDraft extends WorkerPair {
   readonly name: string;
 }
@@ -52,7 +52,7 @@ export interface WorkerDraft extends WorkerPair {
 interface DraftContext {
   readonly regions: readonly string[];
   readonly takenAppNames: Set<string>;
-  /** Home's services and workers that an application has already. */
+  /** The services and workers in home that are already assigned to an application. */
   readonly claimedResources: Set<string>;
   readonly storesByApp: ReadonlyMap<DiscoveredApp | undefined, readonly StoreConfig[]>;
   readonly cachesByApp: ReadonlyMap<DiscoveredApp | undefined, readonly CacheConfig[]>;
@@ -131,7 +131,7 @@ function draftApplication(
   };
 }
 
-/** Workers whose names begin with the application's or its cluster's; all of them, if there is no other application. */
+/** Claims the workers whose names begin with the application's or its cluster's name. A sole application claims all. */
 function draftWorkers(
   nameStems: readonly string[],
   inventory: Inventory,

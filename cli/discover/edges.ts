@@ -4,7 +4,7 @@ import type { EdgeService, Inventory, LoadBalancer } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { formatNameList } from './yaml.ts';
 
-/** Returns the distributions and accelerators that were read, and those that only a record shows. */
+/** Returns the distributions and accelerators that were read, plus those inferred from DNS records that point to them. */
 const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
   const listedEdges = inventory.edges ?? [];
   const hosts = new Set(listedEdges.flatMap((edge) => [edge.host, ...edge.aliases]));
@@ -20,14 +20,14 @@ const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
   return [...listedEdges, ...inferredEdges];
 });
 
-/** Returns whether a distribution or an accelerator is known to exist, but not where it leads. */
+/** Returns whether a distribution or accelerator exists whose origins or endpoint groups are unknown. */
 export const hasUnreadEdge = (inventory: Inventory, kind: EdgeService['kind']): boolean =>
   listEdges(inventory).some((edge) => edge.kind === kind && edge.origins.length === 0 && !edge.endpointGroups);
 
 const listNamesOfEdge = (inventory: Inventory, { host, aliases }: EdgeService): readonly string[] =>
   dedupeNonEmpty([...[host, ...aliases].flatMap((name) => listNamesLeadingTo(inventory, name)), ...aliases]);
 
-/** The names that lead to CloudFront or Global Accelerator. A move of one would take it away from there. */
+/** Returns the DNS names that point to CloudFront or Global Accelerator. Moving such a name would bypass that service. */
 export const listEdgeNames = memoize(
   (inventory: Inventory): ReadonlySet<string> =>
     new Set(listEdges(inventory).flatMap((edge) => listNamesOfEdge(inventory, edge))),
@@ -49,13 +49,16 @@ interface CloudFrontSite {
   readonly isDefaultOrigin: boolean;
 }
 
-/** Returns the names at which CloudFront serves a record. An origin for some paths only is not that site's application. */
+/** Returns the host names of the distributions that use a record as origin. Ignores an origin for only some paths. */
 export const listCloudFrontSites = (inventory: Inventory, record: string): readonly CloudFrontSite[] =>
   findEdgesByMainOrigin(listEdges(inventory), [record, ...listNamesLeadingTo(inventory, record)]).flatMap((edge) =>
     listNamesOfEdge(inventory, edge).map((host) => ({ host, isDefaultOrigin: edge.defaultOrigin !== undefined })),
   );
 
-/** Returns a note for each distribution and accelerator. `movedNames` has the drafted names, those that follow them, and drafted accelerators. */
+/**
+ * Returns a note for each distribution, and for each accelerator that Muster does not move. `movedNames` holds the
+ * drafted DNS names, the names that point to them, and the hosts of the drafted accelerators.
+ */
 export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<string>): readonly string[] {
   return listEdges(inventory)
     .filter(({ kind, host }) => kind !== 'accelerator' || !movedNames.has(host))

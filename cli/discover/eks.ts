@@ -27,7 +27,7 @@ export function draftEks({ traffic }: DiscoveredApp, inventory: Inventory): EksD
   };
 }
 
-/** Returns an entry of `services`. Only Kubernetes knows the Deployments and their sizes. */
+/** Renders an EKS entry of `services`. Deployment names and sizes are left to fill in, as only Kubernetes knows them. */
 export function renderEksService(eks: EksDraft, pair: RegionPair): string[] {
   const evidence = eks.isTagged
     ? 'the cluster has made the load balancer'
@@ -54,7 +54,7 @@ export function renderEksService(eks: EksDraft, pair: RegionPair): string[] {
 const listClusters = ({ unmovedResources }: RegionInventory): readonly string[] =>
   unmovedResources.items.filter(({ kind }) => kind === 'aws_eks_cluster').map(({ name }) => name);
 
-/** Returns a service as a comment, if a region has an EKS cluster. AWS does not list what runs in it. */
+/** Renders a commented-out example service if a region has an EKS cluster, because AWS does not list Deployments. */
 export function renderEksServiceComment(inventory: Inventory): string[] {
   if (listClusters(inventory.home).length + listClusters(inventory.standby).length === 0) return [];
   const renderSide = (side: 'home' | 'standby'): string => {

@@ -9,7 +9,7 @@ const findByDomain = createLookup<ApiGatewayDomain>((gateway) => gateway.domain)
 export const findGateway = ({ gatewayDomains }: RegionInventory, host: string): ApiGatewayDomain | undefined =>
   findByHost(gatewayDomains.items, host)[0];
 
-/** Returns the same custom domain in the other region. API Gateway answers only for names that it has there. */
+/** Returns the same custom domain in the other region. API Gateway serves only the domains configured in its region. */
 export function findCounterpartGateway(
   host: string,
   sourceInventory: RegionInventory,

@@ -3,7 +3,7 @@ import type { ApplicationDraft } from './draft.ts';
 import { listWordRuns, toNameStem } from './names.ts';
 import type { DiscoverySources } from './write.ts';
 
-/** Returns a database at home that has the application's name, if no replicated one has it. */
+/** Returns the id of an unreplicated database in home that is named after the application, unless a replicated one is. */
 export function findDatabaseWithoutStandby(
   { name, database }: ApplicationDraft,
   { inventory, failedReads }: DiscoverySources,

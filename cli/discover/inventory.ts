@@ -21,11 +21,11 @@ export interface Inventory {
   readonly stores: Listing<StoreConfig>;
   /** ElastiCache Global Datastores with a member in both regions. */
   readonly caches: Listing<CacheConfig>;
-  /** Those that were not read are known by the records that lead to them. */
+  /** The CloudFront distributions and accelerators that were read. `listEdges` infers further ones from DNS records. */
   readonly edges?: readonly EdgeService[];
   /** The host names of databases and proxies in any region. */
   readonly databaseHosts?: readonly string[];
-  /** What Muster cannot move, and is global or in no known region. */
+  /** The resources that Muster cannot move, and that are global or in an unknown region. */
   readonly unmovedResources?: readonly UnmovedResource[];
   /** Notes about the sources themselves. */
   readonly notes: readonly string[];
@@ -38,7 +38,7 @@ export interface RegionInventory {
   readonly scalingTargets: Listing<ScalingTarget>;
   readonly scheduledActions: Listing<ScheduledScaling>;
   readonly scalingGroups: Listing<ScalingGroup>;
-  /** Missing if the account was not asked. */
+  /** The names of the EKS clusters. Undefined if only Terraform state was read. */
   readonly eksClusters?: Listing<string> | undefined;
   readonly targetGroups: Listing<TargetGroup>;
   readonly loadBalancers: Listing<LoadBalancer>;
@@ -63,20 +63,23 @@ export interface DatabaseCluster {
   readonly engine: string;
   readonly version: string;
   readonly hosts?: readonly string[];
-  /** The global cluster that it says it is a member of. */
+  /** The id of the global cluster, as reported by this member cluster. */
   readonly globalCluster: string | undefined;
-  /** Missing if discover could not read them. */
+  /** The ids of the cluster's instances. Undefined if discover could not read them. */
   readonly instanceIds?: readonly string[];
 }
 export interface EcsService {
   readonly cluster: string;
   readonly name: string;
   readonly desired: number;
-  /** One task on every instance: ECS takes no desired count for it (API reference, UpdateService). */
+  /**
+   * True for a DAEMON service, which runs one task per instance and takes no desired count (API reference,
+   * UpdateService).
+   */
   readonly isDaemon: boolean;
-  /** The one that serves now comes first. */
+  /** The service's target groups. The group that currently receives traffic comes first. */
   readonly targetGroupArns: readonly string[];
-  /** Blue/green deployments: each swaps the two target groups. */
+  /** True if the service uses blue/green deployments, each of which swaps its two target groups. */
   readonly isBlueGreen: boolean;
 }
 /** Application Auto Scaling's bounds of an ECS service. */
@@ -85,10 +88,10 @@ export interface ScalingTarget {
   readonly service: string;
   readonly min: number;
   readonly max: number;
-  /** Its suspended processes, as AWS names them. */
+  /** The suspended scaling processes, by their AWS names. */
   readonly suspendedProcesses: readonly string[];
 }
-/** A scheduled action, which changes bounds at its time. */
+/** A scheduled scaling action, which changes the minimum or maximum capacity at set times. */
 export interface ScheduledScaling {
   readonly name: string;
   /** `<cluster>/<service>`, or an Auto Scaling group's name. */
@@ -109,9 +112,9 @@ export interface TargetGroup {
   readonly isLambda?: boolean;
   readonly healthPath: string | undefined;
   readonly loadBalancerArns: readonly string[];
-  /** The host names that listener rules lead to it, such as `*.example.com`. Missing if discover did not read the rules. */
+  /** The host patterns that listener rules forward to this group, such as `*.example.com`. Undefined if not read. */
   readonly hosts?: readonly string[];
-  /** The ports of the listeners that lead to it. Missing if discover did not read them. */
+  /** The ports of the listeners that forward to this group. Undefined if discover did not read them. */
   readonly ports?: readonly number[];
 }
 export interface LoadBalancer {
@@ -120,9 +123,9 @@ export interface LoadBalancer {
   readonly host: string;
   readonly zoneId: string;
   readonly isInternal: boolean;
-  /** The cluster whose controller has made it. `stack` is `<namespace>/<name>`, or the name of a group of Ingresses. */
+  /** The EKS cluster that created the load balancer. `stack` is `<namespace>/<name>`, or the name of an Ingress group. */
   readonly kubernetes?: { readonly cluster: string; readonly stack: string | undefined } | undefined;
-  /** The port that users reach, if all its listeners were seen to speak plain HTTP. */
+  /** The user-facing port. Set only if all of the load balancer's listeners use plain HTTP. */
   readonly httpOnlyPort?: number | undefined;
   /** The certificates on its listeners, or undefined if discover could not read them. */
   readonly certificates: CertificateNames | undefined;
@@ -130,7 +133,7 @@ export interface LoadBalancer {
 /** The names that users resolve, according to the certificates. */
 interface CertificateNames {
   readonly names: readonly string[];
-  /** The zone with the record that proved the certificate's domain. */
+  /** The hosted zone that holds the certificate's DNS validation record. */
   readonly hostedZoneId: string | undefined;
 }
 /** A schedule of EventBridge Scheduler. */
@@ -138,10 +141,10 @@ export interface Schedule {
   readonly name: string;
   readonly group: string;
   readonly isEnabled: boolean;
-  /** The name and path of the role that it assumes, or undefined if discover could not read it. */
+  /** The name and path of the schedule's execution role, or undefined if discover could not read it. */
   readonly roleName: string | undefined;
 }
-/** An EventBridge rule, or an event source mapping, whose `name` is its function's. */
+/** An EventBridge rule or a Lambda event source mapping. For a mapping, `name` is the function's name. */
 export type Trigger = { readonly name: string; readonly isEnabled: boolean } & (
   | { readonly kind: 'eventbridge-rule'; readonly bus: string }
   | { readonly kind: 'event-source-mapping'; readonly uuid: string; readonly source: string }
@@ -149,42 +152,42 @@ export type Trigger = { readonly name: string; readonly isEnabled: boolean } & (
 /** A regional custom domain of API Gateway. */
 export interface ApiGatewayDomain {
   readonly domain: string;
-  /** Its `execute-api` name, and the hosted zone of that. */
+  /** The domain's regional `execute-api` host name. `zoneId` is that host's hosted zone. */
   readonly host: string;
   readonly zoneId: string;
-  /** What the integrations of its APIs lead to. */
+  /** The load balancers behind the integrations of the domain's APIs. */
   readonly loadBalancerArns: readonly string[];
 }
-/** A CloudFront distribution or a Global Accelerator: it receives users outside the regions. */
+/** A CloudFront distribution or a Global Accelerator: a global entry point in front of the regions. */
 export interface EdgeService {
   readonly kind: 'cloudfront' | 'accelerator';
   readonly host: string;
   readonly aliases: readonly string[];
-  /** Host names. */
+  /** The host names of a distribution's origins. */
   readonly origins: readonly string[];
-  /** The origin for paths without a behaviour of their own, if that was read. */
+  /** The origin of the default cache behavior, if known. */
   readonly defaultOrigin?: string | undefined;
-  /** It adds headers to its requests to an origin. */
+  /** True if the distribution adds custom headers to its origin requests. */
   readonly sendsHeaders?: boolean;
-  /** What people have called an accelerator. */
+  /** An accelerator's display name. */
   readonly title?: string | undefined;
   readonly hasOriginGroup: boolean;
-  /** Of a standard accelerator whose groups were read. Those of a listener on port 443 come first. */
+  /** A standard accelerator's endpoint groups, if they were read. The groups of a listener on port 443 come first. */
   readonly endpointGroups?: readonly EndpointGroup[];
 }
 export interface EndpointGroup {
   readonly arn: string;
   readonly region: string;
   readonly listenerArn: string;
-  /** ARNs of load balancers, and ids of anything else. */
+  /** The group's endpoints: an ARN for a load balancer, and an id for any other type. */
   readonly endpointIds: readonly string[];
-  /** Its traffic dial was seen above 0, and an endpoint has a weight. */
+  /** True if the group's traffic dial is above 0, and at least one endpoint has a weight above 0. */
   readonly isOpen: boolean;
 }
 export interface UnmovedResource {
   readonly kind: UnmovedKind;
   readonly name: string;
-  /** Of a DB instance: the instance that it follows, and its engine. Empty if it has none, or the source does not say. */
+  /** For a DB instance, the instance that it replicates. Empty if there is none, or if it is unknown. */
   readonly replicationSource?: string;
   readonly engine?: string;
   readonly hosts?: readonly string[];
@@ -193,26 +196,26 @@ export interface Zone {
   readonly id: string;
   readonly name: string;
   readonly isPrivate: boolean;
-  /** Its names, of any type, that begin with TEST_RECORD_PREFIX. Missing if its records were not read from the account. */
+  /** The zone's record names that begin with TEST_RECORD_PREFIX. Undefined if the records were not read from AWS. */
   readonly testRecordNames?: readonly string[];
 }
 export const TEST_RECORD_PREFIX = 'muster-test.';
 
-/** An alias for A, or a CNAME; names without the last dot, in lower case. */
+/** An alias A record or a CNAME. Names are in lower case, without the trailing dot. */
 export interface AliasOrCname {
   readonly zoneId: string;
   readonly name: string;
   readonly target: string;
-  /** The target's own hosted zone, not that of the record. Of a CNAME only its load balancer tells it. */
+  /** The hosted zone of an alias's target, not that of the record. Empty for a CNAME. */
   readonly targetZoneId: string;
-  /** Missing for an alias, which has its target's. */
+  /** The TTL of a CNAME. Undefined for an alias, which uses its target's TTL. */
   readonly ttl_s?: number | undefined;
-  /** An AAAA alias of the same name stands beside it. */
+  /** True if there is also an AAAA record of the same name. */
   readonly hasIpv6Alias: boolean;
-  /** Its SetIdentifier, if it is one of several sets among which Route 53 chooses. */
+  /** The SetIdentifier, if the name has several record sets under a routing policy. */
   readonly setIdentifier: string | undefined;
   readonly failoverRole: string | undefined;
-  /** Its policy, as `formatRoutingPolicy` returns it. */
+  /** The routing policy, as `formatRoutingPolicy` returns it. */
   readonly routingPolicy?: string | undefined;
   readonly weight?: number | undefined;
   readonly healthCheckId: string | undefined;
@@ -225,7 +228,7 @@ export interface HealthCheck {
   readonly failureThreshold: number;
   readonly isInverted: boolean;
   readonly routingControlArn?: string | undefined;
-  /** It is healthy while at least `healthThreshold` of these other checks are. */
+  /** Set for a calculated check, which is healthy while at least `healthThreshold` of its child checks are. */
   readonly calculated?: { readonly childCheckIds: readonly string[]; readonly healthThreshold: number } | undefined;
 }
 /** A cluster of Application Recovery Controller. */
@@ -239,7 +242,7 @@ export interface Bucket {
   readonly region: string | undefined;
 }
 
-/** A region of which nothing was read. */
+/** Returns the inventory of a region that was not read: every listing is empty and marked incomplete. */
 export function createEmptyRegion(region: string): RegionInventory {
   return {
     region,
@@ -259,7 +262,7 @@ export function createEmptyRegion(region: string): RegionInventory {
   };
 }
 
-/** An account of which nothing was read. */
+/** Returns the inventory of an account that was not read: every listing is empty and marked incomplete. */
 export const createEmptyInventory = ({ home, standby }: RegionPair): Inventory => ({
   account: undefined,
   home: createEmptyRegion(home),
@@ -310,7 +313,7 @@ export function mergeInventories(fromAws: Inventory, fromState: Inventory): Inve
   };
 }
 
-/** The state fills in what the account did not show, such as the groups of an accelerator. */
+/** Merges by host. Terraform state fills in fields that were not read from AWS, such as an accelerator's endpoint groups. */
 function mergeEdges(fromAws: readonly EdgeService[], fromState: readonly EdgeService[]): readonly EdgeService[] {
   const byHost = new Map(fromState.map((edge) => [edge.host, edge]));
   for (const edge of fromAws) byHost.set(edge.host, { ...byHost.get(edge.host), ...edge });
@@ -344,7 +347,7 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
     gatewayDomains: merge(account.gatewayDomains, terraform.gatewayDomains, (gateway) => gateway.host),
     unmovedResources: {
       ...merge(account.unmovedResources, terraform.unmovedResources, (each) => `${each.kind} ${each.name}`),
-      // This says whether all database instances were listed, so a queue that only the state has is no gap.
+      // Here `isComplete` means that all DB instances were listed. Other resources in Terraform state do not affect it.
       isComplete: account.unmovedResources.isComplete,
     },
     tableNames: merge(account.tableNames, terraform.tableNames, identity),
@@ -354,7 +357,7 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
 
 type MergeListings = <T>(first: Listing<T>, second: Listing<T>, getKey: (each: T) => string) => Listing<T>;
 
-/** A list that lacks what another source has was not whole after all. */
+/** Merges two listings. The result counts as incomplete if the second has an item that the first lacks. */
 const mergeListings: MergeListings = (first, second, getKey) => {
   const keys = new Set(first.items.map(getKey));
   const newItems = second.items.filter((item) => !keys.has(getKey(item)));

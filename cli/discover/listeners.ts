@@ -31,8 +31,8 @@ export async function readListeners(
 }
 
 /**
- * Returns the region with the host names and ports that lead to each target group. It reads only load balancers with
- * several names, and those of services with several target groups.
+ * Adds the listeners' host names and ports to each target group of an inventory. Reads only the load balancers that
+ * have several DNS names, or a service with several target groups.
  */
 export async function addListenerHostsAndPorts(
   inventory: RegionInventory,
@@ -52,7 +52,7 @@ export async function addListenerHostsAndPorts(
     ),
   );
   const rules: (Rule & { readonly port: number })[] = [];
-  // One after the other: a large account has hundreds, and would be throttled.
+  // Read sequentially: a large account has hundreds of load balancers, and parallel calls would be throttled.
   for (const { arn } of inventory.loadBalancers.items.filter(
     (item) => hasSeveralNames(item.host) || ambiguousBalancers.has(item),
   ))
@@ -68,7 +68,7 @@ export async function addListenerHostsAndPorts(
   return { ...inventory, targetGroups: { ...inventory.targetGroups, items } };
 }
 
-/** Returns the region with the ports of its load balancers without TLS. It reads only those whose host name or ARN is in `targets`. */
+/** Sets `httpOnlyPort` on the load balancers without TLS. Reads only those whose host name or ARN is in `targets`. */
 export async function addHttpOnlyPorts(
   inventory: RegionInventory,
   targets: ReadonlySet<string>,

@@ -1,6 +1,6 @@
 /** Lookups that are built once for each list, so that drafting takes linear time. The lists never change. */
 
-/** Returns `compute`, which then runs once for each object and key. */
+/** Wraps `compute` in a cache, so that it runs once for each object and key. */
 export function memoize<Subject extends object, Result, Rest extends readonly unknown[] = []>(
   compute: (subject: Subject, ...rest: Rest) => Result,
   getKey: (...rest: Rest) => unknown = () => undefined,
@@ -17,7 +17,7 @@ export function memoize<Subject extends object, Result, Rest extends readonly un
 
 type Keys = string | readonly string[];
 
-/** Returns a function that finds the items with one of some keys, in the order of their list. */
+/** Returns a lookup function that finds the items with any of the given keys, in their original order. */
 export function indexBy<T>(items: readonly T[], getKeys: (item: T) => Keys): (keys: Keys) => readonly T[] {
   const positionsByKey = new Map<string, number[]>();
   for (const [position, item] of items.entries()) {
@@ -32,7 +32,7 @@ export function indexBy<T>(items: readonly T[], getKeys: (item: T) => Keys): (ke
       .map((position) => items[position] as T);
 }
 
-/** As `indexBy`, for any list that the returned function is given. */
+/** Like `indexBy`, but the returned function takes the list as an argument, and caches one index per list. */
 export function createLookup<T>(getKeys: (item: T) => Keys): (items: readonly T[], keys: Keys) => readonly T[] {
   const getIndex = memoize((items: readonly T[]) => indexBy(items, getKeys));
   return (items, keys) => getIndex(items)(keys);

@@ -2,7 +2,7 @@ import { groupBy } from '../../core/base/group-by.ts';
 import { indexBy, memoize } from './lookup.ts';
 import { type Listing, type SearchResult, toSearchResult } from './search-result.ts';
 
-/** How regions and sides appear in names: these parts say where a thing is, not what it is. */
+/** Words in a resource's name that describe its region's role. They are ignored when names are compared. */
 const SIDE_WORDS = [
   'home',
   'standby',
@@ -53,14 +53,14 @@ const listLocationWords = memoize(
 export const listWordPrefixes = (name: string): readonly string[] =>
   name.split('-').map((_, index, words) => words.slice(0, index + 1).join('-'));
 
-/** Returns every run of words that a name holds: `a-b` -> `a`, `a-b`, `b`. */
+/** Returns every sequence of consecutive words in a name: `a-b` -> `a`, `a-b`, `b`. */
 export const listWordRuns = (name: string): readonly string[] =>
   toNameStem(name, [])
     .split('-')
     .flatMap((_, index, words) => listWordPrefixes(words.slice(index).join('-')))
     .filter((run) => run !== '');
 
-/** Its counterpart in the other region: the same name, else the only one with the same stem. */
+/** Returns the item in `others` that has the same name as `item`, or else the only one with the same name stem. */
 export function findCounterpart<T>(
   item: T,
   others: readonly T[],
@@ -93,8 +93,8 @@ const groupByCounterpart = memoize(
 );
 
 /**
- * As `findCounterpart`, for what must not be left out unasked: those that are no other's counterpart are candidates, the
- * likeliest first, and so is one that two could be.
+ * Like `findCounterpart`, for resources that must not be dropped silently. Without a unique match, returns candidates
+ * for the user, the likeliest first: the other region's unpaired items, and a match that several items share.
  */
 export function searchCounterpart<T>(
   item: T,
@@ -118,7 +118,7 @@ export function searchCounterpart<T>(
     (item) => !itemsByCounterpart.has(item) || (isAmbiguous && item === counterpart),
   );
   const getStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
-  // Among hundreds, ranking takes longer than it helps.
+  // Skip the ranking for long lists, where it is slow and helps little.
   const rankedCandidates =
     candidates.length > MAX_RANKED_CANDIDATES
       ? candidates
@@ -134,7 +134,7 @@ interface NamingOptions<T> {
 
 const MAX_KEY_LENGTH = 31;
 
-/** A short name that `muster.yaml` takes as a key: lower case, digits and '-', at most 31, begins with a letter. */
+/** Converts text to a `muster.yaml` key: at most 31 lower-case letters, digits and '-', beginning with a letter. */
 export function toConfigKey(text: string): string {
   const name = text
     .toLowerCase()
@@ -145,7 +145,7 @@ export function toConfigKey(text: string): string {
   return name === '' ? 'app' : name;
 }
 
-/** `name`, or `name-2`, `name-3`, ... if it is taken. Takes it. */
+/** Returns the first of `name`, `name-2`, `name-3`, ... that is not in `usedNames`, and adds it there. */
 export function claimUniqueName(name: string, usedNames: Set<string>): string {
   let uniqueName = name;
   for (let n = 2; usedNames.has(uniqueName); n += 1) {

@@ -8,8 +8,8 @@ interface PairingOptions<T> {
 }
 
 /**
- * Terraform and CloudFormation generate names that have nothing in common. If the names tell nothing, this pairs the only
- * resource behind home's load balancer with the only one behind the standby's, unless that one has a namesake in home.
+ * Fallback for generated names from Terraform or CloudFormation, which differ between regions. Pairs the only resource
+ * behind home's load balancer with the only one behind the standby's, unless the latter is already paired by name.
  */
 export function pairByBalancer<T>(
   resource: T,

@@ -5,7 +5,10 @@ interface Named {
   readonly name: string;
 }
 
-/** `web-a` and `web-7f3a9c` -> `web`. A number of one or two digits stays: it counts things that differ. */
+/**
+ * `web-a` and `web-7f3a9c` -> `web`. Keeps a number of one or two digits, as `web-1` and `web-2` are different
+ * resources.
+ */
 const removeSuffix = ({ name }: Named): string => name.replace(/-([a-z]|(?=[a-z]*\d)[a-z\d]{3,})$/i, '');
 const findByBaseName = createLookup<Named>(removeSuffix);
 

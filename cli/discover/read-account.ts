@@ -39,7 +39,7 @@ import { toCompleteListing, toPartialListing } from './search-result.ts';
 const NOT_SEARCHED_NOTE =
   'the account was not searched for what API Gateway leads to, for rules of custom event buses, or for other stores and services, such as EFS, OpenSearch, MSK and SQS: only Terraform state (--tfstate) shows them';
 
-/** Reads both regions and what is global. Never fails: what could not be read is in `reader.failedReads`. */
+/** Reads both regions and the global services. Does not throw for a failed read, but adds it to `reader.failedReads`. */
 export async function readAccount(
   { home, standby }: RegionPair,
   account: string,
@@ -57,7 +57,7 @@ export async function readAccount(
       reader.list('global', 'route53:ListHealthChecks', () => readHealthChecks(route53)),
       reader.list('global', 's3:ListAllMyBuckets', () => readBuckets(new S3Client(createCliClientConfig(standby)))),
       readGlobalDatastores({ home, standby }, reader),
-      // Credentials of GovCloud or China do not work at the endpoints of these two services.
+      // Skip CloudFront and Global Accelerator in GovCloud and China, whose credentials do not work at those endpoints.
       getRegionPartition(home) === 'aws' ? readEdges(reader) : [],
     ]);
   const [homeWithRoles, standbyWithRoles] = await addPairedScheduleRoles(homeInventory, standbyInventory, reader);
@@ -98,7 +98,7 @@ export async function readAccount(
     zones: { ...zones, items: zones.items.map((zone) => ({ ...zone, ...testNamesByZoneId.get(zone.id) })) },
     records: { items: records, isComplete: areRecordsComplete },
     healthChecks,
-    // Only the recovery control configuration API has them.
+    // ARC clusters are not read. Only the recovery control configuration API lists them, and discover does not call it.
     arcClusters: toPartialListing([]),
     buckets,
     stores,
@@ -111,7 +111,7 @@ export async function readAccount(
   };
 }
 
-/** Those with a member in one of the regions: every region answers for all of the account (RDS API reference). */
+/** Returns the global clusters with a member in `regions`. Any region lists all of the account's (RDS API reference). */
 async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): Promise<readonly GlobalCluster[]> {
   const globalClusters = await readAllPages(paginateDescribeGlobalClusters({ client: rds }, {}), (page) =>
     requireMember(page.GlobalClusters),
@@ -199,7 +199,7 @@ async function readHealthChecks(route53: Route53Client): Promise<readonly Health
 }
 
 async function readBuckets(s3: S3Client): Promise<readonly Bucket[]> {
-  // With a parameter the answer says each bucket's region too (API reference, ListBuckets).
+  // ListBuckets returns each bucket's region only if the request has a parameter, such as MaxBuckets (API reference).
   const buckets = await readAllPages(paginateListBuckets({ client: s3 }, { MaxBuckets: 1000 }), (page) => page.Buckets);
   return buckets.map((bucket) => ({ name: bucket.Name ?? '', region: bucket.BucketRegion }));
 }

@@ -35,7 +35,7 @@ async function readDistributions(reader: AccountReader): Promise<readonly EdgeSe
   return items;
 }
 
-/** The answer has the values of the origins' headers. They are secrets, and are not kept. */
+/** Converts a distribution. Drops the values of custom origin headers, because they are secrets. */
 function toDistribution(summary: DistributionSummary): EdgeService {
   const origins = summary.Origins?.Items ?? [];
   const defaultOrigin = origins.find(({ Id }) => Id === summary.DefaultCacheBehavior?.TargetOriginId);
@@ -78,7 +78,7 @@ async function readAccelerators(reader: AccountReader): Promise<readonly EdgeSer
   return edges;
 }
 
-/** Returns undefined unless all were read: the listener that is missing may be the users'. */
+/** Returns an accelerator's endpoint groups. Undefined if any read fails, as the user-facing listener may be missing. */
 async function readEndpointGroups(
   AcceleratorArn: string,
   reader: AccountReader,

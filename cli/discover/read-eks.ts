@@ -17,7 +17,7 @@ const MAX_ARNS_PER_CALL = 20;
 const CLUSTER_TAG = /^(elbv2\.k8s\.aws\/cluster|eks:eks-cluster-name)$/;
 const STACK_TAG = /^(ingress|service)\.(k8s\.aws|eks\.amazonaws\.com)\/stack$/;
 
-/** Returns the load balancers, each with the cluster that has made it. */
+/** Adds to each load balancer the EKS cluster that created it, according to its tags. */
 export async function addKubernetesOwners(
   balancers: Listing<LoadBalancer>,
   region: string,

@@ -6,7 +6,7 @@ import { type AccountReader, paginate, readAllPages } from './reader.ts';
 import type { Listing } from './search-result.ts';
 import { getEventSourceName, getFunctionName } from './workers.ts';
 
-/** Returns the rules of the default event bus, but for those that AWS manages, and the event source mappings. */
+/** Returns the event source mappings, and the default event bus's rules except those that AWS manages. */
 export async function readTriggers(region: string, reader: AccountReader): Promise<Listing<Trigger>> {
   const events = new EventBridgeClient(createCliClientConfig(region));
   const lambda = new LambdaClient(createCliClientConfig(region));

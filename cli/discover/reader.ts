@@ -9,11 +9,11 @@ export interface FailedRead {
   readonly region: string;
   readonly isDenied: boolean;
   readonly errorText: string;
-  /** The resources for which this call has failed so far. Left out if any may be unread. */
+  /** The resources for which this call has failed so far. Undefined if the failure may affect any resource. */
   readonly resources?: readonly string[];
 }
 
-/** Below AWS's rates, which the account's other tools share. */
+/** The rate limit per service. It stays below AWS's limits, which the account's other tools share. */
 const LISTINGS_PER_S: Readonly<Record<string, number>> = {
   route53: 4,
   elasticloadbalancing: 8,
@@ -21,12 +21,12 @@ const LISTINGS_PER_S: Readonly<Record<string, number>> = {
   globalaccelerator: 8,
 };
 const DEFAULT_LISTINGS_PER_S = 16;
-/** The listings of this time may begin at once. */
+/** The rate limiter's burst size: the calls allowed for this period may all start at once. */
 const BURST_MS = 2_000;
-/** A silent API costs half a minute a call, and a large account needs hundreds of calls. */
+/** An action is skipped after this many failures. A timeout costs 30 s, and a large account needs hundreds of calls. */
 const MAX_FAILURES_IN_A_ROW = 5;
 
-/** Reads what can be read, and remembers what could not: a missing permission must not hide the rest. */
+/** Makes rate-limited list calls. Records failures instead of throwing, so that one denied call does not stop discovery. */
 export class AccountReader {
   readonly failedReads: FailedRead[] = [];
   readonly #nextTurns_ms = new Map<string, number>();
@@ -41,7 +41,7 @@ export class AccountReader {
     return byRegion.get(region) as Client;
   }
 
-  /** Returns the whole list. If `read` fails or returns a nameless item, it returns a partial one, and adds to `failedReads`. */
+  /** Returns a complete listing. If `read` fails or an item has no name, returns a partial one and adds to `failedReads`. */
   async list<T>(
     region: string,
     action: string,
@@ -60,7 +60,7 @@ export class AccountReader {
       return toPartialListing(items.filter(isIdentified));
     } catch (error) {
       const { isDenied, text } = describeAwsError(error);
-      // A refusal is quick, and may concern one resource only.
+      // Do not count a rejected call toward the limit: it fails fast, and may affect only one resource.
       if (toCallFailure(error).kind !== 'refused') this.#failuresInARow.set(key, countFailures() + 1);
       const isMalformed = error instanceof TypeError || error instanceof SyntaxError;
       const last = this.failedReads.findLast((failed) => failed.action === action && failed.region === region);
@@ -96,7 +96,7 @@ const isIdentified = (item: unknown): boolean =>
       )
     : isName(item);
 
-/** Returns a member that AWS sends even if it is empty. Throws if it is missing: that does not show that there is nothing. */
+/** Returns a response field that AWS always sends. Throws if it is missing, so that it is not mistaken for an empty list. */
 export function requireMember<T>(member: T | undefined): T {
   if (member === undefined || member === null) throw new Error(MALFORMED_ANSWER);
   return member;
@@ -105,13 +105,13 @@ export function requireMember<T>(member: T | undefined): T {
 export const splitIntoBatches = <T>(items: readonly T[], size: number): T[][] =>
   Array.from({ length: Math.ceil(items.length / size) }, (_, index) => items.slice(index * size, (index + 1) * size));
 
-/** A list longer than this is a defect of the service: no account has that many. */
+/** The pagination limit. No real account has this many pages, so more indicate a faulty service. */
 const MAX_PAGES = 200;
 
-/** The names that AWS's APIs have for a place in a list. */
+/** Matches the field names that AWS APIs use for pagination tokens. */
 const TOKEN_KEY = /^(next|marker$|lastEvaluated|continuationToken$)/i;
 
-/** Returns the items of all pages. Throws if the pages do not end, or end too soon. */
+/** Returns the items of all pages. Throws if pagination never ends, or if the last page is marked as truncated. */
 export async function readAllPages<Page extends object, Item>(
   pages: AsyncIterable<Page>,
   getItems: (page: Page) => readonly Item[] | undefined,

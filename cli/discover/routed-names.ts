@@ -18,7 +18,7 @@ import type { AliasOrCname, Inventory } from './inventory.ts';
 import { type SearchResult, toKnownResult } from './search-result.ts';
 import { detectTrafficStrategy, findUnreadHealthCheckId, type StrategyDraft } from './strategy.ts';
 
-/** A name whose record sets decide between the regions. It leads to home, or did so before the application was moved. */
+/** A DNS name whose record sets select the region. It points to home, or did before the application was moved. */
 export interface RoutedName
   extends Pick<TrafficDraft, 'standby' | 'hasIpv6Alias' | 'ttl_s' | 'strategyDraft' | 'routing' | 'bothRegions'> {
   readonly record: string;
@@ -133,21 +133,21 @@ function listRecordStrategyNotes(mainSet: AliasOrCname, { healthChecks, home }: 
     : [`${mainSet.name} has several record sets: a promote changes those that lead to ${home.region}`];
 }
 
-/** A CNAME does not tell the zone of its target. */
+/** Returns a record's target with its hosted zone id. A CNAME has no such id, so it is looked up in the inventory. */
 function resolveDnsTarget({ target, targetZoneId, zoneId }: AliasOrCname, inventory: Inventory): DnsTarget {
   const regionInventory = inventory[findSingleRegionChainEnd(inventory, target)?.side ?? 'home'];
   const [targetResource] = [
     ...findBalancersByHost(regionInventory, target),
     ...findRecordSetsByExactName(inventory, target),
   ];
-  // Nothing reads the zone of a CNAME's target but the test record of a rehearsal.
+  // The record's own zone is the last fallback. For a CNAME, only a drill's test record uses this id.
   return {
     target,
     zoneId: targetZoneId || (targetResource?.zoneId ?? findGateway(regionInventory, target)?.zoneId ?? zoneId),
   };
 }
 
-/** Returns the counterpart of a set's target. That of a region's own name is the other region's, if it has one. */
+/** Returns the other region's equivalent of a record's target. For a regional DNS name, prefers another regional name. */
 function findCounterpartTarget(
   set: AliasOrCname,
   counterpartSide: Side,

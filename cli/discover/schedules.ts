@@ -5,7 +5,7 @@ import type { RegionInventory, Schedule } from './inventory.ts';
 import { findCounterpart } from './names.ts';
 import { type AccountReader, readAllPages } from './reader.ts';
 
-/** All schedules of a region, of every group. Their roles are not in the list: `addPairedScheduleRoles` reads those that matter. */
+/** Returns a region's schedules in all groups, without roles. `addPairedScheduleRoles` reads the roles that are needed. */
 export async function readSchedules(scheduler: SchedulerClient): Promise<readonly Schedule[]> {
   const summaries = await readAllPages(paginateListSchedules({ client: scheduler }, {}), (page) => page.Schedules);
   return summaries.map((summary) => ({
@@ -21,7 +21,7 @@ interface SchedulePair {
   readonly standby: Schedule;
 }
 
-/** On at home and off in the standby: what works in one region only. What is on in both, or off, works otherwise. */
+/** Pairs the schedules that are enabled in home and disabled in the standby. Only such a pair counts as a worker. */
 function pairSchedules(home: RegionInventory, standby: RegionInventory): readonly SchedulePair[] {
   const disabled = standby.schedules.items.filter((item) => !item.isEnabled);
   return home.schedules.items

@@ -5,11 +5,11 @@ export interface Listing<T> {
 }
 
 /**
- * The result of a search for one thing. A person decides about `not seen`, and gets suggestions. Only `toSearchResult` returns
- * `absent`, because it reads a complete list.
+ * The result of a search for one resource or value. `not seen` leaves the decision to the user, with candidates.
+ * `absent` means that a complete listing has no match; see `toSearchResult`.
  */
 export type SearchResult<T> =
-  /** `guess` says on what weak evidence the value rests. The draft marks it CHECK. */
+  /** `guess` is set for an uncertain value, and gives the reason for choosing it. The draft marks the value CHECK. */
   | { readonly kind: 'known'; readonly value: T; readonly guess?: string }
   | { readonly kind: 'not seen'; readonly candidates: readonly string[] }
   | { readonly kind: 'absent' };
@@ -23,7 +23,7 @@ export const toNotSeenResult = (candidates: readonly string[] = []): SearchResul
 export const toCompleteListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: true });
 export const toPartialListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: false });
 
-/** `value` if there is one; else whether it can be absent: `listing` is whole, and nothing in it could be it. */
+/** Returns `known` for a value, `absent` if the listing is complete and there are no candidates, and else `not seen`. */
 export function toSearchResult<T>(
   value: T | undefined,
   listing: { readonly isComplete: boolean },

@@ -27,7 +27,7 @@ export interface Capacity {
   readonly min: number;
   readonly desired: number;
   readonly max: number;
-  /** There is surely no scaling target: the bounds are the desired count. */
+  /** True if the service is known to have no scaling target. `min` and `max` then equal the desired count. */
   readonly isFixed?: boolean;
 }
 interface ResourcePair<T> {
@@ -38,7 +38,7 @@ interface ResourcePair<T> {
 interface Capacities {
   readonly active: SearchResult<Capacity>;
   readonly idle: SearchResult<Capacity>;
-  /** The region that runs more of it, or undefined if neither runs any. */
+  /** The region with the higher desired count, or undefined if the service runs in neither. */
   readonly activeSide: 'home' | 'standby' | undefined;
 }
 export type ServiceDraft = { readonly name: string } & Capacities &
@@ -140,7 +140,7 @@ const listScalableServices = memoize(
   }),
 );
 
-/** Of blue and green, the one that serves stays first. */
+/** Sorts the user-facing target group first. A blue/green service keeps its order, with the live group first. */
 const withPublicTargetGroupFirst = <T extends EcsService | ScalingGroup>(
   resource: T,
   regionInventory: RegionInventory,
@@ -166,7 +166,7 @@ const pickCapacity = ({ min, desired, max }: Capacity): Capacity => ({ min, desi
 const formatDaemonNote = (service: EcsService): string =>
   `${getQualifiedName(service)} is a DAEMON service: ECS runs one task on every instance, so it cannot be scaled`;
 
-/** Bounds that are not those of every hour, or that do not act. */
+/** Returns notes if an ECS service's scaling is suspended, or if scheduled actions change its bounds. */
 function listEcsScalingNotes(
   serviceName: string,
   { region, scalingTargets, scheduledActions }: RegionInventory,
@@ -220,7 +220,10 @@ function draftCapacities<T extends { readonly desired: number }>(
   return { active: homeCapacity, idle: standbyCapacity, activeSide: home.desired > 0 ? 'home' : undefined };
 }
 
-/** Without a scaling target the bounds are the desired count; whether there is none only a whole list tells. */
+/**
+ * Returns an ECS service's capacity. If a complete listing has no scaling target for it, both bounds are the desired
+ * count.
+ */
 function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventory): SearchResult<Capacity> {
   const { desired } = service;
   const [target] = findScalingTargets(scalingTargets.items, getQualifiedName(service));
@@ -254,12 +257,12 @@ export function claimServices(
     knownClusters.length > 0
       ? knownClusters
       : findServicesByClusterKey(homeServices, toConfigKey(app.title)).map((service) => service.cluster);
-  // Services behind other target groups are another application's, unless the whole cluster is this one's.
+  // Include a whole cluster only if it is this application's. Services behind other target groups belong to other ones.
   const clusterServices = findServicesByCluster(
     homeServices,
     app.targetGroupArns.length > 0 ? app.ecsClusterNames : clusters,
   );
-  // A worker in a cluster that applications share is its application's by name.
+  // In a shared cluster, a service without a target group belongs to the application that it is named after.
   const belongsToOtherApp = (service: EcsService): boolean => {
     const namedApps = service.targetGroupArns.length === 0 ? findAppsNamedIn(apps, service.name) : [];
     return !namedApps.includes(app) && namedApps.some((other) => isRunningInCluster(service.cluster, other, home));

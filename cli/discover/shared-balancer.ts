@@ -12,8 +12,8 @@ export interface DnsNameGroup<T> {
 }
 
 /**
- * Splits the names of one load balancer by application. Names are of different ones if listener rules lead them to
- * different target groups, and these run in different ECS clusters or have databases of their own names.
+ * Splits the DNS names of one load balancer by application. Two names belong to different applications if listener
+ * rules route them to different target groups, and they also have different ECS clusters or databases named after them.
  */
 export function splitByApplication<T extends { readonly record: string }>(
   names: readonly T[],
@@ -27,21 +27,21 @@ export function splitByApplication<T extends { readonly record: string }>(
     const overlapping = groups.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
     return [...groups.filter((group) => !overlapping.includes(group)), mergeGroups([...overlapping, part])];
   }, []);
-  // Those with a database come first, so that the others can join them.
+  // Sort the name groups with a database first, so that the other groups can be merged into them.
   const sortedParts = parts.toSorted(
     (group, other) => Number(hasOwnDatabase(other, inventory)) - Number(hasOwnDatabase(group, inventory)),
   );
   const separateGroups: DnsNameGroup<T>[] = [];
   for (const part of sortedParts) {
     const [group, ...others] = separateGroups.filter((group) => !areSeparateApplications(group, part, inventory));
-    // What could belong to several is left to a person.
+    // A name group that could belong to several applications stays separate, so that the user decides.
     if (group === undefined || others.length > 0) separateGroups.push(part);
     else separateGroups.splice(separateGroups.indexOf(group), 1, mergeGroups([group, part]));
   }
   return separateGroups.length > 1 ? separateGroups : [{ names, targetGroupArns: groupArns }];
 }
 
-/** Returns the target groups that a host name leads to: those of its rules, or else those without a host name. */
+/** Returns the target groups whose listener rules match a host name, or else the groups without a host condition. */
 function listGroupArnsForHost(host: string, targetGroups: readonly TargetGroup[]): readonly string[] {
   const matchingGroups = targetGroups.filter((group) =>
     group.hosts?.some((pattern) => matchesHostPattern(pattern, host)),
@@ -64,7 +64,7 @@ function areSeparateApplications<T extends { readonly record: string }>(
 const hasOwnDatabase = (group: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
   findDatabaseByHosts(group, inventory) !== undefined;
 
-/** Returns the only global cluster that has the name of these host names. */
+/** Returns the global cluster that is named after a group's host names, if there is exactly one. */
 const findDatabaseByHosts = memoize(
   ({ names }: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): string | undefined => {
     const globalClusters = names.flatMap(({ record }) =>

@@ -3,14 +3,14 @@ import { UsageError } from '../usage.ts';
 const STATE_PULL_COMMAND = 'terraform state pull > exported.tfstate';
 const EXPORT_HINT = `Export the state in the folder of your Terraform code, and name that file: ${STATE_PULL_COMMAND}`;
 
-/** Says what a file is that is no Terraform state of version 4, and how to export the state. */
+/** The error for a file that is not Terraform state of version 4. Says what the file is, and how to export the state. */
 export class InvalidStateFileError extends UsageError {
   constructor(file: string, diagnosis: string, todo: string = EXPORT_HINT) {
     super(`--tfstate ${file} ${diagnosis}`, todo);
   }
 }
 
-/** Returns the kind of a file that is not text, or undefined if it may be text. */
+/** Recognizes a saved plan, a ZIP archive or a gzip file. Returns undefined for any other file. */
 export function diagnoseBinaryStateFile(bytes: Buffer): readonly [what: string, todo: string] | undefined {
   if (bytes.subarray(0, 2).toString('latin1') === 'PK') {
     // A saved plan is a ZIP archive with an entry of this name.
@@ -22,7 +22,7 @@ export function diagnoseBinaryStateFile(bytes: Buffer): readonly [what: string, 
   return undefined;
 }
 
-/** Returns what JSON is that is not state of version 4. */
+/** Returns a diagnosis and advice for JSON that is not Terraform state of version 4. */
 export function diagnoseNonStateJson(json: unknown): readonly [what: string, todo: string] {
   const fields = (typeof json === 'object' && json !== null ? json : {}) as Readonly<Record<string, unknown>>;
   const { version, backend } = fields;
@@ -50,7 +50,10 @@ export function diagnoseNonStateJson(json: unknown): readonly [what: string, tod
   return ['is no Terraform state', EXPORT_HINT];
 }
 
-/** Returns what text is that is not JSON. `error` is never shown whole: it quotes the text, and state holds secrets. */
+/**
+ * Returns a diagnosis and advice for text that is not JSON. Never includes the parser's message, which quotes the text,
+ * because state holds secrets.
+ */
 export function diagnoseNonJsonText(text: string, error: unknown): readonly [what: string, todo: string] {
   if (text.trim() === '') {
     const todo =

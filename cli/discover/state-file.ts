@@ -49,7 +49,7 @@ export interface TerraformState {
   readonly notes: readonly string[];
 }
 
-/** Throws InvalidStateFileError if the file is no state of that format. */
+/** Reads a state file, or standard input for `-`. Throws InvalidStateFileError if its format is not supported. */
 export async function readTerraformStateFile(file: string): Promise<TerraformState> {
   const { resources } = parseState(file === '-' ? await readStandardInput() : readBytes(file), file);
   const regionByProvider = inferProviderRegions(resources);
@@ -82,17 +82,17 @@ const TYPE_ALIASES: ReadonlyMap<string, string> = new Map(
   ]),
 );
 
-/** The provider has a region for these, too, and it means nothing. */
+/** Matches the global resource types, for which the provider's region is ignored. */
 const GLOBAL_TYPE_PATTERN =
   /^aws_(route53_|(rds|docdb|neptune)_global_cluster$|s3control_multi_region_|cloudfront_|globalaccelerator_)/;
 
-/** Data sources with the attributes of the resource. A resource that one state looks up belongs to another state. */
+/** The data sources that discover reads like resources. They describe resources that another state manages. */
 const ACCEPTED_DATA_SOURCE_TYPES = new Set([
   ...['aws_route53_zone', 'aws_acm_certificate', 'aws_lb', 'aws_lb_target_group', 'aws_lb_listener'],
   ...['aws_alb', 'aws_alb_target_group', 'aws_alb_listener'],
 ]);
 
-/** The attribute that provider version 6 gives every resource, else its ARN's, else that of what it belongs to. */
+/** Returns a resource's region from its `region` attribute (provider version 6), its ARN, or its parent's ARN. */
 const findRegionInAttributes = (attributes: TerraformAttributes): string | undefined =>
   asString(attributes['region']) ||
   [getResourceArn(attributes), ...OWNER_ARN_KEYS.map((key) => asString(attributes[key]))]
@@ -106,7 +106,7 @@ const OWNER_ARN_KEYS = [
   'function_arn',
 ];
 
-/** A configured provider works in one region, which those of its resources tell that have an ARN. */
+/** Infers the region of each provider configuration from its resources, if they all have the same region. */
 function inferProviderRegions(
   resources: v.InferOutput<typeof TerraformState>['resources'],
 ): ReadonlyMap<string, string> {
@@ -167,7 +167,7 @@ function readBytes(file: string): Buffer {
 function parseState(bytes: Buffer, file: string): v.InferOutput<typeof TerraformState> {
   const binaryDiagnosis = diagnoseBinaryStateFile(bytes);
   if (binaryDiagnosis !== undefined) throw new InvalidStateFileError(file, ...binaryDiagnosis);
-  // Names in AWS are ASCII: in any other encoding only descriptions are misread, which Muster does not use.
+  // A wrong encoding is harmless: AWS names are ASCII, so it garbles only descriptions, which Muster does not use.
   const json = parseJson(new TextDecoder(detectEncoding(bytes)).decode(bytes), file);
   const result = v.safeParse(TerraformState, convertTerraformShowOutput(json));
   if (!result.success) throw new InvalidStateFileError(file, ...diagnoseNonStateJson(json));

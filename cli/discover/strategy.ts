@@ -5,7 +5,7 @@ import { type Listing, type SearchResult, toKnownResult, toNotSeenResult } from 
 
 const findChecks = createLookup<HealthCheck>((check) => check.id);
 
-/** What moves the users of a name, according to the health checks of its record sets. */
+/** The traffic strategy of a DNS name, inferred from the health checks of its record sets. */
 export type StrategyDraft =
   | { readonly strategy: 'record' }
   | {
@@ -50,7 +50,7 @@ export function detectTrafficStrategy(
   };
 }
 
-/** Returns the health check that decides about a record set and was not seen, so that it may be of any kind. */
+/** Returns the id of a record set's health check if that check was not read, so that its type is unknown. */
 export const findUnreadHealthCheckId = (
   { healthCheckId }: AliasOrCname,
   { items }: Listing<HealthCheck>,
@@ -77,7 +77,7 @@ function findRequiredChecks(
   if (check === undefined) return { ids: [], checks: [] };
   const { calculated } = check;
   if (calculated === undefined) return { ids: [check.id], checks: [check] };
-  // If fewer are enough, no single one of them moves users.
+  // If the check does not require all children to be healthy, no single child can move users.
   if (check.isInverted || calculated.healthThreshold !== calculated.childCheckIds.length)
     return { ids: [], checks: [] };
   return { ids: calculated.childCheckIds, checks: findChecks(items, calculated.childCheckIds) };

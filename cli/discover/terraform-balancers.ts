@@ -22,8 +22,8 @@ const listForwardedGroupArns = (actions: unknown): readonly string[] =>
   ]);
 
 /**
- * Terraform creates a target group before its listener, so after a first apply only listeners and rules name its load
- * balancers. A Network Load Balancer that forwards to one of them counts too.
+ * Returns the target groups with their load balancers, including a Network Load Balancer in front of one. Also reads
+ * listeners and rules, because after a first apply the target group does not list its load balancers yet.
  */
 export function listTerraformTargetGroups(listByType: ListAttributesOfType): readonly TargetGroup[] {
   const findListeners = indexBy(listByType('aws_lb_listener'), (each) =>
@@ -70,7 +70,7 @@ function listRuleHosts(rules: readonly TerraformAttributes[]): readonly string[]
   ]);
 }
 
-/** Each with the names on the certificates of its listeners, and the zone with the records that prove them. */
+/** Returns the load balancers, with the names on their certificates and the zone of the DNS validation records. */
 export function listTerraformLoadBalancers(
   listByType: ListAttributesOfType,
   records: readonly TerraformAttributes[],

@@ -44,7 +44,7 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
   const findForwardActions = indexBy(listForwardActions(listByType), (groups) =>
     groups.map((group) => asString(group['arn'])),
   );
-  /** Names of those here, and of those elsewhere that have a replica here. */
+  /** Returns the names of the resources of one type that are in this region, or have a replica in it. */
   const listNamesInRegion = (type: string, replicaRegionKey: string): readonly string[] =>
     dedupeNonEmpty(
       resources
@@ -134,7 +134,7 @@ function toScalingTargets(attributes: TerraformAttributes): RegionInventory['sca
   ];
 }
 
-/** A deployment swaps blue and green behind Terraform's back: the listener's weights tell which one serves. */
+/** Returns a service's target groups, the live one first. Uses listener weights, as blue/green swaps bypass Terraform. */
 function getTargetGroupFields(
   attributes: TerraformAttributes,
   findForwardActions: (arns: string | readonly string[]) => readonly WeightedTargetGroups[],
@@ -150,7 +150,7 @@ function getTargetGroupFields(
     ...balancers.map((balancer) => asString(balancer['target_group_arn'])),
     ...alternateGroupArns,
   ]);
-  // A service of CodeDeploy names only the group that it was made with. The other one stands beside it in the listener.
+  // A CodeDeploy service names only its initial target group. Find the other group in the listener's forward action.
   const siblingGroups = isBlueGreen ? findForwardActions(declaredGroupArns).flat() : [];
   const arns = dedupeNonEmpty([...declaredGroupArns, ...siblingGroups.map((group) => asString(group['arn']))]);
   const hasZeroWeight = (arn: string): boolean => {
@@ -165,7 +165,7 @@ function getTargetGroupFields(
   };
 }
 
-/** Target groups are named by the group itself, or by attachments that were made after it. */
+/** Converts an Auto Scaling group. Its target groups come from its own attributes and from attachment resources. */
 function toScalingGroup(
   attributes: TerraformAttributes,
   attachments: readonly TerraformAttributes[],
@@ -209,7 +209,7 @@ function listTriggers(listByType: ListAttributesOfType): readonly Trigger[] {
   ];
 }
 
-/** Returns the resources of types that Muster does not move. Aurora's clusters are judged by their global clusters. */
+/** Returns the resources of types that Muster does not move. `listUnmovedResources` handles RDS clusters separately. */
 export const listUnmovedTerraformResources = (resources: readonly TerraformResource[]): readonly UnmovedResource[] =>
   resources.flatMap(({ type, attributes }) =>
     isUnmovedKind(type) && type !== 'aws_rds_cluster'

@@ -14,7 +14,7 @@ export const listTerraformStores = (
   ...listReplicatedBuckets(resources, pair),
 ];
 
-/** A table of the same name in each region is no global table: only a replica makes it one. */
+/** Returns the DynamoDB tables that are replicated between both regions. The same name in both regions is not enough. */
 function listGlobalTables(resources: readonly TerraformResource[], { home, standby }: RegionPair): readonly string[] {
   const tables = resources.flatMap(({ type, attributes, region = '' }) => {
     const replicaRegions = asBlocks(attributes['replica']).map((each) => asString(each['region_name']));
@@ -32,7 +32,7 @@ function listGlobalTables(resources: readonly TerraformResource[], { home, stand
   );
 }
 
-/** Before version 4 of the provider the bucket itself had the rules. */
+/** Returns the replicated bucket pairs. Before provider version 4, the replication rules were part of `aws_s3_bucket`. */
 function listReplicatedBuckets(
   resources: readonly TerraformResource[],
   { home, standby }: RegionPair,
@@ -68,7 +68,7 @@ interface BucketReplication {
   readonly to: string;
 }
 
-/** A rule may copy from the standby, too: a pair is written once. */
+/** Returns each pair of home and standby bucket once, even if S3 replicates in both directions. */
 export function pairBuckets(
   replications: readonly BucketReplication[],
   findRegion: (bucket: string) => string | undefined,

@@ -116,7 +116,7 @@ const listSeveralAccountsNotes = (accounts: readonly string[]): readonly string[
         `the Terraform state is of the accounts ${accounts.join(', ')}: an application in another account than Muster's needs a key \`account\` of its own (docs/reference/configuration.md)`,
       ];
 
-/** Returns a note if the state has resources in other regions only. The wrong regions look like an empty account. */
+/** Returns a note if the state has resources only in other regions. Wrong regions would look like an empty account. */
 function listRegionMismatchNotes(pair: readonly string[], resources: readonly TerraformResource[]): readonly string[] {
   const regions = new Set(resources.flatMap((resource) => resource.region ?? []));
   if (resources.length === 0) return ['the Terraform state holds no resource that Muster knows'];
@@ -158,7 +158,7 @@ function listArcClusters(listByType: ListAttributesOfType): readonly ArcCluster[
   }));
 }
 
-/** The provider's blocks, and the first word that `formatRoutingPolicy` has for each. */
+/** Maps Terraform's routing policy blocks to the first word that `formatRoutingPolicy` returns for that policy. */
 const ROUTING_POLICIES = {
   failover_routing_policy: 'failover',
   weighted_routing_policy: 'weight',

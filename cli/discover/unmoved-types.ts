@@ -3,7 +3,7 @@ export interface UnmovedType {
   readonly label: string;
   readonly nameAttribute: string;
   readonly reason: string;
-  /** An application with one must not be told that it has no database. */
+  /** Set for databases. If the account has such a resource, the draft never proposes `database: { kind: none }`. */
   readonly isDatabase?: true;
 }
 
@@ -25,7 +25,7 @@ const defineType = (label: string, nameAttribute: string, reason: string): Unmov
   reason,
 });
 
-/** By Terraform's name of the type. */
+/** The resource types that Muster does not move, keyed by Terraform's type name. */
 export const UNMOVED_TYPES = {
   aws_db_instance: defineDatabaseType(
     'RDS instance',

@@ -5,11 +5,11 @@ import { memoize } from './lookup.ts';
 import { UNMOVED_TYPES, type UnmovedKind } from './unmoved-types.ts';
 import { formatNameList } from './yaml.ts';
 
-/** RDS lists the clusters of DocumentDB and Neptune with its own. */
+/** Maps an engine to its resource type, because the RDS API also lists DocumentDB and Neptune clusters. */
 const getClusterKind = (engine: string): UnmovedKind =>
   engine === 'docdb' ? 'aws_docdb_cluster' : engine === 'neptune' ? 'aws_neptune_cluster' : 'aws_rds_cluster';
 
-/** Returns what Muster cannot move in both regions, each once, with its region in its name. */
+/** Returns the resources that Muster cannot move, without duplicates, and with the region appended to each name. */
 const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedResource[] => {
   const usableDatabases = listUsableDatabases(inventory);
   const listUnmovedIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
@@ -31,14 +31,14 @@ const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedRes
   return [...new Map(resources.map((each) => [`${each.kind} ${each.name}`, each])).values()];
 });
 
-/** Returns one note for each type. */
+/** Returns one note for each type of resource that was found and that Muster does not move. */
 export const listUnmovedNotes = (inventory: Inventory): readonly string[] =>
   [...groupBy(listUnmovedResources(inventory), (each) => each.kind)].map(([kind, resources]) => {
     const { label, reason } = UNMOVED_TYPES[kind];
     return `Muster does not move the ${label}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${reason}`;
   });
 
-/** Returns the databases that Muster cannot move, for people. Empty if none was seen. */
+/** Returns the names of the databases that Muster cannot move, as display text. Empty if none was seen. */
 export const formatUnmovedDatabases = memoize((inventory: Inventory): string =>
   formatNameList(
     listUnmovedResources(inventory).flatMap(({ kind, name }) => (UNMOVED_TYPES[kind].isDatabase ? [name] : [])),

@@ -24,7 +24,7 @@ export function mayChangeDraft(
   const isEntranceUnseen = sets.length === 0 && !hasAccelerator;
   const concerns = (isOwn: (resource: string) => boolean): boolean => resources?.some(isOwn) ?? true;
   switch (action) {
-    // These only add notes.
+    // The results of these calls only add notes to the draft.
     case 'application-autoscaling:DescribeScheduledActions':
     case 'autoscaling:DescribeScheduledActions':
     case 'secretsmanager:ListSecrets':
@@ -32,7 +32,7 @@ export function mayChangeDraft(
     case 'acm:DescribeCertificate':
       return isEntranceUnseen;
     case 'cloudfront:ListDistributions':
-      // A simple record may be one region's origin, which must not move.
+      // A simple record may be a distribution's origin for one region, and such a record must not move.
       return isEntranceUnseen || (hasUnreadEdge(inventory, 'cloudfront') && sets.some((set) => !set.setIdentifier));
     case 'globalaccelerator:ListAccelerators':
     case 'globalaccelerator:ListListeners':
@@ -58,14 +58,14 @@ export function mayChangeDraft(
       return workers.length > 0;
     case 'dynamodb:DescribeTable':
     case 's3:GetReplicationConfiguration':
-      // The only application gets all stores. One of several gets those with its name.
+      // A sole application gets all stores. With several applications, each gets the stores that are named after it.
       return drafts.length === 1 || concerns((store) => listWordRuns(store).includes(toNameStem(name, [])));
     default:
       return true;
   }
 }
 
-/** These calls show that users reach a load balancer. */
+/** Matches the calls from which discovery learns that a load balancer receives user traffic. */
 const ENTRANCE_ACTION_PATTERN =
   /^(route53:List(HostedZones|ResourceRecordSets)|cloudfront:|globalaccelerator:)|:DescribeTags$/;
 

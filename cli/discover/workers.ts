@@ -7,7 +7,7 @@ import { findCounterpart } from './names.ts';
 import { getQualifiedScheduleName } from './schedules.ts';
 import { formatNameList } from './yaml.ts';
 
-/** Something that starts work by itself, and that `workers` can name. */
+/** A schedule, EventBridge rule or event source mapping, which can be listed under `workers` in muster.yaml. */
 export type Worker = Trigger | (Schedule & { readonly kind: 'schedule' });
 export interface WorkerPair {
   readonly home: Worker;
@@ -34,7 +34,7 @@ export const formatWorker = (worker: Worker): string => {
   return worker.kind === 'eventbridge-rule' ? `${worker.bus}/${worker.name}` : `${worker.name}/${worker.source}`;
 };
 
-/** Sorts what is on in home by its counterpart in the standby: one that is off makes a pair. */
+/** Classifies the workers that are enabled in home by their standby counterpart: disabled (a pair), enabled or missing. */
 export const classifyWorkers = memoize(({ home, standby }: Inventory) => {
   const standbyWorkers = listTeamWorkers(standby);
   const byKindAndState = new Map<string, Worker[]>(
@@ -55,7 +55,7 @@ export const classifyWorkers = memoize(({ home, standby }: Inventory) => {
   return groups;
 });
 
-/** Returns notes on what is on in home and is no application's worker. */
+/** Returns notes on the workers that are enabled in home, but assigned to no application. */
 export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlySet<Worker>): readonly string[] {
   const { pairs, enabledInBoth, homeOnly } = classifyWorkers(inventory);
   const toNotes = (workers: readonly Worker[], reason: string): readonly string[] =>

@@ -96,7 +96,7 @@ function renderCapacities({ active, idle, activeSide }: ServiceDraft, pair: Regi
   ];
 }
 
-/** A service whose scaling target discover did not see may have none. Then the desired count is the candidate. */
+/** Renders a capacity. If the scaling target was not seen, suggests the desired count, because there may be no target. */
 function renderCapacity(key: string, capacity: SearchResult<Capacity>, sourceNote: string): string {
   const [fixedCandidate] = capacity.kind === 'not seen' ? capacity.candidates : [];
   const hint =
@@ -145,7 +145,10 @@ export function hasAuroraDatabase({ database }: ApplicationDraft): boolean {
   return database.candidates.length === 0 || database.candidates.some((name) => !name.endsWith(REPLICA_NAME_SUFFIX));
 }
 
-/** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
+/**
+ * Renders `database`. Writes `kind: none` only if all listings were complete, and suggests it only if no database was
+ * seen.
+ */
 export function renderDatabase(
   draft: ApplicationDraft,
   pair: RegionPair,
@@ -212,7 +215,7 @@ export function renderDatabase(
   );
 }
 
-/** Whether it stores nothing else only a person knows, so `data: []` is never written. */
+/** Renders `data`. Never writes `data: []`, because only the team knows that the application has no other stores. */
 export function renderDataStores({ stores }: ApplicationDraft): string[] {
   if (stores.length === 0)
     return [

@@ -2,7 +2,10 @@ import type { ApplicationDraft } from './draft.ts';
 import type { Capacity, ServiceDraft } from './services.ts';
 import { renderFillIn, renderValueOrFillIn } from './yaml.ts';
 
-/** A dial is open by default, but an accelerator sends no users to a region in which nothing runs. */
+/**
+ * Returns whether both regions receive users. An accelerator's traffic dials are open by default, so with an
+ * accelerator the services must also run in both regions.
+ */
 const hasUsersInBoth = ({ services, traffic }: ApplicationDraft): boolean =>
   traffic.bothRegions !== undefined &&
   (traffic.accelerator === undefined ||

@@ -4,7 +4,7 @@ import { writeWholeFile } from '../files.ts';
 
 const SCHEMA_FILE = 'muster.schema.json';
 
-/** `muster.yaml` as it was drafted, with a schema that editors find from where the file lies. */
+/** Writes the drafted `muster.yaml`, with a `$schema` path relative to the file so that editors find the schema. */
 export const writeDraftConfigFile = (file: string, text: string, shouldOverwrite: boolean): Promise<void> =>
   writeWholeFile(
     file,
@@ -12,7 +12,7 @@ export const writeDraftConfigFile = (file: string, text: string, shouldOverwrite
     shouldOverwrite,
   );
 
-/** As an editor finds it from the folder of `file`. */
+/** Returns the path of the JSON schema, relative to the folder of `file`. */
 function getRelativeSchemaPath(file: string): string {
   const path = relative(dirname(resolve(file)), resolvePackagePath(SCHEMA_FILE)).replaceAll('\\', '/');
   return path.startsWith('.') ? path : `./${path}`;

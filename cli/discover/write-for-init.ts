@@ -24,7 +24,7 @@ export function renderPaging({ account, standby }: Inventory, callerArn = 'arn:a
   return [account === undefined ? `# ${pagingLine}` : pagingLine, ''];
 }
 
-/** A drill writes and deletes its test record, so the name is proposed only where the zone was seen not to have it. */
+/** Renders `drill`. Proposes a test record only if its name is known to be unused, as a drill writes and deletes it. */
 export function renderDrill(
   { traffic: { record, zoneId, accelerator } }: ApplicationDraft,
   { zones }: Inventory,

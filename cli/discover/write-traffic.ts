@@ -81,7 +81,7 @@ export function renderTraffic(
   ];
 }
 
-/** A strategy's lines before the names, after them, and at the end. */
+/** The YAML lines that a strategy adds to `traffic`: before the DNS names, after them, and at the end. */
 type StrategyLines = Readonly<Record<'first' | 'afterNames' | 'last', readonly string[]>>;
 
 const ROUTE_53_AT_HOME_NOTE =

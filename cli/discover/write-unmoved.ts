@@ -14,7 +14,7 @@ import { listUnmovedNotes } from './unmoved.ts';
 import { listWorkerNotes } from './workers.ts';
 import { formatNameList } from './yaml.ts';
 
-/** Returns the notes on what holds data, receives users or starts work, and is in no application. */
+/** Returns notes on the data stores, DNS names, edge services and workers that no drafted application covers. */
 export function listUnmovedAndUnclaimedNotes(
   drafts: readonly ApplicationDraft[],
   inventory: Inventory,
@@ -165,9 +165,9 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
       ];
 }
 
-/** Those that no application has, and none is offered as a candidate. */
+/** Returns the databases that are neither assigned to an application nor offered as a candidate. */
 function listUnclaimedDatabaseNames(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
-  // The candidates of any application are all of them.
+  // An application whose database is unknown already lists every database as a candidate.
   if (drafts.some(({ database }) => database.kind === 'not seen')) return [];
   const claimedNames = new Set(
     drafts.flatMap(({ database }) => (database.kind === 'known' ? [formatDatabaseName(database.value)] : [])),

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { SearchResult } from './search-result.ts';
 
-/** How the written `muster.yaml` is put together, line by line, so that every key can have its comment. */
+/** A list in a comment of the drafted `muster.yaml` shows at most this many names. */
 const MAX_LISTED_NAMES = 20;
 
 export const formatNameList = (names: readonly string[]): string =>
@@ -19,7 +19,7 @@ export const renderFillIn = (key: string, hint: string, indent: number): string 
 export const renderValueOrFillIn = (key: string, text: string | undefined, hint: string, indent: number): string =>
   text === undefined ? renderFillIn(key, hint, indent) : `${' '.repeat(indent)}${key}: ${toYamlScalar(text)}`;
 
-/** Returns the line of a key whose value discover searched for. It writes only a `known` one as a value. */
+/** Renders the YAML line for a search result: its value if `known`, and otherwise a FILL IN hint. */
 export function renderSearchResult<T>(
   key: string,
   result: SearchResult<T>,

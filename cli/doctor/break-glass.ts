@@ -10,7 +10,7 @@ import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport } from './report.ts';
 import { checkSignInRegions, evaluateTrustPolicy } from './sign-in.ts';
 
-/** Rehearses the way in without Slack as the current user. Its calls change nothing. */
+/** Checks that the current user can operate Muster from a terminal while Slack is down. Makes only read calls. */
 export async function checkBreakGlass(
   config: Config,
   region: string,
@@ -60,7 +60,7 @@ async function checkIdentity(config: Config, region: string): Promise<readonly D
   }
 }
 
-/** Asks what only reads: the whole way, with the function behind the URL. */
+/** Sends the read-only command `may-deploy`, to test the whole path through the URL to the function behind it. */
 async function checkMusterResponds(region: string, connect: () => Promise<MusterConnection>): Promise<DoctorFinding> {
   try {
     const connection = await connect();
@@ -74,7 +74,7 @@ async function checkMusterResponds(region: string, connect: () => Promise<Muster
   }
 }
 
-/** Checks who chooses the names of sessions. A person who may choose the name can approve as another person. */
+/** Checks that each break-glass role enforces its session names. A caller who picks the name can impersonate an approver. */
 export async function checkSessionRoles(config: Config, region: string): Promise<readonly DoctorFinding[]> {
   const iam = new IAMClient(createCliClientConfig(region));
   const roles = config.breakGlass?.rolesWithNamedSessions ?? [];
@@ -85,7 +85,7 @@ export async function checkSessionRoles(config: Config, region: string): Promise
       region,
       action: 'iam:GetRole',
       read: () => iam.send(new GetRoleCommand({ RoleName })),
-      // "URL-encoded, compliant with RFC 3986" (IAM API reference, Role).
+      // IAM returns the policy "URL-encoded, compliant with RFC 3986" (IAM API reference, Role).
       evaluate: ({ Role }) => [
         evaluateTrustPolicy(RoleName, decodeURIComponent(Role?.AssumeRolePolicyDocument ?? '{}')),
       ],

@@ -21,7 +21,8 @@ import { type DoctorFinding, ok, skipped, warn } from './finding.ts';
 /** Reads AWS with the caller's credentials, each resource once. */
 export function createDoctorReader(): ReadAws {
   const send = createSdkReader(createCliClientConfig);
-  // These variables name one endpoint for all calls, such as the sandbox's. The SDK would prefer a routing control cluster's.
+  // If the environment overrides the endpoint, as for the sandbox, drop the call's own routing control endpoint. The
+  // SDK would otherwise prefer it over the override.
   const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_ROUTE53_RECOVERY_CLUSTER: endpointOverride = AWS_ENDPOINT_URL } =
     process.env;
   return createCachedReader({
@@ -34,7 +35,7 @@ export function createDoctorReader(): ReadAws {
   }).read;
 }
 
-/** Runs the checks of readiness, and those that only doctor has. A cause that several of them meet is one finding. */
+/** Runs the readiness checks and the doctor-only checks. A cause that affects several checks becomes one finding. */
 export async function runReadinessChecks(
   area: string,
   context: CheckContext,
@@ -58,7 +59,7 @@ export async function runReadinessChecks(
       ),
     ),
   );
-  // It qualifies a green light. Beside a failure, it would often only repeat that a part is missing.
+  // List the unchecked items only if nothing failed. After a failure, they often just repeat that a part is missing.
   const hasFailure = problems.some(({ verdict }) => verdict === 'fail');
   const notChecked = hasFailure ? [] : listNotChecked(results.flatMap(({ outcomes }) => outcomes));
   const unskipped = findings.filter(({ status }) => status !== 'skipped');
@@ -72,7 +73,7 @@ export async function runReadinessChecks(
   return [
     ...sorted.filter((finding, index) => sorted.findIndex(({ what }) => what === finding.what) === index),
     ...(passedIds.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passedIds].join(', ')}`)]),
-    // Only a failure of an hourly check is sure to hold Muster, which has rights of its own.
+    // Pass only failures of the hourly checks. Other problems may not block Muster, which has its own IAM roles.
     ...describeArming(
       area,
       context,
@@ -97,7 +98,7 @@ export async function runReadinessChecks(
   ];
 }
 
-/** Runs one check, and says nothing of the application as a whole. */
+/** Runs one check, without the summary findings that `runReadinessChecks` adds for the application. */
 export const runSingleCheck = async (
   area: string,
   context: CheckContext,
@@ -112,7 +113,7 @@ function describeArming(
   { appName, app }: CheckContext,
   failures: Parameters<typeof explainStandingHold>[1],
 ): readonly DoctorFinding[] {
-  // A failure about arming says so itself.
+  // If a failed check is already about arming, add no second finding.
   if (app.armed === undefined || failures.some(isArmingFinding)) return [];
   const hold = explainStandingHold(app, failures);
   if (hold === undefined)
@@ -139,7 +140,8 @@ function toFinding(
   if (outcome.verdict === 'pass') return outcome.what === undefined ? [] : [ok(area, outcome.what)];
   const { verdict, key, fix: todo } = outcome;
   const what = key === undefined ? outcome.what : `${outcome.what} (key: ${key})`;
-  // Readiness runs such a check with Muster's own role. No one else runs a check without an id, so that one counts.
+  // Report a denied read as skipped, because the hourly run repeats the check with Muster's own role. A check without
+  // an id runs only in doctor, so its denial still counts against the result.
   if (isPermissionDenied(outcome) && id !== null && unreadInDoctor === undefined)
     return [
       skipped(area, {

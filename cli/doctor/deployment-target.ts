@@ -16,7 +16,7 @@ export const getDeployedNames = (prefix: string) => ({
 export interface DeploymentTarget {
   readonly prefix: string;
   readonly region: string;
-  /** Regions where nothing of Muster belongs. */
+  /** The applications' home regions. Muster's main stack must not be deployed in them. */
   readonly homeRegions: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export async function listDeployedFunctions(region: string, prefix: string): Pro
   return allFunctions.filter((configuration) => configuration.FunctionName?.startsWith(`${prefix}-`));
 }
 
-/** Whether anything of Muster may be in its region: false only if it surely has neither functions nor a ledger. */
+/** Returns false only if AWS confirms that the region has neither Muster's functions nor its ledger table. */
 export async function isPossiblyDeployed({ prefix, region }: DeploymentTarget): Promise<boolean> {
   try {
     if ((await listDeployedFunctions(region, prefix)).length > 0) return true;

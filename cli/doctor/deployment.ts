@@ -25,7 +25,7 @@ import { checkSelfTest } from './self-test.ts';
 
 const AREA = 'deployment';
 
-/** Whether all of Muster is there, where it belongs, and as `muster.yaml` has it now. */
+/** Checks that the deployment is complete, is in the right region, and matches the current `muster.yaml`. */
 export function checkDeployment(
   config: Config,
   account: string,
@@ -45,7 +45,7 @@ export function checkDeployment(
   ]);
 }
 
-/** Before the first deployment every part is missing, for one reason: one finding names it, with what comes first. */
+/** The checks for an account without Muster. Returns one "not deployed" finding instead of one per missing resource. */
 export async function checkBeforeFirstDeploy(
   config: Config,
   account: string,
@@ -108,7 +108,7 @@ export function evaluateFunctions(
   ];
 }
 
-/** Muster goes by the configuration that it was deployed with, until the next deployment. */
+/** Compares the deployed configuration with muster.yaml. Edits to the file take effect only with the next deployment. */
 function checkDeployedConfig(
   config: Config,
   prefix: string,
@@ -144,7 +144,7 @@ function checkDeployedConfig(
   return [warn(AREA, { what: formatChange(changedSections), means, todo: DEPLOY_COMMAND })];
 }
 
-/** Nothing in home may be needed when home is lost: a Muster deployed there is lost with it. */
+/** Checks that Muster is not deployed in a home region, where it would fail together with the applications. */
 function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Promise<readonly DoctorFinding[]> {
   return runAwsCheck({
     area: AREA,
@@ -183,13 +183,13 @@ async function readReceiverUrlConfig(prefix: string, region: string) {
   try {
     return await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName }));
   } catch (error) {
-    // From the list, so that doctor needs no further right.
+    // Look for an API Gateway URL in the receiver's environment. ListFunctions shows it without a further permission.
     const receiver = (await listDeployedFunctions(region, prefix).catch(() => [])).find(
       (one) => one.FunctionName === FunctionName,
     );
     const gatewayUrl = receiver?.Environment?.Variables?.[GATEWAY_URL_VARIABLE];
     if (gatewayUrl !== undefined) return { FunctionUrl: gatewayUrl, AuthType: 'NONE' };
-    // Kept warm, the receiver has its URL at an alias (infra/constructs/receiver-url.ts).
+    // With `deployment.warmReceiver`, the URL belongs to the alias `warm` (infra/constructs/receiver-url.ts).
     return lambda.send(new GetFunctionUrlConfigCommand({ FunctionName, Qualifier: 'warm' })).catch(() => {
       throw error;
     });

@@ -76,7 +76,7 @@ async function runBreakGlassChecks(config: Config, prefix: string): Promise<Doct
   return checkBreakGlass(config, region, () => connectToMuster({ region, prefix }));
 }
 
-/** Everything, in the order in which a set-up goes. */
+/** Runs all checks, in the order of the installation steps. */
 export async function runDoctor(
   configResult: ConfigResult,
   file: string,
@@ -110,7 +110,7 @@ export async function runDoctor(
     ...checkCommandLineQuorum(config),
     ...findings,
   ];
-  // They come last, because the deployment and the secrets are the earlier steps.
+  // Placeholder findings are listed last, because the deployment and the secrets must be set up first.
   const placeholderFindings = checkSlackIdPlaceholders(config);
   if (account === undefined || findings.some((finding) => finding.status === 'bad'))
     return createDoctorReport([...basicFindings, ...placeholderFindings], '');
@@ -125,7 +125,7 @@ export async function runDoctor(
         ({ area, status, what }) => area === recorded.area && status === recorded.status && what === recorded.what,
       ),
   );
-  // These come first, because other findings advise the deployment that would fail.
+  // List changes of immutable settings first, because they would break the deployment that other findings advise.
   const fixedFindings = await checkFixedSettings(config, account, deployment);
   const findingsWithApps = [...basicFindings, ...fixedFindings, ...appFindings, ...recordedFindings];
   if (isBeforeDeploy) {
@@ -172,7 +172,7 @@ export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>
         ];
   });
 
-/** One person may go on without the others. */
+/** Warns if `alone_after_minutes` lets one person promote without a second approval. */
 const checkPromoteAloneSetting = ({ approvals: { promote } }: Config): readonly DoctorFinding[] =>
   promote.alone_after_minutes === undefined
     ? []
@@ -184,7 +184,7 @@ const checkPromoteAloneSetting = ({ approvals: { promote } }: Config): readonly 
         }),
       ];
 
-/** Too few approvers are known by their AWS identity to approve a promote on the command line. */
+/** Warns if too few approvers have an AWS identity in muster.yaml to approve a promote on the command line. */
 export function checkCommandLineQuorum({ people, approvals, applications }: Config): readonly DoctorFinding[] {
   const approvers = Object.values(people).filter(({ approver }) => approver);
   const awsApprovers = approvers.filter(({ aws = [] }) => aws.length > 0);
@@ -231,7 +231,7 @@ const createOtherAccountFinding = (config: Config, account: string): DoctorFindi
 
 export function toDeploymentTarget(config: Config, prefix: string): DeploymentTarget {
   const apps = Object.values(config.applications);
-  // One standby for all, as core/config/rules.ts demands.
+  // All applications share one standby region, which core/config/rules.ts enforces.
   const region = apps[0]?.standby ?? '';
   const homeRegions = [...new Set(apps.map((app) => app.home))].filter((home) => home !== region);
   return { prefix, region, homeRegions };

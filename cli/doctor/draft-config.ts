@@ -4,7 +4,7 @@ import { decodeConfigFile } from '../../core/base/config/decode.ts';
 import { type ConfigResult, parseConfig, TO_FILL_IN_TEXT } from '../../core/config/parse.ts';
 import { formatPersonPlaceholder, SLACK_ID_PLACEHOLDERS } from '../placeholders.ts';
 
-/** The keys that `muster discover` leaves open, and that no check of an application reads. */
+/** Placeholder values for the keys that `muster discover` cannot fill in. No application check reads them. */
 export const STAND_INS: Readonly<Record<string, unknown>> = {
   'slack.team_id': SLACK_ID_PLACEHOLDERS.team,
   'slack.app_id': SLACK_ID_PLACEHOLDERS.app,
@@ -17,7 +17,7 @@ export const STAND_INS: Readonly<Record<string, unknown>> = {
   ),
 };
 
-/** Returns the file with stand-ins for Slack's ids and the people, or the same result if the file lacks more than those. */
+/** Parses the file again with placeholders for Slack's ids and `people`. Returns `result` if the file has other errors. */
 export function completeDraftConfig(result: ConfigResult, file: string): ConfigResult {
   if (
     result.ok ||
@@ -28,7 +28,7 @@ export function completeDraftConfig(result: ConfigResult, file: string): ConfigR
   if (!text.ok) return result;
   const document = parseDocument(text.value);
   for (const { key } of result.failure) document.setIn(key.split('.'), document.createNode(STAND_INS[key]));
-  // The rota names people who may still be missing.
+  // Remove `drills.rota`, because it may name people who are not in `people` yet.
   if (document.hasIn(['drills', 'rota'])) document.deleteIn(['drills', 'rota']);
   return parseConfig(document.toString());
 }

@@ -2,14 +2,14 @@ import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { describeAwsError } from '../aws-account.ts';
 
 /**
- * `unknown`: it could not be checked, which is not the same as being in order. `skipped`: it is not checked on purpose,
- * and does not count.
+ * `unknown` means that the check could not run, and prevents a "ready" result. `skipped` means that it was left out on
+ * purpose, and does not affect the result.
  */
 export type FindingStatus = 'ok' | 'warn' | 'bad' | 'unknown' | 'skipped';
 
-/** One thing that was checked. */
+/** The result of one doctor check. */
 export interface DoctorFinding {
-  /** `configuration`, `application shop`, `deployment`, ... */
+  /** The report's section, such as `configuration`, `application shop` or `deployment`. */
   readonly area: string;
   readonly status: FindingStatus;
   readonly what: string;
@@ -38,22 +38,22 @@ export const skipped = (area: string, problem: DoctorProblem): DoctorFinding => 
   ...problem,
 });
 
-/** A read-only call of AWS, and what to make of it when it fails. */
+/** A check that makes one read-only AWS call, with the advice to print if the call fails. */
 export interface AwsCheck<T> {
   readonly area: string;
-  /** `ECS service shop/web`. */
+  /** The resource's name in messages, such as `ECS service shop/web`. */
   readonly resource: string;
   readonly region: string;
-  /** As IAM writes it. */
+  /** The IAM action that the call needs, such as `dynamodb:DescribeTable`. */
   readonly action: string;
   readonly read: () => Promise<T>;
   readonly evaluate: (response: T) => readonly DoctorFinding[];
   readonly adviceIfAbsent: { readonly means: string; readonly todo: string };
-  /** For a right that `ReadOnlyAccess` lacks on purpose. A denial then skips the check, and doctor does not ask for it. */
+  /** Set for a permission that `ReadOnlyAccess` omits on purpose. A denial then skips the check, and shows this advice. */
   readonly adviceIfDenied?: { readonly means: string; readonly todo: string };
 }
 
-/** Never throws: whatever goes wrong is a finding. */
+/** Runs an AwsCheck. Never throws: every error becomes a finding. */
 export async function runAwsCheck<T>({
   area,
   resource,

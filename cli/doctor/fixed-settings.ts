@@ -13,7 +13,7 @@ import { bad, collectFindings, type DoctorFinding, skipped, warn } from './findi
 const AREA = 'deployment';
 const GUIDE = 'docs/guides/company-rules.md#what-cannot-change-later';
 
-/** Reports what muster.yaml changes in the caller's account, although CloudFormation cannot change it in place. */
+/** Reports the settings in muster.yaml that differ from the deployment, and that CloudFormation cannot update in place. */
 export function checkFixedSettings(
   config: Config,
   account: string,
@@ -64,7 +64,7 @@ async function checkPathAndEntrance(
     );
 }
 
-/** CloudFormation tags a bucket with its stack and its id there (user guide, "Resource tag"). */
+/** Warns if a flag bucket's logical id would change. Reads it from CloudFormation's tags (user guide, "Resource tag"). */
 async function checkFlagBucketId(
   bucket: string,
   index: number,
@@ -76,7 +76,7 @@ async function checkFlagBucketId(
     const { TagSet = [] } = await s3.send(new GetBucketTaggingCommand({ Bucket: bucket }));
     const findTag = (name: string): string =>
       TagSet.find(({ Key }) => Key === `aws:cloudformation:${name}`)?.Value ?? '';
-    // CDK appends a hash.
+    // The logical id is `Flags<index>`, followed by CDK's hash of 8 characters.
     const deployedIndex = Number(/^Flags(\d+)[0-9A-F]{8}$/.exec(findTag('logical-id'))?.[1] ?? index);
     if (findTag('stack-name') !== stackName || deployedIndex === index) return [];
     const advice =
@@ -91,7 +91,7 @@ async function checkFlagBucketId(
       }),
     ];
   } catch (error) {
-    // It is new, or not the stack's. Readiness reports a bucket in the wrong region.
+    // The bucket does not exist yet, or is not part of the stack. Readiness reports a bucket in the wrong region.
     if (error instanceof Error && /^(NoSuchBucket|NoSuchTagSet|PermanentRedirect)$/.test(error.name)) return [];
     return [describeUnread(`the id of the flag bucket ${bucket}`, 's3:GetBucketTagging', error)];
   }

@@ -17,7 +17,7 @@ async function findHeartbeatAlarm(prefix: string, home: string): Promise<MetricA
 export const hasHeartbeatAlarm = async (prefix: string, home: string): Promise<boolean> =>
   (await findHeartbeatAlarm(prefix, home)) !== undefined;
 
-/** An address in muster.yaml proves nothing: SNS writes only to those who have confirmed this topic. */
+/** Returns whether the alarm's topic has a confirmed subscriber. SNS sends nothing to an unconfirmed `alarmEmail`. */
 async function hasSubscriber({ AlarmActions = [] }: MetricAlarm, home: string): Promise<boolean> {
   const sns = new SNSClient(createCliClientConfig(home));
   const topics = await Promise.all(
@@ -28,7 +28,7 @@ async function hasSubscriber({ AlarmActions = [] }: MetricAlarm, home: string): 
   return topics.some(({ Attributes }) => Number(Attributes?.['SubscriptionsConfirmed']) > 0);
 }
 
-/** Checks that a home would tell people of the loss of Muster's region. No operation needs that, so the worst is a warning. */
+/** Checks the alarm in a home region that reports the loss of Muster's region. Only warns, as no operation needs it. */
 export async function checkHeartbeat(
   { deployment }: Config,
   { prefix, region }: DeploymentTarget,

@@ -9,7 +9,7 @@ import { bad, type DoctorFinding, type DoctorProblem, ok, type PendingChecks, ru
 
 const AREA = 'deployment';
 
-/** The record of every operation: its table, what protects it, the key that signs it, and who is informed of it. */
+/** Starts the checks of the ledger: its table, its backups, its signing key, and its stream to the function `notify`. */
 export const startLedgerChecks = (deployment: DeploymentTarget): PendingChecks => [
   checkTable(deployment),
   checkBackups(deployment),

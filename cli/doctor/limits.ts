@@ -21,14 +21,14 @@ import {
 import { bad, collectFindings, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'account';
-/** Lambda keeps so many for functions that reserve none (Lambda developer guide, "Configuring reserved concurrency"). */
+/** The concurrency that must stay unreserved in an account (Lambda developer guide, "Configuring reserved concurrency"). */
 const MIN_UNRESERVED_CONCURRENCY = 100;
 const TOTAL_RESERVED_CONCURRENCY = ALL_FUNCTIONS.reduce(
   (sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency,
   0,
 );
 
-/** Whether the account has room for what a deployment of `muster.yaml` adds: CloudFormation finds out half-way. */
+/** Checks the quotas for Lambda concurrency and IAM roles, so that a deployment does not fail halfway through. */
 export const checkAccountLimits = (
   config: Config,
   { prefix, region }: DeploymentTarget,
@@ -72,7 +72,7 @@ function checkConcurrency(
     evaluate: ({ limits, newFunctions }) => {
       const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreservedCount = 0 } = limits ?? {};
       const newReservedCount = newFunctions.reduce((sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency, 0);
-      // Provisioned concurrency counts like reserved concurrency, unless its function has some.
+      // Provisioned concurrency also reduces the unreserved pool, unless its function has reserved concurrency.
       const warmCount = deployment.warmReceiver && newFunctions.some(({ name }) => name === 'slack') ? 1 : 0;
       const requiredCount = deployment.reserveConcurrency ? newReservedCount : warmCount;
       const shortfall = requiredCount === 0 ? 0 : requiredCount + MIN_UNRESERVED_CONCURRENCY - unreservedCount;
@@ -108,7 +108,7 @@ function checkConcurrency(
   });
 }
 
-/** One for each function, state machine and schedule. */
+/** Counts the IAM roles that a deployment adds: one for each function, state machine and schedule. */
 const countNewRoles = (functions: readonly FunctionSpec[]): number =>
   functions.length === 0
     ? 0

@@ -6,14 +6,17 @@ import { listPromoteRights } from '../../infra/promote-rights.ts';
 import { chooseFlagAsker } from '../ask-flag.ts';
 import { listDeployedFunctions } from './deployment-target.ts';
 
-/** The roles of another muster.yaml lack rights for that reason alone, and the check of the deployment says so. */
+/**
+ * Returns whether the deployment matches muster.yaml. If it does not, missing permissions are expected, and the
+ * deployment check already reports the difference.
+ */
 async function isDeployedAsWritten(config: Config, prefix: string, region: string): Promise<boolean> {
   const functions = await listDeployedFunctions(region, prefix).catch(() => []);
   const guard = functions.find(({ FunctionName }) => FunctionName === getDeployedFunctionName(prefix, 'deploy-guard'));
   return listChangedSections(guard?.Environment?.Variables?.['MUSTER_CONFIGURATION'], config)?.length === 0;
 }
 
-/** Describes the deployed Muster, whose roles in the caller's account IAM is asked about. Undefined until this file is deployed. */
+/** Returns the input for the checks of Muster's own IAM roles. Undefined if the current muster.yaml is not deployed. */
 export async function findMeans(config: Config, callerAccount: string, prefix: string): Promise<Means | undefined> {
   const { account = callerAccount } = config;
   const region = Object.values(config.applications)[0]?.standby ?? '';

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getMode } from '../../core/base/mode.ts';
 
-/** Returns why a mode must be raised in time, or undefined if Muster may move the application. */
+/** Returns a reminder to raise `mode` before an outage happens, or undefined if the mode is already `move`. */
 export const formatRaisingNote = (name: string, app: ApplicationConfig): string | undefined =>
   getMode(app) === 'move'
     ? undefined

@@ -3,7 +3,7 @@ import { findIdentity } from '../../core/base/people.ts';
 import { type DoctorFinding, ok, warn } from './finding.ts';
 import type { SlackCall } from './slack-api.ts';
 
-/** Checks `slack.onCallGroup`. It only warns, because nothing waits for the group. */
+/** Checks `slack.onCallGroup`. Problems are only warnings, because no operation depends on the group. */
 export async function checkOnCall(config: Config, call: SlackCall): Promise<readonly DoctorFinding[]> {
   const { onCallGroup: usergroup, team_id } = config.slack;
   if (usergroup === undefined) return [];

@@ -5,7 +5,10 @@ import { bad, type DoctorFinding, ok, skipped } from './finding.ts';
 const AREA = 'deployment';
 const TIMEOUT_MS = 5_000;
 
-/** The receiver still names its API after the route is gone. So this sends an unsigned request, and expects the receiver's refusal. */
+/**
+ * Checks that API Gateway routes to the Slack receiver: sends an unsigned request, and expects the receiver's 401. The
+ * configuration is no proof, because the receiver's environment keeps the URL after the route is deleted.
+ */
 export async function checkReceiverRoute(url: string, { prefix, region }: DeploymentTarget): Promise<DoctorFinding> {
   const skip = (why: string): DoctorFinding =>
     skipped(AREA, {
@@ -24,7 +27,7 @@ export async function checkReceiverRoute(url: string, { prefix, region }: Deploy
     const { status } = response;
     if ((await response.text()) === 'Not signed.' && status === 401)
       return ok(AREA, 'API Gateway passes requests to the receiver');
-    // A company's proxy or VPC endpoint refuses with these, and Slack passes neither.
+    // A company's proxy or VPC endpoint can return these statuses. Slack's requests do not go through either.
     if (status === 403 || status === 407) return skip(`HTTP ${status}`);
     return bad(AREA, {
       what: `${url} answers ${status} in place of the receiver`,

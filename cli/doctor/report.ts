@@ -6,7 +6,7 @@ import type { DoctorFinding, FindingStatus } from './finding.ts';
 
 export interface DoctorReport {
   readonly ready: boolean;
-  /** Of all findings together. */
+  /** The combined verdict of all findings. */
   readonly verdict: Verdict;
   /** The next action, in words. */
   readonly next: string;
@@ -21,7 +21,7 @@ const STATUS_SYMBOLS: Readonly<Record<FindingStatus, string>> = {
   skipped: '-',
 };
 
-/** Ready only if nothing is wrong and nothing was left unchecked: decisions fail closed. */
+/** Builds the report. It is ready only if no finding is `bad` or `unknown`, so that the result fails closed. */
 export function createDoctorReport(
   findings: readonly DoctorFinding[],
   nextActionIfReady: string,
@@ -37,7 +37,7 @@ export function createDoctorReport(
     ...notChecked.map((item) => ({ notChecked: item })),
   ]);
   const [worst] = verdict.reasons;
-  // What to do may begin with a command, which has no capital letter.
+  // The fix follows a colon instead of starting a sentence, because it may begin with a lower-case command.
   const next = worst === undefined ? nextActionIfReady : `${worst.what}. What to do: ${worst.fix}`;
   return { ready: verdict.answer === 'ready', verdict, next, findings };
 }

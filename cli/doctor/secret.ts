@@ -17,7 +17,7 @@ export interface SecretsResult {
 export const SLACK_SECRET_KINDS = ['signing', 'botToken'] as const satisfies readonly SecretKind[];
 export type SlackSecretKind = (typeof SLACK_SECRET_KINDS)[number];
 
-/** The secrets are there, and what is in them came from Slack and not from the deployment. Nothing of it is ever printed. */
+/** Checks that the Slack secrets exist and hold Slack's values, not the deployment's placeholders. Never prints them. */
 export async function checkSecrets(
   deployment: DeploymentTarget,
   receiverUrl: string | undefined,
@@ -71,7 +71,7 @@ async function checkSecret(deployment: DeploymentTarget, kind: SlackSecretKind, 
   return { findings, validSecret };
 }
 
-/** The signing secret can forge any approval, and the bot token speaks as Muster. */
+/** Advises against granting access: the signing secret can forge any approval, and the bot token posts as Muster. */
 const READ_DENIED_HINT =
   'nothing: a read-only role or a pipeline must not read it. The person who stores it runs npx muster doctor';
 
@@ -81,11 +81,11 @@ const WRONG_SECRET_CONSEQUENCES = {
   signing: 'every request of Slack is refused',
   botToken: 'Muster cannot post to Slack; with a user token (xoxp-) it would post as that person',
 } as const;
-/** A signing secret has 32 characters; the deployment's made-up one has 40 (infra/stacks/muster-stack.ts). */
+/** A signing secret has 32 characters. The deployment's placeholder has 40 (infra/stacks/muster-stack.ts). */
 const SECRET_PATTERNS = { signing: /^[0-9a-z]{32}$/, botToken: /^xoxb-.{8,}$/ } as const;
 export const isPlaceholderSecret = (value: string): boolean => /^[0-9A-Za-z]{40}$/.test(value);
 
-/** A bot's access token or a refresh token of an app with token rotation, which cannot be turned off again. */
+/** Recognizes the access and refresh tokens of a Slack app with token rotation, which cannot be turned off again. */
 export const isRotatingToken = (value: string): boolean => /^xoxe(-|\.xoxb-)/.test(value);
 export const ROTATING_TOKEN_TEXT =
   'Muster does not refresh tokens, so it needs a Slack app without token rotation. Create a new app from npx muster manifest';

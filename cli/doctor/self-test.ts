@@ -7,7 +7,7 @@ import { type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_ADVICE } from './
 import { bad, type DoctorFinding, ok, runAwsCheck, unknown, warn } from './finding.ts';
 
 const AREA = 'self-test';
-/** An older failure that has been fixed since does not matter now. */
+/** How many of the newest events to search for self-tests. Older results no longer matter. */
 const MAX_RECENT_SELF_TESTS = 3;
 
 export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
@@ -29,7 +29,7 @@ export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly Do
 const formatRunHint = ({ prefix, region }: DeploymentTarget): string =>
   `run one, and look again in a minute: aws lambda invoke --region ${region} --function-name ${prefix}-${SELF_TEST} --invocation-type Event /dev/null`;
 
-/** Only a writer needs the key. */
+/** Opens the ledger from the command line. `macKeyId` is needed only to append events. */
 export function openLedger(region: string, ledgerTableName: string, macKeyId = ''): Ledger {
   const secretIds = { signing: '', botToken: '', selfTest: '' };
   return createLedger({
@@ -42,7 +42,7 @@ export function openLedger(region: string, ledgerTableName: string, macKeyId = '
   });
 }
 
-/** Newest first. */
+/** Returns the most recent self-tests, newest first. */
 export async function loadRecentSelfTests(region: string, ledgerTableName: string): Promise<readonly Operation[]> {
   const ledger = openLedger(region, ledgerTableName);
   const newestRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT_SELF_TESTS);
@@ -51,7 +51,7 @@ export async function loadRecentSelfTests(region: string, ledgerTableName: strin
   return tests.filter((test) => test !== undefined);
 }
 
-/** `selfTests`: newest first. Pure. */
+/** Returns a finding for the newest self-test that has ended. `recentSelfTests` must be sorted newest first. */
 export function evaluateSelfTests(recentSelfTests: readonly Operation[], now_ms: number, todo: string): DoctorFinding {
   const consequence = 'it is not known whether Muster works';
   const lastResult = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;

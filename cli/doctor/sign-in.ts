@@ -104,7 +104,7 @@ const SESSION_NAMING_ACTIONS = ['sts:assumerole', 'sts:assumerolewithwebidentity
 /** Policy variables that AWS sets, not the caller (IAM user guide, "IAM policy elements: Variables and tags"). */
 const CALLER_VARIABLE_PATTERN = /^\$\{aws:(username|userid|PrincipalTag\/[^}]+)\}$/i;
 
-/** Does each way into the role force the session's name to be the caller's own? Pure; what it cannot read does not. */
+/** Returns whether the trust policy ties every session name to the caller. An unrecognized condition does not count. */
 export function enforcesSessionName(trustPolicy: string): boolean {
   const { Statement: statements = [] } = JSON.parse(trustPolicy) as {
     readonly Statement?: Statement | readonly Statement[];
@@ -125,7 +125,7 @@ export function enforcesSessionName(trustPolicy: string): boolean {
   );
 }
 
-/** `NotAction` allows nearly everything. */
+/** A statement without `Action` uses `NotAction`, which allows nearly everything, so it counts as a match. */
 const allowsNamingSession = ({ Action }: Statement): boolean =>
   Action === undefined ||
   [Action].flat().some((pattern) => {

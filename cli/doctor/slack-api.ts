@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
 import { requireWebUrl } from '../usage.ts';
 
-/** Slack's Web API, read only. SLACK_API_URL can name another one, such as the sandbox's. */
+/** The default URL of Slack's Web API. SLACK_API_URL overrides it, for example for the sandbox. */
 const SLACK_API_BASE_URL = 'https://slack.com/api/';
 const TIMEOUT_MS = 10_000;
-/** The lists of a large workspace take more calls than Slack allows in a minute. */
+/** List calls are retried after HTTP 429, because paging through a large workspace exceeds Slack's limit per minute. */
 const MAX_LIST_ATTEMPTS = 4;
 
 export interface SlackApiResponse {
@@ -13,11 +13,11 @@ export interface SlackApiResponse {
   /** Slack's code when `ok` is false. */
   readonly error: string;
   readonly body: Readonly<Record<string, unknown>>;
-  /** The token's scopes; Slack says them with every answer (docs.slack.dev/authentication/installing-with-oauth). */
+  /** The token's scopes, from a header of every response (docs.slack.dev/authentication/installing-with-oauth). */
   readonly scopes: readonly string[];
 }
 
-/** Slack did not answer, or not as Slack does. */
+/** Slack did not respond, returned a transient error, or sent an invalid response. */
 export class SlackUnavailableError extends Error {
   override readonly name = 'SlackUnavailableError';
 }

@@ -11,7 +11,7 @@ const AREA = 'Slack';
 const REINSTALL_HINT =
   "add them at api.slack.com/apps, 'OAuth & Permissions' (muster manifest has them all), and reinstall the app";
 
-/** Whether the token is of the right app in the right workspace, may do what Muster does, and sees its people. */
+/** Checks the bot token's app, workspace and scopes, and the channels, people and groups that muster.yaml names. */
 export async function checkSlack(config: Config, call: SlackCall): Promise<readonly DoctorFinding[]> {
   try {
     return await runSlackChecks(config, call);
@@ -54,7 +54,7 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
   ];
 }
 
-/** Names each placeholder. `slackIdsByKey` has what Slack has said about some of their keys. */
+/** Returns a finding for each Slack id that is still a placeholder. `slackIdsByKey` holds the real ids, where known. */
 export const checkSlackIdPlaceholders = (
   config: Config,
   slackIdsByKey: Readonly<Record<string, string | undefined>> = {},
@@ -93,7 +93,7 @@ function checkScopes(authTest: SlackApiResponse): DoctorFinding {
   return bad(AREA, { what, means: 'what needs them fails in the middle of an operation', todo: REINSTALL_HINT });
 }
 
-/** A bot token cannot read its app's manifest. These scopes came with the events and the Home tab, so they stand for both. */
+/** Warns if the app lacks the Home tab and events. A bot token cannot read the manifest, so this checks their scopes. */
 function checkEventScopes(authTest: SlackApiResponse): readonly DoctorFinding[] {
   const missingScopes = SLACK_EVENT_SCOPES.filter((scope) => !authTest.scopes.includes(scope));
   if (missingScopes.length === 0) return [];
@@ -106,7 +106,7 @@ function checkEventScopes(authTest: SlackApiResponse): readonly DoctorFinding[] 
   ];
 }
 
-/** auth.test does not say which app it is; the bot's own record does. An organisation's token needs `team_id`. */
+/** Reads the app's id from bots.info, because auth.test omits it. An organisation-wide token needs `team_id` for that. */
 export async function readAppId(
   call: SlackCall,
   authTest: SlackApiResponse,
@@ -177,7 +177,7 @@ async function checkChannel(
   ];
 }
 
-/** `users.info` takes 100 requests a minute or more (tier 4), and a team has far fewer approvers. */
+/** Checks that all approvers can vote. Needs no throttling: `users.info` allows at least 100 calls a minute (tier 4). */
 async function checkApproverAccounts(
   config: Config,
   call: SlackCall,
@@ -223,7 +223,7 @@ async function checkApproverGroup({ slack, people }: Config, call: SlackCall): P
   return [warn(AREA, { what, means: 'these approvers cannot approve in Slack now', todo })];
 }
 
-/** Judged as a vote is. */
+/** Returns why a Slack account could not vote, by the same rules that apply to a real vote. */
 function findAccountProblem(
   config: Config,
   accountId: string,

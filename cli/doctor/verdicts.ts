@@ -11,8 +11,9 @@ import type { DoctorFinding } from './finding.ts';
 import { openLedger } from './self-test.ts';
 
 /**
- * Returns what each application's verdict adds to the checks that doctor has run. Doctor never asks the health page,
- * because a laptop may not reach what Muster reaches. It reads the watch's record, if there is a `deployment`.
+ * Returns the findings that each application's verdict adds to doctor's own checks. Doctor never requests the health
+ * endpoint, because a laptop may have no access to it. With a `deployment`, it reads the watch's results from the
+ * ledger.
  */
 export async function judgeApplications(
   config: Config,
@@ -23,10 +24,11 @@ export async function judgeApplications(
   const results = await Promise.all(
     Object.entries(config.applications).map(async ([name, app]) => {
       const observed = read && toObserved(await tryCall(read(name)));
-      // The check of the self-test reports a ledger that cannot be read, and the self-test's result.
+      // Ignore an unreadable ledger here. `checkSelfTest` reports that, as well as the self-test's result.
       const records = observed?.known ? observed : undefined;
       const repeatedIds = listReadinessChecks(app).map(({ id }) => id);
-      // Only the hourly run meets the limits of Muster's own role, writes to the flag's bucket, and asks the application.
+      // Keep the recorded findings that doctor cannot reproduce. Only the hourly run uses Muster's own role, writes to
+      // the flag's bucket, and sends requests to the application.
       const findings = (records?.value.readiness.findings ?? []).filter(
         ({ id, checks, verdict }) =>
           id.startsWith('denied ') ||
@@ -49,7 +51,7 @@ export async function judgeApplications(
           todo: fix,
         })),
     ),
-    // An entry that applications share stands after those of single ones.
+    // Keep the last of each duplicate, so that entries shared by several applications come after the specific ones.
     notChecked: results
       .flatMap(({ notChecked }) => notChecked)
       .filter((item, index, all) => all.lastIndexOf(item) === index),

@@ -7,7 +7,7 @@ import { UsageError } from '../usage.ts';
 import { getCodeFileKind } from './values.ts';
 
 export interface CodeFile {
-  /** As a patch names it: from the top of the repository, with `/`. */
+  /** The path as it appears in a patch: relative to the repository's root, with `/` as separator. */
   readonly path: string;
   readonly text: string;
 }
@@ -26,7 +26,7 @@ export async function readCodeFiles(folder: string): Promise<readonly CodeFile[]
     const path = relative(repositoryRoot, file).split(sep).join('/');
     const text = readFileWithinLimit(file, FILE_LIMITS.codeFile_bytes)?.toString('utf8');
     if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text))) return [{ path, text }];
-    // One generated file must not keep people from the patch for the others.
+    // Warn and skip the file, so that one huge generated file does not prevent the patch for the others.
     const reason = text === undefined ? formatTooLarge(FILE_LIMITS.codeFile_bytes) : TOO_DEEP_TEXT;
     console.error(`warning: ${path} ${reason}: check its variables yourself`);
     return [];
@@ -46,7 +46,7 @@ async function listCodeFiles(folder: string): Promise<readonly string[]> {
   return pathLists.flat();
 }
 
-/** `git apply` reads paths from the top of the repository; outside of one, from the folder itself. */
+/** Returns the folder that `git apply` resolves paths from: the repository's root, or `folder` if there is no repository. */
 async function findRepositoryRoot(folder: string): Promise<string> {
   for (let current = folder; ; current = dirname(current)) {
     if (await exists(join(current, '.git'))) return current;

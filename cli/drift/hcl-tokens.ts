@@ -18,7 +18,7 @@ export function tokenizeHcl(text: string): readonly HclToken[] {
   return tokens;
 }
 
-/** Returns the offset behind the string that opens at `startOffset`. Its templates may hold further strings. */
+/** Returns the offset after the string that opens at `startOffset`. Interpolations in it may contain nested strings. */
 function findStringEnd(text: string, startOffset: number): number {
   const pattern = /\\.|\$\$\{|%%\{|[$%]?\{|["}\n]/g;
   pattern.lastIndex = startOffset + 1;

@@ -5,7 +5,7 @@ import { formatUnifiedDiff } from './unified-diff.ts';
 import { type Assignment, type CodeFileKind, findAssignments, getCodeFileKind, toCodeLiteral } from './values.ts';
 
 export interface CodeDrift {
-  /** Corrects every variable that has the other region's value. Empty if none has. */
+  /** A unified diff that corrects each variable that has the inactive region's value. Empty if there is none. */
   readonly patch: string;
   /** Values that belong to neither region. A person must decide about them. */
   readonly unexpectedValues: readonly string[];
@@ -33,7 +33,7 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
   const notes: string[] = [];
   const patches = effectiveFiles.map(({ file, kind, assignments }) => {
     let { text } = file;
-    // From the end, so that offsets stay true.
+    // Replace from the end of the file, so that the remaining offsets stay valid.
     for (const assignment of assignments.toSorted((a, b) => b.startOffset - a.startOffset)) {
       const variable = variables.find(({ name }) => name === assignment.name);
       if (variable === undefined || assignment.value === variable.newValue) continue;
@@ -54,7 +54,7 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
   };
 }
 
-/** A default says nothing where a file of values beside it gives the variable (Terraform language, "Input variables"). */
+/** Returns whether a tfvars file in the same folder overrides a default (Terraform language, "Input variables"). */
 const isDefaultOverridden = (
   { name }: Assignment,
   { file, kind }: FileAssignments,

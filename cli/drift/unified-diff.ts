@@ -14,10 +14,10 @@ export function formatUnifiedDiff(path: string, oldText: string, newText: string
   return `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n${hunks.join('')}`;
 }
 
-/** Each with its end of line; the last may have none. */
+/** Splits text into lines, keeping their line breaks. The last line may have none. */
 const splitLines = (text: string): readonly string[] => text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
 
-/** From and to, without overlap: changes whose contexts touch are in one hunk. */
+/** Returns each hunk's line range as `[from, to)`. Changes whose context lines touch share one hunk. */
 function groupIntoHunks(changedIndexes: readonly number[], lineCount: number): readonly (readonly [number, number])[] {
   const hunks: [number, number][] = [];
   for (const index of changedIndexes) {
@@ -29,7 +29,7 @@ function groupIntoHunks(changedIndexes: readonly number[], lineCount: number): r
   return hunks;
 }
 
-/** Lines that changed one after another stand together: first as they were, then as they are. */
+/** Formats one hunk. For consecutive changed lines, prints all old lines first and then all new ones. */
 function formatHunk(oldLines: readonly string[], newLines: readonly string[], from: number, to: number): string {
   let text = '';
   let [removed, added] = ['', ''];

@@ -4,7 +4,7 @@ import { tokenizeHcl } from './hcl-tokens.ts';
 /** The place where a file of infrastructure code sets a variable. */
 export interface Assignment {
   readonly name: string;
-  /** As the code has it, without its quotation marks. */
+  /** The literal value, without its quotation marks. */
   readonly value: string;
   readonly isQuoted: boolean;
   /** Offsets in the text, quotation marks included. */
@@ -35,7 +35,7 @@ export function findAssignments(text: string, kind: CodeFileKind, names: readonl
   }
 }
 
-/** JSON is YAML, and its parser knows where each value stands. */
+/** Parses JSON with the YAML parser, which also reports the offset of each value. */
 function findInJson(text: string, names: readonly string[], keyPath: readonly string[]): readonly Assignment[] {
   const document = parseDocument(text);
   if (document.errors.length > 0) return [];
@@ -49,7 +49,7 @@ function findInJson(text: string, names: readonly string[], keyPath: readonly st
 
 const LITERAL_PATTERN = /^(?:".*"|true|false|-?\d+(?:\.\d+)?)$/;
 
-/** Counts the depth of brackets, because an attribute of the same name inside a map is another one. */
+/** Finds literal assignments in HCL. Tracks bracket depth, to ignore a key of the same name inside a map. */
 function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'): readonly Assignment[] {
   const tokens = tokenizeHcl(text);
   const getText = (index: number): string => tokens[index]?.text ?? '\n';
@@ -87,10 +87,10 @@ const findDefaultedVariable = (variable: string | undefined, attribute: string, 
 const unquote = (token: string): string =>
   token.startsWith('"') ? token.slice(1, -1).replace(/\\(["\\])/g, '$1') : token;
 
-/** A value as the file writes it: bare where it was bare and still can be. */
+/** Formats a value for the file. A number or boolean stays unquoted if the old value was unquoted. */
 export function toCodeLiteral(value: string, { isQuoted }: Pick<Assignment, 'isQuoted'>, kind: CodeFileKind): string {
   if (!isQuoted && /^(true|false|-?\d+(\.\d+)?)$/.test(value)) return value;
-  // Terraform would evaluate `${` and `%{` (Terraform language, "Strings and Templates").
+  // Escape `${` and `%{`, which Terraform would evaluate (Terraform language, "Strings and Templates").
   const isHcl = kind === 'tf' || kind === 'tfvars';
   return JSON.stringify(isHcl ? value.replace(/([$%])\{/g, '$1$1{') : value);
 }

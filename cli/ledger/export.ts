@@ -3,16 +3,16 @@ import { parseLedgerItem } from '../../core/engine/audit.ts';
 import { toLedgerExportLine } from '../../core/features/report/export.ts';
 import type { LedgerReader } from './read.ts';
 
-/** The outcome, for the person at the terminal. The exported lines themselves are for a program. */
+/** The summary of an export, which is shown to the user separately from the exported lines. */
 export interface ExportResult {
   readonly eventCount: number;
-  /** Events of another region's Muster, which a replicated table holds too, by region. */
+  /** The number of skipped events by region. A replicated table also holds the events of another region's Muster. */
   readonly foreignEventCounts: ReadonlyMap<string, number>;
-  /** Items that are no events of Muster's, in words. */
+  /** A message for each table item that is not a valid ledger event. */
   readonly faults: readonly string[];
 }
 
-/** Every event that this region wrote since then, a line each; a page at a time, so that its length costs no memory. */
+/** Prints this region's events since `sinceTime`, one per line. Streams the scan results, so that memory stays bounded. */
 export async function exportEventsSince(
   reader: LedgerReader,
   region: string,

@@ -61,7 +61,7 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
 
 type LedgerLocation = Pick<DeploymentTarget, 'prefix' | 'region'>;
 
-/** Before every event. */
+/** The default of `--since`: a time before any event. */
 const EPOCH = new Date(0).toISOString();
 
 function parseSince(input: string | undefined): string {
@@ -149,7 +149,7 @@ function formatVerification(
     foreignStreamCount === 0
       ? []
       : [`${foreignStreamCount} streams of another region were not checked: verify them there.`];
-  // All of it: one old event among others is a forger's.
+  // The table counts as pre-release only if all events are. A single old-version event among newer ones may be forged.
   const isPreRelease =
     eventCount > 0 &&
     streams.every(({ records }) => records.every(({ event }) => !(event.v >= FIRST_RELEASED_EVENT_VERSION)));

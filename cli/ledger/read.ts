@@ -8,15 +8,15 @@ import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-ta
 
 /** The ledger, read with the caller's own credentials. */
 export interface LedgerReader {
-  /** The names of all streams that the table has anything of. */
+  /** Returns the names of all streams that have at least one item in the table. */
   listStreams(): Promise<readonly string[]>;
   /** All items of a stream, in order; a consistent read. */
   readItems(stream: string): Promise<readonly LedgerItem[]>;
-  /** All items since then (UTC, ISO 8601), a page at a time, those of one stream together and in order. */
+  /** Yields the items since `sinceTime` (UTC, ISO 8601) in batches. Each stream's items are consecutive and in order. */
   readItemsSince(sinceTime: string): AsyncIterable<readonly LedgerItem[]>;
-  /** Asks KMS. Throws when it does not say. */
+  /** Verifies a record's MAC with KMS. Throws if the KMS call fails. */
   hasValidMac(record: LedgerRecord): Promise<boolean>;
-  /** Its connections would stay open for seconds after the last answer. */
+  /** Destroys the SDK clients, whose idle connections would otherwise stay open for seconds. */
   close(): void;
 }
 

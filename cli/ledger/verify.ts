@@ -6,20 +6,20 @@ import type { LedgerReader } from './read.ts';
 
 export interface VerificationResult {
   readonly streams: readonly { readonly name: string; readonly records: readonly LedgerRecord[] }[];
-  /** In words, each with its stream first. */
+  /** A message for each fault, beginning with the name of its stream. */
   readonly faults: readonly string[];
-  /** Streams that another region writes: its own Muster verifies them. */
+  /** The number of streams that another region's Muster writes. They must be verified in that region. */
   readonly foreignStreamCount: number;
   /** The reason why the MACs could not be verified, or undefined if they were. */
   readonly unverifiedReason: string | undefined;
 }
 
-/** KMS takes far more calls a second. The connections of a laptop are the limit. */
+/** The number of parallel VerifyMac calls. The limit is a laptop's connections, as KMS allows a far higher rate. */
 const MAC_BATCH_SIZE = 16;
 
 /**
- * Each stream is read after the streams that refer to it. Streams only grow, so an event that another one refers to is
- * never missing by chance.
+ * Each stream is read after the streams that refer to it. Streams are append-only, so a concurrent write can never make
+ * a referenced event look missing.
  */
 const READ_ORDER = ['view', 'op', 'vote', 'abort'] as const satisfies readonly StreamKind[];
 
@@ -88,7 +88,7 @@ async function auditOperation(reader: LedgerReader, region: string, id: string):
   const streams = READ_ORDER.flatMap((kind) =>
     getRecords(kind).length === 0 ? [] : [{ name: streamNames[kind](id), records: getRecords(kind) }],
   );
-  // Reports an unreadable stream once. The gaps behind it follow from that.
+  // If a stream is damaged, skip the cross-reference check, which would only report consequences of that damage.
   if (faults.length > 0) return { streams, faults };
   const crossReferenceFaults = auditCrossReferences(id, streamNames, {
     op: getRecords('op'),

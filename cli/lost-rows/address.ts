@@ -11,7 +11,7 @@ export interface Address {
   readonly isTlsOptional: boolean;
 }
 
-/** The parameters of a URL, each with the variable that psql reads in its absence. */
+/** The supported URL parameters, each with the environment variable that psql falls back to. */
 const PARAMETERS = {
   host: 'PGHOST',
   port: 'PGPORT',
@@ -64,14 +64,14 @@ export function parseAddress(flag: string, text: string): Address {
       application_name: read('application_name') ?? 'muster lost-rows',
       connectionTimeoutMillis: (Number(read('connect_timeout')) || CONNECT_TIMEOUT_S) * 1000,
       ssl: mode !== 'disable' && readTlsOptions(flag, mode, read),
-      // A scan can be silent for longer than a NAT gateway keeps an idle connection.
+      // Use TCP keepalive, because a table scan can outlast a NAT gateway's idle timeout.
       keepAlive: true,
       keepAliveInitialDelayMillis: 30_000,
     },
   };
 }
 
-/** `new URL` refuses a user without a host, and reads a `+` in a parameter as a space. */
+/** Used instead of `new URL`, which rejects a user without a host, and reads a `+` in a parameter as a space. */
 const URL_PATTERN =
   /^postgres(?:ql)?:\/\/(?:(?<user>[^:/?]*)(?::(?<password>[^/]*))?@)?(?<host>\[[^\]]+\]|[^:/?@\s]*)(?::(?<port>\d+))?(?:\/(?<dbname>[^?@]*))?(?:\?(?<query>.*))?$/;
 

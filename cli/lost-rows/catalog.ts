@@ -4,7 +4,7 @@ import type { Session } from './session.ts';
 /** How an index or a foreign key compares one column. All but `name` are SQL, which the server has quoted. */
 export interface KeyColumn {
   readonly name: string;
-  /** Without a domain's checks or a length, which would refuse or cut a value. */
+  /** The column's base type, without domain checks or a length limit, so that a cast never rejects or truncates. */
   readonly type: string;
   readonly operator: string;
   readonly collate: string;
@@ -14,7 +14,7 @@ export interface ForeignKey {
   /** The `id` of the referenced table. */
   readonly parent: string;
   readonly columns: readonly (KeyColumn & { readonly childName: string; readonly childType: string })[];
-  /** A foreign key can be declared on one partition, or point to one. */
+  /** The OIDs of the tables and partitions on each side. A foreign key can be declared on, or point to, one partition. */
   readonly childOids: readonly string[];
   readonly parentOids: readonly string[];
 }
@@ -55,12 +55,12 @@ const renderKeyColumn = (operator: string, collation: string): string => `
   'operator', (select format('operator(%s.%s)', oprnamespace::regnamespace, oprname) from pg_operator where oid = ${operator}),
   'collate', coalesce((select format('collate %s.%I', collnamespace::regnamespace, collname) from pg_collation where oid = ${collation}), '')`;
 
-/** Always with quotes, because `%I` depends on the keywords of the server's version. */
+/** Renders SQL for a table's quoted name. Always quotes, because the quoting of `%I` varies with the server's version. */
 const renderId = (oid: string): string => `(
   select format('"%s"."%s"', replace(s.nspname, '"', '""'), replace(r.relname, '"', '""'))
   from pg_class r join pg_namespace s on s.oid = r.relnamespace where r.oid = ${oid})`;
 
-/** Strategy 3 of a B-tree is equality. */
+/** SQL for the equality operator of an index column. In a B-tree operator class, that is strategy 3. */
 const INDEX_OPERATOR = `coalesce(
   (select conexclop[place + 1] from pg_constraint where conrelid = c.oid and conindid = i.indexrelid and conexclop is not null),
   (select amopopr from pg_opclass o join pg_amop on amopfamily = opcfamily and amoplefttype = opcintype and amoprighttype = opcintype
@@ -119,9 +119,9 @@ export const findIndex = (table: Table, names: readonly string[]): readonly KeyC
     ?.columns.toSorted((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
 
 export interface Server {
-  /** Restored copies share their system identifier, but not the microsecond of their start. */
+  /** Identifies the database by start time, port and name. The system identifier is no use: restored copies share it. */
   readonly identity: string;
-  /** The first transaction that this database has not reached, in 64 bits. */
+  /** The first transaction id that this database has not reached yet, as a 64-bit value. */
   readonly nextTransaction: bigint;
   readonly isReplica: boolean;
 }

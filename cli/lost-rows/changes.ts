@@ -14,7 +14,7 @@ import { awaitBoth } from './session.ts';
 export const STATES = ['missing', 'same', 'key-reused', 'changed-since', 'parent-reused', 'unchecked'] as const;
 export type State = (typeof STATES)[number];
 
-/** A row in one copy. Its values stay on the server until they are written, because all of them may not fit into memory. */
+/** A reference to a row in one database copy. Values are fetched only for the output, as they may not all fit in memory. */
 export interface Version {
   readonly location: Location;
   readonly xmin: number;
@@ -60,8 +60,9 @@ async function readVersions(copy: Copy | undefined, locations: readonly Location
 }
 
 /**
- * Gives each change the `before` of its key, and returns the other `befores`. The primary key of `old` decides which keys
- * are equal: the numbers 1.0 and 1.00 are, although their texts differ.
+ * Turns an insert into an update by setting `before` to the base row with the same key. Returns the unmatched base
+ * rows, which were deleted. The primary key index of `old` compares the keys, because equal values such as 1.0 and 1.00
+ * can differ as text.
  */
 async function pairUpdates(
   old: Copy,

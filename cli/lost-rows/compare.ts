@@ -24,13 +24,16 @@ interface Remark {
 }
 
 export interface Comparison {
-  /** The compared tables, with the state of each row in the order of saving. */
+  /** The compared tables, with the state of each lost row in the order in which the rows were passed to `save`. */
   readonly tables: readonly { readonly name: string; readonly states: readonly State[] }[];
   readonly skipped: readonly Remark[];
   readonly unchecked: readonly Remark[];
 }
 
-/** Production is asked for rows only after the copies have passed every check. Throws UsageError and ComparisonError. */
+/**
+ * Finds the lost rows. Reads production's rows only after both copies pass all checks. Throws UsageError,
+ * ComparisonError.
+ */
 export async function compareDatabases(sessions: Sessions, options: Options): Promise<Comparison> {
   const next = await openDistinct(sessions, options);
   const [oldTables, baseTables] = await awaitBoth(readTables(sessions.old), readTables(sessions.base));
@@ -46,7 +49,7 @@ export async function compareDatabases(sessions: Sessions, options: Options): Pr
   return { tables, skipped, unchecked };
 }
 
-/** Returns the next transaction of each copy. */
+/** Connects to all three databases, and throws if two are the same. Returns the next transaction id of `old` and `base`. */
 async function openDistinct(
   sessions: Sessions,
   { showProgress, warn }: Options,
@@ -151,7 +154,7 @@ function findSkipReason(old: Table, base: Table | undefined): string | undefined
     : 'it has other columns in --old than in --base';
 }
 
-/** Returns the reasons for `unchecked` rows. */
+/** Sets each lost row's state by comparing it with production. Returns the reasons why rows stay `unchecked`. */
 async function decideStates(
   sessions: Sessions,
   compared: readonly TableChanges[],

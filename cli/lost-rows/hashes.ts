@@ -20,7 +20,7 @@ const MAX_BUCKETS = 65_536;
 const MIN_BUCKETS = 8;
 /** A small table gets fewer buckets, so that their sums stay near a hundredth of its size. */
 const TABLE_BYTES_PER_BUCKET = 1024;
-/** The bucket's number in 2 bytes, and its sum in 8. */
+/** The size of one packed result: 2 bytes for the bucket's number, and 8 for the sum of its row hashes. */
 const SUM_BYTES = 10;
 const FETCH_ROWS = 5000;
 
@@ -51,7 +51,7 @@ export async function findUnequalRows(
   return { added, removed };
 }
 
-/** The end of a stream sorts last. */
+/** Compares two rows by hash. Undefined marks the end of a stream, and sorts last. */
 function compareHashes(first: Buffer | undefined, second: Buffer | undefined): number {
   if (first === undefined) return 1;
   return second === undefined ? -1 : Number(first.readBigInt64BE() - second.readBigInt64BE());
@@ -62,15 +62,18 @@ function chooseHashing(table: Table, size_bytes: number): Hashing {
   const bucketCount = Math.min(MAX_BUCKETS, Math.max(MIN_BUCKETS, wanted));
   const hash = renderHash(table.columns);
   const key = table.columns.filter(({ name }) => listKeyNames(table).includes(name));
-  // With buckets by key, the second scan reads the other columns only in unequal buckets.
+  // Assign buckets by primary key, so that the second scan hashes the other columns only in the buckets that differ.
   return { hash, bucketCount, bucket: `(${key.length === 0 ? hash : renderHash(key)} & ${bucketCount - 1})::int` };
 }
 
-/** The outer hash keeps the changes of two rows that swap a value from cancelling out in their sum. */
+/** Renders a row's hash. The XOR of the columns is hashed again, or two rows that swap a value could keep the same sum. */
 const renderHash = (columns: Table['columns']): string =>
   `hashint4extended(0, ${renderXor(columns.map(renderColumnHash))})`;
 
-/** An integer needs no text. It serves as the seed, because `hashint8` folds its input to 32 bits, where 0 equals 2^32 + 1. */
+/**
+ * Renders a column's hash. An integer is not cast to text, but passed as the hash's 64-bit seed. `hashint8` is
+ * unsuitable, because it folds its input to 32 bits, so that 0 and 2^32 + 1 collide.
+ */
 function renderColumnHash({ name, type }: Table['columns'][number], place: number): string {
   const hash = ['smallint', 'integer', 'bigint'].includes(type)
     ? `hashint4extended(${place}, t.${escapeIdentifier(name)})`
@@ -78,7 +81,7 @@ function renderColumnHash({ name, type }: Table['columns'][number], place: numbe
   return `coalesce(${hash}, 0)`;
 }
 
-/** Returns a balanced tree, because a chain of 1,600 terms may exhaust the server's stack. */
+/** Joins terms with XOR as a balanced tree, because a chain of 1,600 terms may exhaust the server's stack. */
 function renderXor(terms: readonly string[]): string {
   const half = terms.length >> 1;
   return half === 0 ? (terms[0] ?? '0') : `(${renderXor(terms.slice(0, half))} # ${renderXor(terms.slice(half))})`;
@@ -92,7 +95,7 @@ async function readSize_bytes(copy: Copy | undefined): Promise<number> {
 }
 
 async function sumBuckets(copy: Copy | undefined, { hash, bucket, bucketCount }: Hashing): Promise<BigInt64Array> {
-  // The planner expects a group for each row, and would sort the whole table.
+  // Force a hash aggregate. The planner estimates one group per row, and would otherwise sort the whole table.
   await copy?.query('set local enable_sort = off');
   const rows = await copy?.query<[string | null]>(`
     select encode(string_agg(substr(int4send(bucket), 3) || int8send((total % ${2n ** 63n})::bigint), ''), 'base64')

@@ -2,7 +2,7 @@ import { listKeyNames, type Tables } from './catalog.ts';
 import type { TableChanges } from './changes.ts';
 import { getTableOid } from './rows.ts';
 
-/** Lower ids mark frozen rows, and belong to no transaction. */
+/** PostgreSQL's first normal transaction id. Lower ids are special values, such as the mark of a frozen row. */
 const FIRST_TRANSACTION = 3;
 
 /**
@@ -14,7 +14,7 @@ export function findLateTable(
   baseTables: Tables,
   next: Readonly<Record<'old' | 'base', bigint>>,
 ): string | undefined {
-  // Without a key, any of several equal rows can be the one that is listed.
+  // Ignore tables without a primary key: among duplicate rows, the listed row and its `xmin` are arbitrary.
   const keyed = tables.filter(({ old }) => listKeyNames(old).length > 0);
   const baseOwners = new Map(
     [...baseTables.values()].flatMap(({ id, parts }) => parts.map(({ oid }) => [oid, id] as const)),
@@ -22,10 +22,11 @@ export function findLateTable(
   const lostTransactions = new Set<number>();
   for (const { old, changes } of keyed)
     for (const { after } of changes) {
-      // The rows of a renamed table or a detached partition look new, but keep the ids of shared transactions.
+      // Skip the rows of a renamed table or a detached partition. They look new, but both copies have their
+      // transactions.
       if (after && (baseOwners.get(getTableOid(after.location)) ?? old.id) === old.id) lostTransactions.add(after.xmin);
     }
-  // `xmin` has 32 bits and wraps around, so a frozen row may have a larger one than any recent transaction.
+  // Compare modulo 2^32: `xmin` wraps around, so an old frozen row may have a larger id than any recent transaction.
   const isOnlyInBase = (xmin: number): boolean => BigInt.asUintN(32, BigInt(xmin) - next.old) < next.base - next.old;
   const hasBaseReached = (xmin: number): boolean => BigInt.asIntN(32, BigInt(xmin) - next.base) < 0n;
   const isLate = (xmin: number): boolean =>

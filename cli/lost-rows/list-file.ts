@@ -6,7 +6,7 @@ import type { State } from './changes.ts';
 
 type Row = Readonly<Record<string, string | null>> | null;
 
-/** A line of the list, without its state. */
+/** One line of the output file, without its `state` field. */
 export interface LostRow {
   readonly table: string;
   readonly key: Row;
@@ -17,7 +17,7 @@ export interface LostRow {
   readonly live: Row;
 }
 
-/** A row's state can depend on a later table, so the rows wait on disk until all states are known. */
+/** The output file. Rows are buffered on disk until all states are known, because a state can depend on a later table. */
 export interface ListFile {
   append(rows: readonly LostRow[]): Promise<void>;
   /** Writes the whole file or none. `states` has one state for each appended row. */
@@ -26,13 +26,13 @@ export interface ListFile {
 }
 
 const OWNER_ONLY = 0o600;
-/** JSON escapes every tab, so this one marks only the place of a state. */
+/** The placeholder for a row's state in the buffered lines. JSON escapes tabs, so a raw tab occurs nowhere else. */
 const STATE_MARK = '\t';
 
 export async function openListFile(file: string): Promise<ListFile> {
   const tempFile = join(dirname(file), `.lost-rows.${randomUUID()}.part`);
   const draft = await open(tempFile, 'wx+', OWNER_ONLY);
-  // A file without a name goes with the process, however that ends.
+  // Unlink the open file at once, so that the operating system frees it even if the process is killed.
   await rm(tempFile);
   const wholeFile = `${tempFile}2`;
   return {
@@ -40,7 +40,7 @@ export async function openListFile(file: string): Promise<ListFile> {
     async publish(states, signal) {
       try {
         await writeFile(wholeFile, insertStates(draft, states), { flag: 'wx', mode: OWNER_ONLY, signal });
-        // A link never replaces a file, but some file systems have no links.
+        // Publish with a hard link, which never overwrites a file. Fall back to a rename on file systems without links.
         await link(wholeFile, file).catch(async (error: unknown) => {
           if (await exists(file)) throw error;
           await rename(wholeFile, file);

@@ -4,7 +4,7 @@ import type { Change, TableChanges } from './changes.ts';
 import { getTableOid, type Location, readByLocation, renderLocation, renderMatch, renderSource } from './rows.ts';
 import type { Session } from './session.ts';
 
-/** Marks the rows whose parent is another row in production, through any number of foreign keys. */
+/** Marks as `parent-reused` each row that refers, directly or indirectly, to a lost row whose key production has reused. */
 export async function markReusedParents(old: Session, tables: readonly TableChanges[]): Promise<void> {
   const reused = tables.flatMap(({ changes }) => changes.filter(({ state }) => state === 'key-reused'));
   if (reused.length === 0) return;
@@ -74,7 +74,7 @@ export async function markUnknownParents(
   return [...unknown];
 }
 
-/** Evaluates the expression for each `after` to which the foreign key applies. */
+/** Evaluates a SQL expression in `old` for each inserted or updated row to which the foreign key applies. */
 async function visitChildren<Value>(
   old: Session,
   table: TableChanges,

@@ -6,7 +6,7 @@ import { BATCH_ROWS, readByKey, readByLocation, renderText, type Values } from '
 import { awaitBoth, type Session, type Sessions } from './session.ts';
 
 const BATCH_BYTES = 1_000_000;
-/** About what a value costs in memory beyond its text. */
+/** The approximate memory overhead of one column value, in addition to its text. */
 const COLUMN_BYTES = 32;
 
 /** Sets each change's state from production, and passes the rows to `save`. Returns why rows stay `unchecked`, if any do. */

@@ -3,13 +3,13 @@ import type { KeyColumn, Table } from './catalog.ts';
 import { ComparisonError } from './errors.ts';
 import type { Query } from './session.ts';
 
-/** Where a row is stored, as `TABLEOID CTID`. It holds within the snapshot of one copy, and needs no key. */
+/** A row's physical address, `TABLEOID CTID`. Valid only in one copy's snapshot, but works for tables without a key. */
 export type Location = string;
 export type Values = (string | null)[];
 
 export const BATCH_ROWS = 500;
 
-// Every query calls its table `t`.
+// These SQL fragments assume that the query gives its table the alias `t`.
 export const renderSource = (table: Table): string => `${table.isPartitioned ? '' : 'only '}${table.id}`;
 export const renderText = (name: string): string => `t.${escapeIdentifier(name)}::text`;
 export const renderLocation = (alias: string): string => `concat(${alias}.tableoid, ' ', ${alias}.ctid)`;
@@ -18,7 +18,7 @@ export const renderMatch = (alias: string, { name, type, operator, collate }: Ke
 
 export const getTableOid = (location: Location): string => location.slice(0, location.indexOf(' '));
 
-/** Returns the expressions for each location, in the same order. */
+/** Evaluates SQL expressions on the row at each location. The results are in the order of `locations`. */
 export async function readByLocation<Row extends unknown[]>(
   query: Query,
   table: Table,
@@ -41,7 +41,7 @@ export async function readByLocation<Row extends unknown[]>(
   return rows;
 }
 
-/** Returns the expressions for each key, in the same order, or undefined where the table has no such row. */
+/** Evaluates SQL expressions on the row with each key, in the order of `keys`. A missing row gives undefined. */
 export function readByKey<Row extends unknown[]>(
   query: Query,
   table: Table,
@@ -53,7 +53,7 @@ export function readByKey<Row extends unknown[]>(
   return lookUp(query, table, expressions, condition, keys);
 }
 
-/** The `limit` makes the planner look up each input, where a join might scan the table. */
+/** Fetches one row per input. The lateral subquery's `limit` forces single lookups, where a join might scan the table. */
 async function lookUp<Row extends unknown[]>(
   query: Query,
   table: Table,

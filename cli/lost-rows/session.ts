@@ -12,13 +12,13 @@ export interface Session {
   open(): Promise<void>;
   /** Runs read-only queries, and then releases their locks. All reads of a copy share one snapshot. */
   read<Result>(work: (query: Query) => Promise<Result>): Promise<Result>;
-  /** Also cancels a running query. */
+  /** Closes the connection, and cancels a running query. */
   close(): Promise<void>;
 }
 
 export type Sessions = Readonly<Record<'old' | 'base' | 'live', Session>>;
 
-/** Equal values must have equal text on all three servers, whatever their parameter groups say. */
+/** Session settings that make all three servers format equal values as equal text, regardless of their parameter groups. */
 const SETTINGS = {
   search_path: 'pg_catalog',
   TimeZone: 'UTC',
@@ -29,7 +29,7 @@ const SETTINGS = {
   lc_monetary: 'C',
   array_nulls: 'on',
   quote_all_identifiers: 'off',
-  // A policy then fails the query, and does not hide rows.
+  // Makes a row-level security policy fail the query, instead of silently hiding rows.
   row_security: 'off',
   jit: 'off',
 };
@@ -51,7 +51,10 @@ const PRODUCTION_SETTINGS = {
   idle_in_transaction_session_timeout: '30s',
 };
 
-/** The settings end with the transaction, so a pooler cannot pass them on to the application. Older servers lack some. */
+/**
+ * Renders the start of a read-only transaction. The settings are local to it, so that a connection pooler cannot leak
+ * them to the application. Settings that an older server does not know are skipped.
+ */
 const renderBegin = (settings: Readonly<Record<string, string>>): string => `
   begin isolation level repeatable read read only;
   select pg_catalog.count(pg_catalog.set_config(key, value, true)) from pg_catalog.json_each_text('${JSON.stringify(settings)}')
@@ -103,7 +106,7 @@ export function createSession(address: Address, use: 'copy' | 'production'): Ses
     open,
     async read(work) {
       if (use === 'production') {
-        // Production may end an idle connection while the copies are compared.
+        // Reconnect if production closed the idle connection while the copies were compared.
         if (hasEnded && closing === undefined) await open();
         await query(renderBegin(PRODUCTION_SETTINGS));
       }
@@ -180,7 +183,7 @@ function toConnectionFailure(flag: string, { message, code }: NodeJS.ErrnoExcept
   );
 }
 
-/** These classes of SQLSTATE are about rights, locks and resources. The messages of others can quote a row's value. */
+/** The SQLSTATE classes whose messages are safe to print: rights, locks and resources. Others can quote a row's value. */
 const PRINTABLE_ERROR_PATTERN = /^(0A|40|42|5)/;
 
 function toQueryFailure(flag: string, error: Error): ComparisonError {

@@ -13,7 +13,7 @@ const MEANINGS: Readonly<Record<State, string>> = {
 const BASE_NOTE =
   'The list is only as exact as the base. A base that is too early adds rows that were not lost, and misses deletions.';
 
-/** A name may hold characters that a terminal would obey, and a misplaced URL may hold a password. */
+/** Escapes control characters in names, and masks the password of a URL that was passed in the wrong place. */
 export const toPrintable = (text: string): string =>
   text
     .replace(/(:\/\/?[^:/\s]*:).*@/s, '$1***@')

@@ -5,9 +5,9 @@ import { readAllPages } from '../discover/reader.ts';
 const DEFAULT_QUALIFIER = 'hnb659fds';
 
 /**
- * Returns true only if a region surely has no CDK bootstrap, and otherwise says why it is left alone: `cdk bootstrap` would
- * replace a company's own. Whatever its stack is called, a bootstrap has the parameter `/cdk-bootstrap/QUALIFIER/version`
- * (CDK developer guide, "Customize AWS CDK bootstrapping").
+ * Returns true only if a region is known to have no CDK bootstrap, because `cdk bootstrap` would overwrite a customized
+ * one. Otherwise prints why the bootstrap is skipped. Looks for the parameter `/cdk-bootstrap/QUALIFIER/version`, which
+ * exists regardless of the stack's name (CDK developer guide, "Customize AWS CDK bootstrapping").
  */
 export async function needsBootstrap(account: string, region: string): Promise<boolean> {
   const client = new SSMClient(createCliClientConfig(region));

@@ -3,7 +3,7 @@ import type { DeploymentTarget } from '../doctor/deployment-target.ts';
 import type { Prompt } from '../prompt.ts';
 import { UsageError } from '../usage.ts';
 
-/** What setup needs from its process. */
+/** The terminal and clock that `muster setup` uses. Tests replace them. */
 export interface SetupDependencies {
   /** Undefined without a terminal. */
   readonly prompt: Prompt | undefined;

@@ -25,7 +25,7 @@ export async function confirmAndDeploy(
   const { cwd, appArgs } = await resolveCdkApp(configFile);
   const commands = [
     ...(isFirstDeployment ? await listBootstrapCommands(context, region, appArgs) : []),
-    // Otherwise CDK lists the changes of rights, and asks.
+    // With --yes, also turn off CDK's own confirmation prompt for IAM changes.
     ['deploy', stackId, ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
   ];
   const folderText = cwd === process.cwd() ? '' : `, from ${cwd}`;
@@ -47,12 +47,12 @@ export async function confirmAndDeploy(
   for (const args of commands) await runCdk(args, cwd, region);
 }
 
-/** Shows the commands for each home that would not notice the loss of Muster's region. Only a person's yes runs them. */
+/** Offers to deploy the stack `Home-<region>` in each home without a heartbeat alarm. Deploys only after a typed yes. */
 export async function offerHomeStacks(context: SetupContext): Promise<void> {
   const { configFile, flags, prompt, target } = context;
   const { cwd, appArgs } = await resolveCdkApp(configFile);
   for (const home of target.homeRegions) {
-    // Doctor reports a home that cannot be read.
+    // Skip a home region that cannot be read. `muster doctor` reports that.
     if (await hasHeartbeatAlarm(target.prefix, home).catch(() => true)) continue;
     const commands = [...(await listBootstrapCommands(context, home, appArgs)), ['deploy', `Home-${home}`, ...appArgs]];
     console.log(`\nOptional: a stack in ${home} tells you if ${target.region} is lost, and keeps the runbooks:`);
@@ -72,7 +72,7 @@ const listBootstrapCommands = async (
 
 const quoteIfNeeded = (arg: string): string => (/^[\w./:-]+$/.test(arg) ? arg : shellQuote(arg));
 
-/** The `cdk.json` beside a `muster.yaml` deploys it. Any other file is named to CDK. */
+/** Returns how to run CDK: through the `cdk.json` beside a `muster.yaml`, or else with an explicit `--app`. */
 async function resolveCdkApp(file: string): Promise<{ readonly cwd: string; readonly appArgs: readonly string[] }> {
   const cwd = dirname(resolve(file));
   if (basename(file) === 'muster.yaml' && (await exists(join(cwd, 'cdk.json')))) return { cwd, appArgs: [] };

@@ -17,8 +17,8 @@ export const fillInIdsAndProtect = (bytes: Uint8Array, ids: readonly ConfiguredS
   editConfig(bytes, ids, { protected: true });
 
 /**
- * Returns muster.yaml with the ids in place of their placeholders, and with these flags. Every other byte
- * stays. Throws SetupError if the result would be invalid, or would mean anything else.
+ * Returns muster.yaml with the placeholders replaced by `ids`, and with `flags` set. All other bytes are preserved.
+ * Throws SetupError if the result would be invalid, or if any other value would change.
  */
 export function editConfig(bytes: Uint8Array, ids: readonly ConfiguredSlackId[], flags: DeploymentFlags): Uint8Array {
   const encoding = detectEncoding(bytes);
@@ -46,7 +46,7 @@ export function editConfig(bytes: Uint8Array, ids: readonly ConfiguredSlackId[],
   throw new SetupError(`the file stays as it is (${reason}): check and write ${editsText} yourself, ${RUN_AGAIN_HINT}`);
 }
 
-/** The parser takes no lone carriage return for the end of a line. A line feed in its place moves no offset. */
+/** The YAML parser does not treat a lone CR as a line break. Replace it with LF, which keeps all offsets. */
 const parseYamlDocument = (text: string) => parseDocument(text.replace(/\r(?!\n)/g, '\n'), { merge: true });
 
 const splice = (text: string, from: number, to: number, replacement: string): string =>
@@ -69,7 +69,7 @@ function setDeploymentFlag(text: string, [key, value]: readonly [string, boolean
   const deployment = findEntryAt(document, ['deployment'])?.value;
   const parentMap = deployment ?? document.contents;
   if (!isMap(parentMap) || !parentMap.range) return text;
-  // A file that is JSON stays JSON.
+  // Quote new keys if the file is written as JSON, so that it stays valid JSON.
   const formatKey = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
   const entryText = deployment
     ? `${formatKey(key)}: ${value}`

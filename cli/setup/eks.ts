@@ -5,7 +5,7 @@ import { listDeployedFunctions } from '../doctor/deployment-target.ts';
 import type { SetupContext } from './context.ts';
 import { confirmAndDeploy } from './deploy.ts';
 
-/** Deploys each stack `muster-eks` of Muster's account that is missing or differs from muster.yaml, and names the others. */
+/** Deploys each missing or outdated stack `muster-eks` in Muster's account. For other accounts, prints the command. */
 export async function ensureEksStacks(context: SetupContext): Promise<void> {
   const { config, configFile, target } = context;
   const clustersByStack = groupBy(listEksClusters(config), ({ region, account }) => getEksStackId(region, account));
@@ -17,7 +17,7 @@ export async function ensureEksStacks(context: SetupContext): Promise<void> {
       );
       continue;
     }
-    // A lost home must not stop setup. Doctor reports it.
+    // Skip a region that cannot be read, so that its outage does not block setup. `muster doctor` reports it.
     const functions = await listDeployedFunctions(region, target.prefix).catch(() => undefined);
     if (functions === undefined) continue;
     const findVariables = (name: string) =>

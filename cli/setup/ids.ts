@@ -11,7 +11,7 @@ import { UsageError } from '../usage.ts';
 import { requirePrompt, type SetupContext } from './context.ts';
 import type { InstalledSlackApp } from './secrets.ts';
 
-/** Returns the id for each placeholder of the file. Throws UsageError if one of them stays open. */
+/** Looks up the Slack id for each placeholder in the file. Throws UsageError if one cannot be resolved. */
 export async function resolvePlaceholderIds(
   context: SetupContext,
   slack: InstalledSlackApp,
@@ -53,7 +53,7 @@ async function resolveChannelId(
   teamId: string,
 ): Promise<string> {
   const findAndConfirmId = async (text: string): Promise<string> => {
-    // It may have been created, or Muster invited, since the last answer.
+    // List the channels on every attempt: the user may just have created the channel or invited Muster.
     const channels = await listSlackChannels(callSlack, teamId);
     const matches = findSlackEntries(channels, text);
     const fix = 'check the name. A private channel is found only after the invitation: type /invite @Muster in it';
@@ -88,7 +88,7 @@ async function resolvePersonId(
   );
 }
 
-/** A name is no proof, and these people may move production. So a person confirms each match. */
+/** Asks the user to confirm a match, because a Slack name proves no identity, and approvers can move production. */
 async function confirmMatch(
   context: SetupContext,
   subject: string,

@@ -11,8 +11,8 @@ import { editConfig, formatDeploymentFlags } from './edit-config.ts';
 const isBad = ({ status }: DoctorFinding): boolean => status === 'bad';
 
 /**
- * Returns a configuration that the account has room for, or throws SetupError. Only a person gives up reserved
- * concurrency, and `--yes` does not: without it, other functions can crowd out Muster in an outage.
+ * Returns a configuration that fits the account's quotas, or throws SetupError. Turns off reserved concurrency only
+ * after a typed confirmation, never with `--yes`, because other functions could then throttle Muster in an outage.
  */
 export async function fitAccountLimits({ config, configFile, target, prompt, flags }: SetupContext): Promise<Config> {
   const findings = await checkAccountLimits(config, target);

@@ -45,7 +45,7 @@ function renderRegion(app: ApplicationAudit, parts: readonly Part[], side: Side)
 function renderPart(app: ApplicationAudit, part: Part, side: Side): Markup {
   const { state, name } = part[side];
   const label = { named: shortenName(name ?? part.name), absent: 'none', 'not-seen': 'not seen' }[state];
-  // A finding of no single region is marked in both. For traffic, it is marked at the users.
+  // A finding without a region is marked in both regions. For the traffic part, it is marked on the Users box.
   const concerns = (finding: Finding): boolean =>
     finding.part === part.id && (finding.side === side || (finding.side === null && part.kind !== 'traffic'));
   const isReplica = part.kind === 'database' && side === 'standby' && app.lag_s !== null;

@@ -13,13 +13,13 @@ const VERDICT_MEANINGS: Readonly<Record<Audit['verdict'], string>> = {
   unknown: 'No check fails, but a part was not seen.',
   ready: 'No check fails. Only a move proves it.',
 };
-/** The summary cuts a longer finding. The application's section has all of it. */
+/** The summary truncates findings to this length. The application's section shows the full text. */
 const MAX_SUMMARY_LENGTH = 150;
 /** Matches an ARN or an image's address. The summary keeps only its region and its name. */
 const RESOURCE_PATTERN =
   /(?:arn:[\w-]+:[\w-]+:|\d{12}\.dkr\.ecr\.)([\w-]+)(?::\d{12}:[\w-]+[/:]|\.amazonaws\.com\/)(\S*\w)(?: in \1)?/g;
 
-/** Returns one page that loads nothing: the verdicts, and then each application with its diagram and findings. */
+/** Returns a self-contained HTML document: the verdicts, and then each application with its diagram and findings. */
 export function renderAuditPage(audit: Audit, isDemo = false): string {
   const apps = WORST_FIRST.flatMap((verdict) => audit.applications.filter((app) => app.verdict === verdict));
   const account = `${isDemo ? 'Simulated account' : 'Account'} ${audit.account}`;
@@ -76,7 +76,7 @@ function summarizeFindings({ findings: [worst, ...others] }: ApplicationAudit): 
   return `${worst.verdict === 'warn' ? 'Warning: ' : ''}${text}${others.length === 0 ? '' : ` (and ${others.length} more)`}`;
 }
 
-/** In a large account, one cause often holds back many applications. */
+/** Lists the checks that fail or are unknown in three or more applications, which often points to a single cause. */
 function renderSharedFindings(apps: readonly ApplicationAudit[]): Markup {
   const found = apps.flatMap((app, index) => {
     const link = html`${renderLink(app, index)} `;
@@ -115,7 +115,7 @@ ${app.findings.length === 0 ? html`<p class="finding">No finding.</p>` : app.fin
 const renderFinding = ({ verdict, check, what, fix }: Finding, index: number): Markup =>
   html`<div class="finding ${verdict}"><h3><b class="tag ${verdict}">#${index + 1} ${FINDING_WORDS[verdict]}</b> ${check}</h3><p>${renderText(what)}</p>${fix === '' ? '' : html`<p class="fix"><b>Fix:</b> ${renderText(fix)}</p>`}</div>`;
 
-/** Sets commands as code: those between backticks, and an `aws` command that ends a line. */
+/** Wraps commands in `<code>`: text between backticks, and an `aws` command that ends a line. */
 const renderText = (text: string): readonly Markup[] =>
   text
     .split(/(`[^`]+`|(?<=^|: )aws [a-z].*)/m)

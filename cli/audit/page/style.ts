@@ -1,6 +1,6 @@
 import { REPORT_CSS } from '../../../core/features/report/style.ts';
 
-/** Adds to the report's style. Each mark has a word, so that it also works in black and white. */
+/** Extends the report's CSS. Each colored tag also has a text label, so that it is readable in black and white. */
 export const AUDIT_CSS = `${REPORT_CSS}
 body { --head: #1d3557; --tone: var(--wait); }
 .fail, .not-ready { --tone: var(--bad); } .unknown { --tone: var(--done); } .warn { --tone: var(--warn); } .ready { --tone: var(--good); }
