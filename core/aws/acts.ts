@@ -2,7 +2,7 @@ import type { Resource } from '../base/resources.ts';
 import { isSameIgnoringWording } from '../base/same.ts';
 import type { Capacity } from './capacity.ts';
 
-/** The calls that move a writer. */
+/** The ways to move the database writer to the other region. */
 export type MoveMethod = 'switchover' | 'failover' | 'detach';
 
 /**
@@ -15,7 +15,7 @@ export type Act =
       readonly service: Resource;
       readonly region: string;
       readonly capacity: CapacityBounds;
-      /** It was set before, and was taken away since. `says` names the cause, as far as AWS tells. */
+      /** True if this capacity was set before and has been reverted since. `says` is the cause, if AWS reports one. */
       readonly again?: true;
       readonly says?: string;
     }
@@ -25,16 +25,16 @@ export type Act =
       readonly globalCluster: string;
       /** The ARN of the cluster that becomes the writer. */
       readonly target: string;
-      /** The target is a read replica, which is promoted by any method. */
+      /** True if the target is a read replica. Muster promotes a replica whichever `method` is chosen. */
       readonly isReplica?: true;
     }
   | { readonly kind: 'put-flag' | 'remove-flag'; readonly flag: string }
-  /** ARNs of routing controls. */
+  /** Turns one ARC routing control on and another off. Both are given by ARN. */
   | { readonly kind: 'set-routing-controls'; readonly on: string; readonly off: string }
-  /** A switch of a driver, by its name. `to` is a region. */
+  /** Sets the named switch of a traffic driver. `to` is the region that gets the traffic. */
   | { readonly kind: 'set-switch'; readonly name: string; readonly to: string }
   | { readonly kind: 'pin-health-check' | 'unpin-health-check'; readonly healthCheck: string }
-  /** The health check of the standby's record sets, where both regions serve. */
+  /** Where both regions serve, these two acts shift traffic with accelerator dials or a Route 53 health check. */
   | { readonly kind: 'set-dials'; readonly setting: string }
   | { readonly kind: 'set-rotation'; readonly healthCheck: string; readonly region: string; readonly isOut: boolean }
   | { readonly kind: 'point-names'; readonly names: readonly DnsNameAndTypes[]; readonly target: string }
@@ -42,7 +42,7 @@ export type Act =
       readonly kind: 'enable-worker' | 'disable-worker';
       readonly worker: Resource;
       readonly region: string;
-      /** AWS's name for it there. */
+      /** The worker's AWS name in that region. */
       readonly place?: string;
     }
   | {
@@ -60,7 +60,7 @@ export type Act =
       readonly region: string;
     }
   | { readonly kind: 'forward-listener'; readonly listener: string; readonly targetGroup: string }
-  /** With Muster's rule that answers 503, and without it. */
+  /** Adds or removes Muster's listener rule that answers with 503. */
   | { readonly kind: 'close-listener' | 'open-listener'; readonly listener: string }
   | { readonly kind: 'create-test-record'; readonly name: string; readonly target: string }
   | { readonly kind: 'take-snapshot'; readonly snapshot: string; readonly cluster: string }
@@ -78,7 +78,7 @@ export type Act =
   | { readonly kind: 'create-global-cluster'; readonly globalCluster: string; readonly source: string }
   | { readonly kind: 'create-cluster'; readonly cluster: string; readonly source: string }
   | { readonly kind: 'create-instance'; readonly instance: string; readonly cluster: string }
-  /** Changes nothing, and shows whether AWS would take other bounds. */
+  /** Registers the current scaling bounds again. This changes nothing, and tests whether AWS accepts the call. */
   | { readonly kind: 'repeat-bounds'; readonly name: string; readonly region: string }
   | { readonly kind: 'configure-replica' | 'reboot-replica'; readonly instance: string }
   | { readonly kind: 'create-replica'; readonly instance: string; readonly source: string }
@@ -88,15 +88,15 @@ export type Act =
   | { readonly kind: 'call-function'; readonly name: string; readonly region: string }
   | { readonly kind: 'start-experiment'; readonly template: string; readonly region: string; readonly cutFrom: string }
   | { readonly kind: 'stop-experiment'; readonly id: string }
-  /** The fence that another operation keeps. */
+  /** Ends the fence that another operation maintains. */
   | { readonly kind: 'end-fence'; readonly region: string; readonly operation: string }
-  /** No act of Muster: the writer was seen there. It is still a point of no return. */
+  /** Muster observed the writer in `region`. This is no AWS call, but still counts as a point of no return. */
   | { readonly kind: 'writer-seen'; readonly region: string }
   | { readonly kind: 'end-operation' }
-  /** Read from an event with unknown words. */
+  /** An act whose text in a stored event is not recognised. `words` is that text. */
   | { readonly kind: 'unknown'; readonly words: string };
 
-/** The bounds of a capacity, and whether its scaling is suspended. The change has the details. */
+/** A service's counts, and whether its scaling is suspended. The act's `Change` lists the suspended parts. */
 export type CapacityBounds = Pick<Capacity, 'min' | 'desired' | 'max'> & { readonly isSuspended?: true };
 
 export const toCapacityBounds = ({ min, desired, max, suspended = [] }: Capacity): CapacityBounds => ({
@@ -111,6 +111,6 @@ export interface DnsNameAndTypes {
   readonly types: readonly string[];
 }
 
-/** Equal kinds and parameters. */
+/** Returns whether two acts have the same kind and parameters. */
 export const isSameAct = (left: Act | undefined, right: Act | undefined): boolean =>
   left !== undefined && isSameIgnoringWording(left, right);

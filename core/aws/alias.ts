@@ -7,7 +7,7 @@ export type AddressType = 'A' | 'AAAA';
 export const listAddressTypes = (traffic: TrafficConfig | { readonly ipv6: boolean }): readonly AddressType[] =>
   'ipv6' in traffic && traffic.ipv6 ? ['A', 'AAAA'] : ['A'];
 
-/** Returns every name that users resolve. They move together. The health address uses the first one. */
+/** Returns every DNS name that users resolve. All move together. The health endpoint uses the first name. */
 export const listRecordNames = ({ record, names }: Pick<TrafficConfig, 'record' | 'names'>): readonly string[] => [
   record,
   ...names,
@@ -20,14 +20,17 @@ export const escapeRecordName = (name: string): string => name.toLowerCase().rep
 
 type TrafficAndVerify = Pick<ApplicationConfig, 'traffic' | 'verify'>;
 
-/** Returns the host to resolve for a name. For a wildcard it is that of the health address, or else a made-up one. */
+/**
+ * Returns the host to resolve for a DNS name. For a wildcard, returns the health endpoint's host if the wildcard covers
+ * it, and otherwise a made-up host.
+ */
 export function getHostToResolve({ traffic, verify }: TrafficAndVerify, name: string = traffic.record): string {
   if (!isWildcardName(name)) return name;
   const { hostname } = new URL(verify.healthUrl);
   return coversHost(name, hostname) ? hostname : `muster-check${name.slice(1)}`;
 }
 
-/** Returns the health address under one of the names. A CDN answers by the name in the request. */
+/** Returns the health endpoint's URL under the given DNS name, because a CDN routes by the request's host. */
 export function getHealthUrl({ traffic, verify }: TrafficAndVerify, name: string): string {
   const url = new URL(verify.healthUrl);
   if (name !== traffic.record && !isWildcardName(name)) url.hostname = name;
@@ -49,8 +52,8 @@ export function getAliasTargetName(target: string, type: AddressType): string {
 }
 
 /**
- * Returns whether the target is of API Gateway. Its addresses serve many APIs of a region, and change at any time (API
- * Gateway Developer Guide, "Custom domain names").
+ * Returns whether the target is an API Gateway host. Its IP addresses are shared by many APIs of a region, and can
+ * change at any time (API Gateway Developer Guide, "Custom domain names").
  */
 export const hasSharedAddresses = (target: string): boolean =>
   /\.execute-api\.[a-z0-9-]+\.amazonaws\.com$/i.test(target);

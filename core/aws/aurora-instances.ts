@@ -3,8 +3,9 @@ import type { DatabaseConfig } from '../base/config/schema.ts';
 type HomeInstanceNames = Pick<Extract<DatabaseConfig, { kind: 'aurora-global' }>, 'home' | 'homeInstances'>;
 
 /**
- * Returns the names of home's instances that Muster's roles may delete and create. `*` stands for any ending. The
- * console and most infrastructure code name instances after their cluster. muster.yaml has the others.
+ * Returns name patterns for the home instances that Muster's roles may delete and create. `*` matches any suffix. The
+ * console and most infrastructure code name instances after their cluster. `homeInstances` in muster.yaml lists any
+ * other names.
  */
 export const listPermittedInstancePatterns = ({ home, homeInstances = [] }: HomeInstanceNames): readonly string[] =>
   // RDS stores identifiers in lower case.
@@ -24,7 +25,7 @@ export const listUnpermittedInstances = (
 const AUTOSCALED_PREFIX = 'application-autoscaling-';
 export const isAutoscaledReplica = (instance: string): boolean => instance.startsWith(AUTOSCALED_PREFIX);
 
-/** Returns the line of muster.yaml that brings these instances into reach. */
+/** Returns the line of muster.yaml that permits Muster to delete and create the instances `addedIds`. */
 export const formatHomeInstancesSetting = (
   { homeInstances = [] }: HomeInstanceNames,
   addedIds: readonly string[],

@@ -22,10 +22,10 @@ export function findServerlessProblem(
   return min === 0 ? `${rangeText}: it pauses while it stands by, and takes about 15 s to resume` : undefined;
 }
 
-/** Aurora User Guide, "Aurora Serverless v2 capacity". */
+/** The largest capacity of a serverless instance (Aurora User Guide, "Aurora Serverless v2 capacity"). */
 const MAX_ACU = 256;
 
-/** The command that gives the standby at least home's range, with a minimum that keeps it awake. */
+/** Returns the command that gives the standby at least home's ACU range, with a minimum that prevents auto-pause. */
 export function formatRaiseAcuCommand(
   { region, cluster }: { readonly region: string; readonly cluster: string },
   ranges: readonly (AcuRange | undefined)[],

@@ -1,24 +1,24 @@
 import type { Result } from '../base/result.ts';
 
-/** A listener of the region that is left, which may turn users away. */
+/** Whether a load balancer listener in the source region blocks user requests. */
 export interface ListenerBlockState {
   readonly arn: string;
   /** Muster's rule answers every request with 503 before any other rule applies. */
   readonly isBlocking: boolean;
-  /** Why Muster cannot create that rule, with what to fix. Undefined if it can. */
+  /** Why Muster cannot create the 503 rule, and how to fix that. Undefined if Muster can create it. */
   readonly blocker: string | undefined;
 }
 
-/** The owners of target groups: a group's ARN, and the application whose users it serves. */
+/** Maps a target group's ARN to the application that the group serves. */
 export type TargetGroupOwners = ReadonlyMap<string, string>;
 
-/** A rule of a listener, as far as it decides whom Muster's own rules may turn away. */
+/** The fields of a listener rule that are needed to plan Muster's 503 rules. */
 export interface ListenerRule {
   /** Rules apply from the lowest number to the highest. The default rule applies last, and has no number. */
   readonly priority: number | undefined;
   readonly conditions: readonly object[];
   readonly targetGroups: readonly string[];
-  /** Muster made it to turn this application's users away. */
+  /** True for a rule that Muster created to block this application's requests. */
   readonly isMusterBlockRule: boolean;
 }
 
@@ -29,9 +29,9 @@ interface BlockRule {
 }
 
 export interface BlockRulePlan {
-  /** The rules that are still missing. Empty if the application's users are turned away. */
+  /** The 503 rules to create. Empty if the application's requests are already blocked, or if there is a `blocker`. */
   readonly missingRules: readonly BlockRule[];
-  /** Why Muster cannot create all of them, and what to fix. */
+  /** Why Muster cannot create all the 503 rules, and how to fix that. */
   readonly blocker: string | undefined;
 }
 
@@ -41,10 +41,10 @@ export const MATCH_ALL_CONDITIONS: readonly object[] = [
 const MAX_PRIORITY = 50_000;
 
 /**
- * Returns the rules that turn away the users of one application, and no others. A listener without other
- * applications gets one rule for all paths. Otherwise each rule that sends users to the application gets one with the
- * same conditions right before it. So no request for a neighbour matches it. `neighbours` are the owners of the other
- * target groups, as far as muster.yaml names them. Pure.
+ * Plans the 503 rules that block one application's requests and no others. An unshared listener gets one rule for all
+ * paths. On a shared listener, each rule that forwards to the application gets a 503 rule with the same conditions just
+ * before it, so other applications are not affected. `neighbours` maps the other target groups in muster.yaml to their
+ * applications. Pure.
  */
 export function planBlockRules(
   listenerArn: string,
@@ -111,8 +111,8 @@ interface ListenerContext {
 }
 
 /**
- * Returns the rule to create. Its place is after every rule of a neighbour that applies before `rule`. The value is
- * undefined if the rule exists. Fails if there is no free place.
+ * Returns the 503 rule to insert before `rule`, but after all earlier rules of other applications. The value is
+ * undefined if that 503 rule already exists. Fails if no priority in that range is free.
  */
 function planBlockRuleBefore(
   listenerArn: string,

@@ -18,13 +18,13 @@ export interface BuildObserved {
   readonly failureText: string | undefined;
   /** The exit status of the failed command, if CodeBuild names one. */
   readonly exitStatus: number | undefined;
-  /** The place of its log. Undefined if it has none so far. */
+  /** The build's log stream. Undefined if the build has no log yet. */
   readonly logLocation: { readonly group: string; readonly stream: string } | undefined;
 }
 
 /**
- * The variables that say for which operation a build works. Muster finds the build by them, so a function that died
- * after a start does not start a second one. Buildspecs may use them.
+ * Environment variables that tie a build to an operation. Muster looks builds up by them, so a Lambda function that
+ * crashes after starting a build does not start a second build. Buildspecs may read them.
  */
 export const BUILD_OPERATION_VARIABLE = 'MUSTER_OPERATION';
 export const BUILD_PURPOSE_VARIABLE = 'MUSTER_PURPOSE';
@@ -47,14 +47,14 @@ export interface CodePlanBuildResult {
 /** The tools' output if there are changes (Terraform CLI, "plan"; AWS CDK, "cdk diff"). */
 const PLAN_HAS_CHANGES_PATTERN =
   /will perform the following actions|Plan: \d+ to add|Number of stacks with differences: [1-9]/;
-/** CodeBuild's own lines say nothing about the plan. */
+/** Matches CodeBuild's own log lines, which are not part of the plan's output. */
 const CODEBUILD_LINE_PATTERN = /^\[Container\]/;
 const LOG_TAIL_LINE_COUNT = 5;
 
 /**
- * Judges a build that plans. Only "no changes" passes. With changes, the build must fail, as `terraform plan
- * -detailed-exitcode` (2) and `cdk diff --fail` (1) do. A build that passes with changes in its log is set up wrongly,
- * and Muster reports it.
+ * Evaluates a build that plans infrastructure code. Only "no changes" passes. A build that finds changes must fail, as
+ * `terraform plan -detailed-exitcode` (exit status 2) and `cdk diff --fail` (1) do. A build that succeeds with changes
+ * in its log is reported as misconfigured.
  */
 export function evaluateCodePlanBuild(
   build: BuildObserved,

@@ -2,12 +2,12 @@ import type { CapacityConfig } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
 import type { ServiceObserved } from './topology.ts';
 
-/** Absolute numbers. `min` and `max` are undefined if there is no scaling target, and Muster creates none. */
+/** A service's absolute counts. `min` and `max` are undefined without a scaling target. Muster never creates a target. */
 export interface Capacity {
   readonly min: number | undefined;
   readonly desired: number;
   readonly max: number | undefined;
-  /** The minimum starts nothing, because the autoscaler rests at a count of 0. */
+  /** True if the autoscaler is inactive because the count is 0, as in Kubernetes. `min` has no effect then. */
   readonly isResting?: true;
   /**
    * The suspended parts of scaling, by AWS's names, sorted: ECS's three switches, or a group's processes. Left out if
@@ -17,9 +17,9 @@ export interface Capacity {
 }
 
 /**
- * Returns the capacity to set so that a service has at least `wanted` and can scale, or undefined if it has. Never
- * lowers a higher capacity. It resumes scaling that people suspended while the region stood by, because arriving users
- * must not wait for a person.
+ * Returns the capacity that raises a service to at least `wanted`, or undefined if no change is needed. Never lowers a
+ * count. Also resumes any scaling that was suspended while the region was idle, so that the service can follow the
+ * incoming load without manual action.
  */
 export function planCapacityRaise(observed: ServiceObserved, wanted: CapacityConfig): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
@@ -36,15 +36,18 @@ export function planCapacityRaise(observed: ServiceObserved, wanted: CapacityCon
   return isUnchanged && !shouldResumeScaling ? undefined : raised;
 }
 
-/** So long after `verify` the minimum stays at the count. By then a scaling policy measures the users' load. */
+/**
+ * How long after `verify` Muster keeps a service's minimum at its desired count. By then, the scaling policy has
+ * metrics of the real load.
+ */
 export const HOLD_MIN_CAPACITY_MINUTES = 15;
 
-/** Returns the capacity with its minimum at its count. Without users, a scaling policy would take the new tasks away. */
+/** Raises the minimum to the desired count. Otherwise a scaling policy would remove the new tasks before traffic arrives. */
 export const withMinimumAtDesired = (wanted: CapacityConfig): CapacityConfig => ({ ...wanted, min: wanted.desired });
 
 /**
- * Returns the capacity to set so that a service has at most `wanted`, or undefined if it has. Never raises a lower
- * capacity.
+ * Returns the capacity that lowers a service to at most `wanted`, or undefined if no change is needed. Never raises a
+ * count.
  */
 export function planCapacityReduction(observed: ServiceObserved, wanted: CapacityConfig): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
@@ -59,9 +62,9 @@ export function planCapacityReduction(observed: ServiceObserved, wanted: Capacit
 }
 
 /**
- * Returns the capacity that stops a service: minimum and desired count 0, the same maximum, and scaling suspended. With
- * the maximum alone, scheduled actions and policies could start it again. A group must be able to terminate instances,
- * so that process is resumed. Returns undefined if the service is stopped already, or if ECS accepts no count for it.
+ * Returns the capacity that stops a service: minimum and desired count 0, maximum unchanged, and scaling suspended. The
+ * suspension keeps scheduled actions and policies from restarting the service. `Terminate` is resumed, so that an Auto
+ * Scaling group can remove its instances. Returns undefined for a stopped service, and for an ECS daemon.
  */
 export function planServiceStop(observed: ServiceObserved, scalingToSuspend: readonly string[]): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
@@ -77,7 +80,7 @@ export function planServiceStop(observed: ServiceObserved, scalingToSuspend: rea
     : { ...stopped, suspended: toSuspend };
 }
 
-/** Returns how many of `desired` must work before users are let in. At least one, and the rest starts meanwhile. */
+/** Returns how many tasks must be healthy before traffic moves: `percent` of `desired`, rounded up. */
 export const getMinHealthyCount = (desired: number, percent: number): number => Math.ceil((desired * percent) / 100);
 
 /** Returns whether enough of a service runs, and is healthy behind its load balancer if it has one. */

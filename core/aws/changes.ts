@@ -6,19 +6,19 @@ import type { Act } from './acts.ts';
 import type { Dials } from './dials.ts';
 import type { RecordSetChange } from './record-moves.ts';
 
-/** One resource, set from what it was to what it becomes. */
+/** A change to one resource, with its values before and after. */
 export interface Change {
   readonly resource: Resource;
   readonly region: string;
   readonly before: unknown;
   readonly after: unknown;
-  /** The whole record sets, so that Muster can write the old ones again. Left out for any other resource. */
+  /** The complete record sets, so that Muster can restore the old ones. Set only for DNS changes. */
   readonly sets?: readonly RecordSetChange[];
   /** The traffic dials as Muster found them, so that it can restore them. Left out unless both regions serve behind an accelerator. */
   readonly dialsBefore?: Dials;
-  /** A listener's last default action as AWS had it, so that Muster can write it again. Left out before version 4. */
+  /** The listener's last default action before the change, so that Muster can restore it. Absent before ledger version 4. */
   readonly listenerAction?: unknown;
-  /** The event of a team's function, so that Muster can undo the call. Left out for any other resource. */
+  /** The event sent to the function of a team's own step, so that Muster can undo the call. Set only for such calls. */
   readonly call?: OwnStepEvent;
 }
 
@@ -56,7 +56,7 @@ export interface Adjustment {
 }
 
 export interface FailedAdjustment extends Omit<Adjustment, 'value'> {
-  /** Left out if the resource could not even be read. */
+  /** The value that Muster tried to set. Absent if the resource could not be read. */
   readonly value?: unknown;
   readonly why: FailureCause | { readonly code: 'in-use'; readonly operation: string };
 }

@@ -1,4 +1,4 @@
-/** What one of Route 53's checkers last got from the endpoint, without the inversion (API reference, GetHealthCheckStatus). */
+/** The latest result of one Route 53 health checker, before any inversion (API reference, GetHealthCheckStatus). */
 export interface CheckerReport {
   /** `Success: ...` or `Failure: ...`. */
   readonly status: string;
@@ -7,7 +7,7 @@ export interface CheckerReport {
 
 /** An endpoint passes if more than this share of the checkers says so (Developer Guide, "How Amazon Route 53 determines ..."). */
 const CHECKER_QUORUM_SHARE = 0.18;
-/** A health check asks from at least three regions. Fewer reports mean that it is still on its way to the checkers. */
+/** A health check probes from at least three regions. Fewer reports mean that it is still propagating to the checkers. */
 const MIN_CHECKER_COUNT = 3;
 
 const getMatchingShare = (reports: readonly CheckerReport[], isMatch: (report: CheckerReport) => boolean): number =>
@@ -20,7 +20,7 @@ export const isEndpointPassing = (reports: readonly CheckerReport[]): boolean =>
 export const is404ForMostCheckers = (reports: readonly CheckerReport[]): boolean =>
   getMatchingShare(reports, ({ status }) => /\b404\b/.test(status)) > 0.5;
 
-/** Since when the same checkers have had the same result. */
+/** A period in which the number of checkers has not grown and their combined result has not changed. */
 export interface CheckerStreak {
   readonly isPassing: boolean;
   readonly checkerCount: number;
@@ -40,9 +40,10 @@ export function updateCheckerStreak(
 }
 
 /**
- * Returns whether the health check's status follows from these reports. A checker changes its verdict only after
- * `FailureThreshold` equal results, which take `settleTime_ms`. Until then a new check counts as healthy, and a new
- * inverted check as unhealthy. No API shows that status, so the checkers' own times tell.
+ * Returns whether the streak has lasted long enough for the health check's status to match the reports. A checker
+ * changes its verdict only after `FailureThreshold` equal results, which take `settleTime_ms`. Until then a new check
+ * counts as healthy, and a new inverted check as unhealthy. No API shows that status, so this function infers it from
+ * the checkers' timestamps.
  */
 export const isStreakSettled = (
   streak: CheckerStreak,
@@ -59,7 +60,10 @@ export const isStreakSettled = (
 export const canRegionPassAlone = (region: string, checkerRegions: readonly string[]): boolean =>
   checkerRegions.includes(region) && 1 / new Set(checkerRegions).size > CHECKER_QUORUM_SHARE;
 
-/** Returns what the checkers report if the flag's endpoint is broken. A sound one answers 404, or 200 while the flag is set. */
+/**
+ * Returns a checker's error if at least half of the checkers find the flag's endpoint broken. A working endpoint
+ * answers 404, or 200 while the flag is set.
+ */
 export function findFlagEndpointFault(reports: readonly Pick<CheckerReport, 'status'>[]): string | undefined {
   const faults = reports.filter(({ status }) => !/^Success|\b404\b/.test(status));
   return faults.length * 2 >= reports.length ? faults[0]?.status : undefined;

@@ -13,7 +13,7 @@ export type RoutingControlResponse = Result<
 export interface ArcEndpointProblem {
   readonly endpoint: string;
   readonly why: string;
-  /** It answers, but does not know the control, so it belongs to another cluster. */
+  /** True if the endpoint responds but does not know the routing control, so it belongs to another cluster. */
   readonly isRefusal: boolean;
 }
 
@@ -41,7 +41,7 @@ export function listArcEndpointProblems(
   });
 }
 
-/** Returns the best answer of any endpoint about a control, because a promote needs only one. */
+/** Returns the best response about a routing control, because a promote needs only one working ARC endpoint. */
 export const pickBestArcResponse = (responses: readonly RoutingControlResponse[]): RoutingControlResponse | undefined =>
   responses.find(({ ok }) => ok) ??
   responses.find((response) => !response.ok && response.failure.isRefusal) ??

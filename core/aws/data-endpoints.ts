@@ -2,7 +2,7 @@ import { getShortRegionCode } from '../base/host-names.ts';
 
 export type DataEndpointKind = 'database' | 'proxy' | 'cache';
 
-/** Returns what a host name of AWS stands for, or undefined if it is no such endpoint of this region. */
+/** Returns whether the host is a database, RDS Proxy or cache endpoint in `region`, or undefined if it is none of them. */
 export function findDataEndpointKind(host: string, region: string): DataEndpointKind | undefined {
   const labels = host.split('.');
   if (/\.cache\.amazonaws\.com(\.cn)?$/.test(host))

@@ -19,13 +19,16 @@ interface Rule {
 }
 
 /**
- * Part of the answer's body, by which Muster distinguishes its own answer from that of a failing application. No rule
- * condition can exclude Muster's own checks (Elastic Load Balancing, "Listener rules", condition types), so they get
- * this answer too.
+ * Text in the body of Muster's 503 response that distinguishes it from a failing application's 503. Muster's own probes
+ * get that response too, because no rule condition can exclude them (Elastic Load Balancing, "Listener rules",
+ * condition types).
  */
 export const FENCE_MARKER = 'muster-fence';
 
-/** Rules of earlier versions name no application. They exist only on listeners with a single application. */
+/**
+ * Returns whether the rule is Muster's 503 rule for this application. Rules from earlier Muster versions name no
+ * application and always match, because they exist only on unshared listeners.
+ */
 export const isMusterBlockRule = (rule: Rule, appHost: string): boolean =>
   rule.Actions?.some(({ FixedResponseConfig: fixedResponse }) => {
     const [, ownerHost] = new RegExp(`${FENCE_MARKER}(?: ([^)]+))?`).exec(fixedResponse?.MessageBody ?? '') ?? [
@@ -42,7 +45,10 @@ export const toListenerRule = (rule: Rule, appHost: string): ListenerRule => ({
   isMusterBlockRule: isMusterBlockRule(rule, appHost),
 });
 
-/** AWS answers the values twice, and refuses them twice. */
+/**
+ * Removes the duplicate `Values`. DescribeRules returns a condition's values in two fields, but CreateRule accepts only
+ * one.
+ */
 function toWritableCondition({ Values, ...condition }: RuleCondition): RuleCondition {
   return Object.keys(condition).length > 1 || Values === undefined ? condition : { ...condition, Values };
 }

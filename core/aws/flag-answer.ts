@@ -14,7 +14,10 @@ interface CheckedAddress {
   readonly ResourcePath?: string | undefined;
 }
 
-/** Returns the URL that a health check asks, if it is API Gateway's. There a missing route answers 404, like a missing flag. */
+/**
+ * Returns the URL that a health check probes, or undefined if it is not on API Gateway. Such URLs need an extra check,
+ * because API Gateway answers 404 for a missing route as well as for a missing flag.
+ */
 export const findGatewayFlagUrl = ({
   FullyQualifiedDomainName: host = '',
   ResourcePath: path = '/',
@@ -24,7 +27,7 @@ export const findGatewayFlagUrl = ({
 export const isFlagAnswer = (answer: FlagAnswer | undefined): boolean =>
   (answer?.status === 200 || answer?.status === 404) && answer.body === FLAG_BODIES[answer.status];
 
-/** Describes an answer that is not the flag's own. It quotes no foreign body. */
+/** Describes a response that did not come from the flag's endpoint, without quoting its untrusted body. */
 export const describeWrongAnswer = (answer: FlagAnswer | undefined): string =>
   `the flag’s endpoint ${answer === undefined ? 'does not answer' : `answers ${answer.status} without the flag’s own body`}`;
 

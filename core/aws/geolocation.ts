@@ -1,6 +1,6 @@
 import { isObject } from '../base/json.ts';
 
-/** The countries that have a region of AWS. No call of Route 53 names a country's continent. */
+/** The countries with an AWS region, by continent. No Route 53 API returns a country's continent. */
 const COUNTRIES_BY_CONTINENT: Readonly<Record<string, readonly string[]>> = {
   AF: ['ZA'],
   AS: ['AE', 'BH', 'CN', 'HK', 'ID', 'IL', 'IN', 'JP', 'KR', 'MY', 'SG', 'TH', 'TW'],
@@ -11,7 +11,7 @@ const COUNTRIES_BY_CONTINENT: Readonly<Record<string, readonly string[]>> = {
 };
 const UNKNOWN_CONTINENT = '?';
 
-/** The codes of a continent, a country and a subdivision, as far as a set narrows it. The default location has none. */
+/** A record set's location as up to three codes: continent, country, subdivision. Empty for the default location. */
 export type Area = readonly string[];
 
 /** Returns the area of a record set's `GeoLocation`, or undefined if it names none. */
@@ -28,8 +28,9 @@ export function parseArea(location: unknown): Area | undefined {
 type Located = { readonly area?: Area };
 
 /**
- * Returns whether Route 53 keeps answering with an unhealthy geolocation set, because none of `others` has a larger area around
- * it (API reference, ResourceRecordSet, `HealthCheckId`). A country of an unknown continent may be in any.
+ * Returns whether no set in `others` covers a larger area around this geolocation set. Route 53 then keeps serving the
+ * set even when it is unhealthy (API reference, ResourceRecordSet, `HealthCheckId`). A country whose continent is
+ * unknown matches every continent.
  */
 export const lacksFallback = ({ area }: Located, others: readonly Located[]): boolean =>
   area !== undefined &&

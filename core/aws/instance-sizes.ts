@@ -1,7 +1,7 @@
 /** How large a database instance is. */
 export interface InstanceSize {
   readonly class: string;
-  /** The maximum of its cluster. Left out unless the instance is serverless. */
+  /** The cluster's maximum capacity in ACU. Set only for a serverless instance. */
   readonly maxAcu?: number | undefined;
 }
 
@@ -30,14 +30,14 @@ export function findMemory_GiB(size: InstanceSize): number | undefined {
   return large_GiB === undefined || typeof factor !== 'number' ? undefined : large_GiB * factor;
 }
 
-/** Returns undefined if the memory of either is unknown, unless they are the same. */
+/** Returns whether `size` has less memory than `other`. Undefined if they differ and either one's memory is unknown. */
 export function hasLessMemory(size: InstanceSize, other: InstanceSize): boolean | undefined {
   if (size.class === other.class && size.maxAcu === other.maxAcu) return false;
   const [memory_GiB, otherMemory_GiB] = [findMemory_GiB(size), findMemory_GiB(other)];
   return memory_GiB === undefined || otherMemory_GiB === undefined ? undefined : memory_GiB < otherMemory_GiB;
 }
 
-/** One whose memory is unknown may be the largest, so it is returned first. */
+/** Returns the size with the most memory. A size with unknown memory wins, because it may be the largest. */
 export const findLargestInstanceSize = <Size extends InstanceSize>(
   sizes: readonly (Size | undefined)[],
 ): Size | undefined =>

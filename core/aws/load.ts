@@ -1,9 +1,9 @@
-/** How much a service has run. */
+/** The recent task counts of one service. */
 export interface ServiceLoad {
   readonly service: string;
-  /** Its desired count in the region with the larger one: a sample for each of the last 24 hours that had one. */
+  /** Hourly samples of the service's desired count over the last 24 hours. Each is the larger count of the two regions. */
   readonly counts: readonly number[];
-  /** The share of its growth that fits the standby's quota, from 0 to 1. Left out if all of it fits. */
+  /** The fraction of the service's growth that fits the standby's quota, from 0 to 1. Absent if all of it fits. */
   readonly share?: number;
 }
 

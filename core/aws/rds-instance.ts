@@ -58,15 +58,15 @@ export const RdsInstanceSchema = v.object({
 });
 export type RdsInstance = v.InferOutput<typeof RdsInstanceSchema>;
 
-/** The standby's instance of a database with a read replica. */
+/** The observed state of the standby's DB instance, for a database that uses an RDS read replica. */
 export interface ReplicaObserved {
   readonly instance: RdsInstance;
   /** Undefined if home was not asked or did not answer. */
   readonly homeInstance: RdsInstance | undefined;
   /** `ReplicaLag` in seconds, newest first. It is -1 while the replication is broken. */
   readonly lagPoints: readonly MetricPoint[];
-  /** The latest instant at which it had all writes of its source, in Unix milliseconds. 0 if nothing proves one. */
+  /** The latest time at which the replica had all writes of its source, in Unix milliseconds. 0 if unknown. */
   readonly replicatedUntil_ms: number;
-  /** It has the writes until this instant, and may lack later ones. For a source that never falls idle. */
+  /** The replica has applied all writes up to this time, and may lack later ones. Used when the source is never idle. */
   readonly appliedUntil_ms?: number;
 }

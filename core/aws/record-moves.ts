@@ -12,16 +12,16 @@ import {
 type RecordTarget = ZoneTraffic['home'];
 type RecordConfig = Pick<ZoneTraffic, 'record' | 'names' | 'home' | 'standby' | 'ipv6' | 'ttl_s'>;
 
-/** What Muster wrote over a record set. `before` is left out if there was none. */
+/** A record set before and after Muster's change. `before` is absent if Muster created the set. */
 export interface RecordSetChange {
   readonly before?: RecordSet;
   readonly after: RecordSet;
 }
 
 /**
- * Returns the record sets to write so that users of every name are led to the standby. Each keeps its identifier,
- * policy and weight, and loses its health check. That check asks the region that users leave. When it fails, Route 53
- * would answer with any other set, such as a static page. Pure.
+ * Returns the record changes that route all of the application's names to the standby. Each set keeps its identifier,
+ * routing policy and weight, but loses its health check. That check probes the source region, and its failure would
+ * make Route 53 fall back to another set, such as a maintenance page. Pure.
  */
 export const planRecordMoves = (sets: readonly RecordSet[], traffic: RecordConfig): readonly RecordSetChange[] =>
   listRecordNames(traffic).flatMap((name) => {
@@ -38,8 +38,8 @@ export const planRecordMoves = (sets: readonly RecordSet[], traffic: RecordConfi
 const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSet => set;
 
 /**
- * Returns whether a person has pointed the set at the standby and left its health check. It is then the only set of the
- * application, and the others stand in for it when that check fails.
+ * Returns whether the set was pointed at the standby by hand and still has its health check, while all sibling sets are
+ * fallbacks outside the application. Route 53 would serve a fallback when that check fails.
  */
 function isHandMovedWithHealthCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: RecordConfig): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
@@ -55,7 +55,10 @@ function isHandMovedWithHealthCheck(set: RecordSet, setsOfName: readonly RecordS
 const filterByName = (name: string, sets: readonly RecordSet[]): readonly RecordSet[] =>
   sets.filter((set) => normalizeHostName(set.Name ?? '') === normalizeHostName(name));
 
-/** Makes the simple sets that muster.yaml speaks of and that are not there: IPv6 users would stay behind. */
+/**
+ * Plans the simple A and AAAA sets that muster.yaml expects but that are missing. Without AAAA, IPv6 users would not
+ * move.
+ */
 function planMissingAddressSets(
   name: string,
   setsOfName: readonly RecordSet[],
@@ -67,7 +70,10 @@ function planMissingAddressSets(
     .map((Type) => ({ after: withRecordTarget({ Name: name, Type }, traffic.standby, traffic) }));
 }
 
-/** Returns the set as it leads to `destination`. The load balancer's own health then moves no user. */
+/**
+ * Returns a copy of the set that points at `destination`. `EvaluateTargetHealth` is off, so the load balancer's health
+ * cannot reroute users.
+ */
 export function withRecordTarget(
   set: RecordSet,
   destination: RecordTarget,
@@ -83,7 +89,10 @@ export function withRecordTarget(
   };
 }
 
-/** Returns the move as if its old set had led to today's home, if it led to `oldHomeTarget`. The rest of the set stays. */
+/**
+ * Adapts a recorded change after home's target has changed in muster.yaml. If `before` pointed at `oldHomeTarget`, it
+ * now points at the current target. Its other fields are kept.
+ */
 export function rebaseMoveOnCurrentHome(
   move: RecordSetChange,
   oldHomeTarget: RecordTarget,
@@ -102,16 +111,16 @@ export function rebaseMoveOnCurrentHome(
   return { ...move, before: { ...otherFields, ...(alias && { AliasTarget: { ...alias, EvaluateTargetHealth } }) } };
 }
 
-/** The way home of the names: what to write, and why Muster cannot write the rest. */
+/** The record changes of a failback. `fault` explains any sets that Muster cannot restore. */
 export interface RecordRestorePlan {
   readonly moves: readonly RecordSetChange[];
   readonly fault?: string;
 }
 
 /**
- * Returns the record sets to write so that users are led as before the move. `recordedMoves` is what the ledger has of
- * it, and `traffic` faces the way home: its `home` is the region that is left. Muster writes only over what it has
- * written itself. Pure.
+ * Returns the record changes that restore the routing from before the promote. `recordedMoves` are the promote's
+ * changes from the ledger. `traffic` is reversed for the failback, so `traffic.home` is the region that users leave. A
+ * recorded set that someone has edited since is not overwritten. Pure.
  */
 export function planRecordRestore(
   sets: readonly RecordSet[],
@@ -137,13 +146,16 @@ function mergePlans(plans: readonly RecordRestorePlan[]): RecordRestorePlan {
 
 const NO_MOVES: RecordRestorePlan = { moves: [] };
 
-/** Returns the old set. If there was none, or a person had moved it already, it is pointed home. */
+/**
+ * Returns the set from before the promote. If none existed, or it already pointed at the standby, builds one that
+ * points home.
+ */
 function buildSetToRestore({ before, after }: RecordSetChange, traffic: RecordConfig): RecordSet {
   const wasRoutedHome = before !== undefined && !isTargetInSourceRegion(summarizeRecordSet(before).target, traffic);
   return wasRoutedHome ? before : withRecordTarget(before ?? after, traffic.standby, traffic);
 }
 
-/** A set that was moved with weight 0 keeps the weight that people have given it since, so that users can come home. */
+/** If a set had weight 0 when it was moved, keeps its current weight. Restoring weight 0 would send no users home. */
 function keepRaisedWeight(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
   const { before, after } = move;
   const Weight = currentSet?.Weight;
@@ -153,8 +165,8 @@ function keepRaisedWeight(move: RecordSetChange, currentSet: RecordSet | undefin
 }
 
 /**
- * Returns a fault if the weights would keep all users of a name in the region that is left, after `moves` are written.
- * `traffic` faces the way home. Pure.
+ * Returns a fault if, after `moves` are written, the weights would still send all users of a name to the standby.
+ * `traffic` is reversed for the failback. Pure.
  */
 export function findZeroWeightFault(
   sets: readonly RecordSet[],
@@ -188,24 +200,28 @@ function planRestoreFromLedger(
     const move = keepRaisedWeight(recordedMove, current);
     const { after } = move;
     const restored = buildSetToRestore(move, traffic);
-    // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
+    // `force-home.sh` points a set home, but cannot restore its health check without the ledger. Finish that restore
+    // here.
     const isHomeButNotRestored =
       current !== undefined &&
       isSameRecordSet(current, withRecordTarget(after, traffic.standby, traffic)) &&
       !isSameRecordSet(current, restored);
     if (current !== undefined && (isHomeButNotRestored || isSameRecordSet(current, after)))
       return { moves: [{ before: current, after: restored }] };
-    // A person has led it home, with this or another weight.
+    // The set already points home, possibly with a different weight, so leave it unchanged.
     if (current !== undefined && (isSameRecordSet(current, restored) || leadsToDestination(current, traffic)))
       return NO_MOVES;
-    // Another set stands in its place, such as one alias for a pair.
+    // The set was replaced by another that points home, for example a failover pair by a single alias.
     if (current === undefined && setsOfName.some((set) => set.Type === after.Type && leadsToDestination(set, traffic)))
       return NO_MOVES;
     return { moves: [], fault: formatManualChange(after, current) };
   });
 }
 
-/** The sets were moved by hand, or never: only what is certain is led home. */
+/**
+ * Plans the failback of a name that has no changes in the ledger, because it was moved by hand or never. Changes only
+ * sets that clearly belong to home: simple sets and the failover PRIMARY.
+ */
 function planRestoreWithoutLedger(
   name: string,
   setsOfName: readonly RecordSet[],
@@ -219,7 +235,8 @@ function planRestoreWithoutLedger(
     if (setsOfType.some((set) => leadsToDestination(set, traffic))) return NO_MOVES;
     const primary = setsOfType.find(({ Failover }) => Failover === 'PRIMARY');
     if (primary !== undefined) {
-      // A check that SECONDARY has too asks the region that users leave. Any other is taken to be home's.
+      // If PRIMARY and SECONDARY share a health check, it probes the source region, so remove it from PRIMARY. Any
+      // other check is assumed to probe home.
       const isSourceRegionCheck = setsOfType.some(
         (set) => set !== primary && set.HealthCheckId === primary.HealthCheckId,
       );
@@ -241,7 +258,7 @@ const withSingleName = (record: string, traffic: RecordConfig): RecordConfig => 
 const leadsToDestination = (set: RecordSet, traffic: RecordConfig): boolean =>
   isTargetInSourceRegion(summarizeRecordSet(set).target, { home: traffic.standby });
 
-/** Both versions, by what differs: `weight 100, now weight 42`. */
+/** Describes how a set was changed by hand, for example `weight 100, now weight 42`. */
 function formatManualChange(writtenSet: RecordSet, currentSet: RecordSet | undefined): string {
   const { name, type, setIdentifier } = summarizeRecordSet(writtenSet);
   const setLabel = `${name} ${type}${setIdentifier === undefined ? '' : ` '${setIdentifier}'`}`;
@@ -273,7 +290,7 @@ function listSetSettings(set: RecordSet): readonly string[] {
 const getSetKey = ({ Name = '', Type, SetIdentifier }: RecordSet): string =>
   [normalizeHostName(Name), Type, SetIdentifier].join(' ');
 
-/** Returns whether both are the same set in Route 53, which answers names in lower case and with a dot. */
+/** Compares two record sets. Ignores letter case and trailing dots in names, because Route 53 normalises them. */
 export const isSameRecordSet = (set: RecordSet, other: RecordSet): boolean =>
   isSameIgnoringWording(toComparableSet(set), toComparableSet(other));
 
@@ -288,8 +305,9 @@ function toComparableSet({ Name = '', AliasTarget, ResourceRecords, ...rest }: R
 }
 
 /**
- * Returns the newest of what operations wrote over each record set. Muster moves only sets that lead home, so the newest
- * has what was there before users left. `movesPerOperationNewestFirst` has the changes of each operation, oldest first. Pure.
+ * Returns the newest recorded change of each record set. Muster moves only sets that point home, so that change holds
+ * the set as it was before users left. The operations are ordered newest first, and the changes within each oldest
+ * first. Pure.
  */
 export function listNewestRecordMoves(
   movesPerOperationNewestFirst: readonly (readonly RecordSetChange[])[],
@@ -304,7 +322,7 @@ export function listNewestRecordMoves(
   return [...newestBySetKey.values()];
 }
 
-/** Returns the old targets by name and type, for people. */
+/** Returns the previous target of each changed set, keyed by name, type and set identifier, for display. */
 export const getPreviousRecordTargets = (moves: readonly RecordSetChange[]): Readonly<Record<string, string>> =>
   Object.fromEntries(
     moves.flatMap(({ before }) => {

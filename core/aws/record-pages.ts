@@ -1,9 +1,9 @@
 import { normalizeHostName } from './alias.ts';
 import { isUserFacingSet, type RecordSet } from './record-sets.ts';
 
-/** Enough for the sets of most names. Geolocation sets can be several hundred for each type. */
+/** The record sets per request. One request covers most names, but geolocation can have hundreds of sets per type. */
 const PAGE_SIZE = 100;
-/** No name has so many pages. */
+/** A safety limit on pagination, far above what any real DNS name needs. */
 const MAX_PAGES = 50;
 
 export interface RecordPageRequest {

@@ -23,7 +23,7 @@ export interface RecordSetSummary {
   readonly healthCheckId?: string | undefined;
   /** Whether Route 53 also checks the health of an alias's target. */
   readonly evaluatesHealth?: boolean;
-  /** Only a geolocation set has it. */
+  /** The set's location. Present only for geolocation routing. */
   readonly area?: Area;
 }
 
@@ -55,7 +55,7 @@ export interface RecordSet {
   readonly TrafficPolicyInstanceId?: string | undefined;
 }
 
-/** Returns whether it is one of the name's sets that decide where users go. */
+/** Returns whether the set is an A, AAAA or CNAME record of `name`. Only those route users. */
 export const isUserFacingSet = ({ Name = '', Type = '' }: RecordSet, name: string): boolean =>
   ['A', 'AAAA', 'CNAME'].includes(Type) && normalizeHostName(Name) === normalizeHostName(name);
 
@@ -75,7 +75,7 @@ export function summarizeRecordSet(set: RecordSet): RecordSetSummary {
   };
 }
 
-/** Every policy but the simple one leaves its mark. */
+/** Returns the set's routing policy as text, such as `weight 70`, or undefined for simple routing. */
 export function formatRoutingPolicy(set: RecordSet): string | undefined {
   if (set.Failover !== undefined) return `failover ${set.Failover}`;
   if (set.Weight !== undefined) return `weight ${set.Weight}`;
@@ -88,17 +88,23 @@ export function formatRoutingPolicy(set: RecordSet): string | undefined {
   return set.SetIdentifier === undefined ? undefined : 'a routing policy that Muster does not know';
 }
 
-/** Returns whether Route 53 answers by a resolver's place. `routing` is a set's policy, or `traffic.routing`. */
+/**
+ * Returns whether Route 53's answer depends on the resolver's location. `routing` is a set's policy, or
+ * `traffic.routing`.
+ */
 export const isLocationRouting = (routing: string | undefined): boolean =>
   /^(latency|geolocation|geoproximity|IP-based)/.test(routing ?? '');
 
-/** Returns whether muster.yaml says that Muster's resolvers do not speak for all users: sets route by location, or both regions serve. */
+/**
+ * Returns whether muster.yaml configures routing by location, or both regions serving. Some users may then get
+ * different DNS answers from those that Muster's resolvers get.
+ */
 export const isRoutedByLocation = (traffic: TrafficConfig): boolean =>
   ('routing' in traffic && isLocationRouting(traffic.routing)) || getStandbyCheckId({ traffic }) !== undefined;
 
 /**
- * Returns whether Route 53 may answer with each region at the same time, by place or by chance. Resolvers then do not show
- * that all users have left one. Without `sets`, muster.yaml tells.
+ * Returns whether Route 53 may send users to both regions at once, by location or by weight. DNS lookups then cannot
+ * prove that all users have left a region. If `sets` is omitted, the result is based on muster.yaml.
  */
 export function mayShareUsers(traffic: TrafficConfig, sets?: readonly RecordSetSummary[]): boolean {
   if (sets === undefined)
@@ -115,9 +121,10 @@ export const filterRecordSetsByName = (name: string, sets: readonly RecordSetSum
   sets.filter((set) => set.name === normalizeHostName(name));
 
 /**
- * Returns whether the strategy `record` moves a set. A simple set has all users of its name, so it moves wherever it
- * leads. Of several sets, those to other places stay: they may serve other countries. A set that leads to another name
- * of the application follows that name.
+ * Returns whether the `record` strategy must point this set at the standby. A simple set carries all traffic of its
+ * name, so it moves whatever its target is. A set with a routing policy moves only if it points at the source region,
+ * because the others may serve other countries. A set that points at another of the application's names needs no
+ * change.
  */
 export function shouldMoveRecordSet({ target, routing }: RecordSetSummary, traffic: TrafficNamesAndTargets): boolean {
   if (listRecordNames(traffic).some((name) => normalizeHostName(name) === target)) return false;

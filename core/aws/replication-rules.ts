@@ -1,6 +1,6 @@
 /**
- * A replication rule as S3 has it. Rules of the old format have `Prefix` and no `Filter`, and neither of the other two
- * (S3 User Guide, "Replication configuration", "Backward compatibility").
+ * An S3 replication rule. Rules in the legacy format have `Prefix`, and no `Filter`, `Priority` or
+ * `DeleteMarkerReplication` (S3 User Guide, "Replication configuration", "Backward compatibility").
  */
 export interface ReplicationRule {
   readonly ID?: string | undefined;
@@ -39,14 +39,17 @@ export const hasTagFilter = ({ Filter }: ReplicationRule): boolean =>
 export const hasReplicationMetrics = ({ Destination }: ReplicationRule): boolean =>
   Destination?.Metrics?.Status === 'Enabled';
 
-/** Without this, S3 leaves out objects that have a KMS key (S3 User Guide, "Replicating encrypted objects"). */
+/**
+ * Returns whether the rule replicates KMS-encrypted objects. S3 skips them by default (S3 User Guide, "Replicating
+ * encrypted objects").
+ */
 export const copiesKmsObjects = ({ SourceSelectionCriteria }: ReplicationRule): boolean =>
   SourceSelectionCriteria?.SseKmsEncryptedObjects?.Status === 'Enabled';
 
-/** `aws:kms` and `aws:kms:dsse`. */
+/** Returns whether an S3 encryption algorithm uses KMS: `aws:kms` or `aws:kms:dsse`. */
 export const isKmsAlgorithm = (algorithm: string | undefined): boolean => algorithm?.startsWith('aws:kms') === true;
 
-/** Returns whether deletions are copied too. A rule of the old format always copies those of users. */
+/** Returns whether the rule replicates delete markers. A legacy rule always replicates the markers that users create. */
 export const copiesDeletions = ({ Filter, DeleteMarkerReplication }: ReplicationRule): boolean =>
   DeleteMarkerReplication === undefined ? Filter === undefined : DeleteMarkerReplication.Status === 'Enabled';
 
@@ -69,6 +72,6 @@ export function upgradeLegacyRules(rules: readonly ReplicationRule[]): readonly 
   });
 }
 
-/** 0 if no rule has one. */
+/** Returns the highest priority, or 0 if no rule has a priority. */
 export const getHighestRulePriority = (rules: readonly ReplicationRule[]): number =>
   Math.max(0, ...rules.map(({ Priority = 0 }) => Priority));

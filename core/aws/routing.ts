@@ -1,15 +1,15 @@
 import type { Routing } from '../base/config/traffic.ts';
 
-/** What the shape of a name depends on, of each of its record sets of one type. */
+/** The properties of a record set from which `traffic.routing` is inferred. */
 export interface RoutedSet {
   /** As `formatRoutingPolicy` returns it, such as `weight 70`. Undefined for a simple set. */
   readonly routing: string | undefined;
   readonly isCname: boolean;
-  /** It leads to the application, in either region. */
+  /** True if the set points at the application, in either region. */
   readonly isApplicationSet: boolean;
 }
 
-/** Returns the value of `traffic.routing` for these sets, or undefined if it has none for their policy. Pure. */
+/** Returns the `traffic.routing` value that describes these sets, or undefined if no value matches their policy. Pure. */
 export function inferRoutingSetting(sets: readonly RoutedSet[]): Routing | undefined {
   const [first] = sets;
   if (first?.routing === undefined) return first?.isCname === true ? 'cname' : 'simple';

@@ -6,7 +6,7 @@ import { err, ok, type Result } from '../base/result.ts';
 export type SecretHeaders = Readonly<Record<string, string>>;
 
 export const MAX_SECRET_BYTES = 8_192;
-/** They decide where a request goes and where it ends. */
+/** Headers that the secret must not set, because they control a request's routing and framing. */
 export const RESERVED_HEADERS: readonly string[] = [
   'host',
   'connection',
@@ -39,7 +39,7 @@ function findHeaderProblem(name: string, value: unknown): string | undefined {
   return /^[ -~]+$/.test(value) ? undefined : 'a value has other characters than printable ASCII';
 }
 
-/** The parser's error quotes its input. */
+/** Returns undefined for invalid JSON. The parser's error is dropped, because it would quote the secret. */
 function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -51,7 +51,10 @@ function tryParseJson(text: string): unknown {
 export const formatUnusableSecret = (secretName: string, reason: string): string =>
   `The secret ${secretName} cannot be used: ${reason}`;
 
-/** Returns whether a request to the URL may carry `verify.headers`. The server's certificate then proves the host. */
+/**
+ * Returns whether a request to the URL may carry `verify.headers`: only to a configured host, and only over HTTPS,
+ * which authenticates that host.
+ */
 export function canReceiveHeaders(
   { drill, verify }: Pick<ApplicationConfig, 'drill' | 'verify'>,
   url: string,

@@ -1,14 +1,14 @@
 import type { Digest } from '../base/canonical.ts';
 
 /**
- * The prefixes of cluster snapshots. Aurora makes one of the old writer when its region is back after a forced move.
- * Its name has this prefix, the cluster's name and a time. It expires with the cluster's retention.
+ * The name prefix of the snapshot that Aurora takes of the old writer when its region recovers after a forced move. The
+ * cluster's name and a time follow the prefix. The snapshot expires with the cluster's backup retention.
  */
 export const RESCUE_SNAPSHOT_PREFIX = 'rds:unplanned-global-failover-';
-/** A copy by Muster, which stays until people delete it. */
+/** The name prefix of Muster's copy of a rescue snapshot. The copy never expires. */
 export const RESCUE_COPY_PREFIX = 'muster-rescue-';
 
-/** Muster's snapshot of a stale cluster before its deletion. It stays until people delete it. */
+/** The name prefix of the snapshot that Muster takes before it deletes a stale cluster. The snapshot never expires. */
 export const STALE_SNAPSHOT_PREFIX = 'muster-stale-';
 
 export interface SnapshotObserved {
@@ -25,7 +25,7 @@ export interface SnapshotObserved {
   readonly encrypted?: boolean;
   /** The key that it is encrypted with. */
   readonly kmsKey?: string | undefined;
-  /** Muster's operation that made it, by its tag. */
+  /** The id of the operation that created the snapshot, read from its tag. */
   readonly operation?: string | undefined;
 }
 
@@ -42,7 +42,7 @@ export const shortenSnapshotName = (name: string, digest: Digest): string =>
     ? name
     : `${truncateForHash(name).replace(/-+$/, '')}-${digest(name).slice(0, HASH_LENGTH)}`;
 
-/** Returns the pattern that matches `shortenSnapshotName` of every name with this beginning, for a grant. */
+/** Returns an IAM pattern that matches every snapshot name with this prefix, also after `shortenSnapshotName`. */
 export const getSnapshotNamePattern = (prefix: string): string => `${truncateForHash(prefix)}*`;
 
 /** Returns a new name for each try, because a failed snapshot keeps its name until people delete it. */
@@ -53,8 +53,8 @@ export const getStaleSnapshotName = (cluster: string, operation: string, retryCo
   );
 
 /**
- * Returns why this snapshot does not keep the data of a stale cluster. Undefined if it does, once it is available.
- * Pure.
+ * Returns why the snapshot is not a valid backup of the stale cluster, or undefined if it is valid. A snapshot that is
+ * still being created can be valid. Pure.
  */
 export function findStaleSnapshotProblem(
   snapshot: SnapshotObserved,
@@ -92,7 +92,7 @@ export function findRescueSnapshots(
 ): { readonly rescue: SnapshotObserved | undefined; readonly copy: SnapshotObserved | undefined } {
   const findNewest = (list: readonly SnapshotObserved[]) =>
     list.toSorted((a, b) => ((a.createdAt ?? '') < (b.createdAt ?? '') ? 1 : -1))[0];
-  // A copy has the time at which it was made, so it may look newer than its failover.
+  // Exclude the copies of outdated snapshots by name. A copy has its own creation time, which may be after `notBefore`.
   const outdatedIds = snapshots
     .filter(({ createdAt }) => createdAt !== undefined && notBefore !== undefined && createdAt < notBefore)
     .flatMap(({ id }) => [id, getRescueCopyName(id, digest)]);
@@ -100,7 +100,7 @@ export function findRescueSnapshots(
     (snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase() && !outdatedIds.includes(snapshot.id),
   );
   const rescue = findNewest(clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_SNAPSHOT_PREFIX)));
-  // The rescue snapshot may have expired since, so its copy counts.
+  // If the rescue snapshot has expired, use the newest copy.
   const copies = clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_COPY_PREFIX));
   const copy =
     rescue === undefined ? findNewest(copies) : copies.find(({ id }) => id === getRescueCopyName(rescue.id, digest));
@@ -110,7 +110,7 @@ export function findRescueSnapshots(
 /** The next action for a cluster's rescue snapshot. */
 export type RescueSnapshotState =
   | { readonly state: 'none' }
-  /** Aurora is still creating it, or failed to. */
+  /** Aurora is still creating the snapshot, or its creation failed. */
   | { readonly state: 'unfinished'; readonly id: string; readonly status: string }
   | { readonly state: 'to-copy'; readonly id: string }
   /** A permanent copy was started or exists. Its status says which. */

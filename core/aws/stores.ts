@@ -8,7 +8,7 @@ export interface MetricPoint {
   readonly age_s: number;
 }
 
-/** A table as one region describes it, with its replicas elsewhere. Any status is possible. */
+/** A DynamoDB table and its replicas, as one region describes them. A status may be any text. */
 export interface TableDescription {
   readonly status: string;
   /** A write is confirmed only when another region has it (MultiRegionConsistency is STRONG). */
@@ -19,17 +19,17 @@ export interface TableDescription {
 export interface TableObserved {
   readonly kind: 'dynamodb-table';
   readonly name: string;
-  /** From the region that follows. */
+  /** The table's description, read in the replica's region. */
   readonly description: Observed<TableDescription>;
-  /** Both from the region that writes, newest first: the replication latency in milliseconds, and the written units. */
+  /** Replication latency in milliseconds and consumed write units, read in the source region, newest first. */
   readonly metrics: Observed<{ readonly latency: readonly MetricPoint[]; readonly writes: readonly MetricPoint[] }>;
 }
 
-/** A bucket, the one that follows it, and the part of it that matters. */
+/** A source bucket, its replication destination, and the key prefix that must be replicated. */
 export interface BucketReplicationPair {
   readonly source: string;
   readonly destination: string;
-  /** Left out: the whole bucket. */
+  /** Absent if the whole bucket must be replicated. */
   readonly prefix?: string | undefined;
 }
 
@@ -40,18 +40,18 @@ export interface ReplicationRuleMetrics {
   readonly pendingObjects: readonly MetricPoint[];
 }
 
-/** Copies that failed. S3 does not try them again. */
+/** Objects whose replication failed. S3 does not retry them. */
 export interface FailedCopies {
-  /** Since the newest job that copied them again. */
+  /** The number of failures since the newest batch job that copied failed objects again. */
   readonly count: number;
   readonly hasRecopyJob: boolean;
 }
 
-/** What only the source's region can tell of a bucket. */
+/** The facts about a bucket that can be read only in the source region. */
 export interface SourceBucketObserved extends BucketReplicationPair {
   /** All replication rules of the source, whatever their destination. */
   readonly rules: Observed<readonly ReplicationRule[]>;
-  /** The role of these rules. Left out if there are none, or if they were not read. */
+  /** The IAM role of the replication rules. Absent if there are no rules, or if they were not read. */
   readonly role?: string | undefined;
   /** New objects get a KMS key by default. */
   readonly usesKms: Observed<boolean>;
@@ -60,17 +60,17 @@ export interface SourceBucketObserved extends BucketReplicationPair {
 
 export interface BucketObserved extends SourceBucketObserved {
   readonly kind: 's3-bucket';
-  /** From the region that follows. Empty if no rule publishes any. */
+  /** Replication metrics, read in the destination region. Empty if no rule publishes metrics. */
   readonly metrics: Observed<readonly ReplicationRuleMetrics[]>;
 }
 
 /** A job of S3 Batch Operations. */
 export interface CopyJob {
   readonly id: string;
-  /** As S3 has it: `Active`, `Complete`, `Failed`. Any text is possible. */
+  /** The job's status in S3, such as `Active`, `Complete` or `Failed`. It may be any text. */
   readonly status: string;
   readonly createdAt_ms: number;
-  /** Objects that it has tried to copy, and those of them that it could not copy. */
+  /** How many objects the job has tried to copy, and how many of them failed. */
   readonly attemptedCount: number;
   readonly failedCount: number;
 }

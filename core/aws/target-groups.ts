@@ -1,7 +1,10 @@
 /** The parts of DescribeServices' answer that name an ECS service's target groups. */
 export interface EcsLoadBalancing {
   readonly loadBalancers?: readonly EcsLoadBalancer[] | undefined;
-  /** CodeDeploy's task sets. The primary one has the present target group, and the service has its original one. */
+  /**
+   * CodeDeploy's task sets. The primary set names the current target group, while `loadBalancers` keeps the original
+   * group.
+   */
   readonly taskSets?: readonly TaskSet[] | undefined;
 }
 interface EcsLoadBalancer {
@@ -25,13 +28,13 @@ export function listServiceTargetGroups({ loadBalancers = [], taskSets = [] }: E
 }
 
 /**
- * Returns the target groups between which deployments move the tasks that muster.yaml expects in `configuredGroup`. The
- * groups of other load balancers are left out, because they hold the same tasks again.
+ * Returns the target groups that blue/green deployments alternate with `configuredGroup`, the group in muster.yaml.
+ * Groups of other load balancers are excluded, because they contain the same tasks.
  */
 export function listBlueGreenGroups(service: EcsLoadBalancing, configuredGroup: string): readonly string[] {
   const allGroups = listServiceTargetGroups(service);
   if (allGroups.length === 0) return [configuredGroup];
-  // CodeDeploy takes one load balancer for each service.
+  // CodeDeploy allows only one load balancer per service, so no group needs to be excluded.
   if ((service.taskSets ?? []).length > 0) return allGroups;
   return (
     (service.loadBalancers ?? []).map(listTargetGroupPair).find((pair) => pair.includes(configuredGroup)) ?? allGroups

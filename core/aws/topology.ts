@@ -8,7 +8,7 @@ export interface GlobalMember {
   readonly clusterArn: string;
   readonly region: string;
   readonly isWriter: boolean;
-  /** Aurora's word: `connected`, `pending-resync`. Undefined if Aurora does not say. */
+  /** Aurora's synchronization status: `connected` or `pending-resync`. Undefined if Aurora reports none. */
   readonly synchronization: string | undefined;
 }
 
@@ -17,8 +17,8 @@ export interface LagPoint {
   /** The age of the data point when it was read. */
   readonly age_s: number;
   /**
-   * The data point's own value, if `lag_ms` is the largest of some time. Such a metric may go on after its source is
-   * lost, so a later 0 proves no later write.
+   * The newest data point's value, set when `lag_ms` is the maximum over a period. Such a metric may keep reporting
+   * after the source is lost, so a recent 0 does not prove that recent writes arrived.
    */
   readonly newest_ms?: number;
 }
@@ -28,9 +28,9 @@ export interface InstanceObserved {
   /** RDS's status, which may be any text. */
   readonly status: string;
   readonly size?: InstanceSize | undefined;
-  /** It is the writer of its cluster. */
+  /** True if the instance is the writer of its cluster. */
   readonly isWriter?: true | undefined;
-  /** The operation in its tag. Undefined unless Muster added it. */
+  /** The id of the operation that created the instance, read from its tag. Undefined unless Muster created it. */
   readonly createdBy?: string | undefined;
 }
 
@@ -50,35 +50,38 @@ export interface ClusterObserved {
   readonly id?: string | undefined;
   /** UTC, ISO 8601. */
   readonly createdAt?: string | undefined;
-  /** The other side's database, if a tag says that it has succeeded this one. */
+  /** The ARN of the database that replaced this one as the writer, if a tag marks this database as stale. */
   readonly successorArn?: string | undefined;
-  /** `force-home.sh` has promoted it, and has not fenced the old writer yet. */
+  /** True if `force-home.sh` has promoted this database, and has not fenced the old writer yet. */
   readonly isForcedHome?: true | undefined;
   /** RDS's status, which may be any text. */
   readonly status: string;
   readonly engine?: string | undefined;
   readonly engineVersion: string;
-  /** Read only of Aurora. */
+  /** True if deletion protection is on. Muster reads this only for Aurora. */
   readonly hasDeletionProtection?: true | undefined;
-  /** Read only of Aurora. */
+  /** How long automated backups are kept. Muster reads this only for Aurora. */
   readonly backupRetention_days?: number | undefined;
-  /** RDS keeps its master password in a secret. Read only of Aurora. */
+  /** True if RDS manages the master password in Secrets Manager. Muster reads this only for Aurora. */
   readonly hasManagedPassword?: true | undefined;
-  /** The maximum of its serverless instances. */
+  /** The maximum capacity of the cluster's serverless instances, in ACU. */
   readonly maxAcu?: number | undefined;
   /** The cluster's own writer endpoint. */
   readonly endpoint?: string;
-  /** All of them, whatever they are at. */
+  /** All instances of the cluster, in any status. */
   readonly instances: readonly InstanceObserved[];
-  /** The global cluster that it belongs to, and the cluster that it follows. Undefined if there is none. */
+  /**
+   * `memberOf` is this cluster's global cluster, and `source` its replication source. Each is undefined if there is
+   * none.
+   */
   readonly memberOf?: string | undefined;
   readonly source?: string | undefined;
-  /**
-   * Whether it passes writes on to the primary: GlobalWriteForwardingStatus, which may be any text. Undefined if it
-   * cannot.
-   */
+  /** The cluster's GlobalWriteForwardingStatus, which may be any text. Undefined if the cluster cannot forward writes. */
   readonly writeForwarding?: string | undefined;
-  /** GlobalWriteForwardingRequested. Of a primary, only this tells whether it will forward after a switchover. */
+  /**
+   * GlobalWriteForwardingRequested. For a primary, only this field shows whether it will forward writes after a
+   * switchover.
+   */
   readonly isForwardingRequested?: boolean | undefined;
 }
 
@@ -90,25 +93,28 @@ export interface DatabaseObserved {
   readonly failover?: FailoverObserved | undefined;
   readonly members: readonly GlobalMember[];
   readonly standbyCluster: Observed<ClusterObserved>;
-  /** Left out if home was not asked. */
+  /** Absent if Muster did not query the home region. */
   readonly homeCluster?: Observed<ClusterObserved> | undefined;
   /** Home's engine version, best effort. */
   readonly homeVersion: Observed<string>;
   /** Home's largest instance, best effort. */
   readonly homeInstance?: InstanceSize | undefined;
-  /** The global cluster's engine version from the standby's endpoint. It is most likely its writer's. */
+  /** The global cluster's engine version, read in the standby region. It most likely equals the writer's version. */
   readonly globalVersion?: string | undefined;
-  /** The standby's own lag. Once it writes, this is its last one as a follower, which bounds what the move lost. */
+  /** The standby's replication lag. After promotion, this is its last lag as a secondary, which bounds the data loss. */
   readonly lag: Observed<LagPoint>;
   /** Home's lag, from CloudWatch there. Left out unless the standby writes and home was asked. */
   readonly homeLag?: Observed<LagPoint>;
-  /** Left out unless the standby's part is a DB instance outside Aurora. */
+  /** Set only if the standby's database is an RDS instance outside Aurora. */
   readonly replica?: ReplicaObserved;
-  /** `DatabaseConnections` of an old writer that AWS does not stop, newest first. Read only before a planned call. */
+  /**
+   * The old writer's `DatabaseConnections` metric, newest first. Muster reads it only before a planned move in which
+   * AWS does not stop the old writer.
+   */
   readonly oldWriterConnections?: Observed<readonly MetricPoint[]>;
 }
 
-/** The whole database as one region's control plane has it. */
+/** The state of the global cluster, as one region's RDS API reports it. */
 export type GlobalClusterMembership = Pick<DatabaseObserved, 'status' | 'members' | 'failover' | 'globalVersion'>;
 
 export interface ServiceObserved {
@@ -118,19 +124,19 @@ export interface ServiceObserved {
   readonly max: number | undefined;
   readonly desired: number;
   readonly running: number;
-  /** The configured minimum of an autoscaler that rests at a count of 0, as that of Kubernetes does. `min` is 0 then. */
+  /** The configured minimum of an autoscaler that is inactive at a count of 0, as in Kubernetes. `min` is 0 then. */
   readonly restingMin?: number;
-  /** What runs beside it in a region that is left, and Muster does not stop. */
+  /** Other workloads that run next to this service in the source region, and that Muster does not stop. */
   readonly neighbours?: readonly string[];
   /** The suspended parts of its scaling, by AWS's names, sorted. Left out if it has no scaling target. */
   readonly suspended?: readonly string[];
-  /** ECS keeps one task of it on each instance (scheduling strategy DAEMON), and takes no desired count. */
+  /** True for an ECS DAEMON service, which runs one task on each instance and accepts no desired count. */
   readonly isDaemon?: true;
   /** Another tool that sets the count, if a driver names one. */
   readonly managedBy?: string;
   /** Healthy targets, where a target group is configured. */
   readonly healthy: number | undefined;
-  /** Why Application Auto Scaling or the load balancer did not give their part. Left out if they did. */
+  /** Why the scaling bounds or the target health could not be read. Absent if both reads succeeded. */
   readonly unreadParts?: { readonly bounds?: string; readonly health?: string };
 }
 
@@ -148,18 +154,18 @@ export interface ScheduledActionObserved {
 export interface TrafficObserved {
   /** Which region's addresses the record's name resolves to from the configured resolvers. */
   readonly answer: 'home' | 'standby' | 'mixed' | 'neither';
-  /** `mixed`, because one resolver gives addresses of neither region. */
+  /** True if `answer` is `mixed` because one resolver returns addresses of neither region. */
   readonly isPartlyElsewhere?: true;
   /**
-   * A resolver is silent, and Route 53 answers by a resolver's place. So the others do not speak for its users. With a
-   * switch driver: only one of the switch and the header tells.
+   * True if `answer` may not hold for all users: routing depends on location, and one resolver did not respond. With a
+   * switch driver, true if only one of its two sources, the switch or the response header, gave a result.
    */
   readonly isIncomplete?: true;
-  /** The driver's switch is set otherwise, so users may leave again at any time. */
+  /** True if the driver's switch disagrees with `answer`, so traffic may shift again at any time. */
   readonly isAgainstSwitch?: true;
   /** The regions that the driver's switch avoids as unhealthy. Left out if there are none. */
   readonly avoidedRegions?: readonly string[];
-  /** Left out unless both regions serve behind an accelerator whose API has answered. */
+  /** The Global Accelerator traffic dials. Set only if both regions serve and the accelerator's API responded. */
   readonly dials?: Dials;
   /** Why a move could not set the driver's switch. */
   readonly switchFailure?: Unobserved;
@@ -171,10 +177,10 @@ export function findWriter(database: Pick<DatabaseObserved, 'members'>): GlobalM
   return database.members.find((member) => member.isWriter);
 }
 
-/** A cron or consumer. `changing` means that a change is under way, and that AWS refuses another one meanwhile. */
+/** The state of a scheduled job or consumer. While it is `changing`, AWS rejects further changes. */
 export interface WorkerObserved {
   readonly state: 'enabled' | 'disabled' | 'changing';
   readonly awsState: string;
-  /** Why its state cannot be set, with what to fix. Undefined if it can. */
+  /** Why Muster cannot enable or disable the worker, and how to fix that. Undefined if Muster can. */
   readonly blocker?: string;
 }

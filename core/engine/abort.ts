@@ -8,31 +8,31 @@ export interface NoReturn {
   readonly at: string;
 }
 
-/** An abort that came in time. */
+/** An abort that was recorded before the point of no return. */
 export interface AcceptedAbort {
   readonly identity: string;
   readonly slackUser: string;
   readonly reason: string | undefined;
   readonly at: string;
-  /** The click or the typed word behind it, so that a repeated delivery is one abort. */
+  /** Identifies the click or command that sent the abort, so that duplicate deliveries count once. */
   readonly clickId: string;
 }
 
-/** Returns whether the vote first takes its place in the stream `abort#`. The vote event is written afterwards. */
+/** Returns whether this choice must be appended to the `abort#` stream before its vote event is written. */
 export const usesAbortStream = (choice: VoteChoice): boolean => choice === 'abort';
 
 /** The content of an operation's stream `abort#`. */
 export interface AbortState {
   /** Points of no return that were not withdrawn. While there are any, Muster accepts no abort. */
   readonly standingNoReturns: readonly NoReturn[];
-  /** When the newest irreversible call took its place, also if it was withdrawn. */
+  /** When the newest irreversible call was recorded in the stream, even if it was withdrawn later. */
   readonly lastCalledAt: string | undefined;
   /** The operation is about to end, or has ended, so an abort comes too late. */
   readonly isOperationEnding: boolean;
   readonly abort: AcceptedAbort | undefined;
 }
 
-/** Returns how many places a call has taken since it was last withdrawn. More than one means several tries. */
+/** Counts the `no-return` entries for an act since its last withdrawal. More than one means that the call was retried. */
 export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): number {
   const withdrawalIndex = events.findLastIndex(
     ({ type, data }) => type === 'no-return-withdrawn' && isSameAct(data.act, act),
@@ -42,9 +42,9 @@ export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): 
 }
 
 /**
- * Folds the stream that orders abort and point of no return. Both are conditional appends to this one stream, so all
- * readers see the same one first. A step appends `no-return` before an irreversible call, and `approve` appends
- * `abort-accepted`. The one that finds the other there gives way (docs/internals/decisions/approvals.md, "Ledger").
+ * Folds the stream that decides the race between an abort and a point of no return. A step appends `no-return` before
+ * an irreversible call, and `approve` appends `abort-accepted`. Both are conditional appends to this one stream, so all
+ * readers see the same order, and the first entry wins (docs/internals/decisions/approvals.md, "Ledger").
  */
 export function foldAbort(events: readonly LedgerEvent[]): AbortState {
   let standingNoReturns: readonly NoReturn[] = [];
@@ -55,7 +55,7 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
     switch (event.type) {
       case 'no-return': {
         const { how, act } = event.data;
-        // An entry after an abort has already given way to it.
+        // Ignore a point of no return that was appended after an abort, because the abort has won.
         if (abort !== undefined) break;
         if (how === 'ended') isOperationEnding = true;
         else if (!standingNoReturns.some((entry) => isSameAct(entry.act, act))) {

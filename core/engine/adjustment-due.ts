@@ -1,9 +1,12 @@
 import type { Adjustments } from '../aws/changes.ts';
 
-/** A region can be lost for many hours. After a day, old values say too little about what people want. */
+/**
+ * How long Muster retries a failed adjustment. A regional outage can last many hours, but after a day the recorded
+ * values may no longer be wanted.
+ */
 export const RETRY_WINDOW_HOURS = 24;
 
-/** Returns whether work that begins at this time is to be done now. `lastAttempt` is how far it got. */
+/** Returns whether an adjustment should run now: it is due, within the retry window, and `lastAttempt` did not finish it. */
 export const isAdjustmentDue = (
   dueAt_ms: number,
   lastAttempt: Pick<Adjustments, 'left'> | undefined,

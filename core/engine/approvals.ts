@@ -29,9 +29,9 @@ import { getStepRules, type StepId } from './steps.ts';
 import { getApprovedApp, type HasTerms } from './terms.ts';
 
 /**
- * Returns the approval rule of a round, by default the newest. It is the rule that the operation was drafted with. A
- * plan that deletes a database has a different one, and so has a plan that ends the fence of a home that is the only
- * writer.
+ * Returns the approval rule of a round, by default the newest round. Normally this is the rule stored when the
+ * operation was drafted. Other rules apply to a plan that deletes a database, chooses between two databases, or
+ * unfences a home that is the only writer.
  */
 export function getApprovalRule(
   { plan, request: { terms }, rounds = [] }: Pick<Operation, 'plan'> & HasTerms & Partial<Pick<Operation, 'rounds'>>,
@@ -39,11 +39,11 @@ export function getApprovalRule(
 ): ApprovalConfig {
   const roundPlan = round?.plan ?? plan;
   const { rule } = terms;
-  // No deletion is approved by an easier rule than two people who did not ask for it.
+  // If the terms have no deletion rule, require at least two approvers besides the requester.
   const { deletion: deletionRule = { ...rule, people: Math.max(rule.people, 2), requesterCounts: false } } = terms;
   if (getDatabaseDeletion(roundPlan) !== undefined) return deletionRule;
   if (roundPlan.database.choice !== undefined) {
-    // One person chooses a database alone only if the application has no second approver.
+    // Choosing which database to keep needs two people, unless the application has only one approver.
     const { alone_after_minutes: _, ...ruleWithoutSolo } = rule;
     const needsSecond = rule.people < 2 && terms.approvers.length > 1;
     return needsSecond ? { ...ruleWithoutSolo, people: 2, requesterCounts: true } : ruleWithoutSolo;
@@ -51,14 +51,14 @@ export function getApprovalRule(
   return isSafeUnfence(roundPlan) ? { ...rule, people: 1, requesterCounts: true } : rule;
 }
 
-/** An operation with the rule and the configuration by which votes count. */
+/** An operation, with the approval rule and configuration that are used to count its votes. */
 export interface VotingContext {
   readonly config: Config;
   readonly rule: ApprovalConfig;
   readonly operation: Operation;
 }
 
-/** The rule is that of the given round, by default of the newest. */
+/** Builds the voting context with the approval rule of the given round, by default the newest round. */
 export const createVotingContext = (config: Config, operation: Operation, round?: ApprovalRound): VotingContext => ({
   config,
   rule: getApprovalRule(operation, round),
@@ -72,9 +72,10 @@ export const formatSingleApproverWarning = (rule: ApprovalConfig): string | unde
     : `ONE PERSON DECIDES ALONE: approvals in muster.yaml ask for 1 person${rule.requesterCounts ? ', and the requester counts' : ''}. No second person would notice a mistake or a stolen account.`;
 
 /**
- * Returns whether a vote from this account takes the operation further. Only people who could approve when it was
- * drafted have such a vote. Today's list can take away an undecided vote, and never adds one. So a deploy cannot
- * complete an approval, undo a decided one, or stop an operation past the point of no return. Pure.
+ * Returns whether this account's vote can advance the operation. The voter must have been an approver when the
+ * operation was drafted. The voter must also still be one, unless the round is approved or the point of no return has
+ * passed. A deploy therefore cannot complete an approval, revoke a completed approval, or block an irreversible move.
+ * Pure.
  */
 function isEligibleVoter(
   config: Config,
@@ -90,7 +91,7 @@ function isEligibleVoter(
   return wasApprover && (isApproverNow || isRoundApproved || noReturn !== undefined);
 }
 
-/** Returns the people whose vote can take the operation further now. */
+/** Returns the people who are currently eligible to approve this operation. */
 export const listEligibleApprovers = (
   config: Config,
   operation: Pick<Operation, 'request' | 'noReturn'>,
@@ -102,8 +103,8 @@ export const listEligibleApprovers = (
   );
 
 /**
- * Returns whether this person's request counts as an approval, according to the list alone. If it does not, nothing
- * starts early.
+ * Returns whether the requester is an eligible approver, regardless of the rule's `requesterCounts`. If not, Muster
+ * starts no work before the approval.
  */
 export const canRequestCount = (config: Config, operation: Operation): boolean =>
   operation.request.notCountedReason === undefined &&
@@ -122,8 +123,8 @@ export type QuorumState =
   | { readonly state: 'expired' };
 
 /**
- * Returns the state of a round. It counts each identity once, and only people whose vote takes the operation further.
- * The requester's own approval counts only for the requested plan. Pure.
+ * Returns the quorum state of a round. Counts only eligible voters, and each person once. The request counts as an
+ * approval only for the plan that was requested. Pure.
  */
 export function evaluateQuorum(ballot: VotingContext, round: ApprovalRound, now: string): QuorumState {
   const { config, rule, operation } = ballot;
@@ -133,8 +134,8 @@ export function evaluateQuorum(ballot: VotingContext, round: ApprovalRound, now:
   if (operation.abort !== undefined) {
     return { state: 'aborted', by: [operation.abort.identity], reason: operation.abort.reason ?? '' };
   }
-  // A recorded decline was accepted, so the quorum was not complete then. A later deploy with more approvers does not
-  // undo it.
+  // A decline is accepted only before the quorum is reached, so it is final. A later deploy that adds approvers does
+  // not undo it.
   const declineVote = round.votes.find((vote) => vote.choice === 'decline');
   if (declineVote !== undefined && round.decision?.outcome !== 'approved')
     return { state: 'declined', by: [declineVote.identity], reason: declineVote.reason ?? '' };
@@ -159,9 +160,8 @@ export function evaluateQuorum(ballot: VotingContext, round: ApprovalRound, now:
 }
 
 /**
- * Returns whether the request is the requester's approval of this round. The requester saw the plan in the dialog, so
- * it counts for that very plan only. It is spent with the first approval that it was part of. In later rounds, Muster
- * asks the requester again.
+ * Returns whether the request counts as the requester's approval in this round. It counts only for the plan that the
+ * requester saw in the dialog, and only until a round is approved. After that, the requester must vote again.
  */
 export function isRequestCountedAsVote(
   { rule, operation }: Pick<VotingContext, 'rule' | 'operation'>,
@@ -176,12 +176,12 @@ export function isRequestCountedAsVote(
 
 /** A vote from a button or a command, before it is judged. */
 export interface VoteRequest {
-  /** The account that sent it: a Slack user, or an AWS principal on the command line. */
+  /** The voter's account: a Slack user, or an AWS principal on the command line. */
   readonly slackUser: string;
   readonly choice: VoteChoice;
   /** The round that the button belongs to. */
   readonly round: number;
-  /** From the confirmation that Muster rendered. Undefined if the vote did not come from there. */
+  /** The nonce of Muster's confirmation dialog. Undefined if the vote did not come from that dialog. */
   readonly nonce: string | undefined;
   readonly step: StepId | undefined;
   readonly reason: string | undefined;
@@ -191,7 +191,7 @@ export type VoteEvaluation =
   | { readonly accepted: true; readonly identity: Identity }
   | { readonly accepted: false; readonly identity: Identity | undefined; readonly refusal: Refusal };
 
-/** Judges whether this vote counts now. Every refusal is from the closed list. Pure. */
+/** Accepts the vote, or rejects it with one of the predefined refusals. Pure. */
 export function evaluateVote(ballot: VotingContext, request: VoteRequest, now: string): VoteEvaluation {
   const { config, operation } = ballot;
   const identity = findIdentity(config, request.slackUser);
@@ -239,7 +239,7 @@ export const isStopChoice = (choice: VoteChoice): boolean => choice === 'decline
 const checkNotEnded = ({ application, ended, id }: Operation): Refusal | undefined =>
   ended && refuse('operation-over', { operation: id, outcome: ended.outcome, application });
 
-/** Returns why the operation can no longer be stopped in this way. Undefined if a person may still try. */
+/** Returns why the operation can no longer be declined or aborted, or undefined if a person may still try. */
 export const checkCanStop = (operation: Operation, choice: 'decline' | 'abort'): Refusal | undefined =>
   checkNotEnded(operation) ?? (choice === 'abort' ? checkAbort(operation) : undefined);
 
@@ -273,7 +273,7 @@ function checkPauseDecision(
   const noSkipReason = findNoSkipReason(stepState);
   if (request.choice === 'skip' && noSkipReason !== undefined)
     return refuse('skip-not-allowed', { step: getStepTitle(stepState.step, operation), why: noSkipReason });
-  // An approver who decided the promote alone may also retry alone, because Retry calls what they approved.
+  // An approver who approved the promote alone may also retry alone, because Retry only repeats the approved call.
   const wasApprovedAlone = findSoloVote(findApprovedRound(operation)) !== undefined;
   const needsSecondPerson = request.choice === 'retry' ? !wasApprovedAlone : skipNeedsSecondPerson;
   if (needsSecondPerson && rule.people >= 2 && person.id === operation.request.requester) {
@@ -284,10 +284,10 @@ function checkPauseDecision(
       ),
     });
   }
-  // Like an approval, a decision counts only from Muster's own question about this very pause.
+  // The nonce proves that the decision answers Muster's prompt for the current pause.
   if (stepState.pause === undefined || request.nonce !== stepState.pause.nonce)
     return refuse('decision-outdated', { step: getStepTitle(stepState.step, operation) });
-  // The step may need a minute to notice a decision. A second one would have no effect.
+  // Reject a second decision, which would have no effect. The step may stay paused for a minute after the first.
   const firstDecision = findPauseDecision(config, operation, stepState);
   if (firstDecision === undefined) return undefined;
   const decision = firstDecision.choice === 'skip' ? 'skipped' : 'retried';
@@ -312,7 +312,7 @@ function checkRoundVote(
       ? refuse('request-renewed', { at: votedRound.deadline })
       : refuse('request-outdated');
   }
-  // A command that starts operations of a kind is called like the kind (core/slack/commands.ts).
+  // Each operation kind is started by the command of the same name (core/slack/commands.ts).
   const repeatCommand = getRepeatCommandParts(operation.plan);
   const quorum = evaluateQuorum(ballot, round, now);
   const decision = round.decision;
@@ -338,11 +338,11 @@ function checkRoundVote(
   }
   if (!isApproval(request.choice)) return undefined;
   const others = formatRemainingApprovers(ballot, round);
-  // An approval counts only from Muster's own question about this very round.
+  // The nonce proves that the approval answers Muster's prompt for the current round.
   const isNonceOutdated = request.nonce !== round.nonce;
   if (request.choice === 'approve-alone') {
     const soloAllowedAt = getSoloApprovalAllowedAt(rule, operation, round);
-    // Once preflight is done, no page goes to people who could still decline. So one person cannot decide alone.
+    // Solo approval is not allowed after preflight, because Muster no longer pages the approvers who could decline.
     if (soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends') return refuse('never-alone', { others });
     if (now < soloAllowedAt)
       return refuse('alone-too-early', {
@@ -380,8 +380,8 @@ export const formatRemainingApprovers = (ballot: VotingContext, round: ApprovalR
   formatPeopleNames(listRemainingApprovers(ballot, round));
 
 /**
- * Returns a refusal if the typed name is not that of the target to move to or to delete. Typing it prevents a mix-up.
- * Capitals and dashes of a phone's keyboard are accepted.
+ * Returns a refusal if the typed confirmation does not match the name of the move's or deletion's target. Typing the
+ * name prevents a mix-up. The capitals and dashes that a phone keyboard substitutes are accepted.
  */
 export function checkTypedConfirmation(input: string, { label, expectedText }: TypedConfirmation): Refusal | undefined {
   if (normalizeTypedName(input) === expectedText) return undefined;

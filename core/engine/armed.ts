@@ -5,7 +5,10 @@ import { isMoveFromHome, type Plan } from '../plan/plan.ts';
 import type { ApprovalRound, Vote } from './folds/rounds.ts';
 import type { Operation } from './operation.ts';
 
-/** Muster as requester and voter. The ids of people are in lower case, so no person has this one. */
+/**
+ * The identity under which Muster itself requests and votes. People's ids are lower case, so they cannot collide with
+ * it.
+ */
 export const MUSTER_IDENTITY = 'Muster';
 
 export const hasArmedApplication = ({ applications }: Config): boolean =>
@@ -14,17 +17,23 @@ export const hasArmedApplication = ({ applications }: Config): boolean =>
 export const isArmedRequest = ({ request }: Pick<Operation, 'request'>): boolean =>
   request.requester === MUSTER_IDENTITY;
 
-/** Returns whether the plan is a managed failover, or has no database. A detach leaves two writers, so people decide it. */
+/**
+ * Returns whether Muster may run the plan without human approval: a forced promote with a managed failover, or without
+ * a database. A detach leaves two writers, so people must approve it.
+ */
 export function canRunUnattended(plan: Plan): boolean {
   if (!isMoveFromHome(plan) || !plan.forced || plan.without !== undefined) return false;
   const { call, oldDatabaseAfterMove } = getMoveRules(plan);
   return oldDatabaseAfterMove === 'unchanged' || (call !== null && oldDatabaseAfterMove === 'follows');
 }
 
-/** The announcement names a time before anyone has accepted it. This margin usually keeps that time true. */
+/**
+ * Time allowed for delivering the announcement. Its text already states when the veto window ends, and this margin
+ * usually keeps that time correct.
+ */
 const ANNOUNCEMENT_MARGIN_S = 4;
 
-/** Returns when the veto window of a round ends, or undefined if it has none. Only Muster's first question has one. */
+/** Returns when a round's veto window ends, or undefined. Only the first round of Muster's own request has a veto window. */
 export function getVetoWindowEnd({ request }: Pick<Operation, 'request'>, round: ApprovalRound): string | undefined {
   const armed = request.terms.app?.armed;
   if (armed === undefined || !isArmedRequest({ request }) || round.round !== 1) return undefined;
@@ -32,7 +41,7 @@ export function getVetoWindowEnd({ request }: Pick<Operation, 'request'>, round:
   return addSeconds(announcedAt > plannedAt ? announcedAt : plannedAt, armed.veto_s);
 }
 
-/** Returns the vote `armed` if it approves the round: after an announcement, and after the whole veto window. */
+/** Returns Muster's own `armed` vote if it is valid: the request was announced, and the veto window had ended. */
 export function findArmedVote(operation: Pick<Operation, 'request'>, round: ApprovalRound): Vote | undefined {
   const endsAt = getVetoWindowEnd(operation, round);
   if (endsAt === undefined || round.announcedAt === undefined || !canRunUnattended(round.plan)) return undefined;
@@ -52,18 +61,21 @@ export interface VetoWindow {
   readonly endsAt: string;
 }
 
-/** What `approve` gets during a veto window. The caller can stop the operation `armed`, and never speaks for it. */
+/**
+ * The input of the `approve` function during a veto window. `armed` is the operation's id. The other fields can only
+ * stop the automatic move, never approve it.
+ */
 export interface VetoPoll {
   readonly armed: string;
-  /** A check of home's load balancer, which is newer than the watch's. */
+  /** True if home's load balancer answered a probe that is newer than the watch's last check. */
   readonly hasHomeAnswered?: boolean;
   /** A person has opened the dialog of Decline or Abort, and may need longer than the window to fill it in. */
   readonly isVetoed?: boolean;
-  /** That person's name. */
+  /** The name of the person who opened the Decline or Abort dialog. */
   readonly vetoedBy?: string;
 }
 
-/** Returns the veto window while Muster still means to move by itself. */
+/** Returns the veto window of a pending automatic move, or undefined if no such move is pending. */
 export function findOpenVetoWindow(operation: Operation): VetoWindow | undefined {
   const round = operation.rounds.at(-1);
   if (round === undefined || (round.decision ?? round.armedHold ?? operation.abort ?? operation.ended))

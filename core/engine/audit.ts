@@ -6,7 +6,7 @@ import { formatAct } from './format/acts.ts';
 import { EVENT_VERSION, type LedgerEvent, type LedgerRecord } from './ledger.ts';
 import { describeChainFault, parseStoredEvent } from './stored.ts';
 
-/** An item of the table, unchanged. An item that Muster wrote has all fields. */
+/** A raw item of the ledger's DynamoDB table. Items that Muster wrote have all fields. */
 export interface LedgerItem {
   readonly stream: string;
   readonly seq: number;
@@ -17,13 +17,13 @@ export interface LedgerItem {
   readonly mac: string | undefined;
 }
 
-/** A stream as far as it can be read, and what is wrong with it that can be seen without the key. */
+/** The readable records of a stream, and the faults that can be detected without the KMS key. */
 export interface StreamAudit {
   readonly records: readonly LedgerRecord[];
   readonly faults: readonly string[];
 }
 
-/** The items of one stream, in order. */
+/** Parses the items of one stream, which must be in order, and checks their chain. */
 export function auditStreamItems(items: readonly LedgerItem[]): StreamAudit {
   const records: LedgerRecord[] = [];
   for (const item of items) {
@@ -35,10 +35,7 @@ export function auditStreamItems(items: readonly LedgerItem[]): StreamAudit {
   return { records, faults: chainFault === undefined ? [] : [chainFault] };
 }
 
-/**
- * Returns the event, or what is wrong with the item. The attributes beside the text are not signed, so they must agree
- * with it.
- */
+/** Returns the item's record, or why the item is invalid. Only `body` is signed, so the other attributes must match it. */
 export function parseLedgerItem({ stream, seq, id, type, at, body, mac }: LedgerItem): Result<LedgerRecord, string> {
   if (body === undefined || mac === undefined) return { ok: false, failure: 'is no event: it has no text or no MAC' };
   let event: LedgerEvent;
@@ -55,7 +52,7 @@ export function parseLedgerItem({ stream, seq, id, type, at, body, mac }: Ledger
     : { ok: false, failure: 'is stored under what its text does not say' };
 }
 
-/** The streams of one operation; the empty ones too. */
+/** The records of all four streams of one operation. A stream may be empty. */
 export interface OperationRecords {
   readonly op: readonly LedgerRecord[];
   readonly vote: readonly LedgerRecord[];
@@ -64,9 +61,9 @@ export interface OperationRecords {
 }
 
 /**
- * Returns the records that one stream of an operation refers to and another lacks. A stream whose end was cut off looks
- * complete by itself. Because streams only grow, read them in the order view, op, vote, abort, each after the one that
- * refers to it.
+ * Describes the records that one stream of an operation refers to but that are missing from another. This detects a
+ * truncated stream, which looks complete by itself. Callers must read the streams in the order view, op, vote, abort,
+ * so that a concurrent append cannot look like a missing record.
  */
 export function auditCrossReferences(
   operationId: string,

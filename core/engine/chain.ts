@@ -7,7 +7,7 @@ export const getStreamHead = (records: readonly LedgerRecord[]): StreamHead => {
   return { seq: last?.event.seq ?? 0, mac: last?.mac ?? '' };
 };
 
-/** Returns whether the event that was once the newest is still at its place. */
+/** Returns whether the stream still contains an earlier head, with the same sequence number and MAC. */
 export const containsStreamHead = (records: readonly LedgerRecord[], { seq, mac }: StreamHead): boolean =>
   seq === 0 || records[seq - 1]?.mac === mac;
 

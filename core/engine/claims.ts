@@ -2,15 +2,18 @@ import type { UsersObserved } from '../plan/users.ts';
 import type { Block } from './format/block-kit.ts';
 import type { Outage } from './report.ts';
 
-/** What a message says about users, as data. Programs compare this with the truth, and read no sentence. */
+/**
+ * A machine-readable copy of what a message states. Automated checks compare it with the real state without parsing
+ * text.
+ */
 export interface MessageClaims {
-  /** `at_s`: when it was observed, in Unix seconds. */
+  /** Whether users can write, and in which regions. `at_s` is the time of the observation, in Unix seconds. */
   readonly users?: Pick<UsersObserved, 'canWrite' | 'regions'> & { readonly at_s: number };
-  /** In a list of applications: one of those that the block names. The claims hold for all of them. */
+  /** In a status list, one of the applications that this block names. The claims apply to all applications in the block. */
   readonly rowOf?: string;
-  /** The most that is, or would be, lost. Null if that is unknown. */
+  /** The upper bound of the actual or expected data loss. Null if it is unknown. */
   readonly loss_s?: number | null;
-  /** `expected` is the upper end of a request's estimate. */
+  /** The stated downtime. The bound `expected` marks the upper end of a request's estimate. */
   readonly downtime?: { readonly bound: Outage['bound'] | 'expected'; readonly seconds: number };
 }
 
@@ -30,7 +33,7 @@ export const toUserClaims = ({
     ? {}
     : { users: { canWrite, regions, at_s: Math.floor(Date.parse(at) / 1000) } };
 
-/** Puts the claims into the block's id, which no person sees. They stay far below its 255 characters. */
+/** Stores the claims in the invisible `block_id`. They stay far below Slack's limit of 255 characters. */
 export const withClaims = (block: Block, claims: MessageClaims): Block =>
   Object.keys(claims).length === 0 ? block : { ...block, block_id: `${BLOCK_ID_PREFIX}${JSON.stringify(claims)}` };
 

@@ -15,7 +15,8 @@ interface DraftState {
 }
 
 /**
- * Reads the draft from an operation's own stream. Undefined if there is none. No check is written after the request.
+ * Reads the draft from an operation's stream, or returns undefined if it has none. The latest recheck wins, and no
+ * recheck is written after the request.
  */
 export function readDraft(events: readonly LedgerEvent[]): DraftState | undefined {
   const draftEvent = events.find((event) => event.type === 'operation-drafted');
@@ -26,12 +27,16 @@ export function readDraft(events: readonly LedgerEvent[]): DraftState | undefine
   return { choices: [proposal, ...otherChoices], revision, terms: draftEvent.data.terms };
 }
 
-/** Returns whether a proposal waits for another check. One time-out makes no verdict, and one check no forced move. */
+/**
+ * Returns whether home must be checked again before the proposal is final. A single timeout or a single check does not
+ * justify a forced move.
+ */
 export const isAwaitingRecheck = ({ plan, facts: { home } }: Pick<PlanChoice, 'plan' | 'facts'>): boolean =>
   isMove(plan) && home !== undefined && (home.isUnconfirmed === true || (plan.forced && home.lookedAt.length === 1));
 
 /**
- * Returns what people read in a dialog, without the figures that always change. If it is the same, there is no news.
+ * Returns a fingerprint of the dialog's content, without constantly changing figures. It shows whether a recheck found
+ * anything new.
  */
 export const fingerprintChoices = (choices: readonly PlanChoice[]): string =>
   JSON.stringify(

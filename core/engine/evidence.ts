@@ -5,13 +5,13 @@ import { type LedgerEvent, type LedgerRecord, toEvents } from './ledger.ts';
 import { findApprovedRound, foldOperation, type Operation } from './operation.ts';
 import { describeChainFault } from './stored.ts';
 
-/** The two streams with an operation's approval: the request with its questions, and the votes. */
+/** The two ledger streams that prove an approval: `op#` with the request and its rounds, and `vote#` with the votes. */
 export interface ApprovalEvidence {
   readonly opRecords: readonly LedgerRecord[];
   readonly voteRecords: readonly LedgerRecord[];
 }
 
-/** The proposal, the request, the questions, their causes and the decisions. The request can be the requester's vote. */
+/** The types of `op#` events that an approval depends on. The request is included because it can count as a vote. */
 const APPROVAL_EVENT_TYPES: readonly LedgerEvent['type'][] = [
   'operation-drafted',
   'operation-requested',
@@ -22,8 +22,8 @@ const APPROVAL_EVENT_TYPES: readonly LedgerEvent['type'][] = [
 ];
 
 /**
- * Returns the records that an approval relies on, each of which must be genuine: the questions, and the votes of the
- * approved round. The others decide nothing here.
+ * Returns the records whose MACs must be verified to trust an approval: the request and round events, and the accepted
+ * votes of the approved round.
  */
 export function listApprovalRecords(
   { opRecords, voteRecords: votes }: ApprovalEvidence,
@@ -36,7 +36,7 @@ export function listApprovalRecords(
   return [...requestRecords, ...voteRecords];
 }
 
-/** Returns a fault in the two streams that is visible without the key, or undefined if there is none. */
+/** Returns a fault in the two streams that can be detected without the KMS key, or undefined if there is none. */
 export function findEvidenceFault({ opRecords, voteRecords }: ApprovalEvidence): string | undefined {
   const chainFault = describeChainFault(opRecords) ?? describeChainFault(voteRecords);
   if (chainFault !== undefined) return chainFault;
@@ -49,8 +49,8 @@ export function findEvidenceFault({ opRecords, voteRecords }: ApprovalEvidence):
 }
 
 /**
- * Do these records alone, without any other, make the approval of what is to be done? The same rules as at every step's
- * gate, on nothing but what was found genuine.
+ * Returns whether the verified records in `evidence` are enough by themselves to approve the operation's current plan.
+ * Uses the same quorum check that runs before every step.
  */
 export function isApprovalProven(config: Config, operation: Operation, evidence: ApprovalEvidence): boolean {
   const proven = foldOperation(operation.id, toEvents(evidence.opRecords), toEvents(evidence.voteRecords), []);

@@ -1,4 +1,4 @@
-/** One press of `Extend` moves a round's deadline by so much, and at most so often. */
+/** How far one press of `Extend` moves a round's deadline, and how many presses are allowed. */
 export const EXTENSION_MINUTES = 15;
 export const MAX_EXTENSIONS = 2;
 

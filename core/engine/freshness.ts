@@ -12,7 +12,8 @@ export function findStaleApprovalReason(
   now_ms: number,
 ): string | undefined {
   if (findApprovedRound(operation) === undefined) return undefined;
-  // The wait for an instance gives a lost home minutes to take writes again, which the approved loss does not cover.
+  // Home may recover and take writes while the standby's instance starts. The approved data loss does not cover those
+  // writes, so the approval is then stale.
   const { facts, home, plan } = operation;
   const hasHomeAnswered = facts.verdict === 'lost' && (home.answeredAt ?? '') > getFactsObservedAt(operation);
   if (findPlannedInstance(plan, 'before-move') && hasHomeAnswered)
@@ -20,7 +21,10 @@ export function findStaleApprovalReason(
   return findApprovalTooOldReason(operation, valid_minutes, now_ms);
 }
 
-/** Judges the age alone. The older of two times counts: the approval, and the last check of the facts behind it. Pure. */
+/**
+ * Returns why the approval is too old, or undefined. Its age counts from the approval or from the last check of its
+ * facts, whichever is earlier. Pure.
+ */
 export function findApprovalTooOldReason(
   operation: Operation,
   valid_minutes: number,
@@ -37,7 +41,7 @@ export function findApprovalTooOldReason(
     : `${eventText} ${formatCount(age_minutes, 'minute')} ago, and an approval lasts ${formatCount(valid_minutes, 'minute')}`;
 }
 
-/** The check that people saw, or `preflight`'s later one. */
+/** Returns when the plan's facts were last checked: at planning, or later by `preflight`. */
 function getFactsObservedAt({ steps, facts }: Operation): string {
   const preflightEndedAt = steps.get('preflight')?.endedAt ?? '';
   return preflightEndedAt > facts.observedAt ? preflightEndedAt : facts.observedAt;

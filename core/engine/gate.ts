@@ -12,7 +12,7 @@ export type GateDecision =
   | { readonly do: 'done' }
   /** `isApprovalMissing` means that the step was called without the approval that it needs. */
   | { readonly do: 'stop'; readonly why: string; readonly isApprovalMissing?: true }
-  /** People are still deciding whether it may. */
+  /** The approval round is still open. */
   | { readonly do: 'ask' }
   /** The step is paused, and waits for a decision. */
   | { readonly do: 'wait' }
@@ -22,7 +22,7 @@ export type GateDecision =
 
 export function evaluateGate(config: Config, operation: Operation, stepId: StepId, now: string): GateDecision {
   const stepState = operation.steps.get(stepId);
-  // A step reports its result in the same way each time. If it failed, its first call stopped.
+  // A repeated call must return the same result as the first call, so a failed step stops again.
   if (stepState?.outcome === 'failed') return { do: 'stop', why: `${stepId} failed` };
   if (stepState?.status === 'done') return { do: 'done' };
   if (getStepRules(stepId).alwaysRuns) return operation.ended === undefined ? { do: 'run' } : { do: 'done' };
@@ -35,7 +35,7 @@ export function evaluateGate(config: Config, operation: Operation, stepId: StepI
   // The approval branch succeeds even when people decline, so preflight has to check the decision.
   const round = operation.rounds.findLast(({ decision }) => decision?.outcome !== 'not-needed');
   if (stepId === 'preflight' && round?.decision?.outcome !== 'approved') {
-    // Preflight asked people itself, and died before it could report that.
+    // Preflight opened a new round, and crashed before it could return that result.
     if (round !== undefined && round.decision === undefined) return { do: 'ask' };
     return { do: 'stop', why: `the request was ${round?.decision?.outcome ?? 'never made'}` };
   }

@@ -5,7 +5,10 @@ import type { Plan } from '../plan/plan.ts';
 import type { Operation } from './operation.ts';
 import type { StepId } from './steps.ts';
 
-/** Returns whether this step reached its goal itself. A step that was skipped, or only tried, is not checked again. */
+/**
+ * Returns whether the step ended as `done` or `adopted`. Muster does not recheck the goal of a skipped or best-effort
+ * step.
+ */
 export function hasReachedGoal({ steps }: Pick<Operation, 'steps'>, step: StepId | undefined): boolean {
   const outcome = step && steps.get(step)?.outcome;
   return outcome === 'done' || outcome === 'adopted';
@@ -15,7 +18,8 @@ export function hasReachedGoal({ steps }: Pick<Operation, 'steps'>, step: StepId
 export function findWriterMismatch(plan: Plan, database: Observed<DatabaseObserved> | undefined): string | undefined {
   const { targetArn } = plan.database;
   if (targetArn === undefined || database?.known !== true) return undefined;
-  // After a detach, the standby's cluster is in no global cluster. The old global cluster names its own writer.
+  // Check the target first. After a detach it is a standalone writer, while the old global cluster still lists another
+  // writer.
   if (getWriterKind(database.value, targetArn) !== undefined) return undefined;
   const writer = findWriter(database.value);
   return writer === undefined

@@ -1,12 +1,12 @@
 /** An application of a group that the request does not move. */
 export interface LeftOutMember {
   readonly application: string;
-  /** From 1. */
+  /** The wave's number, starting at 1. */
   readonly wave: number;
   readonly why: string;
-  /** It had an operation of its own, so later waves wait for it all the same. */
+  /** True if the application had its own operation running. Later waves still wait for the application. */
   readonly isAwaited?: true;
-  /** It ran in the standby already. Left out before version 4 of the ledger. */
+  /** True if the application already ran in the standby. Absent before ledger version 4. */
   readonly isInStandby?: true;
 }
 

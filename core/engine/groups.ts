@@ -22,13 +22,16 @@ export const isPausedForWave = (operation: Operation): boolean =>
 export const hasTargetServedUsers = ({ plan, steps }: Operation): boolean =>
   isMoveFromHome(plan) && steps.get('verify')?.outcome === 'done';
 
-/** After such a detach, people must give the application another address. A promoted read replica keeps its own. */
+/**
+ * Returns whether the plan must be approved separately from its group: a detach that changes the database's endpoint,
+ * which people must then reconfigure. A promoted read replica keeps its endpoint.
+ */
 export const needsOwnDecision = (plan: Plan): boolean =>
   plan.database.method === 'detach' && getMoveRules(plan).changesEndpoint;
 
 /**
- * Returns whether people answer this round for the whole group: the request, a renewal, and the repetition of either.
- * About a changed plan, and about one that needs its own decision, an application asks by itself.
+ * Returns whether one vote answers this round for the whole group. That holds for the first round, a renewal, and a
+ * repeat of either. A changed plan, or a plan that `needsOwnDecision`, is approved for each application separately.
  */
 export function isGroupRound(operation: Operation, round: ApprovalRound | undefined): boolean {
   if (operation.request.group === undefined || round === undefined) return false;

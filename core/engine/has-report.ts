@@ -2,7 +2,10 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { isMove } from '../plan/plan.ts';
 import type { Operation } from './operation.ts';
 
-/** An operation that was not approved has none: its message tells all of it. */
+/**
+ * Returns whether the operation has a report. A move that was never approved has none, because its message says
+ * everything.
+ */
 export const hasReport = ({ plan, ended, rounds }: Operation): boolean =>
   ended !== undefined &&
   (KIND_TRAITS[plan.kind].hasVerdict ||

@@ -7,7 +7,7 @@ import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
 import { getPreviousCapacity } from './undo.ts';
 
-/** A service whose minimum Muster has raised to `heldMin`. `minToRestore` is what it gets back. */
+/** A service whose minimum Muster has temporarily raised to `heldMin`, and will lower to `minToRestore`. */
 export interface HeldMinimum {
   readonly service: string;
   readonly heldMin: number;
@@ -19,16 +19,19 @@ const listChanges = (operations: readonly Operation[]) =>
     [...steps.values()].flatMap(({ acts }) => acts.flatMap(({ change }) => change ?? [])),
   );
 
-/** Returns whether a minimum that followed the load would show as a change in the infrastructure code's plan. */
+/** Returns whether a minimum that was raised to match the load would show as drift in the infrastructure code's plan. */
 const wouldDriftFromCode = (holder: Operation): boolean =>
   (getApprovedApp(holder)?.infrastructureCode?.plans.length ?? 0) > 0 && (holder.facts.load?.grown.length ?? 0) > 0;
 
-/** Returns the minimums to give back now. An expired request may have raised them, before the one that moved. Pure. */
+/**
+ * Returns the raised minimums that are now due to be lowered, including those that an earlier, expired request raised.
+ * Pure.
+ */
 export function listMinimumsToRelease(
   holder: Operation,
   operationsNewestFirst: readonly Operation[],
   now_ms: number,
-  /** That step asks before its start is recorded. */
+  /** `restore-infrastructure-code` passes true, because it calls this function before its own start is recorded. */
   hasCodePlanStarted = holder.steps.has('restore-infrastructure-code'),
 ): readonly HeldMinimum[] {
   // Where both regions serve, the end of the bake sets home's minimum (lambdas/reconciler/idle-minimums.ts).
@@ -40,7 +43,8 @@ export function listMinimumsToRelease(
   const { region, services } = getIntent(holder).capacity;
   const olderOperations = operationsNewestFirst.slice(operationsNewestFirst.indexOf(holder) + 1);
   const previousHolder = findIntentHolder(olderOperations);
-  // Their pre-warm was still there, and the load may have given them another count.
+  // Expired requests whose pre-warm was never rolled back. They may have set a different count, based on the load at
+  // that time.
   const expiredRequests = olderOperations
     .slice(0, previousHolder && olderOperations.indexOf(previousHolder))
     .filter(({ ended, rollback }) => ended?.outcome === 'expired' && rollback === undefined);
@@ -55,7 +59,7 @@ export function listMinimumsToRelease(
     const minBeforeRaise = listMinChanges(operationsNewestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
     const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);
     const configuredMin = getApprovedApp(holder)?.services.find(({ name }) => name === service)?.active.min;
-    // A higher minimum that people had set stays.
+    // Never go below the minimum that the service had before Muster raised it.
     const minToRestore = Math.max(Math.min(plannedMin, configuredMin ?? plannedMin), originalMin);
     return minToRestore < heldMin ? [{ service, heldMin, minToRestore }] : [];
   });

@@ -14,7 +14,7 @@ import { formatWriterBackPauseReason, isVerifying, isWriterBackInOldRegion } fro
 interface HeldStep extends Pick<StepDefinition, 'id' | 'runsWithoutApproval'> {
   readonly state: StepState | undefined;
   readonly needsOldRegion: boolean;
-  /** It must first end what it has started, such as an experiment. */
+  /** True if the step must first end something that it started, such as an FIS experiment. */
   readonly mustFinish: boolean;
 }
 
@@ -28,18 +28,24 @@ export type Hold =
   | { readonly do: 'replan'; readonly why: string }
   | { readonly do: 'end'; readonly why: string };
 
-/** The reconciler has had two runs by then. */
+/** How long a step waits for the reconciler to check an interruption. This covers two reconciler runs. */
 const MAX_RECONCILER_WAIT_S = 150;
-/** People who press Retry may know better than the ledger. The reconciler has seen what they know by then. */
+/**
+ * How long after Retry a step is not paused again for the same cause. The person may know of a recovery that the ledger
+ * does not show yet, and the reconciler observes it within this time.
+ */
 const RETRY_TRUSTED_S = { 'target-lost': 120, 'writer-back': 90 };
 
-/** A paused step needs no region, unless it keeps trying. */
+/** Returns whether the step is paused and makes no calls. A stalled step is paused but keeps retrying. */
 const isAtRest = (state: StepState | undefined): boolean =>
   state?.pause !== undefined && state.pause.cause !== 'stalled';
 
-/** Why no step may simply go on. The first that applies wins. folds/pauses.ts says how their pauses end. */
+/** The conditions that hold up any step. The first that applies wins. folds/pauses.ts defines how their pauses end. */
 const HOLDS = {
-  /** Muster has lost sight of a promote. People are asked if it may be home, or if the reconciler does not tell. */
+  /**
+   * Muster did not run for a while during a promote. Pauses if the application may be back home, or if the reconciler's
+   * check does not arrive in time.
+   */
   interrupted: (move, { runsWithoutApproval, state }, now_ms) => {
     const interruption = findUnsettledInterruption(move, new Date(now_ms).toISOString());
     if (runsWithoutApproval || interruption === undefined) return undefined;
@@ -54,7 +60,10 @@ const HOLDS = {
     const why = `${standstillText}, and ${observationText}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${advice}. If no one has, Retry continues the move to ${plan.to}`;
     return { do: 'pause', why, flags: { isAfterInterruption: true } };
   },
-  /** While people decide about the forced plan, the step goes on: it may still reach its goal. */
+  /**
+   * The source region of a planned move is lost, so propose a forced plan. While that round is open, the step keeps
+   * running, because it may still succeed.
+   */
   'source-lost': ({ lostRegion, plan, rounds }, { needsOldRegion, state }) =>
     lostRegion?.region === plan.from &&
     isMove(plan) &&
@@ -64,7 +73,10 @@ const HOLDS = {
     rounds.at(-1)?.decision
       ? { do: 'replan', why: `${plan.from} does not answer, and the planned move needs it` }
       : undefined,
-  /** A reprotect needs both regions: one has the writer, and the other gets its copy. */
+  /**
+   * The target region is lost, so pause. A reprotect pauses for either region, because it needs both the writer and the
+   * copy.
+   */
   'target-lost': (move, { state }, now_ms) => {
     const { lostRegion, plan } = move;
     const { resumedAt = '' } = state ?? {};
@@ -75,11 +87,14 @@ const HOLDS = {
     const why = `${lostRegion.region} does not answer. ${formatLostTargetAdvice(move)}. Otherwise Muster continues when it answers`;
     return { do: 'pause', why, flags: { lostRegion: lostRegion.region } };
   },
-  /** The steps would lead users and workers to a database that takes no writes. `verify` observes the writer itself. */
+  /**
+   * The writer is back in the source region, so further steps would send users and workers to a read-only database.
+   * `verify` is exempt, because it checks the writer itself.
+   */
   'writer-back': (move, { id, mustFinish, runsWithoutApproval, state }, now_ms) => {
     if (runsWithoutApproval || id === 'verify' || isVerifying(move) || !isWriterBackInOldRegion(move)) return undefined;
     const { pause, resumedAt, status } = state ?? {};
-    // The move is made, so the reconciler tells of a move outside Muster.
+    // The move was already complete, so end the step. The reconciler reports that the writer was moved outside Muster.
     if (move.steps.has('verify'))
       return status === 'running' && mustFinish
         ? undefined

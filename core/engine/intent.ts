@@ -12,9 +12,9 @@ export const getIntent = (operation: Operation): Intent =>
   findApprovedRound(operation)?.decision?.intent ?? deriveIntent(operation.plan);
 
 /**
- * Returns whether the application may have left its region, by Muster or otherwise. Then no rollback is safe. A step that found
- * users moved counts like one that moved them, unless people still aborted. Users who were moved early are not served
- * before the writer follows.
+ * Returns whether the application may have left its region, through Muster or otherwise, which makes a rollback unsafe.
+ * Finding the traffic already moved counts too, unless the operation was aborted. `early-traffic` does not count,
+ * because the target cannot serve those users until the writer moves.
  */
 export const mayHaveMovedApplication = (operation: Operation): boolean =>
   isMove(operation.plan) &&
@@ -25,13 +25,13 @@ export const mayHaveMovedApplication = (operation: Operation): boolean =>
 export const isSuccessfulMove = ({ ended, plan }: Operation): boolean => ended?.outcome === 'succeeded' && isMove(plan);
 
 /**
- * Returns whether an approved operation may have moved something. A request that found the writer already moved decides
- * nothing.
+ * Returns whether an approved operation may have moved the application. An unapproved request does not count, even if
+ * it found the writer already moved.
  */
 const hasApprovedMoveBegun = (operation: Operation): boolean =>
   mayHaveMovedApplication(operation) && findApprovedRound(operation) !== undefined;
 
-/** Returns whether an operation's intent has come into force. It stays so, however the operation ends. */
+/** Returns whether an operation's intent is in force. Once in force, the intent stays so whatever the outcome is. */
 const isIntentCommitted = (operation: Operation): boolean =>
   isSuccessfulMove(operation) || hasApprovedMoveBegun(operation);
 
@@ -42,17 +42,26 @@ const isIntentCommitted = (operation: Operation): boolean =>
 export const findIntentHolder = (operationsNewestFirst: readonly Operation[]): Operation | undefined =>
   operationsNewestFirst.find(isIntentCommitted);
 
-/** Returns where the intent in force has the users, or undefined if the application was never moved. Pure. */
+/**
+ * Returns the region that should serve users under the current intent, or undefined if the application never moved.
+ * Pure.
+ */
 export function findIntendedRegion(operationsNewestFirst: readonly Operation[]): string | undefined {
   const holder = findIntentHolder(operationsNewestFirst);
   return holder && getIntent(holder).users;
 }
 
-/** Returns whether home was observed to serve again since this promote. `/dr unfence` restores it too, but moves nothing. */
+/**
+ * Returns whether home was observed serving again after this promote. `/dr unfence` does not count, because it restores
+ * home's settings without moving the application.
+ */
 export const isBackHomeWithoutFailback = ({ home: { fenceLifted } }: Operation): boolean =>
   fenceLifted?.restores === true && fenceLifted.cause !== 'said-so';
 
-/** Returns whether the steps that users notice have begun and are not over. They then decide what runs where. */
+/**
+ * Returns whether the move is between `preflight` and the end of `verify`. In that phase, its steps control what runs
+ * in each region.
+ */
 export const isMoveUnderWay = (operation: Operation): boolean =>
   operation.ended === undefined &&
   isMove(operation.plan) &&
@@ -81,8 +90,8 @@ export function findDecidingOperation(operationsNewestFirst: readonly Operation[
 }
 
 /**
- * Returns whether Muster fences the region that this operation leaves. A fence is part of the intent, and not a
- * finished step. It stands from the point of no return of a forced move until it is lifted, however the operation ends. Pure.
+ * Returns whether Muster must keep this operation's source region fenced. The fence is an ongoing duty: it lasts from a
+ * forced move's point of no return until it is lifted, even after the operation ends. Pure.
  */
 export function isFencing(operation: Operation): boolean {
   if (getIntent(operation).fenced.parts !== 'everything' || operation.home.fenceLifted !== undefined) return false;
@@ -99,21 +108,21 @@ export function findFenceHolder(operationsNewestFirst: readonly Operation[]): Op
   const [newest] = operationsNewestFirst;
   for (const operation of operationsNewestFirst) {
     if (isFencing(operation)) {
-      // A move back into that region decides what runs there, as soon as it starts its tasks. Until then, which may be
-      // hours of copying, the region stays fenced.
+      // A failback into the fenced region ends the fence when its `scale-out` starts. Until then the region stays
+      // fenced, which may cover hours of replication.
       const isMovingBack =
         newest?.ended === undefined && newest?.plan.to === operation.plan.from && newest.steps.has('scale-out');
       return isMovingBack ? undefined : operation;
     }
-    // Home has served again since then, which ended the fences of older operations.
+    // A lifted fence or a finished move supersedes the fences of all older operations.
     if (operation.home.fenceLifted !== undefined || hasDecidedPlacement(operation)) return undefined;
   }
   return undefined;
 }
 
 /**
- * Returns whether home is the only region that can serve while people decide how to go on. No call stands that moves
- * the writer or the users. Pure.
+ * Returns whether a forced move is waiting for people while only home can serve users. That is so while no call to move
+ * the writer or the traffic is in effect. Pure.
  */
 export function isHomeNeededToServe(operation: Operation): boolean {
   const { abort, database, ended, noReturn, plan, steps } = operation;
@@ -129,8 +138,8 @@ export function isHomeNeededToServe(operation: Operation): boolean {
 const OLD_WRITER_WINDOW_S = 30 * 60;
 
 /**
- * Returns whether a writer in the region that is left can only be the old one, which this move is about to replace. After
- * an interruption, or long after the writer has moved, people may have brought it back. Pure.
+ * Returns whether a writer seen in the source region must be the old writer that this move is replacing. After an
+ * interruption, or long after the move, people may instead have moved the writer back on purpose. Pure.
  */
 export function isReplacingOldWriter(operation: Operation, now: string): boolean {
   if (operation.ended !== undefined || isHomeNeededToServe(operation)) return false;
@@ -138,7 +147,7 @@ export function isReplacingOldWriter(operation: Operation, now: string): boolean
   return sinceMove_s < OLD_WRITER_WINDOW_S && findUnsettledInterruption(operation, now) === undefined;
 }
 
-/** Returns whether the fence that stands since the newest try of the move was already lifted. Pure. */
+/** Returns whether the fence was lifted after the newest attempt at the move. Pure. */
 export const isFenceLifted = (
   events: readonly Pick<LedgerEvent, 'type' | 'at'>[],
   { home: { fencedSince = '' } }: Pick<Operation, 'home'>,

@@ -1,8 +1,8 @@
 import type { StoreCopyFaults } from '../data/store.ts';
 
-/** What only home can tell of an application's buckets. The watch records it, so that it is known when home is lost. */
+/** Events about S3 replication faults, which can be read only in home. The watch records them for use when home is lost. */
 interface BucketCopyFaultEvents {
-  /** Written when the list changes. It has only the buckets with a fault. */
+  /** Lists the buckets that have a replication fault. Written when that list changes. */
   'copy-faults-observed': { readonly stores: readonly StoreCopyFaults[] };
 }
 
@@ -10,5 +10,5 @@ declare module './ledger.ts' {
   interface EventData extends BucketCopyFaultEvents {}
 }
 
-/** The name of their stream beside the application's watch#. */
+/** Returns the name of the stream for an application's bucket faults, which is separate from its main `watch#` stream. */
 export const getCopyFaultsStreamName = (application: string): string => `${application}/buckets`;

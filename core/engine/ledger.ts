@@ -25,8 +25,8 @@ export type OperationOutcome = 'succeeded' | 'declined' | 'expired' | 'refused' 
 /** All events: event type -> its data. A feature adds its own where it defines them (core/features/findings/events.ts). */
 export interface EventData {
   /**
-   * drill# of the self-test: a person's slash command came from Slack, the first in some minutes. The self-test itself
-   * does not pass through Slack.
+   * In the self-test's drill# stream: a person's slash command arrived from Slack. Written at most once in several
+   * minutes. It shows that Slack reaches Muster, which the self-test itself cannot test.
    */
   'command-arrived': Readonly<Record<string, never>>;
   /** Muster made a plan and showed it. The plan is not requested yet. */
@@ -40,21 +40,21 @@ export interface EventData {
     readonly requesterSlack: string;
     readonly channel: string;
     readonly viewId: string | null;
-    /** The configuration that applies to its steps, votes and messages until it ends. */
+    /** The configuration that applies to the operation's steps, votes and messages until the operation ends. */
     readonly terms: Terms;
-    /** The version of Muster that planned it. */
+    /** The version of Muster that planned the operation. */
     readonly tool: string;
     /** What was known of the standby's readiness. Left out if the plan does not move there. */
     readonly readiness?: ReadinessNotice;
-    /** Only of a drill, and not before version 6: the application's verdict when it was planned. */
+    /** The application's readiness verdict at planning time. Set only for a drill, since ledger version 6. */
     readonly verdict?: Verdict;
   };
   /**
-   * Muster checked home again while the requester read the dialog. `choices` are the present plans. `isNews` means that
-   * people read something different from the dialog before.
+   * Muster checked home again while the requester read the dialog. `choices` are the updated plans. `isNews` is true if
+   * the dialog's content changed.
    */
   'draft-seen-again': { readonly choices: readonly PlanChoice[]; readonly isNews: boolean };
-  /** Refused before there was a plan to show. */
+  /** Muster refused the request before it had a plan to show. */
   'operation-refused': {
     readonly application: string;
     readonly requester: string;
@@ -66,15 +66,15 @@ export interface EventData {
     readonly choice: MethodChoice;
     /** Why the request is not the requester's own vote. Left out if it is. */
     readonly notCounted?: string;
-    /** The locks that people had set, and why the requester passed them. Left out if there were none. */
+    /** The locks that the requester overrode, and why. Absent if the application was not locked. */
     readonly override?: LockOverride;
-    /** Left out if it was requested by itself. */
+    /** The group request that this operation belongs to. Absent for a single application's request. */
     readonly group?: GroupRequest;
   };
-  /** A person locked the application after the request. The operation goes on, and its approvers read that. */
+  /** A person locked the application after the request. The operation continues, and its approvers see the lock. */
   'application-locked': { readonly reason: string };
   'operation-ended': {
-    /** The opposite move that took its lock. */
+    /** The id of the move in the opposite direction that ended this operation and took over its lock. */
     readonly replacedBy?: string;
     readonly outcome: OperationOutcome;
     readonly why: string;
@@ -88,13 +88,13 @@ export interface EventData {
     readonly deadline: string;
     /** Why people are asked again. Null in the first round. */
     readonly why: string | null;
-    /** Only Muster's own confirmation for this round contains it. A vote without it does not count. */
+    /** A value that only Muster's confirmation dialog for this round contains. An approval without it does not count. */
     readonly nonce: string;
-    /** The approval before it had grown too old. */
+    /** True if this round renews an approval that became too old. */
     readonly isRenewal?: true;
-    /** The region whose loss caused the question. The question ends when it answers again. */
+    /** The region whose loss opened this round. The round closes when the region recovers. */
     readonly lostRegion?: string;
-    /** The new plan, where it changed. */
+    /** The new plan. Absent if the plan has not changed. */
     readonly plan?: Plan;
     readonly facts?: PlanFacts;
   };
@@ -105,14 +105,14 @@ export interface EventData {
     /** `not-needed`: the step could make the approved call after all. Not in ledgers before version 4. */
     readonly decision: 'approved' | 'declined' | 'expired' | 'not-needed';
     readonly by: readonly string[];
-    /** The newest event of vote# at that time, so that votes cannot be cut off unseen. */
+    /** The head of the vote# stream at the decision, so that an audit can detect deleted votes. */
     readonly votes: StreamHead;
-    /** Left out unless a move was approved, and before version 4. */
+    /** The state that the approved move must reach and keep. Set only for an approved move, since ledger version 4. */
     readonly intent?: Intent;
   };
   /**
-   * Written before people are paged out of band, so that no stage is paged twice. After a failed page it is written only
-   * once SNS has accepted one. Stages count from 1.
+   * Written before the approvers are paged, so that no stage is sent twice. The retry of a failed page is recorded only
+   * after SNS accepts it. Stages count from 1.
    */
   'approval-paged': { readonly round: number; readonly stage: number; readonly stages: number; readonly why: string };
   'approval-page-failed': {
@@ -125,14 +125,17 @@ export interface EventData {
   /** Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window (armed.ts). */
   'armed-announced': { readonly via: 'slack' | 'page'; readonly at: string };
   'step-started': { readonly step: StepId; readonly region: string };
-  /** Written before the change, with what was there before it. */
+  /** Written before a step makes a change, together with the resource's previous state. */
   'step-acting': {
     readonly step: StepId;
     readonly act: Act;
     readonly change?: Change;
-    /** True for the call after which nothing brings the old state back. */
+    /** True for an irreversible call. */
     readonly noReturn?: boolean;
-    /** Whether the health page answered just before the first call that stops users. Ledgers before version 4 lack it. */
+    /**
+     * Whether the health endpoint passed just before the first call that interrupts users. Absent before ledger version
+     * 4.
+     */
     readonly wereUsersServed?: boolean;
   };
   /** The call was refused for certain: it had no effect. */
@@ -145,20 +148,18 @@ export interface EventData {
   };
   /** AWS accepted an irreversible call. `before` is the state right before this very try. */
   'step-accepted': { readonly step: StepId; readonly act: Act; readonly before?: unknown };
-  /** AWS accepted the call and then gave it up by itself, so the old state is back. */
+  /** AWS accepted the call and later cancelled it, so the old state is back. */
   'step-cancelled': { readonly step: StepId; readonly act: Act; readonly why: string };
-  /**
-   * What a waiting step sees. It is written from time to time (pace.ts), so that people see that the step still checks.
-   */
+  /** The progress of a waiting step. Written periodically (pace.ts) to show people that the step is still polling. */
   'step-looked': {
     readonly step: StepId;
     readonly says: string;
-    /** Set in a wait without a limit, which people are told of. Left out before version 4. */
+    /** What the step waits for, if the wait has no time limit. Muster reports such waits. Absent before ledger version 4. */
     readonly waitsFor?: 'route53-api';
-    /** People might end this wait (core/engine/stall.ts). */
+    /** True if the step is stalled and may need a person's help (core/engine/stall.ts). */
     readonly isStalled?: true;
   };
-  /** `refused` is the act that this note is about. It had no effect and is tried again. */
+  /** A step's note. `refused` names an act that AWS rejected without effect, and that the step will retry. */
   'step-noted': { readonly step: StepId; readonly note: Note; readonly refused?: Act };
   /** Where the writer is according to AWS, written when that changes. `writer` is null if AWS names none. */
   'database-observed': {
@@ -177,46 +178,52 @@ export interface EventData {
     readonly step: StepId;
     readonly why: string;
     readonly deadline: string;
-    /** Only the confirmation of Retry or Skip that Muster renders for this very pause carries it. */
+    /** A value that only Muster's Retry or Skip dialog for this pause contains. A decision must carry it. */
     readonly nonce: string;
     /** People may skip this pause, although the step is otherwise never skipped. */
     readonly canSkip?: true;
-    /** An earlier wave of its group does not serve users. Skip ends only that wait. */
+    /** The step waits for an earlier wave of the group to serve users. Skip ends that wait, but does not skip the step. */
     readonly isOfWave?: true;
     /** The move would not help users. Skip overrules that, and the step still does its work. */
     readonly isGate?: true;
     /** Muster did not run for a while, and the application may be home. Retry says that no one has moved it there. */
     readonly isAfterInterruption?: true;
-    /** Others have moved the writer back to the region that was left. */
+    /** The writer was moved back to the source region outside Muster. */
     readonly isWriterBack?: true;
     /** `why` is a team's own question. Retry confirms it, and ends the step. */
     readonly isQuestion?: true;
-    /** The step goes on while people are asked, and its success ends the pause. */
+    /** The step is stalled but keeps retrying during the pause. If it succeeds, the pause ends. */
     readonly isStalled?: true;
     /** A change of the step was undone outside Muster. */
     readonly isSetBack?: true;
-    /** What to run before Retry, to copy from the thread. */
+    /** Commands that people should run before Retry. The thread shows them for copying. */
     readonly commands?: readonly string[];
     /** The region whose loss caused the pause. The pause ends when it answers again. */
     readonly lostRegion?: string;
   };
-  /** People said Retry, or Skip at the gate. Any other Skip is the step's end, `step-done`. */
+  /** People chose Retry, or overruled the gate with Skip. Any other Skip ends the step and is recorded as `step-done`. */
   'step-resumed': { readonly step: StepId; readonly choice: 'retry' | 'skip'; readonly by: string };
-  /** The earlier waves of its group serve users, or a person has skipped the wait. The step's time begins here. */
+  /** The group's earlier waves serve users, or a person skipped the wait. The step's time limits count from this event. */
   'wave-released': { readonly step: StepId };
   /** The operation had no execution, so Muster started it again under the same name. */
   'operation-revived': { readonly why: string };
   /** A person deployed Muster while the operation ran. `stack` is CloudFormation's ARN of the deployed stack. */
   'deploy-forced': { readonly stack: string };
-  /** A deployment passed its check with a mode that abandons this operation's open work, or that takes it up again. */
+  /** A deployment changed the application's mode, so that Muster abandons or resumes this operation's open work. */
   'mode-deployed': { readonly stack: string; readonly mode: Mode; readonly isAbandoned: boolean };
   /** Rollback of an operation that ended without a move. `left` are the changes that could not be rolled back. */
   'operation-undone': Adjustments;
-  /** Written before the reconciler stops something, with what was there before. `runsTwice`: a worker in the wrong region. */
+  /**
+   * Written before the reconciler stops a resource, with its previous state. `runsTwice` marks a worker that runs in
+   * the wrong region.
+   */
   'fence-acting': { readonly act: Act; readonly change: Change; readonly runsTwice?: true };
   /** People have to act: something was moved outside Muster, or the guard goes on refusing a change. */
   'intent-blocked': { readonly cause: 'moved' | 'refused'; readonly command: string; readonly says: string };
-  /** What was moved outside Muster is back. `workers`: the restart of those that Muster had stopped meanwhile. */
+  /**
+   * The intended state is back after a change outside Muster. `workers` records the restart of workers that Muster had
+   * stopped meanwhile.
+   */
   'intent-met': { readonly workers?: Adjustments };
   /**
    * Home as the reconciler sees it from the point of no return on. Written when `fence` or `atWork` (fence/decide.ts)
@@ -227,18 +234,18 @@ export interface EventData {
     readonly detail: string;
     readonly atWork?: readonly string[];
     readonly unread?: string;
-    /** Muster lets home serve the users whom it cannot move. Workers stay off. */
+    /** True if Muster has reopened home for users that it cannot move. Home's workers stay off. */
     readonly isOpenForUsers?: true;
   };
   /** Home as the reconciler sees it every minute of a forced move. Written when its verdict changes. */
   'home-observed': { readonly verdict: HomeVerdict; readonly says: string };
-  /** The users as the reconciler observes them every minute of a move. Written when that changes. */
+  /** Whether and where users are served. The reconciler checks every minute of a move, and records changes. */
   'users-observed': UsersObserved;
   /** During a planned move, a region was lost or answers again (`isRegionLost` in core/plan/placement.ts). */
   'region-observed': { readonly region: string; readonly isLost: boolean };
   /**
-   * How many operations are in flight, rounded up to a power of two. Written when that changes enough (pace.ts). 1 if
-   * left out.
+   * The number of running operations, rounded up to a power of two. Written on large changes (pace.ts). Without this
+   * event, the count is 1.
    */
   'operations-counted': { readonly inFlight: number };
   /** The fence of home has ended. `restores` means that Muster restores home's old state. */
@@ -251,8 +258,9 @@ export interface EventData {
    */
   'side-scaled-in': Adjustments & { readonly region: string };
   /**
-   * The state of Aurora's snapshot with the old writer's unreplicated writes. Its copy was started (`snapshot` is the
-   * source), is complete, failed, or is refused until a person changes something. Or the snapshot never came, or people have deleted the copy.
+   * The state of the rescue snapshot, which holds the old writer's unreplicated writes. Muster's copy is in progress
+   * (`copying`, where `snapshot` is the source), complete (`kept`), `failed`, `refused` until a person fixes the cause,
+   * or `deleted` by people. `never-came` means that Aurora created no snapshot.
    */
   'rescue-observed': {
     readonly state: 'copying' | 'refused' | 'kept' | 'failed' | 'never-came' | 'deleted';
@@ -267,7 +275,7 @@ export interface EventData {
     readonly slackUser: string;
     readonly choice: VoteChoice;
     readonly step?: StepId;
-    /** When the pause began that Retry or Skip decides. The vote does not apply to a later pause. */
+    /** The start time of the pause that this Retry or Skip answers. The vote does not apply to a later pause. */
     readonly pausedAt?: string;
     readonly reason?: string;
     /** The hash over each application and plan hash of the group that the person voted on. */
@@ -278,7 +286,8 @@ export interface EventData {
     readonly click: string;
   };
   /**
-   * abort#: from here on, no abort is accepted. The cause is a call of the step, the writer at its target, or the end.
+   * abort#: no abort is accepted after this event. `how` says why: a step makes an irreversible call, the writer was
+   * seen in the target region, or the operation ends.
    */
   'no-return': { readonly step: StepId; readonly act: Act; readonly how: 'called' | 'seen' | 'ended' };
   /** abort#: the call had no effect after all, and an abort is possible again. */
@@ -290,13 +299,16 @@ export interface EventData {
     readonly reason?: string;
     readonly click: string;
   };
-  /** view#: the root message, and how much of the ledger its thread contains. `isOfGroup`: the group's message. */
+  /**
+   * view#: the root message was posted. `thread-told` records up to which events its thread is complete. `isOfGroup`
+   * marks a group's message.
+   */
   'message-posted': { readonly channel: string; readonly ts: string; readonly isOfGroup?: true };
   'thread-told': { readonly opSeq: number; readonly voteSeq: number; readonly isOfGroup?: true };
   /** view# of a group's first member: what people were notified of. */
   'group-notified': {
     readonly keys: readonly string[];
-    /** The reply that has the buttons of that question, until `question-closed`. */
+    /** The thread reply with the buttons of the group's open question. `question-closed` records their removal. */
     readonly question?: { readonly channel: string; readonly ts: string; readonly text: string };
   };
   /** A reply in the thread that asks for the approval of a round, or about a pause. Muster closes it afterwards. */
@@ -308,7 +320,10 @@ export interface EventData {
     readonly pause?: { readonly step: StepId; readonly at: string };
   };
   'question-closed': { readonly ts: string };
-  /** view#: the channel was not reached, so the approvers got direct messages. Empty once these are closed. */
+  /**
+   * view#: Muster could not post to the channel, so it sent the approvers direct messages. `copies` is empty once those
+   * are closed.
+   */
   'asked-directly': {
     readonly round: number;
     /** When the newest open pause began. Left out if people were only asked for an approval. */
@@ -317,16 +332,16 @@ export interface EventData {
   };
   /** view#: the report's files are in the thread. `refused` means that Slack will never accept them. */
   'report-attached': { readonly refused?: string };
-  /** app#: the lock. It is held until the operation's own stream has its end. */
+  /** app#: an operation took the application's lock. It holds the lock until `operation-ended` is in its own stream. */
   'operation-started': { readonly operation: string; readonly by: string };
-  /**
-   * lock#: a person asks others not to change the application. `command` is Slack's id, because Slack may deliver it
-   * twice.
-   */
+  /** lock#: a person locked the application. `command` is Slack's id of the command, used to ignore duplicate deliveries. */
   'lock-set': { readonly reason: string; readonly command: string };
-  /** lock#: `of`: whose lock it was. */
+  /** lock#: a lock was removed. `of` is the person who had set it. */
   'lock-lifted': { readonly of: string; readonly command: string };
-  /** lock#: no later lock holds up this operation. `override` is null if no lock was in force. */
+  /**
+   * lock#: the operation has passed the lock check, so later locks do not block it. `override` is null if nothing was
+   * locked.
+   */
   'lock-passed': { readonly operation: string; readonly override: LockOverride | null };
   /** shape#: how home's database is set up, written when that changes. */
   'database-shaped': { readonly shape: DatabaseShape };
@@ -335,20 +350,20 @@ export interface EventData {
   /** ready#: how ready the standby is, written when a verdict changes, or when people were told of it. */
   'readiness-changed': { readonly state: Readiness };
   /**
-   * ready# of all applications (core/features/readiness/ready.ts): a check of them has ended. This event distinguishes
-   * "unchanged" from "not checked".
+   * In the ready# stream that all applications share (core/features/readiness/ready.ts): a readiness run has finished.
+   * This event distinguishes "unchanged" from "not checked".
    */
   'readiness-looked': ReadinessRun;
 }
 
 /**
- * A person asks others not to change an application, for a deploy freeze or maintenance. Pipelines wait for it. People
- * who move the application regardless say why. The lock of an operation is different: people cannot pass it.
+ * A lock that a person sets for a deploy freeze or maintenance. Pipelines wait for it, and a requester can override it
+ * by giving a reason. It differs from an operation's lock, which cannot be overridden.
  */
 export interface PersonLock {
-  /** Its place in lock#. */
+  /** The sequence number of the lock's event in the lock# stream. */
   readonly seq: number;
-  /** An identity of muster.yaml. The file may no longer contain the person. */
+  /** The id of the person who set the lock. muster.yaml may no longer list that person. */
   readonly by: string;
   /** UTC, ISO 8601. */
   readonly at: string;
@@ -382,7 +397,7 @@ export type LedgerEvent = {
     /** The version of the event's types and fields. See `EVENT_VERSION`. */
     readonly v: number;
     readonly stream: Stream;
-    /** From 1, without gaps. */
+    /** The event's position in its stream, starting at 1 and without gaps. */
     readonly seq: number;
     readonly id: string;
     /** UTC, ISO 8601. */
@@ -404,7 +419,7 @@ export interface StreamHead {
 
 /** An event with the canonical text that is stored, and the keyed hash over exactly that text. */
 export interface LedgerRecord {
-  /** In the form of today's version. `v` says which version wrote it. */
+  /** The event, upgraded to the current format. Its `v` is still the version that wrote it. */
   readonly event: LedgerEvent;
   readonly body: string;
   readonly mac: string;

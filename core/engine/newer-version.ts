@@ -4,7 +4,7 @@ import { foldOperation, type Operation } from './operation.ts';
 
 type Events = readonly LedgerEvent[];
 
-/** Returns what to tell people if a newer Muster wrote an event before it was rolled back. */
+/** Returns an error message if an event was written by a newer Muster, which happens after a downgrade. */
 export const findNewerVersionProblem = (events: Events): string | undefined => {
   const newerEvent = events.find(({ v }) => v > EVENT_VERSION);
   return (
@@ -14,8 +14,9 @@ export const findNewerVersionProblem = (events: Events): string | undefined => {
 };
 
 /**
- * Folds an operation like `foldOperation`. Events of a newer version may mean anything. So an operation with one is an
- * error if it is open, or if it may have moved the application. Other operations are over and block nothing.
+ * Like `foldOperation`, but handles events from a newer Muster, whose meaning is unknown. Returns an error if an
+ * operation with such an event is still open or may have moved the application. Any other such operation is harmless,
+ * and is folded on a best-effort basis.
  */
 export function foldOperationIfSupported(
   id: string,

@@ -4,8 +4,8 @@ import type { NoReturn } from './abort.ts';
 import type { EventData } from './ledger.ts';
 
 /**
- * Returns the point of no return if the writer is in the region that takes over. It does not matter who moved it there.
- * AWS's last answer counts. Without one, the plan's adopted writer does.
+ * Returns a point of no return if the writer is in the target region, no matter who moved it. Uses the latest
+ * observation of the database or, if there is none, the writer that the plan adopted.
  */
 export function findObservedNoReturn({
   plan,

@@ -4,25 +4,34 @@ import { EVENT_VERSION } from './ledger.ts';
 /** The index leaves out this many of the newest operations. The reconciler may still have to finish or report their work. */
 export const RECENT_OPERATION_COUNT = 5;
 
-/** Raise it when the index must name more operations (core/features/operation-index/). The reconciler then builds it anew. */
+/**
+ * Increment this version when the index must list more operations (core/features/operation-index/). The reconciler then
+ * rebuilds the index.
+ */
 const INDEX_RULES_VERSION = 1;
 
-/** Each version has its own stream, so that no Muster relies on what an older or a newer one left out. */
+/**
+ * Returns the index's stream name. It includes the versions, so that Muster never reads an index built under other
+ * rules.
+ */
 export const getIndexStreamName = (application: string): string =>
   `${application}${INDEX_STREAM_SUFFIX}-${EVENT_VERSION}-${INDEX_RULES_VERSION}`;
 
 export interface IndexEntry {
   readonly id: string;
-  /** Its place in the stream of the lock. */
+  /** The operation's sequence number in the application's app# stream. */
   readonly seq: number;
-  /** `lasting`: it has changed something for good. `open`: it has work left. `newest`: no newer one is of its sort. */
+  /**
+   * Why the operation is listed: it made a permanent change (`lasting`), has work left (`open`), or is the `newest` of
+   * its sort.
+   */
   readonly reason: 'lasting' | 'open' | 'newest';
   readonly isSuccessfulPractice?: true;
 }
 
 /**
- * The operations that still matter, of those from `fromSeq` to `throughSeq` in the stream of the lock. It has no state of
- * theirs: a reader loads them, and every operation outside that range.
+ * Lists the operations between `fromSeq` and `throughSeq` of the app# stream that are still relevant. The index holds
+ * no operation state. Readers load the listed operations, and all operations outside that range.
  */
 export interface OperationIndex {
   readonly fromSeq: number;

@@ -13,20 +13,20 @@ import { findObservedNoReturn } from './no-return.ts';
 import type { Report } from './report.ts';
 import type { StepId } from './steps.ts';
 
-/** Where the writer was according to AWS, since when, and the movement before that. */
+/** An observation of the writer's location, with its time and the `movement` of the previous observation. */
 type WriterObservation = EventData['database-observed'] & {
   readonly at: string;
   readonly previousMovement: WriterMovement | undefined;
 };
 
-/** The plan in force: the one of the request, or of a later approval. */
+/** The current plan: the requested plan, or the plan of a later approved round. */
 interface CurrentPlan {
   readonly plan: Plan;
   readonly planHash: string;
   readonly facts: PlanFacts;
 }
 
-/** An operation: the fold of its streams. */
+/** The state of an operation, computed by folding the events of its ledger streams. */
 export interface Operation extends CurrentPlan {
   readonly id: string;
   readonly application: string;
@@ -37,22 +37,25 @@ export interface Operation extends CurrentPlan {
   /** Where the writer was according to AWS's last answer. Undefined if no step has checked it since the plan. */
   readonly database: WriterObservation | undefined;
   readonly noReturn: NoReturn | undefined;
-  /** The entries in the stream `abort#`. While there are any, Muster accepts no abort. */
+  /**
+   * The points of no return in the `abort#` stream that were not withdrawn. While there are any, Muster accepts no
+   * abort.
+   */
   readonly standingNoReturns: readonly NoReturn[];
   /** An abort that came before the point of no return. */
   readonly abort: AcceptedAbort | undefined;
   readonly home: HomeHistory;
   /** The reconciler's observations of the users, oldest first (users.ts). */
   readonly users: readonly UsersObserved[];
-  /** A region that did not answer in the last observation while the move was planned. */
+  /** During a planned (not forced) move, the region that did not respond in the latest observation. */
   readonly lostRegion?: LostRegion | undefined;
-  /** Undefined while it is only a draft. */
+  /** When Muster last worked on the operation, and any interruption. Undefined while the operation is only a draft. */
   readonly activity?: OperationActivity;
   /** Undefined if nothing was rolled back yet. */
   readonly rollback: (EventData['operation-undone'] & { readonly at: string }) | undefined;
   /** The reconciler's last count of the operations that run at the same time, including this one. */
   readonly inFlight: number;
-  /** How many events its streams had. A higher number means news. */
+  /** The total number of events in the operation's streams. Compare two counts to detect a change. */
   readonly eventCount: number;
   readonly ended:
     | {
@@ -75,8 +78,8 @@ type FoldState = Mutable<Omit<Operation, 'steps' | 'notes'>> & {
 };
 
 /**
- * Folds the events of an operation's streams, each in its own order. Undefined if there is no draft. `onEvent` sees the
- * steps and rounds after each of `events`, without the votes.
+ * Computes an operation's state from its streams. Returns undefined if there is no draft. `onEvent` is called after
+ * each of `events` with the steps and rounds so far, which do not include the votes yet.
  */
 export function foldOperation(
   id: string,
@@ -117,9 +120,9 @@ export function foldOperation(
   }
   for (const event of votes) state.rounds = foldVote(event, state.rounds);
   state.noReturn = standingNoReturns[0] ?? findObservedNoReturn(state);
-  // `promote-database` stops home again before it repeats its call.
+  // `promote-database` fences home again before it retries its call, so its newest act renews a lifted fence.
   const lastActAt = state.steps.get('promote-database')?.acts.at(-1)?.at;
-  // The reports of older ledgers keep their hash.
+  // Ignore these times in ledgers before version 4, so that their stored reports keep their hashes.
   const moveAttemptTimes = firstEvent.v >= 4 ? [lastCalledAt, lastActAt] : [];
   state.home = withFenceRenewed(state.home, [state.noReturn?.at, ...moveAttemptTimes]);
   return state;
@@ -186,7 +189,7 @@ function setCurrentPlan(state: FoldState, newPlan: CurrentPlan | undefined): voi
 export const findApprovedRound = (operation: Operation): ApprovalRound | undefined =>
   operation.rounds.findLast((round) => round.decision?.outcome === 'approved');
 
-/** The round that people are asked in now, or were asked in last. */
+/** Returns the newest approval round, whether it is open or decided. */
 export const getCurrentRound = (operation: Operation): ApprovalRound | undefined => operation.rounds.at(-1);
 
 export type MoveOperation = Operation & { readonly plan: MovePlan };

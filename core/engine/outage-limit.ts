@@ -4,18 +4,18 @@ import type { Operation } from './operation.ts';
 import { listUserObservations } from './users.ts';
 import { secondsSince } from './waiting.ts';
 
-/** The limits of the steps add up, so an outage has a limit of its own. */
+/** How long users may be down before a waiting step gives up. The steps' own timeouts would add up to much longer. */
 export const MAX_OUTAGE_S = 10 * 60;
-/** A step that follows a slow one still gets so long for a change. Resolvers need up to 100 s. */
+/** The time that a step always gets, even if earlier steps used up `MAX_OUTAGE_S`. DNS resolvers need up to 100 s. */
 const MIN_STEP_TIME_S = 120;
 
 /**
- * Returns whether users have waited for so long that this step must give up. The time counts from people's last
- * decision, or from the end of a wait without a limit.
+ * Returns whether the outage has lasted so long that this step must give up. The clock restarts at each human decision,
+ * and at the end of an open-ended wait.
  */
 export function isOutageLimitExceeded(operation: Operation, step: StepState | undefined, now_ms: number): boolean {
   const observations = listUserObservations(operation);
-  // A doubt neither ends an outage nor hides one.
+  // Find the first outage since users were last certainly served. A doubtful observation does not end an outage.
   const outage = observations
     .slice(observations.findLastIndex(({ canWrite, isDoubted }) => canWrite === 'all' && !isDoubted) + 1)
     .find(isOutage);
@@ -24,7 +24,7 @@ export function isOutageLimitExceeded(operation: Operation, step: StepState | un
   const areAllOlderThan = (limit_s: number, ...times: readonly (string | undefined)[]): boolean =>
     times.every((at) => at === undefined || secondsSince(at, now_ms) >= limit_s);
   const restartTimes = [...operation.steps.values()].flatMap(({ resumedAt, waitEndedAt }) => [resumedAt, waitEndedAt]);
-  // `set-switches` begins long before its work does.
+  // `set-switches` starts early and waits for the database, so count its time from when its real work begins.
   const workStartTimes =
     step.step === 'set-switches' ? [operation.steps.get('promote-database')?.endedAt, step.acts.at(-1)?.at] : [];
   return (

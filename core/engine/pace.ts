@@ -12,26 +12,28 @@
  * callers.
  */
 const MAX_CALLS_PER_S = 8;
-/** With this pause and the longest check after it, a step's call still ends within its function's time limit. */
+/** The longest poll interval. This wait plus the slowest check still fits within the step's Lambda timeout. */
 const MAX_POLL_INTERVAL_S = 40;
 
 /**
- * Returns the least seconds between two checks of a step. `callsPerPoll` is the most calls that one check makes to one API.
+ * Returns the minimum interval between two polls of a step. `callsPerPoll` is the most calls that a poll makes to one
+ * API.
  */
 export const getMinPollInterval_s = (inFlightCount: number, callsPerPoll = 1): number =>
   Math.min(MAX_POLL_INTERVAL_S, Math.max(1, (inFlightCount * callsPerPoll) / MAX_CALLS_PER_S));
 
 /**
- * Returns the seconds until a throttled check is repeated. They double each time in a row, up to 20 s. The SDK's own
- * retries have already waited before. Where users wait for the step (`areUsersWaiting`), at most 5 s. `jitter`, from 0 to 1, spreads operations that were throttled in the same second.
+ * Returns the exponential backoff for a throttled poll, on top of the SDK's own retries. It is capped at 20 s, or at 5
+ * s if users are waiting for the step. `jitter`, from 0 to 1, spreads out operations that were throttled at the same
+ * time.
  */
 export const getThrottleBackoff_s = (throttleCount: number, jitter: number, areUsersWaiting = false): number =>
   Math.min(areUsersWaiting ? 5 : 20, 1.25 * 2 ** throttleCount) * (0.5 + jitter / 2);
 
 /**
- * Returns for how many seconds a step may use what it read of the ledger. It obeys an abort, a vote or another step's
- * news within 3 s. Past the point of no return, no abort is accepted, and a step waits for AWS and not for people.
- * Before a change, it always reads the ledger.
+ * Returns how long a step may cache the ledger. The short TTL lets a step react to an abort, a vote or another step
+ * within 3 s. After the point of no return the TTL is longer, because aborts are refused and the step only waits for
+ * AWS. A step always rereads the ledger before it makes a change.
  */
 export const getLedgerCacheTtl_s = ({
   standingNoReturns,
@@ -40,15 +42,15 @@ export const getLedgerCacheTtl_s = ({
 }): number => (standingNoReturns.length === 0 ? 2 : 5);
 
 /**
- * Returns how often, in seconds, a waiting step records what it sees. This shows people that it works, and redraws the
- * message. It is rarer in a wait of hours, and when many operations share Slack's and the ledger's rates.
+ * Returns how often a waiting step records its progress, which updates the Slack message. The interval grows during
+ * very long waits, and when many operations share the rate limits of Slack and the ledger.
  */
 export const getProgressInterval_s = (inFlightCount: number, waited_s: number): number =>
   Math.max(30, 5 * inFlightCount, waited_s / 60);
 
 export const roundUpToPowerOfTwo = (count: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, count)));
 
-/** Returns the new count, or undefined if the operation's present one is close enough. */
+/** Returns the number of running operations to record, or undefined if the recorded number is close enough. */
 export function findInFlightCountToRecord(recordedCount: number, currentCount: number): number | undefined {
   const roundedCount = roundUpToPowerOfTwo(currentCount);
   return roundedCount > recordedCount || roundedCount * 2 < recordedCount ? roundedCount : undefined;

@@ -12,7 +12,7 @@ export function listActiveLocks(events: readonly LedgerEvent[]): readonly Person
     switch (event.type) {
       case 'lock-set': {
         const { seq, by, at, data } = event;
-        // Older reasons may be longer than the present limit.
+        // Truncate the reason, because older events may exceed the current length limit.
         const reason = truncateText(data.reason, MAX_REASON_LENGTH);
         return [...locks.filter((lock) => lock.by !== by), { seq, by, at, reason }];
       }
@@ -43,5 +43,8 @@ export function findLockToRemove(
   return locks.find(({ by }) => by === owner);
 }
 
-/** A forgotten lock holds up every deploy. Muster reminds people of it after these days, and then weekly. */
+/**
+ * The ages of a lock, in days, at which Muster sends reminders. Weekly ones follow, because a forgotten lock blocks
+ * deploys.
+ */
 export const LOCK_REMINDER_DAYS = [1, 3, 7] as const;

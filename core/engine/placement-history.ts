@@ -11,24 +11,24 @@ import {
 } from '../plan/placement.ts';
 import type { LedgerEvent } from './ledger.ts';
 
-/** A placement with what the earlier ones add to it, so that a reader needs only the newest event. */
+/** An observed placement, plus the history carried over from earlier records, so that readers need only the newest event. */
 export interface RecordedPlacement {
   readonly placement: Placement;
-  /** The outage that lasts at this placement: since when not all users can write. */
+  /** The ongoing outage, if any. `since` is when Muster first saw that not all users could write. */
   readonly outage?: {
     readonly since: string;
-    /** Muster had not observed users writing before, so it may have begun much earlier. */
+    /** True if Muster did not see users writing just before `since`, so the outage may have begun much earlier. */
     readonly isUnobservedBefore?: true;
   };
-  /** For each lost region, since when it was silent in every observation. */
+  /** For each lost region, the time since which it has not responded to any observation. */
   readonly lostSince: Readonly<Record<string, string>>;
-  /** The watch's observation before this one, if it left no record because nothing had changed. */
+  /** The time of the watch's previous observation, if that was not recorded because nothing had changed. */
   readonly unchangedUntil?: string;
-  /** The regions to which a resolver led when they last served. Left out unless the application is armed. */
+  /** The regions that some resolver pointed at when they were last healthy. Set only for an armed application. */
   readonly routedWhileUp?: readonly string[];
-  /** The regions whose health page has ever passed while they stood by. Left out if there are none. */
+  /** The regions whose health endpoint has ever passed while they were passive. Absent if there are none. */
   readonly passedWhilePassive?: readonly string[];
-  /** The last `verify.healthUrl` that has passed under the users' name. */
+  /** The last `verify.healthUrl` that passed when requested through the application's public DNS name. */
   readonly passedUrl?: string;
 }
 
@@ -39,19 +39,19 @@ declare module './ledger.ts' {
   }
 }
 
-/** An unchanged placement is recorded so often, which shows that the watch runs. */
+/** How often an unchanged placement is recorded again, as a heartbeat of the watch. */
 const HEARTBEAT_INTERVAL_MS = 900_000;
-/** The watch runs every minute, and one run may be late or missing. */
+/** The longest normal gap between observations. The watch runs every minute, and one run may be late or missing. */
 const MAX_WATCH_GAP_MS = 150_000;
 
 export const listRecordedPlacements = (events: readonly LedgerEvent[]): readonly RecordedPlacement[] =>
   events.flatMap((event) => (event.type === 'placement-observed' ? [event.data] : []));
 
-/** During an outage every observation is recorded, because a bound of the loss relies on an unbroken row of them. */
+/** Returns 0 during an outage, so that every observation is recorded. The bound on data loss needs an unbroken series. */
 const getRecordingInterval_ms = ({ outage }: RecordedPlacement): number =>
   outage === undefined ? HEARTBEAT_INTERVAL_MS : 0;
 
-/** Returns whether the record still stands for that instant: the watch would have replaced it by then. */
+/** Returns whether the record is still valid at `at`. It expires when a running watch would have written a newer record. */
 export const isPlacementCurrent = (recorded: RecordedPlacement, at: string): boolean =>
   Date.parse(at) - Date.parse(recorded.placement.at) <= getRecordingInterval_ms(recorded) + MAX_WATCH_GAP_MS;
 
@@ -69,7 +69,7 @@ export function createNextPlacementRecord(
   const lostRegions = Object.keys(placement.regions).filter((region) => isRegionLost(placement, region));
   const lostSince = Object.fromEntries(lostRegions.map((region) => [region, lastIfCurrent?.lostSince[region] ?? at]));
   const access = getUserAccess(placement);
-  // An observation that tells nothing neither begins an outage nor ends one.
+  // An inconclusive observation neither starts nor ends an outage.
   if (!access.known) return { placement, lostSince, ...(lastIfCurrent?.outage && { outage: lastIfCurrent.outage }) };
   if (access.value.canWrite === 'all') return { placement, lostSince };
   const isWatchContinuous = [lastRecord?.placement.at ?? '', lastObservedAt].some(
@@ -84,7 +84,10 @@ export function createNextPlacementRecord(
   return { placement, lostSince, outage };
 }
 
-/** A resolver that never led to a healthy region says nothing by leading elsewhere now. */
+/**
+ * Updates `routedWhileUp`. DNS pointing away from a failed region is meaningful only if a resolver pointed at that
+ * region while it was healthy.
+ */
 export const listRegionsRoutedWhileUp = (
   lastRecord: RecordedPlacement | undefined,
   { dns, regions }: Placement,
@@ -95,7 +98,10 @@ export const listRegionsRoutedWhileUp = (
     return !isHealthyButUnrouted && lastRecord?.routedWhileUp?.includes(region) === true ? [region] : [];
   });
 
-/** A health page that has passed without the writer in its region does not need it, so its failures count. */
+/**
+ * Updates `passedWhilePassive`. A health endpoint that has passed in a passive region does not need the writer, so its
+ * failures there are real.
+ */
 export function listRegionsPassedWhilePassive(
   lastRecord: RecordedPlacement | undefined,
   placement: Placement,
@@ -114,7 +120,10 @@ export function listRegionsPassedWhilePassive(
 
 export const doesNamePass = ({ users }: Placement): boolean => users.known && getChecks(users.value).ok > 0;
 
-/** Returns whether the watch has ever seen this address pass. A record of an earlier version tells only of its own time. */
+/**
+ * Returns whether the watch has ever seen this URL pass. Older records lack `passedUrl`, so only their own observation
+ * counts.
+ */
 export const hasUrlEverPassed = ({ passedUrl, placement }: RecordedPlacement, url: string): boolean =>
   passedUrl === undefined ? doesNamePass(placement) : passedUrl === url;
 
@@ -128,7 +137,10 @@ export function shouldRecordPlacement(lastRecord: RecordedPlacement | undefined,
   );
 }
 
-/** Leaves out what changes all the time: times, texts, and the counts of autoscaling. */
+/**
+ * Returns a fingerprint for detecting changes of a placement. It omits volatile values: times, texts and exact task
+ * counts.
+ */
 function fingerprintPlacement({
   writer,
   dns,

@@ -4,11 +4,14 @@ import type { StepId } from './steps.ts';
 export interface StepInput {
   readonly operation: string;
   readonly step: StepId;
-  /** Only in a `waitForTaskToken` state. */
+  /** The Step Functions task token. Set only in a `waitForTaskToken` state. */
   readonly token?: string;
-  /** The function only has to start, and checks and does nothing. */
+  /** Marks a warm-up invocation, which returns at once and only avoids a later cold start. */
   readonly warm?: true;
-  /** The function only makes harmless calls: to the ledger for the self-test, or, without an operation, to a flag's bucket. */
+  /**
+   * Marks a trial invocation, which only tests the function's access: to the ledger in the self-test, or to a flag's
+   * bucket if there is no operation.
+   */
   readonly trial?: { readonly bucket?: string };
   /** Only for the function `crashed`: the error that Step Functions caught after its retries. */
   readonly error?: { readonly Error: string; readonly Cause?: string };

@@ -5,26 +5,26 @@ import { PROTECTION_CHECK_IDS, type ReadinessCheckId } from '../base/readiness-i
 import type { ReadinessVerdict } from '../base/verdicts.ts';
 import { isArmingFinding } from '../checks/check.ts';
 
-/** Something that does not pass, of one application. */
+/** A problem that the readiness checks found in one application. */
 export interface ReadinessFinding {
   /** The checks that found it. One cause can affect several checks. */
   readonly checks: readonly ReadinessCheckId[];
   readonly verdict: Exclude<ReadinessVerdict, 'pass'>;
-  /** Names it within the application, whatever `what` says (core/checks/check.ts). */
+  /** Identifies the finding within the application, and stays the same when `what` changes (core/checks/check.ts). */
   readonly id: string;
   readonly what: string;
   readonly fix: string;
-  /** The key of the application in muster.yaml that keeps an armed Muster from moving. */
+  /** The application's setting in muster.yaml that prevents an automatic (armed) promote. */
   readonly key?: string;
   /** The tool that may undo a move, if the finding is about one. */
   readonly controller?: Controller;
-  /** Since when it is so, UTC, ISO 8601. */
+  /** When the finding first appeared. UTC, ISO 8601. */
   readonly since: string;
-  /** When a check last saw it. Left out if the last check did. Later checks could not tell. */
+  /** When a check last confirmed the finding, if later checks were inconclusive. Absent if the latest check confirmed it. */
   readonly seen?: string;
 }
 
-/** How ready an application's standby is. It contains no time of the check, so the same state is the same object. */
+/** The readiness of an application's standby. It omits the time of the check, so that unchanged states compare equal. */
 export interface Readiness {
   readonly passed: readonly ReadinessCheckId[];
   /** Worst first. */
@@ -59,26 +59,26 @@ export interface ReadinessRun {
   readonly applications: number;
   readonly calls: number;
   readonly took_s: number;
-  /** Each run carries the earlier samples, so that a plan reads one event. Left out if there are none. */
+  /** The load samples, including those of earlier runs, so that planning reads only one event. Absent if there are none. */
   readonly load?: readonly ApplicationLoad[];
-  /** Home's largest database instance, by application. A lost home cannot tell it. Left out if there are none. */
+  /** Home's largest database instance, by application. Recorded because it cannot be read once home is lost. */
   readonly homeInstances?: Readonly<Record<string, InstanceSize>>;
-  /** Left out if no table was written lately. */
+  /** The replication lag of DynamoDB tables. Absent if no table was written recently. */
   readonly tables?: readonly TableLag[];
 }
 
 /** What the last check of the standby found, for the people who request and approve a promote. */
 export interface ReadinessNotice {
-  /** UTC, ISO 8601. Null if there was no check yet. */
+  /** When readiness was last checked (UTC, ISO 8601). Null if it never was. */
   readonly lookedAt: string | null;
   /** What prevents a promote or makes it fail, in words. At most `MAX_LISTED_FAILURES`. */
   readonly fails: readonly string[];
-  /** The first ways in which the standby is not protected as home is. Left out if there are none. */
+  /** The first few warnings about protections that home has and the standby lacks. Absent if there are none. */
   readonly protection?: readonly Pick<ReadinessFinding, 'what' | 'fix'>[];
   /** The tools that may undo the move. Left out if there are none. */
   readonly controllers?: readonly (Controller & Pick<ReadinessFinding, 'what'>)[];
   readonly counts: { readonly fail: number; readonly unknown: number; readonly warn: number };
-  /** Left out if no table was written lately. */
+  /** The replication lag of DynamoDB tables. Absent if no table was written recently. */
   readonly tables?: readonly TableLag[];
 }
 
@@ -91,7 +91,7 @@ export const countFindingsByVerdict = ({ findings }: Readiness): ReadinessNotice
   return { fail: count('fail'), unknown: count('unknown'), warn: count('warn') };
 };
 
-/** What concerns only arming is no reason to doubt the standby, so it counts as a warning here. */
+/** Returns the findings, with those about arming downgraded to warnings, because they do not affect the standby itself. */
 export const listStandbyFindings = ({ findings }: Readiness): readonly ReadinessFinding[] =>
   findings.map((finding) => (isArmingFinding(finding) ? { ...finding, verdict: 'warn' } : finding));
 
@@ -101,7 +101,8 @@ export function toReadinessNotice(state: Readiness, lookedAt: string | null): Re
     .filter(({ verdict, checks }) => verdict === 'warn' && checks.some((id) => PROTECTION_CHECK_IDS.includes(id)))
     .slice(0, MAX_LISTED_PROTECTION_WARNINGS)
     .map(({ what, fix }) => ({ what, fix }));
-  // A driver names its tool in each observation, so counts give way first.
+  // Sort tools that set counts last, so that the limit drops them first. A driver reports those in every observation
+  // anyway.
   const controllers = findings
     .flatMap(({ controller, what }) => (controller === undefined ? [] : [{ ...controller, what }]))
     .toSorted((a, b) => Number(a.part === 'count') - Number(b.part === 'count'))

@@ -1,17 +1,17 @@
 import { isSameAct } from '../aws/acts.ts';
 import type { EventData, LedgerEvent } from './ledger.ts';
 
-/** A change in the ledger. For irreversible calls, it also has AWS's answer. */
+/** A step's act as the ledger recorded it, with the time when AWS accepted or refused the call. */
 export type RecordedAct = EventData['step-acting'] & {
   readonly at: string;
   readonly acceptedAt?: string;
-  /** AWS has refused every try so far, and Muster tries again. */
+  /** When AWS last refused the call. Muster retries such a call. */
   readonly refusedAt?: string;
 };
 
 /**
- * Records that AWS accepted the act. The old state that the accepted try found counts, because earlier tries may have
- * been refused for minutes.
+ * Marks the act as accepted by AWS. Replaces `before` with the state just before the accepted attempt, because the
+ * first attempt may have been minutes earlier.
  */
 export function markActAccepted(
   recorded: RecordedAct,

@@ -9,16 +9,22 @@ export interface Outage {
   /** UTC, ISO 8601. */
   readonly since: string;
   readonly until: string;
-  /** What the phases add up to: the middle of the range, its lower end or its upper end. */
+  /** What the sum of the phases represents: the middle of the range (`seen`), its lower bound, or its upper bound. */
   readonly bound: 'seen' | 'at-least' | 'at-most';
-  /** The truth lies between these. `most_s` is null if users were not seen served before. Not in ledgers before version 5. */
+  /**
+   * The bounds of the real downtime. `most_s` is null if users were not seen served before the outage. Absent before
+   * ledger version 5.
+   */
   readonly least_s?: number;
   readonly most_s?: number | null;
   /** The move only rerouted users, and no observation found them failing. Not in ledgers before version 6. */
   readonly isUnseen?: true;
   /** Seconds until the watch had told people. Left out if the watch did not see the outage (core/features/watch/notifications.ts). */
   readonly noticing_s?: number;
-  /** Seconds until the request, from there until enough people had approved, and from there to the end. */
+  /**
+   * `deciding_s` lasts until the request, `approval_s` from then until the quorum, and `muster_s` from then until the
+   * outage ends.
+   */
   readonly deciding_s: number;
   readonly approval_s: number;
   readonly muster_s: number;
@@ -29,7 +35,10 @@ export interface Outage {
 export const getTotalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muster_s }: Outage): number =>
   noticing_s + deciding_s + approval_s + muster_s;
 
-/** The writes that a forced failover left behind in `region`. `snapshot` is the copy that stays, or null while there is none. */
+/**
+ * The snapshot of the writes that a forced failover left in `region`. `snapshot` names Muster's permanent copy, or is
+ * null if there is none yet.
+ */
 export interface RescueSnapshot {
   readonly operation: string;
   readonly region: string;
@@ -38,27 +47,30 @@ export interface RescueSnapshot {
   readonly isAtRisk?: true;
 }
 
-/** What an operation's end records of it. */
+/** The results that are recorded when an operation ends. */
 export interface Report {
   /** The length of the outage. Null if it was not measured. */
   readonly rto_s: number | null;
   /** Null if Muster did not see when users could write again. */
   readonly outage: Outage | null;
-  /** The most that may be lost, also of a store in `data`. Null if it was not measured, or if nothing limits it. */
+  /** The upper bound of the data loss, over the database and the stores in `data`. Null if unmeasured or unbounded. */
   readonly rpo_s: number | null;
   /** The database's own bound, if `rpo_s` differs from it because of a store. Not in ledgers before version 4. */
   readonly databaseRpo_s?: number;
   readonly data?: NonNullable<PlanFacts['data']>;
   readonly isUnbounded?: true;
   readonly rpoHow: string;
-  /** What `rpo_s` consists of, in words, if it spans a silence of home that has ended. Not in ledgers before version 4. */
+  /**
+   * A breakdown of `rpo_s` in words, if it covers a period in which home was unreachable before it recovered. Absent
+   * before ledger version 4.
+   */
   readonly rpoParts?: string;
   /**
    * The last replication lag that was seen before a forced move, and when. It shows what was probably lost. Null if
    * none was seen, or if users were seen to write to the old database.
    */
   readonly lag?: { readonly lag_s: number; readonly at: string } | null;
-  /** `after` is the value as it was read at the end, or as it was set if it could not be read. */
+  /** The changed resources. `after` is the value read at the end or, if that read failed, the value that Muster set. */
   readonly drift: readonly (Change & { readonly now: DriftState })[];
   readonly noStandbySince: string | null;
   /** The state of the side that was left. Left out if Muster did not check it. */
@@ -67,10 +79,10 @@ export interface Report {
   readonly failback?: readonly string[];
   /** After a failback: the rescue snapshot of the promote before it, which people still have to look at. */
   readonly rescue?: RescueSnapshot;
-  /** After a failback: it is the second half of a live drill that has not passed. */
+  /** True for the failback of a live drill that did not pass. */
   readonly followsStoppedIsolation?: true;
   readonly fence: string;
   readonly notes: readonly string[];
-  /** The `notes` that are left to do, and that the operation's message does not already contain. */
+  /** The `notes` that need action and that the operation's message does not already show. */
   readonly toDo: readonly string[];
 }

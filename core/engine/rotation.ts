@@ -10,12 +10,18 @@ import type { StepId } from './steps.ts';
 
 const hasActed = ({ steps }: Operation, step: StepId): boolean => (steps.get(step)?.acts.length ?? 0) > 0;
 
-/** Returns whether a take-out or a put-back has changed the pin, or found it changed. Its capacity then stays. */
+/**
+ * Returns whether a take-out or put-back has changed the standby's rotation, or found it already changed. Its capacity
+ * changes are not rolled back after that.
+ */
 export const hasSetRotation = (operation: Operation): boolean =>
   operation.notes.some(({ note }) => note.kind === 'rotation-set') ||
   (operation.plan.rotation !== undefined && operation.noReturn !== undefined);
 
-/** Returns the take-out that no put-back has followed. The pin itself is the state: people may have changed it by hand. Pure. */
+/**
+ * Returns the newest take-out if no put-back has followed it. The pin in AWS remains the source of truth, because
+ * people may have changed it by hand. Pure.
+ */
 export function findStandingTakeOut(newestFirst: readonly Operation[]): Operation | undefined {
   const newest = newestFirst.find(hasSetRotation);
   return newest?.plan.rotation?.isOut ? newest : undefined;
@@ -26,13 +32,16 @@ export function areUsersPromoted(newestFirst: readonly Operation[]): boolean {
   const hasMovedUsers = (move: Operation): boolean =>
     isSuccessfulMove(move) ||
     hasReachedGoal(move, 'switch-traffic') ||
-    // From the first call of a failback, home has users again.
+    // A failback counts from its first traffic change, because home may have users from then on.
     (!isMoveFromHome(move.plan) && hasActed(move, 'switch-traffic'));
   const move = newestFirst.find(hasMovedUsers);
   return move !== undefined && isMoveFromHome(move.plan);
 }
 
-/** Returns the put-back or failback since which both regions serve, and when its bake ends. Undefined if anything newer changed that. Pure. */
+/**
+ * Returns the put-back or failback that made both regions serve again, and the end of its bake. Undefined if a newer
+ * operation has changed that. Pure.
+ */
 export function findReturnToBothRegions(
   newestFirst: readonly Operation[],
   app: ApplicationConfig,
@@ -44,7 +53,10 @@ export function findReturnToBothRegions(
   return { operation, bakeEnd_ms: Date.parse(operation.ended.at) + app.bake_minutes * 60_000 };
 }
 
-/** Returns whether one region has the capacity of both, so that the sum of their counts is no load. Pure. */
+/**
+ * Returns whether Muster may have scaled one region up to serve all users. The sum of both regions' counts then
+ * overstates the load. Pure.
+ */
 export function hasRaisedCounts(newestFirst: readonly Operation[], app: ApplicationConfig, now_ms: number): boolean {
   const [newest] = newestFirst;
   if (newest !== undefined && newest.ended === undefined && getRunMode(newest.plan) !== 'rehearsal') return true;
@@ -53,7 +65,10 @@ export function hasRaisedCounts(newestFirst: readonly Operation[], app: Applicat
   return now_ms < (findReturnToBothRegions(newestFirst, app)?.bakeEnd_ms ?? Number.POSITIVE_INFINITY);
 }
 
-/** A step that has turned only one dial records them again, so its first record counts. */
+/**
+ * Returns the dials from the step's first record of them. A retry records them again, possibly with one dial already
+ * changed.
+ */
 const findDialsBefore = ({ steps }: Operation, step: StepId): Dials | undefined =>
   steps.get(step)?.acts.find(({ change }) => change?.dialsBefore !== undefined)?.change?.dialsBefore;
 
@@ -64,7 +79,7 @@ export function findDialsOfRotation(operation: Operation): Dials | undefined {
   return dialsBefore && (rotation?.isOut ? dialsBefore : rotation?.dials);
 }
 
-/** Returns the dials that this promote found, or undefined unless it has closed home's. */
+/** Returns the traffic dials from before this promote, or undefined if the promote did not set home's dial to 0. */
 export function findDialsBeforePromote(operation: Operation): Dials | undefined {
   const dialsBefore = findDialsBefore(operation, 'switch-traffic');
   return isMoveFromHome(operation.plan) && dialsBefore?.[operation.plan.from] ? dialsBefore : undefined;

@@ -1,20 +1,20 @@
 import { getDatabaseDeletion } from '../data/rebuild.ts';
 import { getCurrentRound, type Operation } from './operation.ts';
 
-/** People are asked about one operation at most so often, beside the renewals. */
+/** The maximum number of approval rounds in one operation, not counting renewals. */
 export const MAX_ROUNDS = 3;
 
 export const countNonRenewalRounds = (operation: Operation): number =>
   operation.rounds.filter(({ isRenewal }) => !isRenewal).length;
 
 /**
- * Returns what a decline of the open round does. `ends`: nothing goes on without an approval, so the operation ends.
- * After preflight, the operation runs on its earlier approval. `pauses`: the step with an approval that is too old
- * waits for people. `waits`: the step waits for the stuck move, without the fallback. Pure.
+ * Returns the effect of declining the open round. Before preflight is done, the operation `ends`. Later, an earlier
+ * approval still applies: declining its renewal `pauses` the step, and declining a fallback means that the step `waits`
+ * for the stuck move. Pure.
  */
 export function getDeclineEffect(operation: Operation): 'ends' | 'pauses' | 'waits' {
   const round = getCurrentRound(operation);
-  // People approve a deletion before it starts, and may be asked again in its middle.
+  // A deletion runs before preflight, but is already approved if people are asked again partway through it.
   const isDeleting =
     round !== undefined &&
     getDatabaseDeletion(round.plan) !== undefined &&

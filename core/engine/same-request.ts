@@ -4,7 +4,10 @@ import { needsGroupApproval } from './groups.ts';
 import type { Operation } from './operation.ts';
 import { withPendingPlan } from './rounds.ts';
 
-/** Returns whether the operation does what a person asks for, by any method. A live drill never stands for a real move. */
+/**
+ * Returns whether the operation matches a new request's kind, whatever its method. A live drill never matches a real
+ * move.
+ */
 export function isSameRequest(operation: Operation, kind: OperationKind, isLiveDrill: boolean): boolean {
   const { plan } = withPendingPlan(operation);
   return plan.kind === kind && (getRunMode(plan) === 'live drill') === isLiveDrill;
@@ -24,6 +27,6 @@ export function isOvertakenBy(draft: Operation, other: Operation): boolean {
 export const isAboutToAsk = ({ abort, ended, plan, rounds }: Operation): boolean =>
   KIND_TRAITS[plan.kind].needsApproval && rounds.length === 0 && ended === undefined && abort === undefined;
 
-/** Returns the id that an approval names: that of the group, if one confirmation answers for all its members. */
+/** Returns the id to approve: the group's id if one confirmation covers all members, and otherwise the operation's id. */
 export const getApprovalTarget = (operation: Operation): string =>
   (needsGroupApproval(operation) ? operation.request.group?.id : undefined) ?? operation.id;

@@ -10,14 +10,14 @@ import { parseOperationKind, SELF_TEST } from '../base/kinds.ts';
 export const SELF_TEST_USER = 'self-test';
 
 /**
- * The time limit for its approval, in two rounds, and then for its message. Slack may be unavailable for some minutes
- * without an alarm.
+ * The self-test's time limit for both approval rounds together, and again for posting its message. It tolerates a Slack
+ * outage of a few minutes without an alarm.
  */
 export const SELF_TEST_TIMEOUT_S = 6 * 60;
 
 /**
- * Returns the rules of an operation. Those of the self-test contain no application and no person. So every step finds
- * nothing to change, and only the self-test's user can approve.
+ * Returns the configuration for an operation. The self-test gets one without applications or real people, so its steps
+ * can change nothing and only its own user can approve.
  */
 export function getOperationConfig(config: Config, operationId: string): Config {
   if (parseOperationKind(operationId) !== SELF_TEST) return config;
@@ -31,7 +31,7 @@ export function getOperationConfig(config: Config, operationId: string): Config 
       ...config.approvals,
       [SELF_TEST]: {
         people: 1,
-        // The same user makes the request, so the vote must be the one that decides.
+        // The same user requests and approves. The request must not count, so that the self-test exercises a real vote.
         requesterCounts: false,
         expires_minutes: SELF_TEST_TIMEOUT_S / 60 / 2,
         valid_minutes: 30,

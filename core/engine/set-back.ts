@@ -5,10 +5,10 @@ import { asObjectOrEmpty } from '../base/json.ts';
 import type { Operation } from './operation.ts';
 import type { ReadinessNotice } from './readiness.ts';
 
-/** After so long, every read shows a change that was accepted. */
+/** The time allowed for eventual consistency. After it, every read is expected to show an accepted change. */
 export const CHANGE_SHOWS_WITHIN_S = 30;
 
-/** Returns the tools that readiness had found when the move was planned. */
+/** Returns the other tools that may undo the move, as readiness knew them when the move was planned. */
 export const listControllers = (
   operation: Pick<Operation, 'request'> | undefined,
 ): NonNullable<ReadinessNotice['controllers']> =>
@@ -23,13 +23,13 @@ export function listToolWarnings(operation: Operation): readonly string[] {
 export interface RepeatedChange {
   readonly act: Act;
   readonly change?: Change;
-  /** The tool that the observation names. */
+  /** Another tool that manages the resource, if one was observed. */
   readonly managedBy?: string;
 }
 
 /**
- * Returns what to tell people about an accepted change that is needed again, or undefined if that proves nothing. A switch or a
- * worker may take minutes to show a change.
+ * Describes a change that was reverted outside Muster and must be repeated. Returns undefined if the repeat does not
+ * prove a revert: a switch or a worker may take minutes to show a change.
  */
 export function describeUndoneChange(
   { act, change, managedBy }: RepeatedChange,

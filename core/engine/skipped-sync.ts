@@ -7,7 +7,10 @@ import type { Operation } from './operation.ts';
 
 const wasSyncSkipped = ({ steps }: Pick<Operation, 'steps'>): boolean => steps.get('await-sync')?.outcome === 'skipped';
 
-/** S3's metrics do not show the objects that no rule has copied. So they limit no loss after people skipped `await-sync`. */
+/**
+ * Marks each bucket's loss as not measured if people skipped `await-sync`. S3's metrics omit objects that no rule has
+ * copied, so they do not bound the loss then.
+ */
 export function correctLossesForSkippedSync(
   operation: Pick<Operation, 'steps'>,
   losses: readonly StoreLoss[],
@@ -31,7 +34,7 @@ export function getTotalLoss_s(
     : unknown(`${unmeasuredStore.name}: ${unmeasuredStore.how}`);
 }
 
-/** Returns the facts of a later round with the same correction. The plan, and so its hash, stays. */
+/** Applies `correctLossesForSkippedSync` to the facts of a later round. The plan and its hash do not change. */
 export function correctFactsForSkippedSync(
   operation: Pick<Operation, 'steps'>,
   plan: Plan,

@@ -23,7 +23,7 @@ export function getSoloApprovalAllowedAt(
   return addSeconds(listUnansweredRounds(rounds, round)[0]?.askedAt ?? round.askedAt, 60 * delay_minutes);
 }
 
-/** Returns the unanswered requests up to this round. After a declined or approved request, the wait begins again. */
+/** Returns the consecutive unanswered rounds that end with `round`. A declined or approved round breaks the sequence. */
 export function listUnansweredRounds(
   rounds: readonly ApprovalRound[],
   round: ApprovalRound | undefined,

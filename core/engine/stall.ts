@@ -5,14 +5,17 @@ import type { Operation } from './operation.ts';
 import { listUserObservations } from './users.ts';
 import { secondsSince } from './waiting.ts';
 
-/** A step is stalled while the new region answers errors or lacks capacity. After so long, people are asked. */
+/**
+ * How long a step may stall before Muster asks people. A step stalls while the target region returns errors or lacks
+ * capacity.
+ */
 export const ASK_AFTER_STALL_S = 120;
 
 export const isAskingAboutStall = (state: StepState | undefined): boolean => state?.pause?.cause === 'stalled';
 
-/** Returns for how long users have waited for this stalled step alone. Undefined if they do not depend on it yet. */
+/** Returns how long users have been waiting only for this stalled step, or undefined if the step does not delay them yet. */
 export function getStall_s(move: Operation, state: StepState | undefined, now_ms: number): number | undefined {
-  // A switchover begins only after `scale-out`.
+  // A switchover waits for `scale-out`, so count from that step's start instead of from the end of `promote-database`.
   const isBeforeWriter = state?.step === 'scale-out' && move.plan.database.method === 'switchover';
   const writerReadyAt = isBeforeWriter ? state.startedAt : move.steps.get('promote-database')?.endedAt;
   const areUsersWaiting =

@@ -75,7 +75,7 @@ export type StepDescription =
       readonly calls: readonly string[];
       /** An explanation, if the calls alone are not clear. */
       readonly note: string;
-      /** After its first accepted call nothing brings the old state back. */
+      /** True if the step cannot be undone once AWS accepts its first call. */
       readonly isIrreversible: boolean;
     }
   | { readonly applies: false; readonly why: string };
@@ -88,14 +88,14 @@ export interface StepDefinition<Id extends string = string, Data = unknown> exte
   readonly id: Id;
   /** The purpose of the step, used as the comment of its Task state. */
   readonly comment: string;
-  /** The region where it works. */
+  /** The side of the move on which the step works. */
   readonly side: PlanSide;
   readonly permissions: readonly Permission[];
-  /** People see it as a step. The other steps ask people or end the operation. */
+  /** True if messages list the step. The hidden steps handle approvals or end the operation. */
   readonly isShown: boolean;
   /**
-   * More minutes than the step takes if all goes well. An operation whose step runs longer needs attention
-   * (core/reconciler/stuck.ts).
+   * How long the step may run before its operation is reported as stuck (core/reconciler/stuck.ts). Set it above the
+   * normal duration.
    */
   readonly overdueAfter_minutes: number;
   /**
@@ -105,12 +105,9 @@ export interface StepDefinition<Id extends string = string, Data = unknown> exte
   readonly getTypicalDuration_s: ((plan: Plan) => readonly [number, number]) | undefined;
   /** The schema of the `data` that the step records at its end. Undefined if it records none. */
   readonly dataSchema: GenericSchema<unknown, Data> | undefined;
-  /**
-   * Parts of AWS that it changes and another application may use, with the effect on that application. Left out if
-   * there are none.
-   */
+  /** The kinds of resources that the step changes and another application may share, and the effect on that application. */
   readonly sharedResources?: { readonly kinds: readonly SharedResourceKind[]; readonly effect: string };
-  /** Pure. `app` is as in muster.yaml, and the sides are the plan's. */
+  /** Describes the step's work for a plan. `app` is as in muster.yaml, and is not reversed for a failback. Pure. */
   describe(plan: Plan, app: ApplicationConfig): StepDescription;
   /** Returns why the facts of a plan already rule the step out, so that the plan does not list it. Pure. */
   findObstacle?(plan: Plan, app: ApplicationConfig, facts: PlanFacts): string | undefined;
@@ -124,7 +121,7 @@ export const STEP_DEFAULTS = {
   dataSchema: undefined,
 } as const;
 
-/** The properties of a rehearsal's checks. A check that cannot see its subject reports it as not measured. */
+/** The properties of a drill's checks. A check that cannot see its subject reports it as not measured. */
 export const DRILL_CHECK_DEFAULTS = {
   ...STEP_DEFAULTS,
   side: 'to',
@@ -150,7 +147,7 @@ export const describeReadOnlyStep = (region: string, note: string): StepDescript
   isIrreversible: false,
 });
 
-/** A step that changes something, and can be undone or made again. */
+/** Describes a step whose changes can be undone or repeated. */
 export const describeReversibleStep = (region: string, calls: readonly string[], note: string): StepDescription => ({
   applies: true,
   region,

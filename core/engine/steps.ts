@@ -2,33 +2,39 @@ import type { OwnStepPoint } from '../base/config/own-steps.ts';
 
 /** What the engine must know of a step: how people may decide about it, and what becomes of its changes. */
 export interface StepRules {
-  /** For people. */
+  /** The step's title in messages and reports. */
   readonly title: string;
-  /** It changes only the ledger, or only what may change before people have approved. */
+  /**
+   * True if the step may run before approval, because it writes only to the ledger or makes changes that are safe by
+   * then.
+   */
   readonly runsWithoutApproval: boolean;
-  /** Why people may not skip it. Undefined if they may. */
+  /** Why the step cannot be skipped. Undefined if it can be. */
   readonly noSkipReason: string | undefined;
-  /** The requester alone may not skip it, so another approver must. False if a skip costs no more than some time. */
+  /** True if only an approver other than the requester may skip the step. False if skipping costs nothing but time. */
   readonly skipNeedsSecondPerson: boolean;
   /**
-   * After this time without an answer, the operation goes on although the step is paused. Its end says what was left.
+   * How long a pause waits for an answer before the operation continues. The final message lists the unfinished work.
    * Undefined if the operation waits for people.
    */
   readonly pauseTimeout_minutes: number | undefined;
   /**
-   * What happens if its function dies repeatedly. People are asked, or the step is called until it runs, because it
-   * asks people or ends the operation itself.
+   * What Muster does if the step's function crashes repeatedly: ask people, or keep retrying. Steps that handle
+   * approvals or end the operation must keep retrying.
    */
   readonly afterCrash: 'ask-people' | 'call-again';
-  /** Muster rolls its changes back if the operation ends without a move. */
+  /** True if Muster rolls back the step's changes when the operation ends without a move. */
   readonly isRolledBack: boolean;
-  /** It ends an operation that stops early, so it runs whatever has happened. */
+  /** True for a clean-up step, which also runs after an abort or a failure. */
   readonly alwaysRuns: boolean;
-  /** The key of `steps` in muster.yaml that says what it does, and gives its title. Left out for Muster's steps. */
+  /**
+   * For a team's own step, the key under `steps` in muster.yaml that defines its action and title. Absent for built-in
+   * steps.
+   */
   readonly ownStepPoint?: OwnStepPoint;
 }
 
-/** Most steps run after the approval, and two people may skip them. People are asked when they crash. */
+/** By default a step needs the approval, needs a second person to skip it, and asks people after repeated crashes. */
 const DEFAULT_RULES = {
   runsWithoutApproval: false,
   noSkipReason: undefined,
@@ -39,7 +45,7 @@ const DEFAULT_RULES = {
   alwaysRuns: false,
 } as const;
 
-/** A rehearsal's checks need no approval and cause no page. Without an answer, the rehearsal goes on. */
+/** A drill's checks need no approval and page no one. If a pause gets no answer, the drill continues. */
 const DRILL_CHECK_RULES = {
   ...DEFAULT_RULES,
   runsWithoutApproval: true,
@@ -47,7 +53,7 @@ const DRILL_CHECK_RULES = {
   pauseTimeout_minutes: 1,
 } as const;
 
-/** Muster cannot ask people about the steps that ask people or end the operation. */
+/** Rules for the steps that handle approvals or end the operation. They cannot pause for people, so a crash is retried. */
 const INTERNAL_RULES = {
   ...DEFAULT_RULES,
   runsWithoutApproval: true,
@@ -77,7 +83,7 @@ export const STEP_RULES = {
   'early-traffic': { ...DEFAULT_RULES, title: 'Lead users early', skipNeedsSecondPerson: false, isRolledBack: true },
   fence: { ...DEFAULT_RULES, title: 'Fence the old region', isRolledBack: true },
   'health-checks': { ...DRILL_CHECK_RULES, title: 'Ask the standby ten times' },
-  // FIS ends the longest experiment within the pause.
+  // The pause lasts long enough for FIS to end even the longest experiment.
   isolate: { ...DEFAULT_RULES, title: 'Cut the standby off from home', pauseTimeout_minutes: 30 },
   'lift-fence': {
     ...DEFAULT_RULES,

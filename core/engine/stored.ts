@@ -3,7 +3,7 @@ import { serializeEvent } from './chain.ts';
 import type { LedgerEvent, LedgerRecord } from './ledger.ts';
 import { type StoredEvent, upgradeFromVersion2 } from './version-2.ts';
 
-/** The event of a stored text, in the form of today's version. Throws where the text is no JSON. */
+/** Parses a stored event and upgrades it to the current format. Throws if the text is not JSON. */
 export function parseStoredEvent(body: string): LedgerEvent {
   const event = JSON.parse(body) as StoredEvent;
   // Versions 4 to 6 only add events and optional fields to version 3.
@@ -43,7 +43,7 @@ const CHAIN_FAULT_TEXTS = {
 } as const satisfies Record<ChainFault['fault'], string>;
 
 function matchesSignedBody({ event, body }: LedgerRecord): boolean {
-  // An event that needs no upgrade is its own text.
+  // Fast path: an event that needs no upgrade serialises to exactly its signed text.
   if (event.v >= 3 && toCanonicalJson(event) === body) return true;
   return toCanonicalJson(JSON.parse(body)) === body && serializeEvent(parseStoredEvent(body)) === serializeEvent(event);
 }

@@ -17,7 +17,7 @@ export interface Terms {
   readonly rule: ApprovalConfig;
   /** The rule for approving a deletion. Left out if nothing is deleted. */
   readonly deletion?: ApprovalConfig;
-  /** With their accounts. An account that an approver gets later does not count here. */
+  /** The approvers and their accounts at drafting time. An account that is added later cannot approve this operation. */
   readonly approvers: readonly Approver[];
   /** Other applications that use the same resources. Left out if there are none. */
   readonly neighbours?: readonly ResourceNeighbour[];
@@ -71,7 +71,10 @@ export interface HasTerms {
   readonly request: { readonly terms: Terms };
 }
 
-/** Returns the application as an ended operation knew it. Muster finds and restores its changes by that. */
+/**
+ * Returns the application's configuration from the operation's terms, or else `fallbackApp`. Muster uses it to find and
+ * restore the resources that the operation changed.
+ */
 export const getApprovedAppOr = (fallbackApp: ApplicationConfig, { request }: HasTerms): ApplicationConfig =>
   request.terms.app ?? fallbackApp;
 

@@ -13,17 +13,18 @@ import { isMove } from '../plan/plan.ts';
 import { findIntendedRegion } from './intent.ts';
 import type { Operation } from './operation.ts';
 
-/** Returns whether only a write through the users' name can tell whether users are served. Pure. */
+/** Returns whether a test write through the application's public name is needed to tell whether users are served. Pure. */
 export function isTestWriteDue(placement: Placement): boolean {
   const { dns, resolvedTo, users } = placement;
-  // A name that never answers may only be closed to Muster.
+  // Make no test write if the name times out, because it may be blocking only Muster's requests.
   if (findWriteDoubt(placement) === undefined || !users.known || users.value.result === 'silent') return false;
   const mayTakeWrites = (region: string): boolean => {
     const canWrite = canWriteIfRoutedTo(placement, region);
     return !canWrite.known || canWrite.value;
   };
   const regions = resolvedTo ?? (dns.known ? dns.value : []);
-  // A write that may end in a failing region says nothing about the other one.
+  // Test only if every region that the name resolves to may take writes. A failure in a broken region says nothing
+  // about the other.
   return regions.length > 0
     ? regions.every(mayTakeWrites)
     : users.value.result === 'ok' && Object.keys(placement.regions).some(mayTakeWrites);
@@ -39,7 +40,7 @@ export function mayLostWriterServe(placement: Placement): boolean {
   );
 }
 
-/** A test write must not keep an old writer busy during a move, or add a row to a database that was left behind. Pure. */
+/** Returns false if a test write could keep the old writer busy during a move, or add a row to a stale database. Pure. */
 export function isTestWriteSafe(placement: Placement, newestFirst: readonly Operation[], home: string): boolean {
   const isMoving = newestFirst.some(
     ({ ended, plan, steps }) => ended === undefined && isMove(plan) && steps.get('preflight')?.status === 'done',
@@ -62,10 +63,13 @@ function mayReachSecondWriter(placement: Placement, intendedRegion: string): boo
   });
 }
 
-/** Where 60 % of all requests fail, so many writes in a row fail once in 27,000 tries. */
+/** The failed writes in a row that prove a total failure. At a 60 % error rate, 20 in a row happen once in 27,000 tries. */
 const TRIES_BESIDE_FAILING_SHARE = 20;
 
-/** Returns how many writes must fail to show that all do. One is enough, unless a share of the health checks fails too. */
+/**
+ * Returns how many test writes must fail to conclude that all writes fail. One is enough, unless the health checks fail
+ * intermittently too.
+ */
 export function countConclusiveWriteFailures(placement: Placement): number {
   const frontDoors = listPossibleUserRegions(placement).map(
     (region) => getRegionPlacement(placement, region).frontDoor,

@@ -15,29 +15,35 @@ import type { Operation } from './operation.ts';
 import { hasSetRotation } from './rotation.ts';
 import { getStepRules, type StepId } from './steps.ts';
 
-/** One resource to restore to its old state in the ledger. */
+/** A resource to restore to the previous state that the ledger recorded. */
 export type RestoreTarget = { readonly change: Change; readonly side: Side } & (
   | { readonly kind: 'service'; readonly service: ServiceConfig }
-  /** Muster's rule is deleted again. */
+  /** Deletes Muster's 503 rule from the listener. */
   | { readonly kind: 'users'; readonly listener: string }
-  /** The standby's listener shows again what it showed before a promote. */
+  /** Restores the standby listener's action from before the promote, usually a maintenance page. */
   | { readonly kind: 'page' }
   | { readonly kind: 'worker'; readonly worker: WorkerConfig }
-  /** Users who were moved before the writer are moved home again. */
+  /** Routes users that `early-traffic` moved back home. */
   | { readonly kind: 'traffic' }
-  /** A switch of an application without a database leads to `side` again. With a database, it stays with the writer. */
+  /**
+   * Points a switch back at `side`. Only for an application without a database, because otherwise switches follow the
+   * writer.
+   */
   | { readonly kind: 'switch'; readonly switch: SwitchConfig }
   /** The team's function is asked to undo this call. */
   | { readonly kind: 'function'; readonly call: OwnStepEvent }
   /** The database instance that Muster added is deleted. */
   | { readonly kind: 'instance' }
-  /** The name that a rehearsal pointed to the standby is deleted. */
+  /** Deletes the test DNS record that a drill pointed at the standby. */
   | { readonly kind: 'record'; readonly record: string }
 );
 
 /**
- * A resource to set to `change.before`. `active`: it gets back what Muster took. `idle`: its region is to stand by.
- * `off`: a worker that Muster started is stopped again. `shared`: its region keeps serving, so only its minimum is set.
+ * A resource to reset to `change.before`, with the purpose of the reset.
+ * - `active`: restore something that Muster stopped or took away.
+ * - `idle`: return the region to standing by.
+ * - `off`: stop a worker that Muster started.
+ * - `shared`: reset only the minimum, because the region keeps serving.
  */
 export type DesiredSetting = RestoreTarget & { readonly role: 'active' | 'idle' | 'off' | 'shared' };
 
@@ -56,17 +62,20 @@ export function planRollback(operation: Operation, app: ApplicationConfig): read
       act.change?.resource.kind === 'db-instance' ||
       (act.step !== undefined && getStepRules(act.step as StepId).isRolledBack),
   );
-  // Home got these back when its fence was lifted, and people use them again.
+  // Skip the resources that were already restored when home's fence was lifted, because they are in use again.
   const restoredKeys = operation.home.restoration?.done.map(getResourceKey) ?? [];
   const settings = toOriginalSettings(actsToUndo, app, operation)
     .filter(({ change }) => !restoredKeys.includes(getResourceKey(change)))
     .map((setting): DesiredSetting => (isLeftStopped(setting, actsToUndo) ? { ...setting, role: 'active' } : setting));
-  // Until a failback moves them, home has no users.
+  // Where both regions serve, the target already has users, except in a failback that has not moved them yet.
   const hasTargetUsers = servesBoth(app) && (isMoveFromHome(operation.plan) || operation.plan.rotation !== undefined);
   return hasTargetUsers ? settings.map(toMinimumOnly) : settings;
 }
 
-/** Returns whether the move has stopped this service of the target. Its old count then takes nothing from users. */
+/**
+ * Returns whether the fence left this service of the target region stopped. Restoring its old count then only adds
+ * capacity.
+ */
 function isLeftStopped({ change, kind, role }: DesiredSetting, acts: readonly ActWithOptionalChange[]): boolean {
   if (kind !== 'service' || role !== 'idle') return false;
   const newest = acts
@@ -75,7 +84,7 @@ function isLeftStopped({ change, kind, role }: DesiredSetting, acts: readonly Ac
   return newest?.step === 'fence';
 }
 
-/** Muster lowers no count under users. With its old minimum, the service's own scaling does. */
+/** Restores only the minimum of a service that has users. Muster leaves lowering the count to the service's autoscaling. */
 function toMinimumOnly(setting: DesiredSetting): DesiredSetting {
   const { change, kind, role } = setting;
   const min = kind === 'service' && role === 'idle' ? getPreviousCapacity(change).min : undefined;
@@ -100,7 +109,7 @@ export function planHomeRestore(
     fenceHolder,
     ...(lastNormalIndex < 0 ? olderOperations : olderOperations.slice(0, lastNormalIndex)),
   ]
-    // A failback that did not finish took its things from the other region.
+    // Skip unfinished failbacks, because they stopped resources in the other region.
     .filter(({ plan }) => plan.from === fenceHolder.plan.from)
     .filter((operation) => operation === fenceHolder || operation.rollback?.left.length !== 0);
   return toOriginalSettings(
@@ -112,7 +121,7 @@ export function planHomeRestore(
   );
 }
 
-/** Returns what the reconciler has stopped, without the workers that it dealt with when the application was last back. */
+/** Returns the reconciler's fence acts, except the worker stops that were already handled at the last `intent-met` event. */
 export const listFenceActsInForce = ({ home }: Operation): Operation['home']['fenceActs'] =>
   home.fenceActs.filter(({ at, runsTwice }) => runsTwice !== true || at > (home.intentMetAt ?? ''));
 
@@ -136,8 +145,8 @@ const listAllActs = ({ steps, home: { fenceActs } }: Operation): readonly ActWit
 ];
 
 /**
- * Returns whether the change took something from home: what ran there, or the users who were moved early. Users who
- * were moved after the writer stay there.
+ * Returns whether the change affected the source region: it stopped something there, or moved the users early. Once
+ * `switch-traffic` has begun, the move of the users is not undone.
  */
 const isOldRegionChange = ({ step, change }: ActWithOptionalChange, { plan, steps }: Operation): boolean =>
   (isMove(plan) && change?.region === plan.from) || (step === 'early-traffic' && !steps.has('switch-traffic'));
@@ -171,15 +180,13 @@ function getSettingRole(target: RestoreTarget, targetRegion: string): DesiredSet
   return target.kind === 'service' && isWorkerService(target.service) ? 'off' : 'idle';
 }
 
-/** An older Muster kept no copy of what the listener showed. */
+/** Returns the target that restores a listener's previous action. Undefined if the change lacks it, as in older ledgers. */
 const findListenerPageTarget = (change: Change): RestoreTarget | undefined =>
   change.listenerAction === undefined ? undefined : { kind: 'page', side: 'standby', change };
 
 const toTrafficTarget = (change: Change): RestoreTarget => ({ kind: 'traffic', side: 'home', change });
 
-/**
- * If the oldest change lacks a value because scaling did not answer, the first later change that has it fills the gap.
- */
+/** Fills gaps in the oldest change's `before` from a later change. Gaps occur when the scaling API did not respond. */
 export function fillMissingValues(oldestChange: Change, { before }: Change): Change {
   if (!isObject(oldestChange.before) || !isObject(before)) return oldestChange;
   const definedEntries = Object.entries(oldestChange.before).filter(([, value]) => value !== undefined);

@@ -9,25 +9,31 @@ import type { StepId } from './steps.ts';
 import { getApprovedApp } from './terms.ts';
 
 /**
- * Returns what was observed of the users during an operation, oldest first: for each plan, and by the reconciler every
- * minute. Empty in ledgers of versions 2 and 3.
+ * Returns the observations of whether users are served, oldest first. They come from each plan and from the
+ * reconciler's checks every minute. Empty in ledger versions 2 and 3.
  */
 export const listUserObservations = ({ request, rounds, users }: Operation): readonly UsersObserved[] =>
   [request.choices[0]?.facts.users, ...rounds.map(({ facts }) => facts.users), ...users]
     .filter((observation) => observation !== undefined)
     .toSorted(compareByTime);
 
-/** A fence stops the workers of a planned move, too: users notice if only workers serve them. */
+/**
+ * Returns whether the fence interrupts users. A planned move may stop only workers, which users notice only if the
+ * workers serve them.
+ */
 function isFenceNoticedByUsers(operation: Operation, plan: Operation['plan']): boolean {
   const app = getApprovedApp(operation);
   return plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedOnlyByWorkers(app));
 }
 
-/** Returns the times of Muster's own changes that may interrupt users, oldest first. An older observation is outdated. */
+/**
+ * Returns the times of Muster's changes that may interrupt users, oldest first. Each outdates earlier observations of
+ * users.
+ */
 export function listUserImpactTimes(operation: Operation): readonly string[] {
   const { rounds, steps } = operation;
   const fenceStartedAt = steps.get('fence')?.startedAt;
-  // A planned move may have become a forced one since.
+  // Use the plan that applied when the fence started, because a planned move may have become a forced move since.
   const { plan } =
     rounds.findLast(({ decision }) => decision?.outcome === 'approved' && decision.at <= (fenceStartedAt ?? '')) ??
     operation;
@@ -44,14 +50,17 @@ const listStepsThatStopUsers = (operation: Operation): readonly StepId[] => [
   'stop-writes',
 ];
 
-/** Returns Muster's first call that stops users. A later observation cannot tell whether they had failed before it. */
+/** Returns Muster's first call that interrupts users. Only earlier observations can show whether users were already down. */
 export const findFirstUserStoppingAct = (operation: Operation): RecordedAct | undefined =>
   listStepsThatStopUsers(operation)
     .flatMap((step) => operation.steps.get(step)?.acts ?? [])
     .filter(({ act }) => act.kind !== 'create-instance')
     .toSorted(compareByTime)[0];
 
-/** Returns whether the step's next call is the first that stops users. Users who are known to fail wait for no check. */
+/**
+ * Returns whether to check users before this step's next call, because it is the first call that interrupts them. The
+ * check is skipped if users are already down, so that it does not delay their recovery.
+ */
 export function shouldCheckUsersBefore(operation: Operation, step: StepId): boolean {
   const newest = listUserObservations(operation).at(-1);
   if (newest === undefined || isOutage(newest) || operation.facts.verdict === 'lost') return false;
@@ -66,8 +75,9 @@ export function getCurrentUserObservation(operation: Operation): UsersObserved |
 }
 
 /**
- * Returns whether the step or the reconciler has fenced the region that served these users. The step may wait for minutes
- * before its first call. Nothing observes users after the end.
+ * Returns whether the region that served users was fenced after the observation. Uses the times of the fence's calls,
+ * because the step may wait for minutes before its first call. Ignores calls after the operation's end, when users are
+ * no longer observed.
  */
 function wasFencedSince(operation: Operation, users: UsersObserved): boolean {
   const { ended, home, plan, steps } = operation;

@@ -3,16 +3,15 @@ import type { StepState } from './folds/steps.ts';
 import { findApprovedRound, type Operation } from './operation.ts';
 
 /**
- * When a step is called again, and when it checks again. All waits of an operation are defined here. Step Functions
- * ends an execution at 25,000 history events
- * (https://docs.aws.amazon.com/step-functions/latest/dg/service-quotas.html). An operation may take 24 hours, most of
- * which people may sleep through. So the longer it takes, and the more often people choose Retry, the rarer its calls
- * are. test/statemachines/history.slow.test.ts plays the worst case on the compiled machine.
+ * The inputs of all of an operation's wait intervals, which this file defines. Step Functions ends an execution at
+ * 25,000 history events (https://docs.aws.amazon.com/step-functions/latest/dg/service-quotas.html), and an operation
+ * may wait 24 hours for people. Steps are therefore invoked less often as the operation ages and as retries add up.
+ * test/statemachines/history.slow.test.ts runs the worst case on the compiled state machine.
  */
 export interface AgeAndRetries {
   /**
-   * Seconds since the first approval, or since the request before that. Neither Retry nor a further approval resets it.
-   * But in the hour after users first notice the operation, it is checked as often as in the first hour.
+   * Seconds since the first approval, or since the request if there is none. Retries and later approvals do not reset
+   * it, with one exception: for one hour after a failback's second approval, it counts from that approval.
    */
   readonly age_s: number;
   /** How often people chose Retry, for any step. */
@@ -32,23 +31,23 @@ export function getAgeAndRetries(operation: Operation, now_ms: number): AgeAndRe
   };
 }
 
-/** Returns when people approved that users may notice the operation, after a wait of hours. */
+/** Returns the time of the second approval, which allows the steps that affect users and may come hours after the first. */
 function findSecondApprovalTime({ plan, steps }: Operation, approvalTimes: readonly string[]): string | undefined {
   const preflightAt = KIND_TRAITS[plan.kind].needsSecondRound ? steps.get('preflight')?.startedAt : undefined;
   return preflightAt === undefined ? undefined : approvalTimes.find((at) => at > preflightAt);
 }
 
 /**
- * Returns the seconds until a waiting step checks again: one in the first minute, then more, up to 20. Checks inside
- * one call cost the execution nothing.
+ * Returns the poll interval of a waiting step: 1 s in the first minute, then growing to 20 s. Polls within one Lambda
+ * invocation add no execution history.
  */
 export function getPollInterval_s(waited_s: number): number {
   return waited_s < 60 ? 1 : Math.min(20, Math.max(2, Math.round(waited_s * 0.015)));
 }
 
 /**
- * Returns the same for a paused step. People who are present answer soon. After half an hour, some seconds of delay do
- * not matter.
+ * Returns the poll interval of a paused step. It grows, because people who are present answer soon, and a short delay
+ * no longer matters after half an hour.
  */
 export function getPausedPollInterval_s(paused_s: number): number {
   if (paused_s < 120) return 5;
@@ -61,14 +60,14 @@ export const getMinInvocationInterval_s = ({ age_s, retryCount }: AgeAndRetries)
   Math.max(pickByAge(age_s, [1, 60, 300, 600, 900]), retryCount <= 5 ? 1 : retryCount <= 20 ? 20 : 60);
 
 /**
- * Returns the seconds until Muster calls a step again whose function failed more often than Step Functions retries it.
- * Such a call costs more than twice as much of the history.
+ * Returns the backoff before invoking a step again whose function has used up the Step Functions retries. Such an
+ * invocation adds more than twice as many history events as a normal one.
  */
 export const getCrashBackoff_s = ({ age_s }: AgeAndRetries): number => pickByAge(age_s, [60, 240, 600, 1_200, 1_800]);
 
 /**
- * Returns a wait in seconds if several steps are open. They share the execution's history, so with more than two, each
- * is called less often. Waits of a second belong to the first hour, which has room for all.
+ * Lengthens a wait if more than two steps are open, because they share one execution's history limit. Waits of 1 s stay
+ * unchanged: they occur only in the first hour, when the history has room.
  */
 export function scaleWaitByOpenSteps_s(wait_s: number, { steps }: Operation): number {
   const openStepCount = [...steps.values()].filter(({ status }) => status !== 'done').length;
@@ -89,8 +88,8 @@ function pickByAge(age_s: number, [inFirstHour, upTo4Hours, upTo8Hours, upToOneD
 }
 
 /**
- * Returns the seconds since the step began, since people last decided how to go on, or since an interruption. The step is
- * checked often again then.
+ * Returns the seconds since the step's start, the last approval or the last interruption, whichever is latest. Each of
+ * them restarts fast polling.
  */
 export function getStepElapsed_s(operation: Operation, sinceStepStart_s: number, now_ms: number): number {
   const decidedAt = findApprovedRound(operation)?.decision?.at;
@@ -110,5 +109,5 @@ export function getLastDecisionTime(operation: Operation, stepState: StepState |
   return resumedAt > approvedAt ? resumedAt : approvedAt;
 }
 
-/** A call without an answer may have had its effect. RDS shows that effect within this many seconds. */
+/** How long RDS may take to show the effect of a call. A call that timed out may still have succeeded. */
 export const CALL_EFFECT_VISIBLE_WITHIN_S = 30;

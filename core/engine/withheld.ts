@@ -4,7 +4,10 @@ import { getMode, mayRun } from '../base/mode.ts';
 import type { Operation } from './operation.ts';
 import type { DesiredSetting } from './undo.ts';
 
-/** Returns whether the mode of `app` forbids an operation, which has then begun under a higher one. */
+/**
+ * Returns whether the application's current mode forbids the operation. That happens if the mode was lowered after its
+ * start.
+ */
 export const isWithheldByMode = ({ plan }: Operation, app: ApplicationConfig | undefined): boolean =>
   !mayRun(app, plan.kind);
 
@@ -16,7 +19,10 @@ export function findWithheldReason(operation: Operation, { applications }: Confi
     : undefined;
 }
 
-/** Returns a rollback that leaves every setting to people, or undefined if the deployed mode allows the real one. */
+/**
+ * If the deployed mode forbids changes, returns a rollback result that leaves every setting to people. Otherwise
+ * returns undefined.
+ */
 export function findWithheldRollback(
   operation: Operation,
   config: Config,
@@ -31,7 +37,10 @@ export function findWithheldRollback(
   };
 }
 
-/** The deploy check's event redraws an operation's message before the function that draws it has the new mode. */
+/**
+ * Returns the application with the mode that the ledger recorded. The `mode-deployed` event updates the Slack message
+ * before the rendering function has received the new configuration.
+ */
 export function withRecordedMode(
   app: ApplicationConfig | undefined,
   { home }: Operation,

@@ -3,10 +3,13 @@ import { formatReverseCommand } from '../plan/requests.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
 
-/** One check may show an old state: reads of RDS lag behind its writes. */
+/** How long after the move RDS may still report the old writer, because its reads are eventually consistent. */
 export const WRITER_BACK_CERTAIN_AFTER_S = 30;
 
-/** Returns whether the region that was left had the writer again after this operation had moved it. Only others move it there. */
+/**
+ * Returns whether the writer was seen in the source region again after this operation moved it. Only a change outside
+ * Muster causes that.
+ */
 export function isWriterBackInOldRegion({
   plan,
   database,
@@ -16,7 +19,7 @@ export function isWriterBackInOldRegion({
   return movedAt !== undefined && database !== undefined && database.writer === plan.from && database.at > movedAt;
 }
 
-/** Returns whether a fresh read that names the old region's writer can be believed. */
+/** Returns whether enough time has passed since the move to trust a read that shows the writer in the source region. */
 export const canWriterBeBack = (move: Pick<Operation, 'steps'>, now_ms: number): boolean =>
   hasReachedGoal(move, 'promote-database') &&
   now_ms - Date.parse(move.steps.get('promote-database')?.endedAt ?? '') >= 1000 * WRITER_BACK_CERTAIN_AFTER_S;
@@ -24,7 +27,10 @@ export const canWriterBeBack = (move: Pick<Operation, 'steps'>, now_ms: number):
 export const isVerifying = ({ steps }: Pick<Operation, 'steps'>): boolean =>
   steps.has('verify') && steps.get('verify')?.status !== 'done';
 
-/** Returns whether the operation has come as far as to move the users. After a Skip, people may have moved them. */
+/**
+ * Returns whether the traffic move has begun. If `switch-traffic` was skipped, checks whether people moved the users by
+ * hand.
+ */
 export function hasBegunUserMove({ plan, steps, users }: Pick<Operation, 'plan' | 'steps' | 'users'>): boolean {
   const { acts = [], endedAt, outcome } = steps.get('switch-traffic') ?? {};
   if (acts.length > 0) return true;

@@ -4,11 +4,14 @@ import type { FunctionSpec } from './functions.ts';
 
 const MAX_LAMBDA_TIMEOUT_S = 900;
 
-/** Returns whether the function takes a lease, because no reserved concurrency makes it run one at a time. */
+/**
+ * Returns whether the function needs a lease to run one invocation at a time, because reserved concurrency is turned
+ * off.
+ */
 export const needsLease = (spec: FunctionSpec, { deployment }: Pick<Config, 'deployment'>): boolean =>
   !deployment.reserveConcurrency && spec.reservedConcurrency === 1;
 
-/** Returns the function as `deployment.reserveConcurrency` has it deployed. */
+/** Adapts a function's spec to `deployment.reserveConcurrency`. If that is off, a lease replaces a reservation of 1. */
 export function applyConcurrencySetting(
   spec: FunctionSpec,
   config: Pick<Config, 'deployment'>,
@@ -17,7 +20,8 @@ export function applyConcurrencySetting(
   if (config.deployment.reserveConcurrency) return spec;
   const { reservedConcurrency: _reserved, ...unreservedSpec } = spec;
   if (!needsLease(spec, config)) return unreservedSpec;
-  // It may wait for one whole run of another invocation, and then still has its own time (lambdas/base/lease.ts).
+  // Extend the timeout, so that an invocation can wait out another's lease and still do its own work
+  // (lambdas/base/lease.ts).
   const leaseWait_s = Math.min(spec.timeout_s, MAX_LAMBDA_TIMEOUT_S - spec.timeout_s);
   return {
     ...unreservedSpec,

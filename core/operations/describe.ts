@@ -13,11 +13,11 @@ export interface DescribedStep {
   readonly description: StepDescription;
 }
 
-/** The steps of a kind that people follow, in order. */
+/** Returns the steps of an operation kind that messages show, in order. */
 export const listVisibleSteps = (kind: OperationKind): readonly StepDefinition<StepId>[] =>
   listSteps(kind).filter(({ isShown }) => isShown);
 
-/** Returns the facts of each plan of an operation. A step that one of them needed stays in its list. */
+/** Returns the facts of every plan of an operation, so that a step stays listed if any of those plans needed it. */
 export const listPlanFacts = ({ facts, rounds }: Operation): readonly PlanFacts[] => [
   facts,
   ...rounds.map((round) => round.facts),
@@ -54,7 +54,10 @@ function withAppTitle(step: StepDefinition<StepId>, plan: Plan, app: Application
 
 const CAPACITY_STEPS: readonly StepId[] = ['scale-out', 'own-capacity'];
 
-/** A planned move starts the capacity beside `fence` and `promote-database`, and those two wait for it. */
+/**
+ * In a planned move, lists the capacity steps before `fence`. They start in parallel, but `fence` and
+ * `promote-database` wait for them.
+ */
 function sortByExecutionOrder(
   steps: readonly StepDefinition<StepId>[],
   { forced }: Plan,

@@ -10,12 +10,12 @@ import { listDrillLeftovers } from './drill-leftovers.ts';
 
 export type DrillCheck = DrillStepCheck & { readonly step: StepId };
 
-/** The result of a rehearsal. `incomplete` means that no check failed, but some could not be made. */
+/** The result of a drill. `incomplete` means that no check failed, but some could not be made. */
 export type DrillVerdict = 'passed' | 'failed' | 'incomplete';
 
 /**
- * Returns every check that a rehearsal made, or should have made. A step that recorded no data, or was never reached,
- * has measured nothing. A part that the application does not have is no check. Pure.
+ * Returns every check that a drill made or should have made. A step that recorded no data or never ran is
+ * `not-measured`. Steps that do not apply to the application are omitted. Pure.
  */
 export function listDrillChecks(operation: Operation): readonly DrillCheck[] {
   return listVisibleSteps(operation.plan.kind).flatMap((step): readonly DrillCheck[] => {
@@ -35,10 +35,13 @@ export function evaluateDrill(checks: readonly DrillStepCheck[]): DrillVerdict {
   return checks.length === 0 || checks.some(({ result }) => result === 'not-measured') ? 'incomplete' : 'passed';
 }
 
-/** Returns the application's verdict with the results of a rehearsal. Its own checks may pass beside a failed self-test. */
+/**
+ * Combines a drill's results with the earlier verdict. A drill can pass while another problem remains, such as a failed
+ * self-test.
+ */
 export function judgeAfterDrill(operation: Operation): Verdict {
   const checks = listDrillChecks(operation);
-  // A move would open the listener, through which health checks and smoke tests pass.
+  // Failed health checks and smoke tests are inconclusive behind a closed listener, because a real move would open it.
   const isListenerClosed = checks.some(({ cause }) => cause === 'closed-listener');
   return joinVerdict([
     ...checks.map(({ name, result, says, step }) => {
@@ -52,14 +55,14 @@ export function judgeAfterDrill(operation: Operation): Verdict {
         fix: 'repair it, and repeat the drill',
       } as const;
     }),
-    // The drill has settled the doubts about the standby's tasks and health page.
+    // Drop earlier `unknown` reasons about the standby's tasks and health endpoint, because the drill has tested both.
     ...(operation.request.verdict?.reasons ?? []).filter(
       ({ source, verdict }) => source !== 'standby' || verdict === 'fail',
     ),
   ]);
 }
 
-/** Returns the end of a rehearsal in words. It succeeds only if all checks were made and none failed. */
+/** Returns the end of a drill in words. It succeeds only if all checks were made and none failed. */
 export function getDrillOutcome(operation: Operation): {
   readonly outcome: 'succeeded' | 'failed';
   readonly why: string;
@@ -73,7 +76,7 @@ export function getDrillOutcome(operation: Operation): {
 }
 
 /**
- * Returns the resources that rehearsals failed to clean up, one sentence each. Status lists them until they are
+ * Returns the resources that drills failed to clean up, one sentence each. Status lists them until they are
  * deleted. `recentOperations` are the application's newest operations. Pure.
  */
 export const listAllDrillLeftovers = (recentOperations: readonly Operation[]): readonly string[] =>

@@ -3,7 +3,7 @@ import { formatAct } from '../engine/format/acts.ts';
 import { formatFailedAdjustment } from '../engine/format/resources.ts';
 import type { Operation } from '../engine/operation.ts';
 
-/** Returns what a rehearsal changed and Muster has not seen restored. Empty while the rehearsal runs. */
+/** Returns what a drill changed and Muster has not seen restored. Empty while the drill runs. */
 export function listDrillLeftovers({ plan, ended, steps, rollback }: Operation): readonly string[] {
   if (KIND_TRAITS[plan.kind].changeOutcome !== 'rolled-back' || ended === undefined) return [];
   const actTexts = [...steps.values()].flatMap(({ acts }) =>

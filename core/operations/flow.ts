@@ -7,12 +7,12 @@ import type { StepDefinition } from '../engine/step-definition.ts';
 export type FlowNode<Id extends string = string> =
   | { readonly kind: 'step'; readonly step: StepDefinition<Id> }
   | { readonly kind: 'approval'; readonly request: StepDefinition<Id>; readonly read: StepDefinition<Id> }
-  /** Calls the functions of coming steps once, so that none of them has to start when people wait for it. */
+  /** Invokes the functions of upcoming steps once, to avoid cold starts while people wait. */
   | {
       readonly kind: 'warm';
       readonly steps: readonly StepDefinition[];
       readonly maxAtOnce?: number;
-      /** Each function makes its harmless calls, and one that fails ends the operation. */
+      /** If true, each function also tests its access with harmless calls, and a failure ends the operation. */
       readonly isTrial?: true;
     }
   | {
@@ -34,7 +34,7 @@ export function approval<RequestId extends string, ReadId extends string>(
   return { kind: 'approval', request, read };
 }
 
-/** Best effort: whatever comes of it, the flow goes on. */
+/** Warms up the steps' Lambda functions. This is best effort, so the flow continues after a failure. */
 export function warmUpLambdas<Id extends string>(...steps: readonly StepDefinition<Id>[]): FlowNode<Id> {
   return { kind: 'warm', steps };
 }
@@ -48,11 +48,11 @@ export function parallel<Id extends string>(
   return { kind: 'together', name, comment, branches };
 }
 
-/** The steps of a flow, in the order in which they stand there. */
+/** Returns the steps of a flow, in the order of their definition. */
 export function flattenSteps<Id extends string>(nodes: readonly FlowNode<Id>[]): readonly StepDefinition<Id>[] {
   return nodes.flatMap((node): readonly StepDefinition<Id>[] => {
     if (node.kind === 'step') return [node.step];
-    // These steps appear elsewhere in the flow.
+    // A warm-up only refers to steps that are listed elsewhere.
     if (node.kind === 'warm') return [];
     return node.kind === 'approval'
       ? [node.request, node.read]

@@ -26,22 +26,22 @@ import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-work.ts';
 
-/** What a move may leave to do, most dangerous first. People type these words to dismiss one. */
+/** The kinds of work that can remain after a move, most dangerous first. People type a kind to dismiss its entry. */
 const FOLLOW_UP_KINDS = ['fence', 'skipped', 'code', 'snapshot', 'pin', 'standby'] as const;
 
-/** `operation` is the move that left it, and `region` the one that this move left. */
+/** A task that remains after a move. `operation` is that move's id, and `region` is its source region. */
 export type FollowUp =
   | (Pick<RescueSnapshot, 'operation' | 'region'> & {
       readonly kind: Exclude<(typeof FOLLOW_UP_KINDS)[number], 'snapshot'>;
-      /** What people run to end it. Left out if a command of Muster does. */
+      /** The commands that complete the task by hand. Absent if a Muster command completes it. */
       readonly commands?: readonly string[];
       /** With `standby`: the database in the region is stale, and this command rebuilds it. */
       readonly reprotectCommand?: string;
-      /** With `standby`: that is the standby's database, after a failback. */
+      /** With `standby`: true if the stale database is the standby's, after a failback. */
       readonly isStandbyStale?: true;
       /** With `fence`: when the region was seen stopped, if it has fallen silent since. UTC, ISO 8601. */
       readonly stoppedAt?: string;
-      /** With `fence`: the region answers, but not for these services. */
+      /** With `fence`: the services that Muster cannot read although the region responds. */
       readonly unread?: string;
       /** With `fence`: sentences about what only people can stop there. */
       readonly manualStops?: readonly string[];
@@ -53,9 +53,9 @@ export type FollowUp =
       readonly workers?: readonly string[];
       /** With `standby`: the database in the region is still a writer of its own. */
       readonly hasOldWriter?: boolean;
-      /** With `fence`: Muster lets the region serve its last users. */
+      /** With `fence`: Muster has reopened the region for users that it could not move. */
       readonly isOpenForUsers?: true;
-      /** With `fence` and `pin`: the deployed mode lets Muster do nothing about it. */
+      /** With `fence` and `pin`: the deployed mode forbids Muster to finish the task. */
       readonly isAbandoned?: true;
       /** With `standby`: `database.mayDelete` is false. */
       readonly isDeletedByPeople?: true;
@@ -66,14 +66,18 @@ export type FollowUp =
 
 declare module '../engine/ledger.ts' {
   interface EventData {
-    /** lock#: a person has taken an entry off the list. `command` is Slack's id, because Slack may deliver it twice. */
+    /**
+     * lock#: a person dismissed a follow-up. `command` is Slack's id of the command, used to ignore duplicate
+     * deliveries.
+     */
     'follow-up-dismissed': Pick<FollowUp, 'kind' | 'operation'> & { readonly command: string };
   }
 }
 
 /**
- * Returns what is left to do after an application's ended operations. An entry ends with the reconciler's observation
- * that it is done, or with its dismissal in `lockEvents`. `deployedApp` limits what it says that Muster will do. Pure.
+ * Returns the tasks that remain after an application's finished operations. A task disappears when the reconciler sees
+ * it done, or when `lockEvents` has its dismissal. `deployedApp` marks the tasks that Muster is no longer allowed to
+ * do. Pure.
  */
 export function listFollowUps(
   newestFirst: readonly Operation[],
@@ -167,13 +171,19 @@ function describeStaleDatabase({ application, plan }: Operation) {
   };
 }
 
-/** The code describes the application at home. A failback checks that it does so again, unless people skip that. */
+/**
+ * Returns whether the infrastructure code, which assumes that home is active, may differ from AWS. That is so after a
+ * promote, and after a failback that skipped or could not confirm its check of the code.
+ */
 const isInfrastructureCodeOutdated = (operation: Operation): boolean =>
   KIND_TRAITS[operation.plan.kind].sides.to === 'standby'
     ? !isBackHomeWithoutFailback(operation)
     : ['skipped', 'unconfirmed'].includes(operation.steps.get('restore-infrastructure-code')?.outcome ?? '');
 
-/** A failback's report carries the entry of the promote before it, which may be many operations ago by then. */
+/**
+ * Lists the rescue snapshots to review. Also reads the reports of failbacks, because the promote that caused a snapshot
+ * may be too old to be in `newestFirst`.
+ */
 function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly FollowUp[] {
   const reportedSnapshots = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
   const recentSnapshots = newestFirst.flatMap(
@@ -187,13 +197,19 @@ function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly Foll
   return [...recentSnapshots, ...olderSnapshots].map((rescue) => ({ kind: 'snapshot', ...rescue }));
 }
 
-/** A rebuild deletes a database. That is safe only while the other one is seen to have the newest data. */
+/**
+ * Removes the advice to rebuild a database. A rebuild deletes it, which is safe only while the other database is seen
+ * to have the newest data.
+ */
 export function withoutRebuildAdvice(followUp: FollowUp): FollowUp {
   if (followUp.kind !== 'standby') return followUp;
   const { kind, operation, region } = followUp;
   return { kind, operation, region };
 }
 
-/** A message stays in Slack after the newest data has moved. So only a view that observes both databases prints a deletion. */
+/**
+ * Removes the commands that delete a database. A Slack message can be read after the writer has moved again, so only a
+ * view that has just observed both databases may show them.
+ */
 export const withoutDeletionCommands = (followUp: FollowUp): FollowUp =>
   followUp.kind === 'standby' ? { ...followUp, commands: [] } : followUp;

@@ -11,18 +11,18 @@ export interface FunctionSpec {
   /** The bundle in `dist/lambdas/`. `slack` is `dist/lambdas/slack.cjs` with the export `handler`. */
   readonly bundle: string;
   readonly timeout_s: number;
-  /** docs/internals/decisions/steps.md, "Steps and state machines", has the reason. */
+  /** The function's memory. docs/internals/decisions/steps.md, "Steps and state machines", explains the sizes. */
   readonly memory_mb: number;
   /** For asynchronous invocations: how often Lambda retries, and the maximum age of an event. */
   readonly maxRetries: 0 | 1 | 2;
   readonly maxEventAge_s: number;
-  /** How many may run at once. Undefined if only the account limits it. */
+  /** The maximum number of concurrent invocations. Undefined if only the account's quota limits them. */
   readonly reservedConcurrency?: number;
-  /** The function that gets the asynchronous events which were given up. */
+  /** The on-failure destination, which receives the asynchronous events that Lambda discards. */
   readonly onFailureFunction?: string;
   /** A schedule expression for EventBridge Scheduler. Cron is in UTC. */
   readonly schedule?: string;
-  /** Called by EventBridge when an execution of ours ends so. */
+  /** EventBridge invokes the function when one of Muster's executions ends with one of these statuses. */
   readonly onExecutionStatuses?: readonly ('FAILED' | 'TIMED_OUT' | 'ABORTED')[];
   /** Environment variables that differ between functions. They tell the step bundle which step it is. */
   readonly environment: Readonly<Record<string, string>>;
@@ -31,7 +31,7 @@ export interface FunctionSpec {
 const buildStepLambdaSpec = (id: StepId): FunctionSpec => ({
   name: `step-${id}`,
   bundle: 'step',
-  // A step checks for 50 s (lambdas/engine/runner/poll.ts), and its last check may take its full time.
+  // A step polls for 50 s (lambdas/engine/runner/poll.ts), and its last poll may run until its own timeout.
   timeout_s: 110,
   memory_mb: 512,
   maxRetries: 0,
@@ -49,7 +49,7 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     memory_mb: 1024,
     maxRetries: 0,
     maxEventAge_s: 60,
-    // Kept free for it whatever else the account runs, and the most that a flood through its public URL can cost.
+    // Guarantees capacity for Slack's requests, and caps the cost of a flood through the public URL.
     reservedConcurrency: 60,
     environment: {},
   },
@@ -93,7 +93,7 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     maxEventAge_s: 3600,
     environment: {},
   },
-  // Only one runs at a time, so that no two fence the same home at once. A missed minute is not repeated.
+  // Only one reconciler runs at a time, so that two never fence the same home at once. A missed run is not repeated.
   {
     name: 'reconciler',
     bundle: 'reconciler',
@@ -115,8 +115,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     onExecutionStatuses: ['FAILED', 'TIMED_OUT', 'ABORTED'],
     environment: {},
   },
-  // Only one runs at a time. The table's stream has several shards, and an older state must never replace a newer one
-  // in a message.
+  // Updates Slack from the ledger table's stream. Only one invocation runs at a time, because the stream has several
+  // shards and an older state must never overwrite a newer message.
   {
     name: 'notify',
     bundle: 'notify',
@@ -127,8 +127,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     reservedConcurrency: 1,
     environment: {},
   },
-  // Copies every event of the ledger to a place where it cannot be changed, and reports events that were changed. On
-  // schedule, after the self-test, it compares the ends of all streams with its copies.
+  // Copies every ledger event to immutable storage, and reports events that were modified. Daily, after the self-test,
+  // it also compares the end of every stream with the archive.
   {
     name: 'archive',
     bundle: 'archive',
@@ -149,7 +149,7 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     maxEventAge_s: 3600,
     environment: {},
   },
-  // Plays the person of the daily self-test, and waits for its end. That may take most of a quarter of an hour.
+  // Requests and approves the daily self-test, and waits for it to end. That may take almost 15 minutes.
   {
     name: SELF_TEST,
     bundle: SELF_TEST,
@@ -180,7 +180,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     timeout_s: 900,
     memory_mb: 512,
     maxRetries: 0,
-    // The reconciler starts it after a move, which may have to wait for the hourly run.
+    // The reconciler also invokes this function after a move. That event may have to wait until the hourly run has
+    // finished.
     maxEventAge_s: 1_200,
     reservedConcurrency: 1,
     schedule: 'cron(52 * * * ? *)',
@@ -236,7 +237,10 @@ export const FLAG_ENDPOINT_FUNCTION: FunctionSpec = {
   environment: {},
 };
 
-/** CloudFormation calls it before the stack Stop writes records. It waits until their health check has data. */
+/**
+ * CloudFormation calls this function before the Stop stack writes DNS records. It waits until their health check has
+ * results.
+ */
 export const AWAIT_HEALTH_CHECK_FUNCTION: FunctionSpec = {
   name: 'await-check',
   bundle: 'await-check',
@@ -255,16 +259,17 @@ export const WEBHOOK_FUNCTION: FunctionSpec = {
   memory_mb: 512,
   maxRetries: 0,
   maxEventAge_s: 60,
-  // Limits the cost of a flood through its public URL. This reserves no capacity of Slack's receiver.
+  // Caps the cost of a flood through the public URL. A flood here cannot use up the concurrency of the `slack`
+  // function.
   reservedConcurrency: 2,
   environment: {},
 };
 
-/** The stack `muster-eks` has it twice for each cluster, under the names of core/compute/eks/names.ts. */
+/** The EKS driver. The `muster-eks` stack deploys it twice per cluster, with names from core/compute/eks/names.ts. */
 export const EKS_DRIVER_FUNCTION: FunctionSpec = {
   name: 'eks',
   bundle: 'eks',
-  // It must outlast its calls, so that a silent cluster is reported as silent.
+  // Longer than the timeouts of the driver's own calls, so that it can report an unresponsive cluster.
   timeout_s: 30,
   memory_mb: 512,
   maxRetries: 0,
@@ -272,7 +277,7 @@ export const EKS_DRIVER_FUNCTION: FunctionSpec = {
   environment: {},
 };
 
-/** With those of the stacks Stop and Eks, and the optional one. */
+/** All functions, including those of the Stop and Eks stacks and the optional webhook receiver. */
 export const ALL_FUNCTIONS: readonly FunctionSpec[] = [
   ...MAIN_FUNCTIONS,
   FLAG_ENDPOINT_FUNCTION,
@@ -281,5 +286,5 @@ export const ALL_FUNCTIONS: readonly FunctionSpec[] = [
   EKS_DRIVER_FUNCTION,
 ];
 
-/** Every bundle, each once: several functions may run the same. */
+/** The distinct bundles. Several functions may share one bundle. */
 export const LAMBDA_BUNDLES: readonly string[] = [...new Set(ALL_FUNCTIONS.map((spec) => spec.bundle))];

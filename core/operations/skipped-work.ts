@@ -9,7 +9,10 @@ import { SHARED_CACHE_TEXT } from '../steps/promote-caches/definition.ts';
 import { hasCapacityNote, isLeftBehind, listSkippedServices } from '../steps/scale-out/skipped.ts';
 import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts';
 
-/** Muster does not return to these. Skipped traffic, copies and infrastructure code have entries of their own. */
+/**
+ * Steps that people must finish by hand after a skip. Skipped traffic, copies and infrastructure code have separate
+ * follow-ups.
+ */
 const STEPS_LEFT_TO_PEOPLE: readonly StepId[] = [
   'set-switches',
   'stop-writes',
@@ -21,7 +24,7 @@ const STEPS_LEFT_TO_PEOPLE: readonly StepId[] = [
   'own-served',
 ];
 
-/** What is still open of the steps that people skipped. Each is a list in mrkdwn, and left out if it is empty. */
+/** The work that remains from skipped steps. Each field is in mrkdwn, and is absent if it would be empty. */
 export interface SkippedWork {
   /** The services and workers that Muster starts when it can. */
   readonly unstarted?: string;
@@ -40,7 +43,7 @@ function listUnconfirmedWork(move: Operation): readonly string[] {
     .map(({ name }) => quoteText(name));
   const stepChecks = STEPS_LEFT_TO_PEOPLE.flatMap((step) => {
     const { outcome, detail = '' } = move.steps.get(step) ?? {};
-    // `findSkippedWork` has its own words for `set-switches`.
+    // Skip `set-switches` here, because `findSkippedWork` reports that step separately.
     if (outcome !== 'unconfirmed' || step === 'set-switches' || detail.includes(SHARED_CACHE_TEXT)) return [];
     return withFullStop(`Check the unconfirmed step "${quoteStepTitle(step, move)}": ${quoteText(detail, 160)}`);
   });
@@ -87,7 +90,7 @@ export function findSkippedWork(move: Operation): SkippedWork {
   };
 }
 
-/** Returns the same in sentences. Undefined if nothing is open. */
+/** Describes the result of `findSkippedWork` in sentences. Undefined if no work remains. */
 export function formatSkippedWork(move: Operation): string | undefined {
   const { unstarted, byHand, leftOut, unconfirmed = [] } = findSkippedWork(move);
   const sentences = [

@@ -23,7 +23,7 @@ type ConfirmationField = (typeof CONFIRMATION_FIELDS)[number];
 export interface TypedConfirmation {
   /** The field of the dialog that it is typed into. */
   readonly field: ConfirmationField;
-  /** With its article, as in "Type ... exactly". */
+  /** What to type, with its article, to complete the sentence "Type ... exactly". */
   readonly label: string;
   readonly expectedText: string;
 }
@@ -34,7 +34,7 @@ export const buildTargetRegionConfirmation = ({ to }: Pick<Plan, 'to'>): TypedCo
   expectedText: to,
 });
 
-/** Returns what the approvers of a plan type. Undefined if the plan gives up nothing and risks nothing. */
+/** Returns the name that approvers must type to confirm the plan, or undefined if the plan risks no data. */
 export function getTypedConfirmation(plan: Plan): TypedConfirmation | undefined {
   const databaseToDelete = findDatabaseToDelete(plan);
   if (databaseToDelete !== undefined)
@@ -72,7 +72,7 @@ export function findApprovalInvalidation(
   if (targetChange !== undefined) return targetChange;
   const { method } = plan.database;
   if ((method !== 'failover' && method !== 'detach') || plan.maxLoss_s === null) return undefined;
-  // A home that writes makes the loss grow whether or not the database can be seen.
+  // Compute the bound even if the database cannot be read, because the loss grows as long as home takes writes.
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
   const bound_s = computeCurrentLossBound_s(facts, { at, lag, home: homeResponse });
   return bound_s.known && bound_s.value > plan.maxLoss_s
@@ -86,7 +86,8 @@ function findWriterOrTargetChange(databasePlan: DatabasePlan, observed: Database
   if (cluster.known && cluster.value.arn !== targetArn) {
     return `the target was ${targetArn} and is now ${cluster.value.arn}`;
   }
-  // A chosen database may have a tag that names another writer, until the move removes it.
+  // A database that people chose may be tagged as stale until the move removes the tag. Check only that it is not a
+  // follower.
   if (databasePlan.choice !== undefined)
     return findMember(observed, targetArn)?.isWriter === false
       ? `${targetArn} follows another database now`
@@ -95,7 +96,7 @@ function findWriterOrTargetChange(databasePlan: DatabasePlan, observed: Database
   const currentWriterArn =
     cluster.known && getWriterKind(observed, targetArn) !== undefined ? targetArn : globalWriterArn;
   if (method === 'adopt') {
-    // It was there, or on its way there: if it is neither now, there is nothing to adopt.
+    // At planning, the writer was in the target or moving there. If neither is true now, there is nothing to adopt.
     if (currentWriterArn === targetArn || getWriterMovement(observed) === 'moving') return undefined;
     return `the writer was ${writerArn === targetArn ? 'there' : 'being moved'} and is now ${currentWriterArn ?? 'unknown'}`;
   }

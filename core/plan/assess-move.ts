@@ -19,15 +19,15 @@ import { describeSwitchFailure } from './switch-failures.ts';
 interface Move {
   readonly from: string;
   readonly to: string;
-  /** Empty for an alert, which has no plan. */
+  /** The APIs that the move depends on. Empty for an alert, which has no plan. */
   readonly needs: readonly Need[];
 }
 
-/** What was not asked is left out, and is no objection. */
+/** The observations that an assessment uses. A missing field was not queried, and causes no objection. */
 export interface Evidence {
   readonly placement: Placement;
   readonly earlier?: EarlierEvidence | undefined;
-  /** The answer of Route 53's API. */
+  /** The application's record sets, as read from Route 53's API. */
   readonly recordSets?: Observed<readonly RecordSetSummary[]> | undefined;
   /** In every check of home, only APIs of AWS failed (proposal.ts). */
   readonly doOnlyApisFail?: boolean;
@@ -35,7 +35,7 @@ export interface Evidence {
 
 type Case = Move & Evidence & Pick<Assessment, 'users' | 'target'> & { readonly app: ApplicationConfig };
 
-/** Each returns what it says, or undefined. The first in this order stands above the buttons. */
+/** One check per objection, which returns its text or undefined. Messages show the first objection above the buttons. */
 const OBJECTIONS: Readonly<Record<Objection['code'], (facts: Case) => string | undefined>> = {
   'target-fails': findTargetFailure,
   'users-served': ({ doOnlyApisFail, from, placement }) => {
@@ -70,12 +70,15 @@ export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidenc
   return { users, target, objections };
 }
 
-/** A target that fails less than the users' region still helps them. Ten checks seldom tell, so recent ones are added. */
+/**
+ * Returns whether the target fails significantly less often than the users' region, so that a move still helps. Ten
+ * probes are rarely enough, so recent observations are included.
+ */
 function isTargetBetter({ app, earlier, from, placement, to }: Case): boolean {
   const samples = [...new Set([placement, ...(earlier?.placements ?? [])])].flatMap((seen) => {
     if (!(from in seen.regions && to in seen.regions)) return [];
     const [users, target] = [countUserChecks(seen, from), countTargetChecks(app, seen, to, earlier)];
-    // Checks from before the target's fault say nothing about it.
+    // Use only samples in which the target had failures. Samples from before its fault would make it look too healthy.
     return users.known && target.known && target.value.ok < target.value.of
       ? [{ users: users.value, target: target.value }]
       : [];
@@ -89,7 +92,8 @@ function findTargetFailure(facts: Case): string | undefined {
   if (!target.known || doChecksPass(target.value)) return undefined;
   const { ok, of } = target.value;
   const answer = getApplicationAnswer(placement, to);
-  // A load balancer has repeated its own checks before it calls a target unhealthy.
+  // Require two failed probes. One result is enough for target health, because the load balancer has already repeated
+  // its checks.
   if ((of - ok < 2 && !isTargetHealth(answer)) || (ok > 0 && isTargetBetter(facts))) return undefined;
   const detail = answer.known ? answer.value.detail : answer.why;
   const sourceAnswer = getApplicationAnswer(placement, from);
@@ -107,23 +111,29 @@ function listRoute53Failures(facts: Case): readonly string[] {
   return [`Users could not follow the move: the Route 53 API does not answer (${recordSets.why})${scriptNote}`];
 }
 
-/** Returns a sentence for each switch driver for which the move would wait. */
+/** Returns a sentence for each failing switch driver that would block the move. */
 export const listSwitchFailures = ({ earlier, needs, placement }: Move & Evidence): readonly string[] =>
   needs.flatMap((need) =>
     need.api === 'switch-driver' ? (describeSwitchFailure(need, placement, earlier?.placements) ?? []) : [],
   );
 
-/** Muster's resolvers do not speak for users whom Route 53 routes by their location, or by weight. */
+/**
+ * Returns whether DNS proves that all users are in the target. With routing by location or weight, lookups cannot prove
+ * that.
+ */
 const haveAllUsersMoved = ({ app, placement, to }: Case): boolean =>
   listPossibleUserRegions(placement).join() === to && !mayShareUsers(app.traffic);
 
-/** An API that throttles, or says that a resource is missing, works. */
+/**
+ * Returns whether a read shows that the API is failing. Throttling, a missing resource and missing credentials do not
+ * count.
+ */
 const isFailure = (observed: Observed<unknown> | undefined): observed is Unobserved =>
   observed?.known === false && observed.code !== 'throttled' && !isNotFound(observed) && !lacksCredentials(observed);
 
 function findRepeatedFailure(need: RegionNeed, { app, earlier, from, placement }: Case): string | undefined {
   if (isRegionLost(placement, from)) return undefined;
-  // The silence of a region that has since come back says nothing about one of its APIs.
+  // Ignore observations from while the whole region was lost, because they say nothing about a single API now.
   const [newest, second] = [placement, ...(earlier?.placements ?? []).toReversed()]
     .filter((seen) => need.region in seen.regions && !isRegionLost(seen, need.region))
     .flatMap((seen) => findApiFailure(need, seen, app, from) ?? []);
@@ -144,7 +154,8 @@ function findApiFailure(
         title: getComputeRules(service).neededApi,
         observed: services?.[service.name],
       })),
-      // A stop of all writes is confirmed only with the workers. Users wait for none in the target.
+      // The workers' APIs matter only in the source region, where Muster must confirm that all writes have stopped.
+      // Users do not wait for the target's workers.
       ...(region === from ? app.workers : []).map(({ name }) => ({
         title: `the API of the worker ${name}`,
         observed: workers?.[name],

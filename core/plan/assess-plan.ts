@@ -34,7 +34,7 @@ export function planPromote(
   const result = planAndAssess(choice);
   if (!result.ok || result.value.facts.stay === undefined || getMoveRules(result.value.plan).call === null)
     return result;
-  // Muster names a way that gives up data, and leaves the choice to people.
+  // If a failover would avoid the objection, mention it. It may lose data, so people must choose it themselves.
   const failover = planAndAssess('failover');
   if (!failover.ok || failover.value.facts.stay !== undefined) return result;
   const loss_s = getLargestLoss_s(failover.value.facts.expectedLoss_s, failover.value.facts.data);
@@ -45,8 +45,8 @@ export function planPromote(
 }
 
 /**
- * Returns a promote with its assessment. An objection makes Muster propose to stay. If home is lost or the writer has left
- * it, users have nothing to stay for, and the objection is a warning. Pure.
+ * Adds the assessment to a promote's plan. An objection makes Muster propose to stay. If home is lost or no longer has
+ * the writer, staying does not help users, so the objection becomes a warning. Pure.
  */
 function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, topology: Topology): PlanWithFacts {
   const { home, intendedRegion, recordSets } = topology;
@@ -66,7 +66,8 @@ function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, 
   const servedByTarget = findCredibleService(app, plan, topology, placement);
   const evidence: Evidence = {
     placement,
-    // A second check asks again for all that is unknown. So what is still unknown has failed twice.
+    // A second check retries every failed read, so count the placement twice: whatever is still unknown has failed
+    // twice.
     earlier: { ...earlier, placements: home.samples.length > 1 ? [...placements, placement] : placements },
     recordSets,
     doOnlyApisFail: doOnlyApisFail(app, plan, topology),
@@ -74,13 +75,13 @@ function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, 
   const assessment = withServedUsers(assessMove(app, move, evidence), servedByTarget);
   const switchFailures = listSwitchFailures({ ...move, ...evidence });
   const { objections } = assessment;
-  // Users of a home whose database was left behind write what is lost.
+  // Never propose to stay on a stale database, because everything that users write there will be lost.
   const isHomeStale = facts.lastWriter !== undefined || plan.database.choice !== undefined;
   const shouldStay =
     !isHomeStale &&
     (home.verdict !== 'lost' || servedByTarget !== undefined) &&
     objections.some(({ code }) => !hasWriterLeft || code === 'users-served');
-  // An open downtime comes with the strategy's own warning about Route 53's API.
+  // If `isDowntimeOpen`, the traffic strategy already warns about Route 53's API, so add only the switch failures.
   const warnings = (shouldStay ? [] : objections)
     .flatMap(({ code, says }) => (code === 'users-cannot-follow' && facts.isDowntimeOpen ? switchFailures : says))
     .concat(
@@ -117,7 +118,10 @@ function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, 
   };
 }
 
-/** The database's kind may rule out the proposed switchover. That leaves only force, as a stalled replication does. */
+/**
+ * Returns whether users are served and only AWS APIs fail. If the kind of database rules out a switchover, this is
+ * judged as for stalled replication, where only a forced move remains.
+ */
 function doOnlyApisFail(app: ApplicationConfig, plan: Plan, topology: Topology): boolean {
   if (proposeMethodForTopology(topology) === 'stay') return true;
   if (!plan.forced || !isWriterMove(plan) || plan.database.method === 'adopt') return false;
@@ -125,7 +129,10 @@ function doOnlyApisFail(app: ApplicationConfig, plan: Plan, topology: Topology):
   return !planPromoteMethod(plan.application, app, topology, 'switchover', undefined).ok;
 }
 
-/** Unless a write or RDS shows that home's database works, any sign against it decides. */
+/**
+ * Returns the evidence that the target already serves users, if it is credible. A lost home or stalled replication
+ * overrules it, unless a test write or RDS shows that home's database works.
+ */
 function findCredibleService(
   app: ApplicationConfig,
   plan: Plan,
@@ -138,8 +145,9 @@ function findCredibleService(
 }
 
 /**
- * A target without a task, or whose health page fails, may be broken. That changes the decision while most users are served.
- * A closed load balancer always does, because no later step can ask the application before users arrive.
+ * Describes why the target's application was not checked. A target with no task or a failing health endpoint may be
+ * broken, which is a warning while most users are still served. A load balancer that blocks Muster is always a warning,
+ * because no later step can probe the application before users arrive.
  */
 function describeUncheckedTarget(
   to: string,
@@ -156,7 +164,10 @@ function describeUncheckedTarget(
   return { text, isWarning: true, isSampled: !doChecksPass(users.value) };
 }
 
-/** While most checks pass, a move of the writer first stops users who are served. Only people can guess how long a fault lasts. */
+/**
+ * In a partial outage, says how soon the fault must end for waiting to cost less than moving. Moving the writer also
+ * interrupts the users who are served, and only people can guess how long the fault will last.
+ */
 function listTradeOffs({ plan, facts }: PlanWithFacts, { users }: Assessment): readonly string[] {
   if (!users.known || !doHalfOfChecksPass(users.value) || doChecksPass(users.value)) return [];
   if (getMoveRules(plan).call === null || facts.users?.canWrite === 'none') return [];

@@ -10,9 +10,9 @@ export interface Objection {
 
 /** Whether a move would help (assess-move.ts). */
 export interface Assessment {
-  /** The checks where DNS leads. None passes in a region that cannot reach the writer. */
+  /** The health probes of the regions that DNS points at. All count as failed in a region that cannot reach the writer. */
   readonly users: Observed<Checks>;
-  /** The checks of the region that takes over, or why they say nothing. */
+  /** The health probes of the target region, or why they are inconclusive. */
   readonly target: Observed<Checks>;
   readonly objections: readonly Objection[];
 }
@@ -21,11 +21,14 @@ export interface Assessment {
 export interface EarlierEvidence {
   /** The observations of the last minutes. */
   readonly placements?: readonly Placement[];
-  /** The regions whose health page has passed while they stood by. */
+  /** The regions whose health endpoint has passed while they were passive. */
   readonly passedWhilePassive?: readonly string[];
   /** Why readiness last found that the record sets would not move users. */
   readonly recordsProblem?: string;
-  /** Latency records led one of the resolvers home. So its answer shows whether a health check has moved home's users. */
+  /**
+   * True if latency routing sent one of the resolvers to home. That resolver shows whether a health check has moved
+   * home's users.
+   */
   readonly hasResolverNearHome?: boolean;
   /** The application came home outside Muster, as by `force-home.sh`, and no failback has followed. */
   readonly wasForcedHome?: boolean;

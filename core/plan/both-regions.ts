@@ -11,8 +11,9 @@ import type { Placement } from './placement.ts';
 import type { Topology } from './topology.ts';
 
 /**
- * Returns the placement with users in every region that is in rotation. Resolvers answer by Muster's own place or by chance,
- * so they show only some users of an application whose regions both serve. `isPromoted`: all record sets lead to the standby. Pure.
+ * Where both regions serve, corrects the placement to show users in every region that is in rotation. DNS answers
+ * depend on Muster's location or on weights, so they show only some users. `isPromoted` means that all record sets
+ * point at the standby. Pure.
  */
 export function withUsersInBothRegions(placement: Placement, app: ApplicationConfig, isPromoted: boolean): Placement {
   if (!servesBoth(app) || isPromoted) return placement;
@@ -21,14 +22,18 @@ export function withUsersInBothRegions(placement: Placement, app: ApplicationCon
   const doesLoadBalancerAnswer = Object.values(regions).some(
     ({ frontDoor }) => frontDoor.known && frontDoor.value.result === 'ok',
   );
-  // Behind a CDN the load balancers may be closed to Muster. And a name that leads to neither region has users in neither.
+  // Leave the placement unchanged if only the public name responds, as behind a CDN whose origins block Muster. Also
+  // leave it if the name fails and resolves to neither region.
   if (doesNameAnswer ? !doesLoadBalancerAnswer : dns.known && dns.value.length === 0) return placement;
   const resolvedTo = dns.known ? dns.value : [];
   const userRegions = isStandbyOut && !resolvedTo.includes(app.standby) ? [app.home] : [app.home, app.standby];
   return { ...placement, dns: { ...known(userRegions), at: dns.at }, resolvedTo };
 }
 
-/** Returns whether a promote has pointed home's record sets at the standby, or closed its dial. If neither was read, the ledger tells. */
+/**
+ * Returns whether a promote has pointed home's record sets at the standby, or set home's dial to 0. Falls back to the
+ * ledger if neither could be read.
+ */
 export function areRecordsPromoted(
   app: ApplicationConfig,
   { intendedRegion, isReplanning, recordSets, traffic, wereUsersPromoted }: Topology,
@@ -39,7 +44,7 @@ export function areRecordsPromoted(
     : (wereUsersPromoted ?? (intendedRegion === app.standby || isReplanning === true));
 }
 
-/** A pin that cannot be read counts as none. */
+/** Returns whether the standby is out of rotation. False if its pin could not be read. */
 export const isStandbyOut = ({ isStandbyOut: pin }: Pick<Topology, 'isStandbyOut'>): boolean =>
   pin?.known === true && pin.value;
 
@@ -49,8 +54,8 @@ export const listStandbyOutWarnings = (app: ApplicationConfig, topology: Topolog
     : [];
 
 /**
- * Returns the counts that the users of one side need in the other region. While both serve, that is the sum. Counts that
- * Muster has raised say nothing about the load, so they are not added.
+ * Returns the task counts that the other region needs to take over from `side`. While both regions serve, that is the
+ * sum of their counts. Counts that Muster has raised do not reflect the load, so they are not summed.
  */
 export function getSourceLoad(app: ApplicationConfig, topology: Topology, side: Side): SourceRegion {
   const bySide = { home: topology.homeServices, standby: topology.standbyServices };
@@ -67,8 +72,8 @@ export function getSourceLoad(app: ApplicationConfig, topology: Topology, side: 
 }
 
 /**
- * Returns whether latency records lately led the resolvers to different regions. Weights do that by chance, a place may have
- * no fallback, and a take-out leads every resolver home.
+ * Returns whether latency routing recently sent the resolvers to different regions. Other cases do not count: weighted
+ * answers are random, a geolocation set may have no fallback, and a take-out sends every resolver home.
  */
 export function hasResolverNearHome({ traffic }: ApplicationConfig, { earlier, rotationHistory }: Topology): boolean {
   const placements = earlier?.placements ?? [];

@@ -9,7 +9,8 @@ import type { Plan } from './plan.ts';
 export const isWorkerService = (service: ServiceConfig): boolean => 'worker' in service && service.worker;
 
 /**
- * Returns whether all services behind home's load balancer are workers. Then home serves users only after the fence.
+ * Returns whether all services behind home's load balancer are workers. A region can then serve users only after the
+ * other is fenced.
  */
 export function isServedOnlyByWorkers({ services }: Pick<ApplicationConfig, 'services'>): boolean {
   const balancedServices = services.filter(({ home }) => home.targetGroupArn !== undefined);
@@ -17,10 +18,10 @@ export function isServedOnlyByWorkers({ services }: Pick<ApplicationConfig, 'ser
 }
 
 /**
- * Returns the step that starts a service in the region that takes over. A worker starts after the fence. In a promote,
- * both run in parallel. A failback scales out hours before its fence, so its workers start with the crons and
- * consumers. They do so too if the old region must have stopped writing. Returns undefined if AWS has no such service
- * there, and people approved a move without it.
+ * Returns the step that starts a service in the target region. Normally that is `scale-out`, which runs in parallel
+ * with a promote's fence. A worker must start after the fence, so it waits for `switch-workers` if the fence comes
+ * later: in a failback, which scales out hours earlier, and if the source must first stop writing. Returns undefined if
+ * the approved plan excludes the service because it does not exist there.
  */
 export function findServiceStartStep(
   service: ServiceConfig,
@@ -35,7 +36,7 @@ export function findServiceStartStep(
   if (excludedServices.includes(service.name)) return undefined;
   // A take-out moves only users, and the workers stay as they are.
   if (rotation !== undefined && isWorkerService(service)) return undefined;
-  // Such a database's fence waits for the scale-out.
+  // If the database needs all writes stopped before it moves, the fence waits for `scale-out`.
   const isFenceAfterScaleOut = getMoveRules({ database }).findCallObstacle !== null;
   const mustAwaitFence =
     KIND_TRAITS[kind].fenceMode === 'awaited' || oneRegionTables !== undefined || isFenceAfterScaleOut;
@@ -43,8 +44,8 @@ export function findServiceStartStep(
 }
 
 /**
- * Returns the services to stop. In a forced move, the region may not stop by itself, so all services are stopped. In a
- * planned one, it depends on whether the database fences its old writer itself.
+ * Returns the services to stop. A forced move stops all of them, because the source region may keep running. A planned
+ * move stops only the workers if the database fences its old writer itself.
  */
 export const listServicesToFence = (
   plan: Pick<Plan, 'forced'> & Partial<Pick<Plan, 'database'>>,
@@ -58,7 +59,10 @@ export const listServicesToFence = (
       isWorkerService(service),
   );
 
-/** Returns each call once. A plan's hash covers the order, which is that of the kinds and not that of muster.yaml. */
+/**
+ * Returns the distinct AWS calls for these services. The order is part of a plan's hash, so it follows the kinds and
+ * not muster.yaml.
+ */
 export function listComputeCalls(
   services: readonly ServiceConfig[],
   purpose: keyof ComputeRules['callsByPurpose'],

@@ -1,24 +1,24 @@
-/** Requests for the health page, sent at once. They are a sample, and never a share of users. */
+/** How many of a batch of parallel requests to the health endpoint passed. This is a sample, not a share of users. */
 export interface Checks {
   readonly ok: number;
   readonly of: number;
 }
 
-/** So many requests tell a share of failures from none and from all. */
+/** The number of probes in a batch. It is enough to distinguish a partial failure from no failure and a total failure. */
 export const COUNTED_CHECKS = 10;
 
-/** One failure in ten is noise. */
+/** Returns whether at least 90 % of the probes passed. One failure in ten is treated as noise. */
 export const doChecksPass = ({ ok, of }: Checks): boolean => ok * 10 >= of * 9;
 
 export const doHalfOfChecksPass = ({ ok, of }: Checks): boolean => ok * 2 >= of;
 
-/** Some pass, and some fail. */
+/** Returns whether some probes passed and some failed. */
 export const areChecksMixed = ({ ok, of }: Checks): boolean => ok > 0 && ok < of;
 
 export const sumChecks = (samples: readonly Checks[]): Checks =>
   samples.reduce((sum, { ok, of }) => ({ ok: sum.ok + ok, of: sum.of + of }), { ok: 0, of: 0 });
 
-/** Of two regions that fail alike, one leads by so many standard errors once in a hundred samples. */
+/** The z-score for 99 % one-sided confidence. Two regions with the same failure rate exceed it in 1 of 100 samples. */
 const MIN_STANDARD_ERRORS = 2.33;
 
 /** Returns whether `a` passes more often than `b`, and not by chance: the z-test for two proportions. */
@@ -30,16 +30,19 @@ export function doChecksPassMore(a: Checks, b: Checks): boolean {
 
 export const formatChecks = ({ ok, of }: Checks): string => `${ok} of ${of} checks pass`;
 
-/** An answer without a count is one check. */
+/** Returns an answer's probe counts. An answer without `checks` counts as a single probe. */
 export const getChecks = ({ result, checks }: { readonly result: string; readonly checks?: Checks }): Checks =>
   checks ?? { ok: Number(result === 'ok'), of: 1 };
 
-/** A small region may answer ten requests one after the other. So a shorter wait proves no failure while others pass. */
+/**
+ * The shortest timeout that counts as a failure while other probes pass. A small region may serve ten probes
+ * sequentially.
+ */
 export const CONCLUSIVE_WAIT_MS = 3_000;
 
 /**
- * Returns the answer that stands for all, with their count. It is `ok` if `isEnough` says so. Otherwise it is a failure,
- * and `silent` only if no request got an answer.
+ * Merges a batch of probe results into one result with counts. It is `ok` if `isEnough` accepts the counts. Otherwise
+ * it is a failure, and `silent` only if every probe timed out.
  */
 export function mergeAnswers<Answer extends { readonly result: string; readonly detail: string }>(
   [first, ...others]: readonly [Answer, ...Answer[]],

@@ -22,20 +22,27 @@ export function judgeTargets(services: readonly Observed<TargetStates>[]): Obser
 
 function countTargets(states: TargetStates): Observed<{ readonly healthy: number; readonly total: number }> {
   const staying = states.filter((state) => state !== 'draining');
-  // No listener uses the group, as behind a maintenance page, or its health checks are off.
+  // These states give no health: no listener uses the group, as behind a maintenance page, or its health checks are
+  // off.
   if (staying.length > 0 && staying.every((state) => state === 'unused' || state === 'unavailable'))
     return unknown('it does not check its targets');
   return known({ healthy: staying.filter((state) => state === 'healthy').length, total: staying.length });
 }
 
-/** Returns the health of a closed region that the front leads to. One that refuses Muster with a status is not silent. */
+/**
+ * Returns the health of a region that blocks Muster's direct probes, as seen through the CDN or accelerator that routes
+ * to it. A region that rejects the direct probe with an HTTP status never counts as silent.
+ */
 export const judgeByFront = (direct: HealthAnswer, { isTurnedAway: _, ...front }: HealthAnswer): HealthAnswer => ({
   ...front,
   result: front.result === 'silent' ? direct.result : front.result,
   closed: 'front',
 });
 
-/** Returns the health of a closed region that the front is not known to lead to. */
+/**
+ * Returns the health of a region that blocks Muster's direct probes, and that no CDN or accelerator is known to route
+ * to. Uses the load balancer's target health.
+ */
 export function judgeWithoutFront(
   region: string,
   direct: HealthAnswer,

@@ -9,7 +9,7 @@ import { listLoadBalancedServices } from './idle-services.ts';
 import { canReachWriter, getApplicationAnswer, getRegionPlacement, isRegionLost, type Placement } from './placement.ts';
 import { listRegionProbes } from './users.ts';
 
-/** Returns the checks of the regions that DNS leads to. If the addresses do not tell, users are taken to be in `from`. */
+/** Returns the probe counts of the regions that DNS points at. If DNS is inconclusive, assumes that users are in `from`. */
 export function countUserChecks(placement: Placement, from: string): Observed<Checks> {
   const { dns, users } = placement;
   const total = { ok: 0, of: 0 };
@@ -30,16 +30,19 @@ export function countUserChecks(placement: Placement, from: string): Observed<Ch
   return known(total);
 }
 
-/** The code of a target that is not checked because its tasks have yet to start. */
+/** The reason code for a target region that was not checked because it runs no tasks yet. */
 export const NO_TASK_CODE = 'no-task';
-/** The code of a target whose health page fails, and has never passed without the writer. */
+/** The reason code for a target whose health endpoint fails, and has never passed without the writer. */
 export const MAY_NEED_WRITER_CODE = 'may-need-writer';
-/** The code of a target whose health page fails while the writer may be down. */
+/** The reason code for a target whose health endpoint fails while the writer may be down. */
 export const WRITER_FAILS_CODE = 'writer-fails';
-/** The code of a health page whose address no resolver gave. */
+/** The reason code for a health endpoint whose host no resolver could resolve. */
 export const NO_RESOLVER_CODE = 'no-resolver';
 
-/** Returns the checks of the region that takes over. Unknown if they fail for a reason that the move itself may end. */
+/**
+ * Returns the target region's probe counts. They are unknown if the probes fail for a reason that the move itself may
+ * fix.
+ */
 export function countTargetChecks(
   app: ApplicationConfig,
   placement: Placement,
@@ -58,7 +61,7 @@ export function countTargetChecks(
   if (!answer.known) return unknown(answer.why, isClosed(answer) ? CLOSED_CODE : undefined);
   const { needsWriter } = app.verify;
   if (needsWriter === true) return unknown('its health endpoint needs the writer, as verify.needsWriter says');
-  // A page that lacks the writer fails every time.
+  // An endpoint that needs the writer would fail every probe, so partial failures are real.
   if (getChecks(answer.value).ok > 0) return known(getChecks(answer.value));
   if (needsWriter === undefined && !passedWhilePassive.includes(to) && !isTargetHealth(answer))
     return unknown(
@@ -85,7 +88,10 @@ export const findServicesWithoutTask = (
     return !isWorkerService(service) && count?.known === true && count.value.running === 0;
   });
 
-/** A CDN may trust the certificates of its origins although Muster does not. */
+/**
+ * Returns whether the public name works although direct probes of both load balancers fail. For example, a CDN may
+ * trust origin certificates that Muster does not.
+ */
 export const areUsersServedPastBothDoors = ({ regions, users }: Placement): boolean =>
   users.known &&
   users.value.result === 'ok' &&
@@ -103,8 +109,9 @@ function isFailingBesideWriter(placement: Placement, region: string): boolean {
 }
 
 /**
- * Returns whether a region is too silent to take over. A failback needs both home's application and its APIs. The standby
- * counts only if neither answers, because people who must leave home need the plan even then.
+ * Returns whether a region is too unresponsive to take over. For home, it is enough that the application or the AWS
+ * APIs time out, because a failback needs both. For the standby, both must time out, because people who must leave home
+ * need a plan even then.
  */
 export function isTargetSilent(placement: Placement, app: ApplicationConfig, region: string): boolean {
   if (isClosed(getRegionPlacement(placement, region).frontDoor) && isRegionLost(placement, region)) return true;

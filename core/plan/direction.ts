@@ -18,7 +18,7 @@ export function orientAppForMove(
   app: ApplicationConfig,
   { from, to }: { readonly from: string; readonly to?: string },
 ): ApplicationConfig {
-  // A rehearsal moves nothing, and works in the standby.
+  // A drill works in the standby and moves nothing, so its sides are not exchanged.
   if (from !== app.standby || to === app.standby) return app;
   const { listener: _listener, fence: _fence, ...sharedSettings } = app;
   return {
@@ -31,14 +31,15 @@ export function orientAppForMove(
     ...(app.switches && { switches: app.switches.map(reverseSwitch) }),
     database: getDatabaseRules(app).reversedConfig,
     traffic: getTrafficRules(app.traffic).reverseSides(),
-    // Alarms are the standby's.
+    // The configured alarms watch the standby, so they do not apply to a move home.
     verify: { ...app.verify, alarms: [] },
   };
 }
 
 /**
- * Returns an application with the side that a plan rebuilds as `home`, which is what the steps of a rebuild work on. A team's
- * infrastructure code is home's, so it never creates the standby's database. Pure, and a second call changes nothing.
+ * Returns the application with the side to rebuild as `home`, because the rebuild steps always work on `home`. The
+ * team's infrastructure code covers only the real home, so it is never used to create the standby's database. Pure and
+ * idempotent.
  */
 export function orientAppForRebuild(app: ApplicationConfig, plan: Plan): ApplicationConfig {
   if (!isStandbyRebuild(plan) || app.home === plan.to) return app;

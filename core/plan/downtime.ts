@@ -7,25 +7,28 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 import { findOwnStep } from './own-steps.ts';
 
 /**
- * Seconds in which nothing is written in either region. ECS stops most tasks within half a minute, and a task behind a
- * load balancer may first drain for five minutes. Then the last writes are copied.
+ * The low and high estimate for stopping all writes before users move. ECS stops most tasks within half a minute, but a
+ * task behind a load balancer may first drain for five minutes. Then the last writes must replicate.
  */
 const WRITE_STOP_DURATION_S = [40, 330] as const;
 
-/** Until no old answer of a switch lives any more. A name with a TTL of 60 s needs two minutes. */
+/**
+ * The low and high estimate until all cached answers of a switch expire. A DNS name with a TTL of 60 s needs two
+ * minutes.
+ */
 const SWITCHES_DURATION_S = [60, 120] as const;
 
-/** Returns the low and the high estimate of the downtime. `writerMove_s` is that of the writer's move. */
+/** Returns the low and high estimate of the downtime. `writerMove_s` is the estimate for moving the database writer. */
 export function estimateDowntime(
   app: ApplicationConfig,
   plan: { readonly kind: OperationKind; readonly oneRegion?: readonly string[] },
   writerMove_s: readonly [number, number],
 ): { readonly expectedDowntime_s: readonly [number, number]; readonly isDowntimeOpen?: true } {
   const { traffic } = app;
-  // Users follow after the health check and the TTL.
+  // Traffic shifts once the change has propagated, such as through a health check, and the DNS TTL has expired.
   const routing_s = getTrafficTtl_s(traffic) + getTrafficRules(traffic).propagation_s;
   const writeStop_s = plan.oneRegion === undefined ? ([0, 0] as const) : WRITE_STOP_DURATION_S;
-  // Users wait for the team's step `ready`: for a function up to its limit, and for people without one.
+  // Users also wait for the team's own `ready` step. A function has a time limit, but a question to people has none.
   const ownReadyStep = findOwnStep('ready', app, plan);
   const ownReadyLimit_s = ownReadyStep?.function === undefined ? 0 : ownReadyStep.within_minutes * 60;
   const switches_s = hasSwitches(app) && hasDatabase(app) ? SWITCHES_DURATION_S : ([0, 0] as const);

@@ -15,14 +15,14 @@ import type { Plan, PlanResult } from './plan.ts';
 import type { Topology } from './topology.ts';
 
 /**
- * Plans a rehearsal, which checks the standby and moves nothing. If the application runs there now, there is nothing to
- * rehearse, and the rehearsal's changes would affect users. Pure.
+ * Plans a drill, which checks the standby and moves nothing. Refuses if the application currently runs in the standby,
+ * because the drill's changes would affect users. Pure.
  */
 export function planDrill(
   appName: string,
   app: ApplicationConfig,
   topology: Topology,
-  /** The hash that it carries (core/engine/terms.ts). */
+  /** The hash of the operation's terms, which becomes part of the plan (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
   const { home, standby } = app;
@@ -70,7 +70,7 @@ export function planDrill(
 const isStandbyInDnsAnswer = ({ traffic }: Topology): boolean =>
   traffic.known && (traffic.value.answer === 'standby' || traffic.value.answer === 'mixed');
 
-/** Returns whether the standby has users as on every day: records route by location, and both regions can serve. */
+/** Returns whether the standby serves some users in normal operation, as with routing by location. */
 function isSharedByLocation(app: ApplicationConfig, topology: Topology): boolean {
   const { home, intendedRegion, recordSets } = topology;
   if (servesBoth(app)) return intendedRegion !== app.standby;
@@ -83,8 +83,8 @@ function isSharedByLocation(app: ApplicationConfig, topology: Topology): boolean
 }
 
 /**
- * Returns why users may be served in the standby and what to do, or undefined if there is no sign of it. A health check
- * leads users there without a move, and a failback would not end that.
+ * Returns evidence that users may be served in the standby, with advice, or undefined if there is none. If a health
+ * check sent them there without a move, a failback would not help, so the advice differs.
  */
 function findStandbyActivity(
   name: string,

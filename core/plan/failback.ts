@@ -31,14 +31,14 @@ import { lacksServices, listStopByPeopleWarnings } from './without-services.ts';
 import { findForwardingProblem } from './write-forwarding.ts';
 
 /**
- * Plans a failback from (configuration, topology), or returns why none is possible. It gives up none of the writer's
- * data. A stale cluster at home needs an approval of its own before its deletion (core/data/rebuild.ts). Pure.
+ * Plans a failback, or returns why none is possible. A failback loses none of the current writer's data. Deleting a
+ * stale cluster at home needs a separate approval (core/data/rebuild.ts). Pure.
  */
 export function planFailback(
   appName: string,
   app: ApplicationConfig,
   topology: Topology,
-  /** The hash that it carries (core/engine/terms.ts). */
+  /** The hash of the operation's terms, which becomes part of the plan (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
   const refusal = findFailbackRefusal(appName, app, topology);
@@ -103,7 +103,8 @@ function findFailbackRefusal(name: string, app: ApplicationConfig, topology: Top
 function isEverythingHome(app: ApplicationConfig, topology: Topology, decision: FailbackDecision): boolean {
   if (!decision.isWriterHome) return false;
   if (findOldWriterUse(toPlacement(topology, app), app) !== undefined) return false;
-  // People have moved it home by hand. A failback moves the rest, and records that it belongs there again.
+  // The application was moved home by hand. A failback is still needed to move the rest, and to record home as the
+  // intended region.
   if (topology.intendedRegion === app.standby) return false;
   const isRoutedHome =
     topology.traffic.known && topology.traffic.value.answer === 'home' && !topology.traffic.value.isAgainstSwitch;
@@ -113,11 +114,14 @@ function isEverythingHome(app: ApplicationConfig, topology: Topology, decision: 
   );
 }
 
-/** Returns whether home has its record sets and its tasks, as on every day on which both regions serve. */
+/**
+ * Returns whether an application that serves from both regions is in its normal state, with record sets and tasks at
+ * home.
+ */
 function isNothingPromoted(app: ApplicationConfig, topology: Topology): boolean {
   const { homeServices, intendedRegion, lastMove } = topology;
   if (intendedRegion === app.standby || areRecordsPromoted(app, topology)) return false;
-  // A failback that did not succeed may have left any of its steps.
+  // A failback that did not succeed may have left steps unfinished, so allow another.
   if (intendedRegion !== undefined && lastMove === undefined) return false;
   return app.services.every((service, index) => isWorkerService(service) || isRunningAtLeast(homeServices[index], 1));
 }
@@ -125,7 +129,10 @@ function isNothingPromoted(app: ApplicationConfig, topology: Topology): boolean 
 const isRunningAtLeast = (observed: Topology['homeServices'][number] | undefined, desired: number): boolean =>
   observed?.known === true && observed.value.running >= desired;
 
-/** Without a record, dials that lead users home stay as they are. */
+/**
+ * Returns the dials to restore: those in the ledger, or else the current ones. If those give home no traffic, opens
+ * both fully.
+ */
 function planRestoredDials({ home, standby }: ApplicationConfig, { recordedDials, traffic }: Topology): Dials {
   const dials = recordedDials ?? (traffic.known ? traffic.value.dials : undefined);
   return dials?.[home] ? dials : { [home]: OPEN_DIAL_PERCENT, [standby]: OPEN_DIAL_PERCENT };

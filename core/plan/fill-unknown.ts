@@ -5,14 +5,14 @@ import { COUNTED_CHECKS } from './checks.ts';
 import type { TestWrite } from './placement.ts';
 import type { Topology } from './topology.ts';
 
-/** An unknown value, or a service of which an API left a part untold. */
+/** Returns whether the value is an unknown observation, or a service that could be read only in part. */
 const isUnknownOrPartial = (value: unknown): boolean =>
   isObject(value) && (value['known'] === false || value['unreadParts'] !== undefined);
 
 const containsUnknownValue = (value: unknown): boolean =>
   isUnknownOrPartial(value) || (isObject(value) && Object.values(value).some(containsUnknownValue));
 
-/** Returns whether the request under the users' name got no answer. */
+/** Returns whether the probe of the application's public name timed out. */
 export const areUsersUnanswered = ({ frontDoors }: Pick<Topology, 'frontDoors'>): boolean =>
   frontDoors?.users.known === true && frontDoors.users.value.result === 'silent';
 
@@ -24,7 +24,10 @@ const isStandbyUnanswered = ({ frontDoors }: Topology): boolean =>
       (answer.value.result === 'silent' || (answer.value.checks?.of ?? COUNTED_CHECKS) < COUNTED_CHECKS),
   );
 
-/** Returns whether any fact of an observation is unknown, or rests on one test write. It searches all fields, so a new fact needs no line here. */
+/**
+ * Returns whether any fact of an observation is unknown, or depends on a single test write. The search is recursive, so
+ * it covers new fields automatically.
+ */
 export const hasUnknownFacts = (topology: Topology): boolean =>
   topology.write !== undefined ||
   containsUnknownValue(topology) ||
@@ -37,9 +40,9 @@ export function fillUnknownFacts(earlier: Topology, later: Topology): Topology {
   const database = rebaseLagAge(later.database, later.at, earlier.at);
   const homeDatabase = rebaseLagAge(later.homeDatabase, later.at, earlier.at);
   const filledFacts = fillUnknownValues(facts, { ...later, database, homeDatabase }) as typeof facts;
-  // These carry their own time, so the newer ones are the better ones.
+  // `frontDoors` has its own timestamps, so the later probes replace the earlier ones if they exist.
   if (later.frontDoors === undefined) return { ...filledFacts, home: earlier.home };
-  // Who answers users follows from where DNS leads at that time.
+  // Take the later DNS result too, because it shows which region answered the later probes.
   return {
     ...filledFacts,
     home: earlier.home,
@@ -49,13 +52,16 @@ export function fillUnknownFacts(earlier: Topology, later: Topology): Topology {
   };
 }
 
-/** A single failed write must not turn the plan for served users into a forced failover. */
+/** Treats a failed test write after a successful one as unknown, so that a single failure cannot cause a forced failover. */
 const mergeTestWrites = (earlier: Topology['write'], later: Observed<TestWrite>): Observed<TestWrite> =>
   earlier?.known === true && earlier.value.isAccepted && later.known && !later.value.isAccepted
     ? unknown(`one of two test writes got ${later.value.detail}`)
     : later;
 
-/** Returns `later`, with the lag of `earlier` if it has none. Copied data stays copied, so an older lag is still a bound. */
+/**
+ * Returns `later`, with the lag of `earlier` if its own is unknown. Replication only advances, so an older lag is still
+ * a valid bound.
+ */
 export function withEarlierLag(earlier: Topology, later: Topology): Topology {
   const earlierDatabase = rebaseLagAge(earlier.database, earlier.at, later.at);
   if (later.database?.known !== true || later.database.value.lag.known || earlierDatabase?.known !== true) return later;
@@ -71,8 +77,8 @@ function fillUnknownValues(earlier: unknown, later: unknown): unknown {
 }
 
 /**
- * Returns the database with its lag's age counted to `newReferenceAt`, and no longer to `readAt`. A data point from after `newReferenceAt` gets the
- * age 0, which proves less than it could.
+ * Returns the database with its lag's age measured from `newReferenceAt` instead of `readAt`. A data point newer than
+ * `newReferenceAt` gets age 0, which errs on the safe side.
  */
 export function rebaseLagAge(
   database: Observed<DatabaseObserved> | undefined,

@@ -1,21 +1,24 @@
 import type { Checks } from './checks.ts';
 
 /**
- * What a request for the health page gets. `fenced`: Muster's own 503 rule. `silent`: the address is known and does not
- * answer. If no resolver gave an address, the answer is unknown.
+ * The result of a request to the health endpoint. `fenced` means that Muster's own 503 rule responded, and `silent`
+ * that the address did not respond. If the host cannot be resolved, the observation is unknown instead.
  */
 export interface HealthAnswer {
   readonly result: 'ok' | 'failing' | 'fenced' | 'silent';
-  /** `HTTP 503`, `no answer in 3 s`. */
+  /** The result in words, such as `HTTP 503` or `no answer in 3 s`. */
   readonly detail: string;
-  /** The answer's `Content-Type` and `Server`. They distinguish the application from a static page. */
+  /** The response's `Content-Type` and `Server` headers, which distinguish the application from a maintenance page. */
   readonly signature?: string;
-  /** The handshake failed, so the answer depends on no task and no database. */
+  /** True if the TLS handshake failed. Such a failure is not caused by the tasks or the database. */
   readonly isTlsError?: true;
   /** Every request got HTTP 401 or 403, or no answer to its TCP handshake. */
   readonly isTurnedAway?: true;
-  /** The load balancer is closed to Muster. So this is the front's answer, or the target health (closed.ts). */
+  /**
+   * Set if the load balancer blocks Muster's probes. The result then comes from the CDN or accelerator (`front`), or
+   * from target health (`targets`). See closed.ts.
+   */
   readonly closed?: 'front' | 'targets';
-  /** Left out for a single request. Of several, `result` is `ok` if at least half pass. */
+  /** The counts of a batch of probes, absent for a single request. `result` is `ok` if at least half of a batch passed. */
   readonly checks?: Checks;
 }

@@ -1,9 +1,9 @@
 import type { Checks } from './checks.ts';
 
 /**
- * The state of home as seen from the standby region, in four parts, each from checks some seconds apart. The failed
- * part shows what a move would gain. An application that answers 503 with a healthy database needs another place for
- * its tasks, and no loss of data. If APIs fail while users are served, patience is better.
+ * Evaluates home's health from the standby region, in four parts, using checks that are a few seconds apart. Which part
+ * fails determines the right move. If the application returns 503 but its database is healthy, a lossless switchover is
+ * enough. If only AWS APIs fail and users are served, waiting is better than moving.
  */
 
 /**
@@ -12,7 +12,7 @@ import type { Checks } from './checks.ts';
 export type HomeVerdict = 'healthy' | 'impaired' | 'lost';
 
 export const HOME_PARTS = ['frontDoor', 'database', 'controlPlane', 'capacity'] as const;
-/** The application as users reach it, its database, the APIs of AWS that manage both, and what of it runs. */
+/** The parts of home: the application's endpoint, its database, the AWS APIs that manage both, and the running tasks. */
 export type HomePart = (typeof HOME_PARTS)[number];
 /** `unknown` means that Muster could not tell. That is no failure. */
 export type HomePartVerdict = HomeVerdict | 'unknown';
@@ -23,17 +23,22 @@ export interface Probe {
   readonly part: HomePart;
   readonly what: string;
   /**
-   * `throttled` and `refused` are answers: something is alive there. `fenced`: users are turned away there by intention, which
-   * says nothing of what lies behind it. `stopped`: AWS answers, and says that nothing of it works. `untold`: the API that
-   * would tell did not.
+   * The probe's result.
+   * - `throttled`, `refused`: an error response, which still shows that the region is alive.
+   * - `fenced`: users are blocked on purpose, so the application's health is unknown.
+   * - `stopped`: AWS reports that the resource is not running.
+   * - `untold`: the API that reports this part gave no result.
    */
   readonly result: 'ok' | 'throttled' | 'failing' | 'refused' | 'fenced' | 'stopped' | 'silent' | 'untold';
   readonly detail: string;
-  /** Left out unless the health page was asked several times. */
+  /** The probe counts. Set only if the health endpoint was probed several times. */
   readonly checks?: Checks;
   /** AWS answered that Muster lacks the right. */
   readonly isDenied?: true;
-  /** The load balancer is closed to Muster: where the result is from, or whether an untold one still shows life (closed.ts). */
+  /**
+   * Set if the load balancer blocks Muster's probes (closed.ts). `front` and `targets` name the indirect source of the
+   * result. Without a result, `alive` or `unknown` says whether the region shows any sign of life.
+   */
   readonly closed?: 'front' | 'targets' | 'alive' | 'unknown';
 }
 
@@ -44,17 +49,17 @@ export interface HomeSample {
   readonly probes: readonly Probe[];
 }
 
-/** The verdict on home from its checks. There is always at least one. */
+/** The verdict on home, computed from one or more checks. */
 export interface HomeObservation {
   readonly verdict: HomeVerdict;
   readonly parts: HomePartVerdicts;
-  /** In their order; the newest last. */
+  /** All checks, oldest first. */
   readonly samples: readonly HomeSample[];
   /** The probes of the newest check. */
   readonly probes: readonly Probe[];
 }
 
-/** Two checks in a row must agree. If none have after so many, home counts as impaired. */
+/** The maximum number of checks. If no two consecutive checks have agreed by then, home counts as impaired. */
 export const MAX_HOME_SAMPLES = 4;
 /**
  * Seconds between the end of a check and the next one. This is longer than a burst of lost packets, or a failover of a
@@ -91,13 +96,14 @@ export function evaluateHomePart(part: HomePart, probes: readonly Probe[]): Home
   if (conclusiveProbes.length === 0) return 'unknown';
   if (conclusiveProbes.every(isHealthyProbe)) return 'healthy';
   if (conclusiveProbes.some(isHealthyProbe)) return 'impaired';
-  // An API that answers 503 to every call is as useless as a silent one. Users who get 503 do reach something.
+  // A control plane that returns only errors counts as down. An application that returns 503 is only impaired, because
+  // it is reachable.
   const isDown = ({ result }: Probe): boolean =>
     result === 'silent' || result === 'stopped' || (part === 'controlPlane' && result === 'failing');
   return conclusiveProbes.every(isDown) ? 'lost' : 'impaired';
 }
 
-/** Judges home by its last two checks. Only what both say counts, because one failure of 3 s is not a lost region. */
+/** Evaluates home from its last two checks, which must agree. A single 3 s timeout does not prove that a region is lost. */
 export function evaluateHomeSamples(samples: readonly HomeSample[]): HomeObservation {
   const [newest, previous] = samples.toReversed();
   if (newest === undefined) throw new Error('home was not looked at');
@@ -121,7 +127,7 @@ export function evaluateHomeSamples(samples: readonly HomeSample[]): HomeObserva
   };
 }
 
-/** Returns what all of them say, or `impaired` if they disagree. */
+/** Returns the verdict that all entries share, or `impaired` if they disagree. */
 function findConsensus<Verdict extends string>(verdicts: readonly Verdict[]): Verdict | 'impaired' | undefined {
   const [first] = verdicts;
   return verdicts.every((verdict) => verdict === first) ? first : 'impaired';
@@ -142,18 +148,18 @@ export const isHomeVerdictUnconfirmed = (home: HomeObservation): boolean =>
   !doLastTwoSamplesAgree(home) &&
   home.samples.filter(({ probes }) => probes.some(({ result }) => result === 'silent')).length === 1;
 
-/** What people read in place of an unconfirmed verdict. */
+/** Returns the text that messages show instead of an unconfirmed verdict. */
 export const formatNoAnswerYet = (subject: string): string => `${subject}: no answer yet, checking again`;
 
-/** One part of home, as people read it. */
+/** The state of one part of home, for display. */
 export interface HomePartObservation {
   readonly part: HomePart;
   readonly verdict: HomePartVerdict;
   /** What was seen, in words: `HTTP 503`, `RDS in us-east-1: silent (...)`. */
   readonly says: string;
-  /** Muster or a person turns users away there on purpose. Left out if not. */
+  /** True if Muster or a person blocks users from home on purpose. */
   readonly isFenced?: true;
-  /** The first check that found a fault, UTC, ISO 8601. Null if it is healthy or unknown. */
+  /** When a check first found the fault (UTC, ISO 8601). Null if the part is healthy or unknown. */
   readonly since: string | null;
 }
 
@@ -162,7 +168,7 @@ export interface HomeFacts {
   readonly parts: readonly HomePartObservation[];
   /** The times of the checks, first to last. UTC, ISO 8601. */
   readonly lookedAt: readonly string[];
-  /** One time-out is no verdict yet. Left out otherwise. */
+  /** True if the verdict depends on a single timeout, and another check is pending. */
   readonly isUnconfirmed?: true;
 }
 
@@ -173,8 +179,8 @@ export const toHomeFacts = (home: HomeObservation): HomeFacts => ({
 });
 
 /**
- * Returns the first part whose verdict is no longer what people were told, or undefined if there is none. A part
- * without a verdict at either time does not count.
+ * Describes the first part whose verdict differs from `previousFacts`, or returns undefined. Changes to or from
+ * `unknown` are ignored.
  */
 export function findHomePartChangeText(
   previousFacts: HomeFacts | undefined,
@@ -200,7 +206,7 @@ function toPartObservation(part: HomePart, { parts, samples }: HomeObservation):
   const isUnhealthySample = ({ probes }: HomeSample): boolean =>
     !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));
   const lastGoodIndex = samples.findLastIndex((sample) => !isUnhealthySample(sample));
-  // Where the newest look found it well again, the last one that did not is what there is to tell.
+  // The fault began after the last good check. If the newest check is good again, use the last unhealthy check instead.
   const faultStart =
     lastGoodIndex === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastGoodIndex + 1];
   const isPartUnhealthy = verdict === 'impaired' || verdict === 'lost';
@@ -225,7 +231,7 @@ function formatPartProbes(part: HomePart, samples: readonly HomeSample[]): strin
   const unhealthyProbes = probes.filter((probe) => !isHealthyProbe(probe));
   const shownProbes = unhealthyProbes.length > 0 ? unhealthyProbes : probes;
   const descriptions = shownProbes.map(({ what, result, detail }) =>
-    // These details are complete answers: `answers`, `no answer in 1.2 s`.
+    // For these results, the detail is clear by itself: `answers`, `no answer in 1.2 s`.
     ['ok', 'untold', 'silent'].includes(result) && detail !== ''
       ? `${what}: ${detail}`
       : `${what}: ${result}${detail === '' ? '' : ` (${detail})`}`,

@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 
 type AppServices = Pick<ApplicationConfig, 'services'>;
 
-/** Returns the services behind the load balancer. If muster.yaml names no target group, any of them may be. */
+/** Returns the services behind the load balancer, or all services if muster.yaml names no target group. */
 export function listLoadBalancedServices({ services }: AppServices): AppServices['services'] {
   const servicesWithTargetGroup = services.filter(({ standby }) => standby.targetGroupArn !== undefined);
   return servicesWithTargetGroup.length > 0 ? servicesWithTargetGroup : services;
@@ -14,7 +14,10 @@ export const listBalancedServicesIdleAtZero = (app: AppServices): readonly strin
     .filter(({ idle }) => idle.desired === 0)
     .map(({ name }) => name);
 
-/** Nothing answers in the standby until the scale test has started a share of the active capacity. */
+/**
+ * Returns whether all load-balanced services idle at 0 tasks. In a drill, the standby then responds only after
+ * `scale-test` starts some.
+ */
 export const isStandbyEmpty = (app: AppServices): boolean =>
   listBalancedServicesIdleAtZero(app).length > 0 &&
   listBalancedServicesIdleAtZero(app).length === listLoadBalancedServices(app).length;

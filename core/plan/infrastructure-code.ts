@@ -3,9 +3,9 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 /** A variable of the infrastructure code whose value depends on where the application is active. */
 export interface CodeVariable {
   readonly name: string;
-  /** While the application is active in the region that is left. */
+  /** The variable's value before the move. */
   readonly oldValue: string;
-  /** The value that it needs from now on. */
+  /** The value that the variable needs after the move. */
   readonly newValue: string;
 }
 

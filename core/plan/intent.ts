@@ -1,14 +1,17 @@
 import { getMoveRules } from '../data/kinds.ts';
 import type { Plan } from './plan.ts';
 
-/** Where an application should be. An approval records it, so it does not depend on what the steps had to do. */
+/**
+ * The regions in which an application's parts should run. It is recorded at the approval, so it does not depend on
+ * which steps ran.
+ */
 export interface Intent {
-  /** Null if there is no database. */
+  /** The region of the database writer. Null if there is no database. */
   readonly writer: string | null;
   readonly users: string;
   readonly workers: string;
   readonly capacity: { readonly region: string; readonly services: Plan['capacity'] };
-  /** The region that is left, and what must not work there. */
+  /** The source region, and the parts that must stay stopped there. */
   readonly fenced: { readonly region: string; readonly parts: 'everything' | 'workers' };
 }
 

@@ -10,13 +10,13 @@ import type { Plan, PlanResult } from './plan.ts';
  */
 export type RunMode = 'real' | 'live drill' | 'rehearsal';
 
-/** A forced move gives up data. So it is real, even if it began as a drill. */
+/** Returns the plan's run mode. A forced move can lose data, so it is `real` even if it began as a drill. */
 export function getRunMode({ kind, drill, forced }: Pick<Plan, 'kind' | 'drill' | 'forced'>): RunMode {
   if (KIND_TRAITS[kind].changeOutcome === 'rolled-back') return 'rehearsal';
   return drill !== undefined && !forced ? 'live drill' : 'real';
 }
 
-/** The rules that depend on an operation's nature, whatever its kind. */
+/** The settings that depend on an operation's run mode instead of its kind. */
 const RUN_MODE_RULES = {
   real: { isPractice: false, textPrefix: '', busyRefusalCode: 'already-running' },
   'live drill': { isPractice: true, textPrefix: 'DRILL: ', busyRefusalCode: 'drill-running' },
@@ -26,9 +26,9 @@ const RUN_MODE_RULES = {
 export const getRunModeRules = (plan: Plan): (typeof RUN_MODE_RULES)[RunMode] => RUN_MODE_RULES[getRunMode(plan)];
 
 /**
- * Marks an ordinary promote or failback as a live drill. It needs all its approvals, and the mark is part of what
- * people approve. Only a planned move between healthy regions can be a drill. Any other move is an emergency, and is
- * called one. Pure.
+ * Marks an ordinary promote or failback as a live drill. A live drill needs the usual approvals, and the mark is part
+ * of the approved plan. Only a planned, lossless move between healthy regions qualifies. Any other is refused, and must
+ * be requested as a real move. Pure.
  */
 export function markAsLiveDrill(result: PlanResult): PlanResult {
   if (!result.ok) return result;
@@ -61,7 +61,7 @@ export function hasDrillBecomeReal({
   return choices[0] !== undefined && getRunModeRules(choices[0].plan).isPractice && !getRunModeRules(plan).isPractice;
 }
 
-/** Returns the plan as one of a real move, also if a drill asked for it. */
+/** Returns the plan without its live drill mark, which makes it a real move. */
 export function withoutDrill({ drill: _, ...plan }: Plan): Plan {
   return plan;
 }

@@ -5,24 +5,24 @@ import type { Observed } from '../base/observed.ts';
 import { formatCount } from '../base/units.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 
-/** A service that has run more than its `active.desired`. */
+/** A service whose observed count has exceeded its `active.desired`. */
 export interface ServiceGrowth {
   readonly service: string;
-  /** What it counts, such as `task`. */
+  /** The unit of the counts, such as `task`. */
   readonly unit: string;
-  /** Its `active.desired`. */
+  /** The service's `active.desired` in muster.yaml. */
   readonly configured: number;
   /** The largest count that Muster has observed. */
   readonly peak: number;
-  /** The region that runs the peak now. Left out if the peak is a sample. */
+  /** The region that currently runs the peak count. Absent if the peak comes from an hourly sample. */
   readonly region?: string;
-  /** What the plan starts. */
+  /** The count that the plan starts in the target region. */
   readonly count: number;
-  /** Left out if the count is the peak. */
+  /** The limit that keeps `count` below `peak`. Absent if they are equal. */
   readonly cap?: 'active.max' | 'quota';
 }
 
-/** Where the counts of a plan come from. The draft decides it, and later checks and rounds keep it. */
+/** The load behind a plan's counts. It is computed once for the draft, and later checks and rounds reuse it. */
 export interface PlannedLoad {
   readonly grown: readonly ServiceGrowth[];
   /** Why the plan has no samples. Left out if it has some, or needs none. */
@@ -34,9 +34,9 @@ export const NO_GROWTH: PlannedLoad = { grown: [] };
 /** The region that a move leaves. */
 export interface SourceRegion {
   readonly region: string;
-  /** In the order of the application's services. */
+  /** The observed services, in the order of muster.yaml. */
   readonly services: readonly Observed<ServiceObserved>[];
-  /** The other region, if the counts are those of both. */
+  /** The second region, if the counts are sums over both regions. */
   readonly otherRegion?: string;
 }
 
@@ -50,7 +50,7 @@ export function findServiceGrowth(
   const sampledPeak = Math.max(desired, ...sampledCounts);
   const peak = Math.max(sampledPeak, liveService?.desired ?? 0);
   if (peak === desired) return undefined;
-  // The share is of the sampled growth. What grew since then has no room in a quota that is full.
+  // `quotaShare` applies to the sampled growth only. The quota is then full, so any later growth does not fit.
   const allowedCount =
     quotaShare === undefined ? max : desired + Math.floor((Math.min(sampledPeak, max) - desired) * quotaShare + 1e-9);
   const count = Math.min(peak, allowedCount);
@@ -75,10 +75,10 @@ export function planLoad(
   const sampledLoads = samples?.known === true ? samples.value : [];
   const growths = app.services.flatMap((service, index) => {
     const observed = services[index];
-    // A daemon takes no count.
+    // Ignore a daemon's count, because it cannot be set.
     const liveService = observed?.known === true && observed.value.isDaemon !== true ? observed.value : undefined;
     const { counts = [], share } = sampledLoads.find((load) => load.service === service.name) ?? {};
-    // The share is of the standby's quota, and says nothing of home's.
+    // `share` is based on the standby's quota, so ignore it in a move to home.
     const load = share === undefined || region !== app.home ? { counts } : { counts, share };
     const regionText = otherRegion === undefined ? region : `${region} and ${otherRegion}`;
     return findServiceGrowth(service, load, liveService && { region: regionText, desired: liveService.desired }) ?? [];
@@ -87,13 +87,16 @@ export function planLoad(
   return { grown: growths, lacks: samples.known ? 'no-sample' : 'ledger-silent' };
 }
 
-/** The minimum follows a count that has grown. Otherwise a scaling policy would remove the tasks before users come. */
+/**
+ * Returns a service's planned capacity. A grown count also raises the minimum, or a scaling policy would remove the
+ * tasks before traffic arrives.
+ */
 export function getPlannedCapacity({ name, active }: ServiceConfig, { grown: growths }: PlannedLoad): CapacityConfig {
   const count = growths.find(({ service }) => service === name)?.count ?? 0;
   return count > active.desired ? { min: count, desired: count, max: active.max } : active;
 }
 
-/** Returns the field of a plan's facts. A plan that simply has the counts of muster.yaml has none. */
+/** Returns the `load` field of a plan's facts, or no field if the plan simply uses the counts of muster.yaml. */
 export const toLoadFacts = (load: PlannedLoad): { readonly load?: PlannedLoad } =>
   load.grown.length === 0 && load.lacks === undefined ? {} : { load };
 
@@ -111,10 +114,10 @@ const MISSING_SAMPLE_TEXTS = {
   'ledger-silent': 'Muster could not read its samples of the load, so the counts may be below the peak.',
 } as const;
 
-/** A dialog has room for so many services. The report lists all. */
+/** The most services that a dialog lists. The report lists all of them. */
 const MAX_LISTED_SERVICES = 5;
 
-/** Returns what people read of the counts. Each cap is one warning, however many services it holds down. */
+/** Returns the notices about the planned counts. Each cap gives one warning, however many services it limits. */
 export function listLoadNotices({
   grown: growths,
   lacks: whyNoSamples,
@@ -137,7 +140,10 @@ export function listLoadNotices({
   return { warnings, notices };
 }
 
-/** Returns the count that users wait for. In a forced move they are not served, so they do not wait for the growth. */
+/**
+ * Returns how many tasks must run before traffic moves. In a forced move users are down, so Muster waits only for the
+ * configured count and not for the growth.
+ */
 export function getTaskCountToWaitFor(
   { name, active }: ServiceConfig,
   { plan, facts }: { readonly plan: { readonly forced: boolean }; readonly facts: { readonly load?: PlannedLoad } },

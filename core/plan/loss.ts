@@ -3,53 +3,63 @@ import { known, type Observed, unknown } from '../base/observed.ts';
 import type { HomeVerdict } from './home.ts';
 
 /**
- * How much data a forced move may lose: the writes that home confirmed and the new writer does not have. The bound that
- * people approve, the one that is checked after the approval, and the one in the report all use the same formula:
+ * The bound on a forced move's data loss: writes that home confirmed and the new writer lacks. The plan, the check
+ * after the approval, and the report all use one formula:
  *
  *     bound = wroteUntil - replicatedUntil
  *
- * `replicatedUntil`: the standby certainly has everything that home had written until then.
- * AuroraGlobalDBReplicationLag is a maximum over the minute that begins at its timestamp. So a data point at t with the
- * value L proves everything until t - L. If it is `age` old when it is read at T, that is T - age - L, and the bound
- * until T is age + L. Copied data stays copied. So the latest `replicatedUntil` of several checks counts, and a check
+ * `replicatedUntil` is the time up to which the standby certainly has all of home's writes.
+ * AuroraGlobalDBReplicationLag is a maximum over the minute that begins at its timestamp, so a data point at t with the
+ * value L proves replication up to t - L. If the point is `age` old when read at T, that is T - age - L, and the bound
+ * at T is age + L. Replication only advances, so the latest `replicatedUntil` of several checks counts, and a check
  * without a data point changes nothing.
  *
- * `wroteUntil`: the latest time at which home can have written.
- * - If home answers, it may write until the move is called. While data points come, a new one replaces the old one each
- *   minute, so the bound varies by a minute and does not grow. Without new ones, it grows with the time that people take.
- * - If home was silent in every part (front door, control plane, database) for the plan and again after the approval, it
- *   is the end of the first check in that unbroken row, which is usually the watch's. The time that people take adds nothing.
- * - In a report, it can also be the time when home's tasks were seen stopped, if nothing in the standby could still write
- *   to the old writer.
- * - In all other cases there is no bound, and the text says so.
+ * `wroteUntil` is the latest time at which home can have taken a write:
+ * - If home responds, it may write until the move starts. While a new data point arrives each minute, the bound varies
+ *   by a minute and does not grow. Without new data points, it grows while people decide.
+ * - If home's application, control plane and database were all unresponsive at planning and again after the approval,
+ *   it is the end of the first check in that unbroken series, usually a check by the watch. The time that people take to
+ *   decide adds nothing.
+ * - In a report, it can also be the time when home's tasks were seen stopped, provided that nothing in the standby
+ *   could still write to the old writer.
+ * - In all other cases the loss has no bound, and messages say so.
  */
 
-/** A check gives home 3 s. Home may have written until the end of the check that found it silent. */
+/** The timeout of a probe of home. Home may have taken writes until the end of the check that found it unresponsive. */
 const PROBE_TIMEOUT_S = 3;
 /** CloudWatch has a data point a minute. */
 const METRIC_PERIOD_S = 60;
-/** If the newest data point is older than this, no newer one came. CloudWatch shows one a minute or two late. */
+/** A newest data point older than this means that the metric has stopped. CloudWatch normally lags by one or two minutes. */
 export const MAX_METRIC_AGE_S = 180;
-/** Time for people to approve while the bound grows. After that, they are asked again. */
+/**
+ * The margin added to a growing loss bound, so that people have time to approve. If they take longer, they are asked
+ * again.
+ */
 export const APPROVAL_ALLOWANCE_S = 300;
 
 /** Returns the replication lag, or why it is unknown. `database` is undefined if there is none. */
 export const getReplicationLag = (database: Observed<DatabaseObserved> | undefined): Observed<LagPoint> =>
   database === undefined ? unknown('there is no database') : database.known ? database.value.lag : database;
 
-/** `2026-11-20T23:14:00.000Z`, so many seconds later. */
+/** Adds seconds to a timestamp, and returns it in ISO 8601. */
 export const addSeconds = (at: string, seconds: number): string =>
   new Date(Date.parse(at) + seconds * 1000).toISOString();
 
-/** Until when the standby certainly has everything, from a lag that was read at an instant (UTC, ISO 8601). */
+/**
+ * Returns the time up to which the standby certainly has all writes, given a lag that was read at `readAt` (UTC, ISO
+ * 8601).
+ */
 export function getReplicatedUntil(lag: Observed<LagPoint>, readAt: string): Observed<string> {
   if (!lag.known) return lag;
   return known(addSeconds(readAt, -(lag.value.age_s + lag.value.lag_ms / 1000)));
 }
 
-/** Returns whether home wrote after that instant although it was silent. The standby has received such a write. */
+/**
+ * Returns whether the standby has received a write made after `instant`. That proves that an unresponsive home was
+ * still writing.
+ */
 export function hasReplicatedWriteAfter(instant: string, lag: Observed<LagPoint>, readAt: string): boolean {
-  // A replica's 0 may only mean that nothing arrives. Any other value dates a real commit.
+  // A read replica's lag of 0 may only mean that no data arrives. Any other value gives the time of a real commit.
   if (!lag.known || lag.value.newest_ms === 0) return false;
   const { age_s, lag_ms, newest_ms = lag_ms } = lag.value;
   return addSeconds(readAt, -(age_s + newest_ms / 1000)) > instant;
@@ -57,7 +67,10 @@ export function hasReplicatedWriteAfter(instant: string, lag: Observed<LagPoint>
 
 const canMetricOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known && lag.value.newest_ms !== undefined;
 
-/** Returns until when the standby has everything by a later check than the plan's, or else by the plan's own. */
+/**
+ * Returns the time up to which the standby has all writes, using the plan's lag or a later reading. Ignores the later
+ * reading if home was lost and the metric can continue without its source.
+ */
 export function getLatestReplicatedUntil(
   atPlan: PlanObservation,
   lag: Observed<LagPoint>,
@@ -69,7 +82,7 @@ export function getLatestReplicatedUntil(
     : pickLatestReplicatedUntil(untilAtPlan, getReplicatedUntil(lag, at));
 }
 
-/** Returns the latest of several checks, because copied data stays copied. */
+/** Returns the latest of several known `replicatedUntil` times. That is safe because replication only advances. */
 export function pickLatestReplicatedUntil(
   first: Observed<string>,
   ...others: readonly Observed<string>[]
@@ -92,7 +105,7 @@ function estimateLastWriteAt(verdict: HomeVerdict, lag: Observed<LagPoint>, at: 
   return addSeconds(at, isLagFresh ? METRIC_PERIOD_S : APPROVAL_ALLOWANCE_S);
 }
 
-/** Returns the loss that a plan made at `at` shows, if it is called in time. */
+/** Returns the loss bound to show for a forced move that is planned at `at`, assuming that it starts soon. */
 export const estimateForcedLoss_s = (
   verdict: HomeVerdict,
   lag: Observed<LagPoint>,
@@ -110,7 +123,10 @@ export interface PlanObservation {
   readonly lostSince?: string;
 }
 
-/** `not-asked`: the plan does not rest on home's silence, or Muster had no credentials to ask. */
+/**
+ * Whether home responded. `not-asked` means that the plan does not assume a lost home, or that Muster had no
+ * credentials.
+ */
 export type HomeResponse = 'silent' | 'answered' | 'not-asked';
 
 /** The check after the approval. */
@@ -121,8 +137,8 @@ export interface PreflightObservation {
 }
 
 /**
- * Returns since when home was silent in both checks. Undefined if it was not, or if it still wrote data. Users who
- * reach a home that Muster cannot see may still be served by it.
+ * Returns the time since which home has been unresponsive, if both the plan and preflight found it so. Undefined
+ * otherwise, or if later writes were replicated: users may still reach a home that Muster cannot reach.
  */
 export function findHomeSilentSince(atPlan: PlanObservation, preflight: PreflightObservation): string | undefined {
   if (atPlan.verdict !== 'lost' || preflight.home !== 'silent') return undefined;
@@ -132,7 +148,7 @@ export function findHomeSilentSince(atPlan: PlanObservation, preflight: Prefligh
   return checkEndTimes.find((endedAt) => !hasReplicatedWriteAfter(endedAt, preflight.lag, preflight.at));
 }
 
-/** Returns what may be lost if the move is called now. The standby keeps what it had at the first check. */
+/** Returns the loss bound if the move starts now. Data that was replicated by the plan's check still counts as safe. */
 export function computeCurrentLossBound_s(atPlan: PlanObservation, preflight: PreflightObservation): Observed<number> {
   const replicatedUntil = getLatestReplicatedUntil(atPlan, preflight.lag, preflight.at);
   return computeLossBound_s(replicatedUntil, findHomeSilentSince(atPlan, preflight) ?? preflight.at);
@@ -151,7 +167,7 @@ export interface ForcedMoveFacts {
   readonly whyCrossRegionWrites: string | undefined;
 }
 
-/** The most that was lost, and how Muster knows that. */
+/** The upper bound of the data loss, and the evidence for it. */
 export interface ReportedLoss {
   /** Null if it was not measured, or if nothing limits it. */
   readonly rpo_s: number | null;
@@ -170,7 +186,7 @@ export function computeReportedLoss(move: ForcedMoveFacts): ReportedLoss {
       how: `not bounded: ${from} was alive, and was not seen to stop writing`,
     };
   }
-  // A home that is silent in every respect takes no writes from another region either.
+  // Cross-region writes matter only if home was alive. A completely unresponsive home cannot take them.
   if (move.silentSince === undefined && whyCrossRegionWrites !== undefined) {
     return {
       rpo_s: null,

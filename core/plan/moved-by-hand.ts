@@ -5,8 +5,9 @@ import { isMoveShownOnlyByRouting } from './promoted.ts';
 import { summarizeUsers } from './users.ts';
 
 /**
- * Returns where people run an application that Muster may not move: the region with both its users and its writer. No
- * operation records their moves. Undefined if Muster may move it, or if the placement does not tell. Pure.
+ * Returns the region that has both the users and the writer of an application that Muster may not move. People move
+ * such an application by hand, so the ledger does not know its region. Undefined if Muster may move it, or if the
+ * placement is inconclusive. Pure.
  */
 export function findRegionChosenByHand(app: ApplicationConfig, placement: Placement | undefined): string | undefined {
   if (mayMove(app) || placement === undefined || isMoveShownOnlyByRouting(app)) return undefined;

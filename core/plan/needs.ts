@@ -7,7 +7,7 @@ import { getTrafficMove } from '../traffic/kinds.ts';
 import type { EarlierEvidence } from './assessment.ts';
 import type { Plan } from './plan.ts';
 
-/** Returns what a move needs, as its kinds declare it. */
+/** Returns the APIs that a move depends on, as declared by its database, traffic strategy and switches. */
 export function listNeeds(
   plan: Plan,
   { switches = [] }: Pick<ApplicationConfig, 'switches'>,
@@ -40,7 +40,10 @@ const SOURCE_NEED_TEXTS = {
   compute: 'its APIs (Muster stops the services there first)',
 } as const;
 
-/** Returns what the plan needs of the region that it leaves, or undefined if nothing. Its notices speak of Route 53. */
+/**
+ * Describes the APIs that the plan needs in its source region, or returns undefined. Route 53 is omitted, because the
+ * plan's notices cover it.
+ */
 export const formatSourceRegionDependencies = (plan: Plan): string | undefined =>
   listDatabaseAndComputeNeeds(plan)
     .flatMap(({ api, region }) => (region === plan.from && api !== 'route-53' ? SOURCE_NEED_TEXTS[api] : []))

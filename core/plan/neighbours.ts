@@ -2,13 +2,13 @@ import type { TargetGroupOwners } from '../aws/block-rules.ts';
 import type { Config } from '../base/config/schema.ts';
 import { findSharedResources, type SharedResourceKind } from '../config/shared-resources.ts';
 
-/** Another application that uses a part of AWS that this one uses. */
+/** Another application that shares an AWS resource with this application. */
 export interface ResourceNeighbour {
   readonly application: string;
   readonly kind: SharedResourceKind;
-  /** The name of the part in `muster.yaml`. */
+  /** The resource's name in `muster.yaml`. */
   readonly name: string;
-  /** Left out if it exists in both regions. */
+  /** The resource's region. Absent if the resource exists in both regions. */
   readonly region?: string;
 }
 

@@ -19,8 +19,8 @@ interface NoticeInput {
 }
 
 /**
- * Returns the notices that change the decision. `databaseNotices` are the findings of the database's planner, and `whyCrossRegionWrites`
- * is PlanFacts.writesAcross.
+ * Returns the warnings, which are the notices that could change an approver's decision. `databaseNotices` come from the
+ * database's planner, and `whyCrossRegionWrites` is `PlanFacts.writesAcross`.
  */
 export const listPlanWarnings = (
   app: ApplicationConfig,
@@ -37,7 +37,7 @@ export const listPlanWarnings = (
   ...listUnboundedLossNotices(plan, topology.home.verdict, whyCrossRegionWrites),
 ];
 
-/** Returns the notices that every plan of its kind has. */
+/** Returns the notice about the fence that every forced move of an application with services gets. */
 export const listStandardNotices = ({ forced, from }: NoticeInput, app: ApplicationConfig): readonly string[] =>
   forced && !lacksServices(app)
     ? [
@@ -65,7 +65,7 @@ function listScalingNotices(plan: NoticeInput, { standbyServices, standbySchedul
   );
   const namesText = suspendedServices.map(({ name }) => name).join(', ');
   const processesText = [...new Set(suspendedServices.flatMap((service) => service.suspended ?? []))].join(', ');
-  // One warning for all: each has its first sentence above the buttons.
+  // Combine all services into one warning, because each warning takes up a line above the buttons.
   const subject = suspendedServices.length > 1 ? `${suspendedServices.length} services` : namesText;
   const details = suspendedServices.length > 1 ? `${namesText}: ${processesText}` : processesText;
   const suspensionNotices =

@@ -7,13 +7,16 @@ import { findNewestData, type NewestDataFacts } from '../data/newest-data.ts';
 import { listSwitchesOfKind } from '../drivers/switches.ts';
 import { getRegionPlacement, isRegionLost, type Placement } from './placement.ts';
 
-/** Returns the region whose database has parted from the writer, or undefined if it follows, or RDS does not tell. */
+/**
+ * Returns the region whose database no longer replicates from the writer. Undefined if it still does, or if RDS cannot
+ * be read.
+ */
 export function findPartedRegion({ regions, writer }: Placement): string | undefined {
   if (writer?.known !== true || !writer.value.hasNoFollower) return undefined;
   return Object.keys(regions).find((region) => region !== writer.value.region);
 }
 
-/** Returns what leads users to a region's database, whether or not anything runs there. */
+/** Describes the DNS name or traffic routing that points at a region's database, whether or not tasks run there. */
 export function findRouteToDatabase(placement: Placement, app: ApplicationConfig, region: string): string | undefined {
   const { dns, switches } = placement;
   const name = listSwitchesOfKind(app, 'route53-name').find((candidate) => {
@@ -24,14 +27,17 @@ export function findRouteToDatabase(placement: Placement, app: ApplicationConfig
   return dns.known && dns.value.includes(region) ? `Users are sent to ${region}` : undefined;
 }
 
-/** Returns how users' writes reach the database that has parted from the writer, or undefined if they cannot. Pure. */
+/**
+ * Describes how users' writes reach the database that no longer replicates from the writer. Undefined if they cannot.
+ * Pure.
+ */
 export function findOldWriterUse(placement: Placement, app: ApplicationConfig): string | undefined {
   const region = findPartedRegion(placement);
   if (region === undefined || isRegionLost(placement, region)) return undefined;
   const { cluster, frontDoor, services, showsPage } = getRegionPlacement(placement, region);
   if (isNotFound(cluster) || (cluster?.known && cluster.value.isDown)) return undefined;
   const answer = frontDoor.known ? frontDoor.value.result : undefined;
-  // Tasks that another tool restarts after each fence may never pass a check at the moment of the probe.
+  // A desired count above 0 also counts as serving. Probes may miss tasks that another tool restarts after each fence.
   const hasTasks = Object.values(services).some((service) => service.known && service.value.desired > 0);
   const isServing = answer !== 'fenced' && !(showsPage?.known && showsPage.value) && (answer === 'ok' || hasTasks);
   const noUsers = { known: true, value: [], at: placement.at } as const;
@@ -56,7 +62,7 @@ export function describeTwoWriters(
     const next = `The database in ${app[holder]} has the newest data. Delete nothing. Stop the tool or person that set this back${toolsText}. Then lead users there: \`${command}\`.`;
     return { says, next };
   }
-  // A standby that has parted by accident, and that no user reaches, is no second writer.
+  // A standby that was detached by accident does not count as a second writer while no user reaches it.
   if (facts.lastWriter?.side !== 'standby' && findRouteToDatabase(placement, app, app.standby) === undefined)
     return undefined;
   const dispute = findDispute(app, facts);

@@ -13,7 +13,7 @@ export function findOwnStep(
   return step?.on.some((stepKind) => stepKind === kind) ? step : undefined;
 }
 
-/** Returns the regions in which a step runs: those that take over in its operations. */
+/** Returns the regions in which a team's own step runs: the target region of each operation kind in its `on`. */
 export const listOwnStepRegions = (
   { on: operationKinds }: OwnStepConfig,
   app: ApplicationConfig,

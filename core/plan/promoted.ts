@@ -13,7 +13,7 @@ import type { Topology } from './topology.ts';
 export function isPromoteComplete(app: ApplicationConfig, topology: Topology): boolean {
   const hasCapacity = app.services.every((service, index) => {
     const observed = topology.standbyServices[index];
-    // A promote leaves out a service that does not exist, so a second one would add nothing.
+    // A missing service does not make the promote incomplete, because another promote would leave it out again.
     if (isNotFound(observed)) return topology.standbyServices.some((other) => other.known);
     return observed?.known === true && observed.value.running >= service.active.desired;
   });
@@ -30,8 +30,8 @@ export function isMovedToStandby(app: ApplicationConfig, topology: Topology): bo
 }
 
 /**
- * Returns whether users are known to be in the standby. While a set that routes by location leads home, the resolvers
- * may give the standby every day. They then count only if people have approved the move there.
+ * Returns whether users are known to be in the standby. If a location-routed set still points home, Muster's resolvers
+ * may return the standby even in normal operation. Their answer then counts only if a move there was approved.
  */
 export function areUsersInStandby(
   app: ApplicationConfig,
@@ -48,9 +48,9 @@ export function areUsersInStandby(
 }
 
 /**
- * Returns whether users may be there only because Route 53 saw home fail. They would return as soon as home answers. A
- * writer in the standby shows that people have moved the application. Without a database, the flag or the record sets
- * show it, or else the ledger. People may have undone by hand what the ledger has.
+ * Returns whether users may be in the standby only because of a Route 53 failover, which ends when home recovers. With
+ * a database, the writer's location proves a deliberate move. Without one, the flag or the record sets do. The ledger
+ * is the last resort, because people may have undone its move by hand.
  */
 function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, lastMove, recordSets }: Topology): boolean {
   const { standby, traffic } = app;
@@ -65,8 +65,8 @@ function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, last
 }
 
 /**
- * Returns whether only the switch shows that people have moved the users. Without a database, no writer shows it, and
- * Route 53 may move them too.
+ * Returns whether only the traffic settings distinguish a deliberate move from an automatic failover. That is so if
+ * there is no database writer to look at, and traffic can fail over without Muster.
  */
 export const isMoveShownOnlyByRouting = (app: ApplicationConfig): boolean =>
   !hasDatabase(app) && getTrafficRules(app.traffic).canFailOverWithoutMuster;

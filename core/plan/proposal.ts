@@ -6,8 +6,8 @@ import { MAX_METRIC_AGE_S } from './loss.ts';
 import type { Topology } from './topology.ts';
 
 /**
- * `stalled` means that there was no new data point for minutes. Then no data is copied any more, whatever the status
- * says.
+ * The state of replication. `stalled` means that the lag metric has had no new data point for minutes, so Muster
+ * assumes that replication has stopped, whatever the status says.
  */
 export type ReplicationState = 'none' | 'copies' | 'stalled';
 
@@ -27,8 +27,8 @@ export function proposeMethod(
   const areUsersServed =
     parts.frontDoor === 'healthy' && parts.capacity !== 'lost' && (!write?.known || write.value.isAccepted);
   if (replication === 'none') return areUsersServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';
-  // Only RDS in home reports the database's status. So RDS answers, and can take the call of a switchover. One of two
-  // checks is enough.
+  // Only home's RDS API reports the database's status. A status in either of the two checks therefore shows that the
+  // API can accept a switchover.
   const isDatabaseAnswering = parts.database === 'healthy' || parts.database === 'impaired';
   if (isDatabaseAnswering && replication === 'copies') return 'switchover';
   return areUsersServed && parts.database !== 'lost' ? 'stay' : 'failover';
@@ -43,7 +43,10 @@ export function proposeMethodForTopology(facts: ProposalFacts): Proposal {
   return proposeMethod({ ...home, parts: { ...home.parts, frontDoor } }, replication, write);
 }
 
-/** Silent APIs also hide the target health. That is no reason to give up the data of a home that shows life. */
+/**
+ * Returns whether a home that blocks Muster's probes may still serve users. Failing APIs also hide its target health,
+ * which must not cause a lossy failover while home shows signs of life.
+ */
 function mayClosedHomeServe({ frontDoors, home, traffic }: ProposalFacts): boolean {
   if (frontDoors === undefined || !home.probes.some(({ closed }) => closed === 'alive')) return false;
   if (traffic?.known && traffic.value.answer === 'standby') return false;
@@ -51,7 +54,10 @@ function mayClosedHomeServe({ frontDoors, home, traffic }: ProposalFacts): boole
   return users.known ? users.value.result === 'ok' : isClosed(users);
 }
 
-/** A missing data point proves nothing, because CloudWatch may not answer. */
+/**
+ * Returns whether the newest lag data point is too old. An unknown lag does not count, because CloudWatch itself may be
+ * failing.
+ */
 export const isReplicationStalled = (database: NonNullable<Topology['database']>): boolean =>
   database.known && hasStaleLag(database.value);
 

@@ -13,14 +13,14 @@ import type { Plan, PlanFacts, PlanResult } from './plan.ts';
 import type { Topology } from './topology.ts';
 
 /**
- * Plans the rebuild of the database in the region that the intent in force has left, or returns why there is none. Before
- * its first move, an application belongs at home. Pure.
+ * Plans to rebuild the database in the region where the application is not intended to run, or returns why that is not
+ * possible. An application that never moved is intended to run at home. Pure.
  */
 export function planReprotect(
   application: string,
   app: ApplicationConfig,
   topology: Topology,
-  /** The hash that it carries (core/engine/terms.ts). */
+  /** The hash of the operation's terms, which becomes part of the plan (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
   const { planRebuild } = getDatabaseRules(app);

@@ -6,7 +6,10 @@ import type { MovePlan, Plan } from './plan.ts';
 export const formatRequestCommand = (kind: OperationKind, application: string): string =>
   KIND_TRAITS[kind].isInternal ? '' : `/dr ${kind} ${application}`;
 
-/** Returns the command that requests the same operation again. After a live drill, it requests the second half. */
+/**
+ * Returns the command that requests the same operation again. After a live drill's promote, that command requests its
+ * failback.
+ */
 export function formatRepeatCommand(
   plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced' | 'rotation'>,
 ): string {

@@ -96,7 +96,7 @@ export function planPutBack(
   if (rules === undefined) return err(refuseServesHome(application, app));
   const rotation = planRotation(rules, app, topology, false);
   if (!rotation.ok) return rotation;
-  // After a pin was removed by hand, the put-back still gives back the minimum that the take-out has raised.
+  // Allow a put-back even if the pin was removed by hand, because it also lowers the minimum that the take-out raised.
   const mayBeOut =
     isStandbyOut(topology) || topology.rotationHistory?.wasTakenOut === true || topology.isStandbyOut?.known === false;
   if (!mayBeOut && !topology.isReplanning) return err(refuse('nothing-to-put-back', { application }));
@@ -175,7 +175,10 @@ function findTakeOutRefusal(application: string, app: ApplicationConfig, topolog
   return problem === undefined ? undefined : refuse('record-not-pinnable', { why: problem });
 }
 
-/** `us-east-2 grows from 6 to 12 tasks first. ` Undefined if home has that capacity. */
+/**
+ * Returns a sentence such as `us-east-2 grows from 6 to 12 tasks first. `, or undefined if home already has the
+ * capacity.
+ */
 function formatGrowth(
   app: ApplicationConfig,
   { homeServices }: Topology,

@@ -7,7 +7,7 @@ import { isWorkerService } from './capacity-calls.ts';
 import type { PlanFacts } from './plan.ts';
 import type { Topology } from './topology.ts';
 
-/** Returns a field of the facts: the commands for services that keep their raised count, because nothing scales them. */
+/** Returns the `scaleInCommands` fact: commands that lower the raised counts of services without autoscaling. */
 export function toScaleInFacts(
   app: ApplicationConfig,
   topology: Topology,
@@ -21,7 +21,7 @@ export function toScaleInFacts(
       const isAboveIdle = raisedSides.includes(side)
         ? service.active.desired > service.idle.desired
         : desired > service.idle.desired;
-      // The last command sets the count. The others would create a scaling target.
+      // Keep only the last command, which sets the count. The others would create a scaling target.
       return min === undefined && unreadParts?.bounds === undefined && !isDaemon && isAboveIdle
         ? getComputeRules(service).listScaleCommands(side, app[side], service.idle).slice(-1)
         : [];

@@ -10,19 +10,22 @@ import { doChecksPass, getChecks } from './checks.ts';
 import { canWriteIfRoutedTo, getApplicationAnswer, getRegionPlacement, type Placement } from './placement.ts';
 import type { Plan } from './plan.ts';
 
-/** Left out if they were not read. */
+/** The application's record sets, or undefined if they were not read. */
 type RecordSets = Observed<readonly RecordSetSummary[]> | undefined;
 
-/** The objection to a forced move whose users a health check has moved already. */
+/** An objection to a forced move: a health check has already sent the users to the target region. */
 export interface ServedByTarget {
   readonly says: string;
   /** A write was accepted, or RDS shows that the writer works. */
   readonly isCertain: boolean;
-  /** They give the target the plan's capacity without a move. */
+  /** The commands that scale the target region to the plan's capacity without a move. */
   readonly scaleCommands: readonly string[];
 }
 
-/** Returns undefined unless a forced promote would stop users who reach the standby, and write from there to home. Pure. */
+/**
+ * Returns an objection if a forced promote would interrupt users who already reach the standby and write to home's
+ * database from there. Pure.
+ */
 export function findServedByTarget(
   app: ApplicationConfig,
   plan: Plan,
@@ -65,7 +68,10 @@ export function withServedUsers(assessment: Assessment, served: ServedByTarget |
   return { ...assessment, objections: [{ code: 'users-served', says: served.says }, ...others] };
 }
 
-/** While record sets share users, the resolvers count only if Route 53 must have dropped each set of home. */
+/**
+ * Returns whether DNS sends all users to the standby. If the record sets split traffic, lookups are not enough: each of
+ * home's sets must also have a health check that fails, and a fallback.
+ */
 function haveAllUsersLeftHome(
   { home, standby, traffic }: ApplicationConfig,
   placement: Placement,
@@ -75,7 +81,7 @@ function haveAllUsersLeftHome(
   if (!dns.known || (resolvedTo ?? dns.value).join() !== standby) return false;
   const sets = recordSets?.known ? recordSets.value : undefined;
   if (!mayShareUsers(traffic, sets)) return true;
-  // Route 53 keeps a region that passes a few checks, and uses both if neither is healthy.
+  // Route 53 keeps routing to a region that passes even a few checks, and routes to both regions if neither is healthy.
   const { frontDoor } = getRegionPlacement(placement, home);
   if (sets === undefined || isStandbyOut || !frontDoor.known || getChecks(frontDoor.value).ok > 0) return false;
   const homeSets = sets.filter(({ target }) => isTargetInSourceRegion(target, traffic));

@@ -9,8 +9,8 @@ interface SingleWriterTablesPlan {
 }
 
 /**
- * Returns the part of a planned move's plan that names its tables with one writing region. It has none if muster.yaml
- * names nothing that Muster could stop.
+ * Returns the plan's `oneRegion` field, which lists the tables that only one region may write to. The field is omitted
+ * if muster.yaml names no service or worker that Muster could stop.
  */
 export function planSingleWriterTables(app: ApplicationConfig): SingleWriterTablesPlan {
   const oneRegionTables = listSingleWriterTables(app);
@@ -21,8 +21,9 @@ export const hasServicesOrWorkers = ({ services, workers }: Pick<ApplicationConf
   services.length + workers.length > 0;
 
 /**
- * Returns the notice that users are cut off on purpose, or that people have to do it. Empty if neither holds.
- * `hasDnsFailover`: Route 53 fails over as soon as the tasks stop, and only a closed listener keeps users out.
+ * Returns a notice that writes to single-writer tables must stop before users move, by Muster or by hand. Empty if no
+ * stop is needed. `hasDnsFailover` means that Route 53 fails over as soon as the tasks stop, so only a closed listener
+ * keeps users out of the target.
  */
 export function listWriteStopNotices(
   { from, forced }: { readonly from: string; readonly forced: boolean },

@@ -10,8 +10,9 @@ function findFailure({ name }: DriverNeed, { switches, trafficSwitchFailure }: P
 }
 
 /**
- * Returns why a move could not set a switch now, or undefined. A quick failure was repeated already. Silence counts only
- * if an earlier observation failed too, because a function that starts cold may miss one time limit. Pure.
+ * Returns why a move could not set a switch now, or undefined. An error counts at once, because the call was already
+ * retried. A timeout counts only if an earlier observation failed too, because a cold start may cause one timeout.
+ * Pure.
  */
 export function describeSwitchFailure(
   need: DriverNeed,

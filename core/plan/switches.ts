@@ -12,8 +12,9 @@ export const findSwitchWriteRisk = (app: ApplicationConfig): string | null =>
   hasDatabase(app) && hasSwitches(app) ? 'a switch leads to the old writer until it has moved' : null;
 
 /**
- * Returns whether the target's tasks may hold connections to a database that stays writable after the move. No change of
- * a name, a listener or a health check ends those. Muster cannot tell which switch leads to the database, so any counts.
+ * Returns whether the target's tasks may hold connections to a database that stays writable after the move. Changing a
+ * DNS name, listener or health check does not close such connections. Muster cannot tell which switch points at the
+ * database, so it assumes that any switch may.
  */
 export const canTargetWriteToOldDatabase = (app: Pick<ApplicationConfig, 'switches'>, plan: HasDatabasePlan): boolean =>
   hasSwitches(app) && getMoveRules(plan).oldDatabaseAfterMove === 'stale';

@@ -5,9 +5,9 @@ import { orientAppForMove } from './direction.ts';
 import type { Plan } from './plan.ts';
 
 /**
- * Returns the application as the steps of an operation must use it. Its capacity, names and traffic targets come from
- * the approved plan, and steps know them from nowhere else. `configuredApp` is the rest, which the plan's hash covers
- * (core/engine/terms.ts). Today's muster.yaml changes none of it. Pure.
+ * Returns the application's configuration for an operation's steps. Capacity, DNS names and traffic targets come only
+ * from the approved plan. Everything else comes from `configuredApp`, which the plan's hash covers
+ * (core/engine/terms.ts). Later edits of muster.yaml have no effect. Pure.
  */
 export function applyPlanToApp(plan: Plan, configuredApp: ApplicationConfig): ApplicationConfig {
   const app = orientAppForMove(configuredApp, plan.rotation?.isOut ? { from: plan.rotation.region } : plan);
@@ -20,7 +20,7 @@ export function applyPlanToApp(plan: Plan, configuredApp: ApplicationConfig): Ap
 
 type Service = ApplicationConfig['services'][number];
 
-/** A rehearsal plans no capacity, so it uses what a promote would want. */
+/** Sets the service's `active` to the planned capacity. A drill plans no capacity, so it keeps the configured values. */
 function withPlannedCapacity(service: Service, { capacity }: Plan): Service {
   const plannedCapacity = capacity.find((entry) => entry.service === service.name);
   if (plannedCapacity === undefined) return service;

@@ -39,7 +39,10 @@ export const mapKnownValue = <T, U>(
   mapValue: (value: T) => U,
 ): TimedObservation<U> => (observation.known ? { ...observation, value: mapValue(observation.value) } : observation);
 
-/** Returns where users are sent, and what they get there. One request, `publicHealth`, does not speak for resolvers that differ. */
+/**
+ * Returns where DNS sends users, and what response they get. If the resolvers disagree, the one probe in `publicHealth`
+ * does not represent all users.
+ */
 export function toRoutingPlacement(
   traffic: TimedObservation<TrafficObserved>,
   publicHealth: Placement['users'],
@@ -48,20 +51,22 @@ export function toRoutingPlacement(
   const { isIncomplete, isPartlyElsewhere, hasSilentResolver } = traffic.known
     ? traffic.value
     : ({} as Partial<TrafficObserved>);
-  // Without a code, the whole observation was cut short, which says nothing about the driver.
+  // Report a driver failure only if it has a code. Without a code, the whole observation timed out, and the driver may
+  // be fine.
   const switchFailure = traffic.known ? traffic.value.switchFailure : traffic;
   const driverFields = !hasZone(app.traffic) &&
     switchFailure?.code !== undefined && { trafficSwitchFailure: switchFailure };
   const toUnknown = (why: string) => ({ ...unknown(why), at: traffic.at });
   const areOnlySomeUsersServed = isPartlyElsewhere && publicHealth.known && publicHealth.value.result === 'ok';
-  // Behind a switch driver, an outage takes the header with it. That rules no region out, and users fail all the same.
+  // With a switch driver, an outage also removes the response header that names the region. Record that users fail, in
+  // an unknown region.
   const doUsersFail = publicHealth.known && publicHealth.value.result !== 'ok';
   if (!hasZone(app.traffic) && (isIncomplete || !traffic.known) && doUsersFail)
     return { ...driverFields, dns: { known: true, value: [], at: traffic.at }, users: publicHealth };
   return {
     ...driverFields,
     ...(hasSilentResolver && { hasSilentResolver }),
-    // Behind an allow-list no answer names a region, so a switch alone tells.
+    // Behind an allow-list, Muster gets no response header that names the region, so the switch alone is trusted.
     dns:
       isIncomplete && (hasZone(app.traffic) || !isClosed(publicHealth))
         ? toUnknown(
@@ -82,7 +87,10 @@ const toRoutedRegions = (
 ): readonly string[] =>
   ({ home: [home], standby: [standby], mixed: [home, standby], neither: [] })[isPartlyElsewhere ? 'neither' : answer];
 
-/** `isForwarding`: the cluster that is no writer passes writes on. Left out: as the standby's cluster says. */
+/**
+ * Returns the writer's placement. `isForwarding` says whether the secondary cluster forwards writes, and defaults to
+ * the standby cluster's status.
+ */
 export function toWriterPlacement(
   observed: DatabaseObserved,
   app: ApplicationConfig,
@@ -100,7 +108,7 @@ export function toWriterPlacement(
   const detachFrom =
     writerRegion === null && isAvailableWithoutMove(observed) ? findWriter(observed)?.region : undefined;
   const otherWriterRegion = members.find((member) => member.isWriter && member.region !== writerRegion)?.region;
-  // RDS does not name the former source of a promoted replica, which stays writable too.
+  // RDS does not report a promoted replica's former source, which stays writable. Assume that it is home.
   const secondWriterRegion =
     writerRegion === null ? undefined : (otherWriterRegion ?? (isStandalone(observed) ? home : undefined));
   const nameSwitch = findDatabaseNameSwitch(app)?.name;
@@ -116,7 +124,10 @@ export function toWriterPlacement(
   };
 }
 
-/** A cluster of its own is `available` before it has an instance, such as a headless one after a detach. */
+/**
+ * Returns a cluster's status. A standalone cluster without a serving instance counts as down although RDS says
+ * `available`, as with a headless cluster after a detach.
+ */
 export function toClusterPlacement({ status, instances, memberOf, source }: ClusterObserved): {
   readonly status: string;
   readonly isDown: boolean;
@@ -127,7 +138,7 @@ export function toClusterPlacement({ status, instances, memberOf, source }: Clus
 }
 
 /**
- * Returns the placement that the observation for a plan contains, so that people wait for no second one. It has no
+ * Derives a placement from the topology observed for a plan, which saves a second observation. The result lists no
  * workers.
  */
 export function toPlacement(topology: Topology, app: ApplicationConfig): Placement {
@@ -174,7 +185,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
 
 function toHomeHealthAnswer({ samples }: HomeObservation): Observed<HealthAnswer> {
   const probes = samples.slice(-2).flatMap((sample) => sample.probes.find(({ part }) => part === 'frontDoor') ?? []);
-  // While a share of the requests fails, all checks of one sample may pass or fail by chance.
+  // Prefer a sample with mixed results. In a partial outage, all probes of one sample may pass or fail by chance.
   const probe = probes.findLast(({ checks }) => checks && areChecksMixed(checks)) ?? probes.at(-1);
   const { result = 'untold', detail = 'not asked', checks, closed } = probe ?? {};
   if (closed === 'alive' || closed === 'unknown')

@@ -12,28 +12,31 @@ import type { HomeObservation } from './home.ts';
 import type { PlannedLoad } from './load.ts';
 import type { Placement, RegionPlacement } from './placement.ts';
 
-/** What was observed of an application in both regions. Its plan is made from it. */
+/** The observed state of an application in both regions, which is the input of planning. */
 export interface Topology {
   readonly application: string;
-  /** UTC, ISO 8601. */
+  /** When the observation began. UTC, ISO 8601. */
   readonly at: string;
   /** Why Muster could not access the application's account. Absent if it could, or if it is Muster's own account. */
   readonly accessError?: string;
-  /** An approved operation plans again. It finishes its steps even if the writer and the users have arrived. */
+  /**
+   * True if an approved operation is planning again. It must finish its steps even if the writer and users have already
+   * moved.
+   */
   readonly isReplanning?: true;
   readonly home: HomeObservation;
   /** `undefined`: the application has no database. */
   readonly database: Observed<DatabaseObserved> | undefined;
   /**
-   * The database as RDS in home describes it, seen from a failback (direction.ts): `standbyCluster` is home's, and the lag
-   * is home's. Absent if the observation was not for a failback.
+   * The database as RDS in home reports it, with the sides exchanged as for a failback (direction.ts). `standbyCluster`
+   * and the lag are therefore home's. Absent if the plan does not need it.
    */
   readonly homeDatabase?: Observed<DatabaseObserved>;
-  /** Whether the standby follows in each store (core/data/stores.ts), in their order. Absent if Muster did not read it. */
+  /** The replication of each store to the standby, in the order of core/data/stores.ts. Absent if Muster did not read it. */
   readonly stores?: readonly Observed<StoreObserved>[];
-  /** What was known of these stores earlier, from the ledger. Absent if Muster did not read it. */
+  /** The stores' replication faults that the ledger recorded earlier. Absent if Muster did not read them. */
   readonly knownFaults?: readonly StoreCopyFaults[] | undefined;
-  /** Whether home follows in each store, seen from a failback. */
+  /** The replication of each store from the standby to home, for a failback. */
   readonly homeStores?: readonly Observed<StoreObserved>[];
   readonly standbyServices: readonly Observed<ServiceObserved>[];
   readonly homeServices: readonly Observed<ServiceObserved>[];
@@ -41,34 +44,37 @@ export interface Topology {
   readonly loadSamples?: Observed<readonly ServiceLoad[]> | undefined;
   /** Home's largest database instance, from the ledger or an earlier plan. */
   readonly homeInstance?: InstanceSize | undefined;
-  /** The counts of the draft, for a later check or round. So scaling never changes the hash of a plan. */
+  /** The draft's counts, which later checks and rounds reuse so that autoscaling never changes a plan's hash. */
   readonly draftLoad?: PlannedLoad;
   /** The scheduled actions of the standby's services. Absent if Muster did not read them. */
   readonly standbySchedules?: Observed<readonly ScheduledActionObserved[]>;
   readonly traffic: Observed<TrafficObserved>;
-  /** What answers under the users' name, and in the standby. Absent if Muster did not ask. */
+  /** The probe results of the application's public name and of the standby. Absent if Muster did not probe them. */
   readonly frontDoors?: {
     readonly users: Placement['users'];
     readonly standby: Pick<RegionPlacement, 'frontDoor' | 'showsPage' | 'behindPage'>;
   };
   readonly switches?: Placement['switches'];
   readonly write?: Placement['write'];
-  /** Since when users cannot write, and since when home is silent, according to the watch. Absent if it knows nothing. */
+  /**
+   * When the current outage began, and when home stopped responding, according to the watch. Absent if the watch has no
+   * record.
+   */
   readonly since?:
     | {
         readonly outage?: string | undefined;
         readonly homeLost?: string | undefined;
-        /** The watch saw home serve so lately that a store's metrics reach back to then. */
+        /** True if the watch saw home serving recently enough that the stores' metrics still cover that time. */
         readonly wasHomeServingRecently?: true;
       }
     | undefined;
-  /** From the ledger or an earlier plan. Absent if Muster did not read it. */
+  /** Earlier findings of the watch and readiness, from the ledger or an earlier plan. Absent if Muster did not read them. */
   readonly earlier?: EarlierEvidence | undefined;
   /** The record sets of the application's name. Absent if its traffic is not moved by them. */
   readonly recordSets?: Observed<readonly RecordSetSummary[]>;
   /**
-   * Where Muster's newest finished move holds users, from the ledger. `hasRecordsLeft`: the reconciler still moves
-   * record sets. `switchBefore`: how the move found the strategy's switch driver, if it set one. Absent if there is no
+   * Muster's newest finished move, from the ledger. `hasRecordsLeft` means that the reconciler still has record sets to
+   * move. `switchBefore` is the traffic switch's setting before the move, if the move set it. Absent if there is no
    * such move, or if the plan does not need it.
    */
   readonly lastMove?:
@@ -76,7 +82,10 @@ export interface Topology {
     | undefined;
   /** Whether `verify` has written since a detach, from the ledger. Absent if the plan does not need it. */
   readonly isEndpointVerified?: boolean;
-  /** Where the intent in force has the users. Absent if there is none, or if the plan does not need it. */
+  /**
+   * The region that should serve users under the current intent. Absent if there is no intent, or if the plan does not
+   * need it.
+   */
   readonly intendedRegion?: string | undefined;
   readonly lastWriter?: LastWriter | undefined;
   /** Past operations could not be read, so `lastWriter` and `intendedRegion` are not known. */
@@ -89,7 +98,10 @@ export interface Topology {
   readonly recordedDials?: Dials | undefined;
   /** Whether the standby's health check is pinned, or its dial is 0. Absent unless both regions serve. */
   readonly isStandbyOut?: Observed<boolean> | undefined;
-  /** What the ledger says of an application whose regions both serve. Absent for others, or if Muster did not read it. */
+  /**
+   * Where both regions serve: whether the ledger shows a take-out in effect, or counts that Muster raised. Absent if
+   * not read.
+   */
   readonly rotationHistory?: { readonly wasTakenOut: boolean; readonly hasRaisedCounts: boolean } | undefined;
   /** Whether the flag holds users in the standby. Absent if another fact shows that (`isMoveShownOnlyByRouting`, promoted.ts). */
   readonly flag?: Observed<boolean> | undefined;

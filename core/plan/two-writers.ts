@@ -11,11 +11,14 @@ interface AcceptedRisk {
   readonly maxLoss_s: number | null;
 }
 
-/** Returns whether home was the only writer when people were asked. Then one approval is enough. */
+/** Returns whether the plan is an unfence, planned while home was the only writer. Such a plan needs only one approval. */
 export const isSafeUnfence = ({ kind, maxLoss_s }: Omit<AcceptedRisk, 'to'>): boolean =>
   KIND_TRAITS[kind].fenceMode === 'ended' && maxLoss_s === 0;
 
-/** Returns whether two regions may write after it. Then the approvers type the region. */
+/**
+ * Returns whether the plan is an unfence after which two regions may write. Its approvers must type the region to
+ * confirm.
+ */
 export const canLeaveTwoWriters = ({ kind, maxLoss_s }: Omit<AcceptedRisk, 'to'>): boolean =>
   KIND_TRAITS[kind].fenceMode === 'ended' && maxLoss_s === null;
 

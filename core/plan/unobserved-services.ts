@@ -6,7 +6,7 @@ import type { Topology } from './topology.ts';
 interface UnobservedService {
   readonly name: string;
   readonly why: string;
-  /** AWS says that there is none; otherwise it may be there. */
+  /** True if AWS reports that the service does not exist. False if the read failed for another reason. */
   readonly isMissing: boolean;
 }
 
@@ -21,7 +21,10 @@ export const listUnobservedServices = (
       : [{ name, why: observed.why, isMissing: isNotFound(observed) }];
   });
 
-/** Shown first beside the plan, because people who continue must know what will not run. */
+/**
+ * Returns the warning about a service that was not found. It is listed early, because approvers must know what will not
+ * run.
+ */
 export const formatUnobservedService = (
   { name, why, isMissing }: UnobservedService,
   { standby }: ApplicationConfig,

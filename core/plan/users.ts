@@ -17,31 +17,34 @@ import {
   type UserAccess,
 } from './placement.ts';
 
-/** What a placement means for users. An operation keeps this, and every sentence about users is made from it. */
+/** A summary of a placement from the users' point of view. Operations record it, and all text about users is based on it. */
 export interface UsersObserved {
   readonly at: string;
   readonly canWrite: UserAccess['canWrite'] | 'unknown';
-  /** Where they write. */
+  /** The regions in which users can write. */
   readonly regions: readonly string[];
   /** Where DNS leads. Empty if that is not known. */
   readonly routedTo: readonly string[];
-  /** Null if it is not known, while it moves, and without a database. */
+  /** The writer's region. Null if it is unknown, while the writer moves, or if there is no database. */
   readonly writer: string | null;
-  /** `routedTo` speaks only for the resolvers that answered. */
+  /** True if a resolver did not respond, so `routedTo` may be incomplete. */
   readonly hasSilentResolver?: true;
-  /** Why writes may fail where the health page passes. With it, `some` means that some users fail, or all. */
+  /** Why writes may fail although the health endpoint passes. If set, `canWrite: 'some'` may mean that all users fail. */
   readonly writeDoubt?: string;
-  /** The region that was lost during that doubt. */
+  /** The region that was lost at this observation, if any. Set only together with `writeDoubt`. */
   readonly lostRegion?: string;
-  /** Why writes fail although the health page passes. */
+  /** Why writes fail although the health endpoint passes. */
   readonly writeFailure?: string;
-  /** The users' name is closed to Muster, so no request shows what they get. */
+  /** True if the application's public name blocks Muster's probes, so Muster cannot see what users get. */
   readonly isNameClosed?: true;
-  /** With `some`: no request has passed, and target health does not show that the other users are served. */
+  /** True if `canWrite` is `some` only according to target health. No probe passed, so all users may be failing. */
   readonly mayAllFail?: true;
-  /** The diagnosis had a doubt when the reconciler recorded this (core/steps/diagnosis/doubts.ts). */
+  /** True if the diagnosis was uncertain when the reconciler recorded this observation (core/steps/diagnosis/doubts.ts). */
   readonly isDoubted?: true;
-  /** In a planned move, the reconciler had no credentials and no sign of home. So it would miss that home is lost. */
+  /**
+   * True if, during a planned move, the reconciler had no credentials and no response from home. It could not detect a
+   * lost home then.
+   */
   readonly isHomeUnchecked?: true;
 }
 
@@ -71,7 +74,7 @@ function mayAllUsersFail(placement: Placement, { canWrite, regions }: UserAccess
   return regions.every((region) => isTargetHealth(getRegionPlacement(placement, region).frontDoor));
 }
 
-/** Returns a sentence about writes that the health page does not show, with a space before it. Empty if there is none. */
+/** Returns a sentence about failed or unconfirmed writes, with a leading space. Empty if there is nothing to report. */
 export function formatWriteNote({
   writeDoubt,
   writeFailure,
@@ -88,7 +91,7 @@ export function formatWriteNote({
 export const isOutage = ({ canWrite }: Pick<UsersObserved, 'canWrite'>): boolean =>
   canWrite === 'none' || canWrite === 'some';
 
-/** Returns a region's part of a placement as the probes by which a plan judges home (home.ts). */
+/** Converts one region of a placement into the probes that home.ts evaluates. */
 export function listRegionProbes(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
   const { frontDoor, cluster, services } = getRegionPlacement(placement, region);
   const side = region === app.home ? 'home' : 'standby';

@@ -9,7 +9,10 @@ import { formatStoppedRegions } from './switches.ts';
 export const lacksServices = (app: Pick<ApplicationConfig, 'services'> | undefined): boolean =>
   app?.services.length === 0;
 
-/** Returns whether Muster cannot stop the application, and no one needs to: both regions write to their own data every day. */
+/**
+ * Returns whether the application may keep running in the source region. Muster has no services to stop, and each
+ * region writes to its own data in normal operation.
+ */
 export const staysRunningWhenLeft = (app: ApplicationConfig | undefined): boolean =>
   app !== undefined &&
   lacksServices(app) &&
@@ -23,7 +26,7 @@ export const hasNothingToFence = (app: ApplicationConfig | undefined): boolean =
 
 export const STOPS_NO_SERVICE_TEXT = 'Muster cannot stop the application, because muster.yaml names no `services`.';
 
-/** Returns what people must stop in Muster's place. */
+/** Returns warnings about what people must stop by hand, because muster.yaml names no services. */
 export function listStopByPeopleWarnings(
   plan: { readonly from: string; readonly to: string; readonly forced: boolean; readonly database: DatabasePlanOrNone },
   app: ApplicationConfig,

@@ -7,8 +7,9 @@ export const formatForwardingCommand = (region: string, cluster: string): string
   `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${cluster} --enable-global-write-forwarding`;
 
 /**
- * Returns why users who stay in the standby could not write once the writer is home, or undefined if nothing shows that.
- * A writer keeps the setting until it is demoted (RDS API reference, ModifyDBCluster). `app` is as muster.yaml has it. Pure.
+ * Returns why users who stay in the standby could not write once the writer is home, or undefined if no problem is
+ * visible. A writer's forwarding setting takes effect only when it is demoted (RDS API reference, ModifyDBCluster).
+ * `app` is as in muster.yaml, not reversed. Pure.
  */
 export function findForwardingProblem(
   app: ApplicationConfig,

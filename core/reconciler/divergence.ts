@@ -55,8 +55,9 @@ function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: 
 }
 
 /**
- * Returns the workers to stop, and where. Those of the region that people have left stop also if they run only there, but
- * only until Muster has posted the move: people may want them. A lost region cannot take their work over. Pure.
+ * Returns the workers to stop, and their region. Normally those are workers that run in both regions. After a complete
+ * move outside Muster, they are all workers in the vacated region, unless the other region is lost and cannot take
+ * over. That rule ends once Muster has reported the move, because people may then start workers on purpose. Pure.
  */
 export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDuplicateWorkers> {
   const { app, intentHolder, placement, otherRunningOperation } = facts;
@@ -91,7 +92,7 @@ function findUnfencedWorkers(facts: GuardFacts): ReturnType<typeof findDuplicate
 const isExternalMoveComplete = (facts: GuardFacts): boolean =>
   findExternalMove(facts)?.movedParts.length === (facts.placement.writer === undefined ? 1 : 2);
 
-/** Returns whether a move outside Muster is half done, and the watch has not seen it so for long. Pure. */
+/** Returns whether a move outside Muster is half done, and recent enough that people may still be completing it. Pure. */
 export function mayExternalMoveContinue(
   facts: GuardFacts,
   lastRecord: RecordedPlacement | undefined,
@@ -104,7 +105,10 @@ export function mayExternalMoveContinue(
   );
 }
 
-/** A move that runs decides, unless it was interrupted. Otherwise workers belong to the writer, or without one to the users. */
+/**
+ * Returns the region where the workers should run. An uninterrupted running move decides. Otherwise the workers follow
+ * the writer or, without a database, the users.
+ */
 function chooseWorkersRegion({
   intentHolder,
   placement,
@@ -144,7 +148,8 @@ export function describeExternalMove(
   const move = findExternalMove(facts);
   const writerRegion = getWriterRegion(placement);
   if (intentHolder === undefined || move === undefined || writerRegion === null) return undefined;
-  // Route 53 falls back to home if both regions fail. No command leads to a lost region, and the watch tells of the outage.
+  // Report no move into a lost region. Route 53 falls back to home when both regions fail, no command would help, and
+  // the watch reports the outage.
   if (isRegionLost(placement, writerRegion ?? move.to)) return undefined;
   const subject = isExternalMoveComplete(facts)
     ? `${application} was`
@@ -170,7 +175,7 @@ export function describeExternalMove(
     hasWorkers && (writerRegion ?? move.to) === move.to
       ? ` Its workers in ${intendedRegion} ${stateText}${idleText}.`
       : '';
-  // Either database may have the newest data then. Status observes both.
+  // If the databases have diverged, either may have the newest data. Advise `/dr status`, which observes both.
   const hasParted = writerRegion === app.standby && placement.writer?.known && placement.writer.value.hasNoFollower;
   const command =
     hasParted && findLastWriter([intentHolder])?.otherSince
@@ -186,8 +191,8 @@ export function describeExternalMove(
 }
 
 /**
- * Returns the message about a change that the guard has refused for longer than users need to travel, or undefined if
- * there is none or people were told. Pure.
+ * Returns the message about a change that the guard has refused for longer than DNS needs to propagate. Undefined if
+ * there is no such change, or if it was already reported. Pure.
  */
 export function describeGuardRefusal(
   operation: Operation,
@@ -208,7 +213,7 @@ export function describeGuardRefusal(
   const resourceNames = refusals
     .flatMap((adjustment) => (adjustment.region === region ? [formatResource(adjustment.resource)] : []))
     .join(', ');
-  // The move has a message of its own.
+  // `describeExternalMove` reports a move outside Muster.
   if (why.code === 'moved') return undefined;
   if (why.code === 'no-follower')
     return {
@@ -239,13 +244,16 @@ export function describeGuardRefusal(
   };
 }
 
-/** Returns where a move would put an application that is found in this region, or undefined if it needs none. */
+/**
+ * Returns the destination of the move to suggest when `region` is unexpectedly in use, or undefined if no move is
+ * needed.
+ */
 function chooseDestination(region: string, { intentHolder, placement }: GuardFacts): string | undefined {
   const writerRegion = getWriterRegion(placement);
   if (writerRegion === region) return region;
-  // A move that ended half-way has taken the writer along, and users have to follow it.
+  // An unfinished move has already moved the writer, so the users must follow it.
   if (intentHolder !== undefined && !isSuccessfulMove(intentHolder) && getIntent(intentHolder).writer === writerRegion)
     return writerRegion ?? undefined;
-  // Latency and geolocation records send users to both regions every day.
+  // Suggest no move if users are in both regions, which is normal with latency and geolocation records.
   return listPossibleUserRegions(placement).length > 1 ? undefined : region;
 }

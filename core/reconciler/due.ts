@@ -20,8 +20,8 @@ import { switchWorkers } from '../steps/switch-workers/definition.ts';
 import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts';
 
 /**
- * Returns the operation to roll back now: one that ended without a move. Newer operations come first, because an older
- * one has the older state to restore. Nothing before a move is rolled back. Pure.
+ * Returns the next operation to roll back, which ended without a move. The newest goes first, so that the oldest state
+ * is restored last. Operations from before a move are never rolled back. Pure.
  */
 export function findDueRollback(
   newestFirst: readonly Operation[],
@@ -35,7 +35,7 @@ export function findDueRollback(
     const approvedApp = getApprovedAppOr(app, operation);
     const settings = planRollback(operation, approvedApp);
     if (ended === undefined || settings.length === 0 || rollback?.left.length === 0) continue;
-    // Another duty cleans up rehearsals. The older state has to wait for that.
+    // The reconciler cleans up drills separately. Older rollbacks must wait until that is done.
     if (KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back') return undefined;
     const shouldKeepPrewarm =
       ended.outcome === 'expired' && rollback === undefined && settings.every(({ side }) => side === 'standby');
@@ -46,16 +46,16 @@ export function findDueRollback(
   return undefined;
 }
 
-/** Returns the operation whose fence was lifted, while home is not yet what it was. Pure. */
+/** Returns the operation whose fence was lifted, if home's previous settings still need to be restored. Pure. */
 export function findDueHomeRestore(newestFirst: readonly Operation[], now_ms: number): Operation | undefined {
   const intentHolder = findIntentHolder(newestFirst);
-  // A newer move decides what runs at home.
+  // Stop the search at the newest move, because it supersedes fences that older operations lifted.
   const operation = newestFirst.find(
     (candidate) => candidate.home.fenceLifted !== undefined || candidate === intentHolder,
   );
   const fenceLift = operation?.home.fenceLifted;
   if (operation === undefined || fenceLift?.restores !== true) return undefined;
-  // People have said meanwhile how it goes on.
+  // Do not restore home if people have since decided how the running operation continues.
   if (operation.ended === undefined && !isHomeNeededToServe(operation)) return undefined;
   return isAdjustmentDue(Date.parse(fenceLift.at), operation.home.restoration, now_ms) ? operation : undefined;
 }
@@ -68,7 +68,8 @@ export function findDueScaleIn(
   const bake = findBake(newestFirst, app);
   if (bake === undefined || !isAdjustmentDue(Date.parse(bake.endsAt), bake.operation.home.scaledIn, now_ms))
     return undefined;
-  // A newer request may keep its pre-warm there. Its rollback comes first, because it restores the capacity of the bake.
+  // Wait for the rollback of a newer request's pre-warm in that region. It restores the bake's capacity, which would
+  // undo the scale-in.
   return hasLaterPendingRollback(bake.operation.plan.from, bake.operation, newestFirst, app)
     ? undefined
     : bake.operation;
@@ -88,7 +89,10 @@ export function hasLaterPendingRollback(
   return newestFirst.slice(0, newestFirst.indexOf(move)).some(hasPendingRollback);
 }
 
-/** Most moves have ended by then. One that is paused, or waits for people or for an API, may take days. */
+/**
+ * How long after `switch-workers` the reconciler retries workers if the move is still running. Most moves end sooner,
+ * but one that waits for people or an API may take days.
+ */
 const WORKER_RETRY_DELAY_MS = 3 * 60_000;
 
 /** Returns whether a move went on without one of its workers, and no one has seen it start since. Pure. */
@@ -105,7 +109,7 @@ export function isLateWorkerStartDue(intentHolder: Operation, now_ms: number): b
   return !wereLateWorkersStarted(intentHolder) && isAdjustmentDue(dueAt_ms, undefined, now_ms);
 }
 
-/** Returns whether Muster may now start the capacity that people have skipped. Pure. */
+/** Returns whether the reconciler may now start the capacity of a skipped `scale-out`. Pure. */
 export function canRaiseCapacityLater(intentHolder: Operation, now_ms: number): boolean {
   const { ended } = intentHolder;
   if (isBackHomeWithoutFailback(intentHolder)) return false;
@@ -114,7 +118,10 @@ export function canRaiseCapacityLater(intentHolder: Operation, now_ms: number): 
     : isAdjustmentDue(Date.parse(ended.at), undefined, now_ms);
 }
 
-/** Until users move, people can still take the writer back and abort. That rollback would not know of a late start. */
+/**
+ * Returns whether the move may still be rolled back. Until users move, people can move the writer back and abort, and
+ * that rollback would miss anything that the reconciler had started.
+ */
 const mayMoveBeAborted = (operation: Operation, now_ms: number): boolean =>
   !hasBegunUserMove(operation) ||
   operation.abort !== undefined ||

@@ -4,9 +4,10 @@ import { getRegionPlacement, isRegionLost, listPossibleUserRegions, type Placeme
 import { getWriterRegion } from '../steps/guard.ts';
 
 /**
- * Returns why the application may be in the region that an interrupted promote leaves, null if it is not, and undefined if
- * the placement does not tell. A home that was never left looks like one that people have restored. Both count, because a
- * question costs little while home can serve. `isWriterDisputed`: each region names itself as the writer. Pure.
+ * After an interrupted promote, returns evidence that the application may be at home. Returns null if it is not there,
+ * and undefined if the placement is inconclusive. An application that never left looks like one that people brought
+ * back. Both count, because asking people costs little while home can serve. `isWriterDisputed` means that each region
+ * reports itself as the writer. Pure.
  */
 export function findSignOfAppAtHome(
   operation: Operation,
@@ -23,7 +24,7 @@ export function findSignOfAppAtHome(
   }
   if (writerRegion === from) return `the writer is in ${from}`;
   if (isWriterDisputed) return `${from} names itself as the writer`;
-  // A standby that wakes up may still name itself, so a home that serves must agree.
+  // A recovering standby may wrongly report itself as the writer. If home may be serving, home's RDS must confirm that.
   const { cluster, frontDoor } = getRegionPlacement(placement, from);
   const mayHomeClaimWriter = cluster?.known !== true && (!frontDoor.known || frontDoor.value.result === 'ok');
   return writerRegion === null || mayHomeClaimWriter ? undefined : null;

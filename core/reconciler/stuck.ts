@@ -3,18 +3,21 @@ import { getCurrentRound, type Operation } from '../engine/operation.ts';
 import { getDeclineEffect } from '../engine/rounds.ts';
 import { getStepDefinition } from '../operations/registry.ts';
 
-/** If a decision takes longer, people have probably not seen the question in Slack. Only without `page_minutes`. */
+/** How long a question may stay unanswered before people have probably missed it in Slack. `page_minutes` overrides this. */
 const DECISION_TIMEOUT_MINUTES = 10;
-/** Muster pages people itself about these questions (lambdas/engine/page.ts). */
+/**
+ * The steps whose approval rounds already page the approvers (lambdas/engine/page.ts), so they are not reported as
+ * stuck.
+ */
 export const STEPS_THAT_PAGE = ['step:request-approval', 'step:read-approval', 'step:preflight'];
-/** The state machine asks for an approval within seconds. */
+/** How long a request may go without an approval round. The state machine normally opens one within seconds. */
 const APPROVAL_ASK_TIMEOUT_MINUTES = 5;
-/** No one can answer a question that Slack does not show. */
+/** The shorter timeout for a question that has not reached Slack, where no one can see it. */
 const SLACK_POST_TIMEOUT_MINUTES = 1;
 
 /**
- * Returns why a running operation needs attention, or undefined if it does not. Slack shows nothing that has happened
- * since `slackStaleSince_ms`. Pure.
+ * Returns why a running operation needs attention, or undefined if it does not. Events since `slackStaleSince_ms` have
+ * not reached Slack yet. Pure.
  */
 export function findStuckReason(
   operation: Operation,
@@ -35,7 +38,7 @@ export function findStuckReason(
   if (isRoundOpen && !STEPS_THAT_PAGE.includes(round.askedBy) && isDecisionOverdue(round.askedAt)) {
     return 'people were asked again, and have not decided';
   }
-  // Nothing goes on until people have answered.
+  // Steps are not overdue while the whole operation waits for an approval.
   const isAwaitingApproval = isRoundOpen && getDeclineEffect(operation) === 'ends';
   for (const { step, status, startedAt, resumedAt = startedAt, pause } of operation.steps.values()) {
     if (status === 'paused' && pause !== undefined && isDecisionOverdue(pause.at)) {

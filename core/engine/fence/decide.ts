@@ -15,13 +15,16 @@ import {
 } from './observation.ts';
 
 /**
- * The parts of the fence, in the order in which Muster stops them. The part that ends writes at once comes first. None
- * waits for another, because a part that does not answer must not delay the others.
+ * The parts of the fence, in the order in which Muster applies them. Blocking users comes first, because it ends their
+ * writes at once. No part waits for another, so an unresponsive API does not delay the rest.
  */
 export const ALL_FENCE_PARTS = ['users', 'services', 'workers'] as const;
 export type FencePart = (typeof ALL_FENCE_PARTS)[number];
 
-/** The step leaves crons and consumers to `switch-workers`, which starts the others only after them. */
+/**
+ * The parts that the fence step applies. `switch-workers` stops the scheduled jobs and consumers, and only then starts
+ * them in the target region.
+ */
 export const FENCE_STEP_PARTS: readonly FencePart[] = ['users', 'services'];
 
 export type FenceAction = { readonly isInTarget?: true } & (
@@ -30,13 +33,13 @@ export type FenceAction = { readonly isInTarget?: true } & (
   | { readonly part: 'workers'; readonly worker: string }
 );
 
-/** One resource to stop. The change is absolute, so a repeated one has no effect, and it contains the old state. */
+/** A change that stops one resource. It sets absolute values, so it is idempotent, and it records the previous state. */
 export interface FenceChange {
   readonly action: FenceAction;
-  /** The same change is always the same act. */
+  /** The act for the ledger. Repeating a change produces an identical act. */
   readonly act: Act;
   readonly change: Change;
-  /** The tool that the observation names. */
+  /** Another tool that sets the service's count, if one was observed. */
   readonly managedBy?: string;
 }
 
@@ -44,11 +47,14 @@ export interface FenceDecision {
   readonly changes: readonly FenceChange[];
   /** The state of the fence if AWS accepts the changes. */
   readonly fence: FenceState;
-  /** Which part was confirmed, and what is still at work. */
+  /** A description of which parts are confirmed as stopped, and which still run. */
   readonly detail: string;
-  /** The names of what still works: `web:3` for three tasks, a worker, or a listener that serves users. */
+  /** The resources that are still active: a service (`web:3` for three tasks), a worker, or a listener that serves users. */
   readonly atWork: readonly string[];
-  /** The services that a region which answers does not show, and the first error. Throttling passes, and is left out. */
+  /**
+   * Describes the services that could not be read although the region responds, with the first error. Throttling is
+   * transient, so it is not reported.
+   */
   readonly unread?: string;
 }
 
@@ -59,7 +65,7 @@ export interface FenceScope {
   readonly parts: readonly FencePart[];
 }
 
-/** Returns what to stop now, and what Muster may say about the region. Pure. */
+/** Returns the changes that are still needed to fence the region, and the fence's current state. Pure. */
 export function decideFence(observation: FenceObservation, scope: FenceScope): FenceDecision {
   const changesByPart: Readonly<Record<FencePart, readonly FenceChange[]>> = {
     users: planListenerChanges(observation, scope.plan.from),
@@ -133,7 +139,8 @@ function planServiceChanges(observation: FenceObservation, { plan, app }: FenceS
 
 function planWorkerChanges({ workers }: FenceObservation, region: string): readonly FenceChange[] {
   return workers.flatMap(({ worker, result }): FenceChange[] => {
-    // Only people can change a worker that is barred. The detail names it, and Muster tries it as soon as it may.
+    // Skip a worker with a `blocker`, which only a person can fix. `detail` names the worker, and Muster disables it
+    // once the blocker is gone.
     if (!result.ok || result.value.state !== 'enabled' || result.value.blocker !== undefined) return [];
     const resource = { kind: worker.kind, name: worker.name };
     return [
@@ -146,14 +153,14 @@ function planWorkerChanges({ workers }: FenceObservation, region: string): reado
   });
 }
 
-/** `changeCount` is the number of changes that are being made now. While there are any, some part still works. */
+/** Returns the fence's state. `changeCount` is the number of pending changes, and must be 0 for a confirmed fence. */
 function evaluateFence(observation: FenceObservation, scope: FenceScope, changeCount: number): FenceState {
   const results: readonly CallResult<unknown>[] = [
     ...observation.listeners,
     ...observation.services,
     ...observation.workers.map((worker) => worker.result),
   ];
-  // An empty list of checks proves nothing.
+  // The region is unreachable if every call timed out. An empty list also ends here, because it proves nothing.
   if (
     !results.some((result) => result.ok) &&
     results.every((result) => !result.ok && result.failure.kind === 'silent')
@@ -164,7 +171,7 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
   const areWorkersDisabled = observation.workers.every(isWorkerDisabled);
   const servicesState = evaluateServicesFence(observation.services);
   if (servicesState === 'fenced') {
-    // Without services that were seen to stop, only the listeners keep users away.
+    // If there are no services to stop, the fence depends on the listeners being closed.
     const listeners = observation.services.length === 0 ? observation.listeners : [];
     if (areWorkersDisabled && listeners.every(isListenerClosed)) return 'fenced';
     const decidingResults = [...listeners, ...observation.workers.map(({ result }) => result)];
@@ -182,7 +189,7 @@ const isWorkerDisabled = ({ result }: FenceObservation['workers'][number]): bool
 export const isEverythingStopped = ({ services, workers }: FenceObservation): boolean =>
   evaluateServicesFence(services) === 'fenced' && workers.every(isWorkerDisabled);
 
-/** Judges the services alone. `draining` means that all answered and all were set to 0. */
+/** Returns the fence state of the services alone. `draining` means that all were read and have a desired count of 0. */
 export function evaluateServicesFence(services: FenceObservation['services']): Exclude<FenceState, 'closed'> {
   if (services.every((result) => result.ok && result.value.running === 0 && result.value.desired === 0))
     return 'fenced';
@@ -200,9 +207,9 @@ const areListenersClosed = ({ listeners }: FenceObservation): boolean =>
   listeners.length > 0 && listeners.every(isListenerClosed);
 
 /**
- * Returns whether only tasks for users are still draining. After it was stopped, a task behind the load balancer stays
- * for its deregistration delay (300 s by default), but no user reaches it. A task that is not behind one works by
- * itself, and Muster must see it stop.
+ * Returns whether all services are set to 0, and only tasks behind the load balancer still run. Those stay for the
+ * deregistration delay (300 s by default), but get no requests. Any other task can write without a request, so Muster
+ * must see it stop.
  */
 const areOnlyUserTasksDraining = (observation: FenceObservation, { plan, app }: FenceScope): boolean =>
   listServicesToFence(plan, app).every((service, index) => {
@@ -237,7 +244,7 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { a
     case 'draining':
       return `${from} answers and is being stopped${runningText === '' ? '' : `; still at work: ${runningText}`}${listenerDetail}`;
     case 'unreachable':
-      // A planned move has seen the rest of the region answer.
+      // In a planned move the region is known to respond, so report only its services as unreachable.
       return !forced || observation.listeners.some((result) => result.ok)
         ? `the services of ${from} do not answer, and their ${formatCountNouns(app)} may still run${listenerDetail}`
         : `${from} does not answer, and its ${formatCountNouns(app)} may run again when it recovers`;

@@ -4,7 +4,7 @@ import { getTrafficTtl_s } from '../../base/config/traffic-zone.ts';
 import type { Operation } from '../operation.ts';
 import type { FenceLiftCause } from './observation.ts';
 
-/** `restores` means that Muster restores home's old state. */
+/** Why a fence ends. If `restores` is true, Muster also restores home's previous settings. */
 export interface FenceLift {
   readonly cause: FenceLiftCause;
   readonly why: string;
@@ -12,8 +12,9 @@ export interface FenceLift {
 }
 
 /**
- * Returns why the fence of an application with a database ends, or undefined if it stands. `writerRegion` is the standby's
- * answer, and `membership` that of the region which it names: one answer alone may be stale. Pure.
+ * Returns why the fence of an application with a database can end, or undefined if it must stay. `writerRegion` is the
+ * writer's region according to the standby. `membership` is read in `writerRegion` and must confirm that, because a
+ * single answer may be stale. Pure.
  */
 export function findFenceLiftByWriter(
   { from, to }: Operation['plan'],

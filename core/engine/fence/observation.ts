@@ -5,13 +5,14 @@ import type { WorkerConfig } from '../../base/config/schema.ts';
 import type { Result } from '../../base/result.ts';
 
 /**
- * The state of the region that is left. `fenced` means that Muster saw nothing work there. `closed` means that its load
- * balancer turns users away and that no new task starts. Stopped tasks may still drain. Muster never guesses the state.
+ * The observed state of the fenced region. `fenced` means that Muster saw nothing running there. `closed` means that
+ * the load balancer blocks users and no new task starts, but stopped tasks may still drain. Muster never guesses the
+ * state.
  */
 export const FenceStateSchema = v.picklist(['fenced', 'closed', 'draining', 'unreachable', 'unknown']);
 export type FenceState = v.InferOutput<typeof FenceStateSchema>;
 
-/** Returns whether no user is served there any more, and no new task starts. */
+/** Returns whether the fenced region serves no users and starts no new tasks. */
 export const isFenceConfirmed = (fence: FenceState): boolean => fence === 'fenced' || fence === 'closed';
 
 export type FenceLiftCause =
@@ -24,24 +25,22 @@ export type FenceLiftCause =
   /** People have decided to end the fence. */
   | 'said-so';
 
-/**
- * The result of a check, or why there is none. `silent` means that no answer came in time. The other kinds are answers.
- */
+/** The result of an AWS call. The failure `silent` is a timeout, and the other kinds are error responses. */
 export type CallResult<T> = Result<
   T,
   { readonly kind: 'silent' | 'throttled' | 'failing' | 'refused'; readonly text: string }
 >;
 
-/** The observed state of the region that is left, part by part. */
+/** The observed listeners, services and workers of the source region. */
 export interface FenceObservation {
   readonly listeners: readonly CallResult<ListenerBlockState>[];
   /** In the order of `listServicesToFence`. */
   readonly services: readonly CallResult<ServiceObserved>[];
   readonly workers: readonly { readonly worker: WorkerConfig; readonly result: CallResult<WorkerObserved> }[];
-  /** The same of the region that takes over. Left out unless the move stops both. */
+  /** The observation of the target region. Set only if the move stops both regions. */
   readonly target?: FenceObservation;
 }
 
-/** A listener at home with and without Muster's rule, as changes of it are written down. */
+/** The ledger's values for a listener without (`open`) and with (`closed`) Muster's 503 rule. */
 export const LISTENER_OPEN = 'open';
 export const LISTENER_CLOSED = 'closed';

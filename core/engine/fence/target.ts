@@ -20,10 +20,10 @@ export function decideBothFences(observation: FenceObservation, scope: FenceScop
   if (targetScope === undefined || observation.target === undefined) return source;
   const target = decideFence(withoutIdleWorkerScaling(observation.target, targetScope), targetScope);
   const targetChanges = target.changes.map((one) => ({ ...one, action: { ...one.action, isInTarget: true as const } }));
-  // "Unreachable" would be read as the old region's state.
+  // Report an unreachable target region as `unknown`, because callers take `unreachable` to mean the source region.
   const targetFence = target.fence === 'unreachable' ? 'unknown' : target.fence;
   return {
-    // A rollback begins with the last change, and users need the old region first.
+    // The source region's changes go last. A rollback runs in reverse order, and users need that region restored first.
     changes: [...targetChanges, ...source.changes],
     fence: source.fence === 'fenced' ? targetFence : source.fence,
     detail: `${source.detail}; ${target.detail}`,
@@ -31,7 +31,7 @@ export function decideBothFences(observation: FenceObservation, scope: FenceScop
   };
 }
 
-/** A worker that stands by at 0 keeps its scaling as it is. */
+/** Drops `suspended` from worker services that idle at 0, so that the fence does not suspend their scaling. */
 const withoutIdleWorkerScaling = (observation: FenceObservation, { app }: FenceScope): FenceObservation => ({
   ...observation,
   services: observation.services.map((result, index) => {

@@ -4,7 +4,10 @@ import type { EventData, LedgerEvent } from '../ledger.ts';
 
 type TimestampedEventData<T extends keyof EventData> = EventData[T] & { readonly at: string };
 
-/** `fenced`: users are turned away there, or nothing runs. `open`: it may serve again. The others are what answers. */
+/**
+ * Home's state at one time. `fenced` means that it blocks users or runs nothing, and `open` that it may serve again.
+ * The other values say how well home responds.
+ */
 interface HomeState {
   readonly at: string;
   readonly state: HomeVerdict | 'fenced' | 'open';
@@ -12,39 +15,42 @@ interface HomeState {
 
 /** What the reconciler saw and did at home, during the operation and after its end. */
 export interface HomeHistory {
-  /** The last verdict on the fence. */
+  /** The latest observation of the fence. */
   readonly fence: TimestampedEventData<'fence-observed'> | undefined;
-  /** The verdict before it. */
+  /** The second-latest observation of the fence. */
   readonly previousFence?: TimestampedEventData<'fence-observed'> | undefined;
-  /** The reconciler's changes. */
+  /** The changes that the reconciler made to fence home. */
   readonly fenceActs: readonly TimestampedEventData<'fence-acting'>[];
-  /** Undefined while the fence stands. */
+  /** When, why and by whom the fence was lifted. Undefined while the fence is in place. */
   readonly fenceLifted: (TimestampedEventData<'fence-lifted'> & { readonly by: string }) | undefined;
-  /** People have accepted a mode under which Muster cannot keep this operation's fence or undo its changes. */
+  /** True if the team has deployed a mode in which Muster cannot maintain this operation's fence or undo its changes. */
   readonly isAbandoned?: boolean;
-  /** When the fence was raised again after a lift. Left out unless it was, and stands. */
+  /** When the fence was applied again after being lifted. Set only while that renewed fence is in place. */
   readonly fencedSince?: string;
-  /** The last verdict on home during this operation. Undefined if it is still the plan's. */
+  /** The latest verdict on home during this operation. Undefined if the plan's verdict still holds. */
   readonly lastObservation: TimestampedEventData<'home-observed'> | undefined;
-  /** Home as it was seen since the plan, oldest first. */
+  /** The states of home observed since the plan was made, oldest first. */
   readonly states: readonly HomeState[];
   /** When the reconciler last saw home answer. Undefined if it never did. */
   readonly answeredAt: string | undefined;
-  /** When home was last allowed to work again. Earlier observations of home prove nothing any more. */
+  /** When home was last unfenced and restored. Observations of home from before that time are outdated. */
   readonly openedAt: string | undefined;
-  /** When home first served users whom Muster could not move. It was stopped then, and its database was no writer any more. */
+  /**
+   * When Muster first reopened home for users that it could not move. By then, home had been stopped and its database
+   * was no longer a writer.
+   */
   readonly reopenedAt?: string;
   /** Undefined if nothing at home was restored yet. */
   readonly restoration: TimestampedEventData<'home-restored'> | undefined;
-  /** What people were told to do. Undefined if nothing blocks the intent. */
+  /** Why the reconciler cannot reach the intended state, as reported to people. Undefined if nothing blocks it. */
   readonly intentBlocked: TimestampedEventData<'intent-blocked'> | undefined;
-  /** When what was moved outside Muster was last back. */
+  /** When the intended state was last reached again after a change outside Muster. */
   readonly intentMetAt: string | undefined;
-  /** The old side after the bake of a planned move. Undefined while it keeps its capacity. */
+  /** The scale-in of the source region after a planned move's bake. Undefined while that region keeps its capacity. */
   readonly scaledIn: TimestampedEventData<'side-scaled-in'> | undefined;
   /**
-   * The last state of Aurora's snapshot with the old writer's unreplicated writes. Undefined while the reconciler
-   * searches, or if it need not.
+   * The latest state of the rescue snapshot, which holds the old writer's unreplicated writes. Undefined while the
+   * reconciler searches for it, or if none is expected.
    */
   readonly rescue: TimestampedEventData<'rescue-observed'> | undefined;
 }
@@ -89,7 +95,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
     case 'fence-acting':
       return { ...home, fenceActs: [...home.fenceActs, { ...event.data, at }] };
     case 'fence-lifted': {
-      // The newest: a call since an earlier one fenced home again.
+      // Keep only the newest lift. After an earlier lift, another attempt at the move may have fenced home again.
       const fenceLifted = { ...event.data, by: event.by, at };
       const openedFields = event.data.restores ? { openedAt: at, ...appendState('open') } : {};
       return { ...home, fenceLifted, restoration: undefined, ...openedFields };
@@ -111,7 +117,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
   }
 }
 
-/** Another try of the move fences home again after a lift, also if AWS gives that try up too. */
+/** Cancels a lift of the fence if the move was attempted again afterwards, even if AWS abandoned that attempt too. */
 export function withFenceRenewed(home: HomeHistory, moveAttemptTimes: readonly (string | undefined)[]): HomeHistory {
   const fencedSince = moveAttemptTimes.reduce<string>((latest, at = '') => (at > latest ? at : latest), '');
   return fencedSince > (home.fenceLifted?.at ?? '~')

@@ -6,9 +6,12 @@ import type { StepState } from './steps.ts';
 
 declare module '../ledger.ts' {
   interface EventData {
-    /** Written while nothing else is, so that a gap in the stream means that Muster did not run. */
+    /**
+     * A heartbeat, written when the stream is otherwise idle. A gap in the stream therefore means that Muster did not
+     * run.
+     */
     'reconciler-ran': Readonly<Record<string, never>>;
-    /** What the reconciler found after a gap. `sign` says why the application may be home, and is null if it is not. */
+    /** The reconciler's check after a gap in the stream. `sign` is evidence that the application is back home, or null. */
     'interruption-checked': { readonly observedAt: string; readonly sign: string | null };
   }
 }
@@ -16,17 +19,20 @@ declare module '../ledger.ts' {
 /** A time in which Muster did not run. Its region may have been lost, and people may have brought the application home. */
 export interface Interruption {
   readonly length_s: number;
-  /** The first event after it. Left out if there is none yet. */
+  /** The time of the first event after the interruption. Absent if there is none yet. */
   readonly endedAt?: string;
-  /** Why the application may be home. Left out until the reconciler has found that. */
+  /** Evidence that the application may be back home. Absent unless the reconciler has found some. */
   readonly backHomeEvidence?: string;
 }
 
 export interface OperationActivity {
   readonly lastEventAt: string;
-  /** Until the reconciler has ruled out that the application is home, or people have chosen to go on. */
+  /**
+   * The open interruption. It is cleared when the reconciler rules out that the application is home, or when people
+   * choose Retry.
+   */
   readonly interruption?: Interruption | undefined;
-  /** When the last interruption was settled. The time before is no step's own. */
+  /** When the last interruption was resolved. Earlier time does not count towards a step's time limits. */
   readonly settledAt?: string | undefined;
 }
 
@@ -37,16 +43,23 @@ interface ActivityFoldState {
   readonly steps: ReadonlyMap<StepId, StepState>;
 }
 
-/** The reconciler runs at any second of every minute, and takes some seconds. */
+/** How late a heartbeat may be. The reconciler starts at any second of each minute, and runs for some seconds. */
 const RECONCILER_GRACE_S = 130;
 
-/** Returns after how long a silence the reconciler writes. Each event redraws a message, and all share Slack's rate. */
+/**
+ * Returns how long a stream may be idle before the reconciler writes a heartbeat. The interval grows with the running
+ * operations, because each event updates a Slack message and all share one rate limit.
+ */
 export const getHeartbeatInterval_s = ({ inFlight }: Pick<ActivityFoldState, 'inFlight'>): number =>
   Math.max(45, 5 * inFlight);
 
 const getSecondsBetween = (from: string, to: string): number => (Date.parse(to) - Date.parse(from)) / 1000;
 
-/** A failback has the same goal as people who force an application home. Before its end, `preflight` observes everything. */
+/**
+ * Returns whether an interruption must be checked, which applies only to a move to the standby after `preflight`. A
+ * failback does not conflict with people forcing the application home, and an unfinished `preflight` observes
+ * everything anyway.
+ */
 export const needsInterruptionCheck = ({ plan, steps }: Pick<ActivityFoldState, 'plan' | 'steps'>): boolean =>
   KIND_TRAITS[plan.kind].movesTo === 'standby' && steps.get('preflight')?.status === 'done';
 
@@ -60,7 +73,10 @@ export function findUnsettledInterruption(state: ActivityFoldState, now: string)
   );
 }
 
-/** `state` is the operation before the event. Once the application may be home, only Retry on that pause settles it. */
+/**
+ * Updates the activity with one event. `state` is the operation before the event. Once there is evidence that the
+ * application is home, only Retry on the resulting pause resolves the interruption.
+ */
 export function foldActivity(event: LedgerEvent, state: ActivityFoldState): OperationActivity {
   const { at } = event;
   const unsettled = findUnsettledInterruption(state, at);
@@ -70,7 +86,7 @@ export function foldActivity(event: LedgerEvent, state: ActivityFoldState): Oper
   if (event.type === 'step-resumed' && state.steps.get(event.data.step)?.pause?.cause === 'interrupted')
     return settledActivity;
   const interruption = { endedAt: at, ...unsettled };
-  // A function that was frozen with its region may record what it saw before.
+  // Ignore an outdated check. A function that froze during the outage may record an observation from before it.
   const isFreshCheck =
     event.type === 'interruption-checked' && getSecondsBetween(event.data.observedAt, at) < RECONCILER_GRACE_S;
   if (!isFreshCheck || unsettled.backHomeEvidence !== undefined) return { ...activity, interruption };

@@ -6,7 +6,7 @@ import type { ApprovalRound } from './rounds.ts';
 
 export interface LostRegion {
   readonly region: string;
-  /** When the reconciler recorded it. UTC, ISO 8601. */
+  /** When the reconciler recorded the region's loss. UTC, ISO 8601. */
   readonly since: string;
 }
 
@@ -16,8 +16,8 @@ interface FoldState {
 }
 
 /**
- * Keeps `lostRegion`, and ends the questions that its loss caused once it answers again. So no one approves a
- * forced move away from a region that is back. A step may write its question just after the recovery.
+ * Updates `lostRegion`. When the region recovers, closes the approval rounds that its loss opened, so that no one
+ * approves a forced move away from a working region. Also handles a round that a step opens just after the recovery.
  */
 export function foldLostRegion({ type, data, at }: LedgerEvent, state: FoldState): void {
   if (type === 'region-observed') state.lostRegion = data.isLost ? { region: data.region, since: at } : undefined;
@@ -35,7 +35,7 @@ export interface HomeEvidence extends PlanWithFacts {
   readonly lostRegion?: LostRegion | undefined;
 }
 
-/** Returns what people were last told of home. The facts of a later round replace an earlier check. */
+/** Returns the latest verdict on home: from the last observation or from the plan's facts, whichever is newer. */
 export const getLastHomeVerdict = ({ home: { lastObservation }, facts }: HomeEvidence): HomeVerdict =>
   lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : facts.verdict;
 

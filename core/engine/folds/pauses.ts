@@ -11,7 +11,7 @@ interface PauseRules {
   readonly flag: keyof StoredPause;
   /** Skip is not offered, because the next step would pause too. */
   readonly pausesEveryStep?: true;
-  /** Returns whether the event of this time ends the pause. Left out if only people or the step do. */
+  /** Returns whether the pause ends automatically with the event at `at`. Absent if only people or the step can end it. */
   readonly isOver?: (state: PauseEvidence, at: string) => boolean;
 }
 
@@ -26,7 +26,7 @@ export const PAUSE_RULES: Readonly<Record<PauseCause, PauseRules>> = {
   },
   'region-lost': { flag: 'lostRegion', isOver: ({ lostRegion }) => lostRegion === undefined },
   'writer-back': { flag: 'isWriterBack', pausesEveryStep: true },
-  // Users of a lost home have nothing to stay for.
+  // The gate's pause ends when home is lost, because staying there no longer helps users.
   gate: { flag: 'isGate', isOver: isHomeLost },
   wave: { flag: 'isOfWave' },
   question: { flag: 'isQuestion' },
@@ -35,7 +35,7 @@ export const PAUSE_RULES: Readonly<Record<PauseCause, PauseRules>> = {
 
 export interface Pause extends Pick<StoredPause, 'why' | 'deadline' | 'nonce' | 'canSkip' | 'commands' | 'isSetBack'> {
   readonly at: string;
-  /** Undefined if the step itself has given up. */
+  /** Why the step is paused. Undefined if the step paused because it could not reach its goal. */
   readonly cause?: PauseCause | undefined;
 }
 

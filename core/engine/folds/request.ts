@@ -7,12 +7,12 @@ import type { Verdict } from '../verdict/reasons.ts';
 
 /** Who asked for the operation, for which plan, and by which rules. */
 export interface OperationRequest {
-  /** The configuration that it was drafted with. */
+  /** The configuration that applied when the operation was drafted. */
   readonly terms: Terms;
   readonly musterVersion: string;
   /** The standby's readiness when the plan was made. Undefined if the plan does not move there. */
   readonly readiness: ReadinessNotice | undefined;
-  /** Only of a drill: the application's verdict when it was planned. */
+  /** The application's readiness verdict at planning time. Set only for a drill. */
   readonly verdict?: Verdict;
   readonly choices: readonly PlanChoice[];
   /** How often the dialog was replaced because a later check saw a different state. */
@@ -25,10 +25,10 @@ export interface OperationRequest {
   readonly reason: string;
   /** Why the request is not the requester's own vote. Undefined if it is. */
   readonly notCountedReason: string | undefined;
-  /** The locks that it passed, and why. Undefined if there were none at the request. */
+  /** The locks that the requester overrode, and why. Undefined if the application was not locked at the request. */
   readonly lockOverride: LockOverride | undefined;
   readonly locksSinceRequest: readonly Omit<PersonLock, 'seq'>[];
-  /** Undefined if it was requested by itself. */
+  /** The group request that this operation belongs to. Undefined for a single application's request. */
   readonly group?: GroupRequest;
   readonly isWaveReleased?: true;
 }

@@ -12,7 +12,7 @@ export interface Vote {
   readonly at: string;
   readonly reason: string | undefined;
   readonly step: StepId | undefined;
-  /** The pause that this vote decides. Undefined if it decides none. */
+  /** The start time of the pause that this vote answers. Undefined if the vote is not about a pause. */
   readonly pausedAt: string | undefined;
 }
 
@@ -22,22 +22,22 @@ export interface ApprovalRound {
   readonly askedAt: string;
   readonly deadline: string;
   readonly why: string | null;
-  /** `step:promote-database`: what asked. */
+  /** The component that opened the round, such as `step:promote-database`. */
   readonly askedBy: string;
-  /** The earlier approval had become too old. Such a round does not count towards the limit. */
+  /** True if the round renews an approval that became too old. Renewals do not count towards the limit on rounds. */
   readonly isRenewal: boolean;
-  /** The region whose loss caused the question. */
+  /** The region whose loss caused this round to be opened. */
   readonly lostRegion?: string;
-  /** The plan of this question. It comes into force once it is approved. */
+  /** The plan that this round asks about. It becomes the operation's plan once approved. */
   readonly plan: Plan;
   readonly facts: PlanFacts;
-  /** Only Muster's own confirmation for this round contains it. */
+  /** A value that only Muster's confirmation dialog for this round contains. An approval must carry it. */
   readonly nonce: string;
   /** The newest task token of the waiting state machine. */
   readonly taskToken: string | undefined;
   /** The newest stage of paging that Muster tried to send. 0 if there is none. */
   readonly lastPageStage: number;
-  /** The stages that did not fail. */
+  /** The paging stages that were sent without an error. */
   readonly sentPageStages?: readonly number[];
   /** When the newest page failed. Undefined if it did not. */
   readonly pageFailedAt?: string | undefined;
@@ -45,7 +45,10 @@ export interface ApprovalRound {
   /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/armed.ts). */
   readonly announcedAt?: string;
   readonly armedHold?: { readonly says: string; readonly at: string };
-  /** `not-needed`: the step that asked could go on without an answer, or the lost region is back. */
+  /**
+   * The round's result. `not-needed` means that the asking step finished without an answer, or that the lost region
+   * recovered.
+   */
   readonly decision:
     | {
         readonly outcome: 'approved' | 'declined' | 'expired' | 'not-needed';
@@ -58,14 +61,17 @@ export interface ApprovalRound {
 
 type Rounds = readonly ApprovalRound[];
 
-/** An approval says yes to one plan. */
+/** Returns whether the vote's choice approves a plan. */
 export const isApproval = (choice: string): boolean => ['approve', 'approve-alone', 'armed'].includes(choice);
 
-/** An approval that was judged in time but written after the deadline does not count. A decline does. */
+/**
+ * Returns whether an approval or extension was written after the deadline, even if it was evaluated in time. A decline
+ * is never too late.
+ */
 export const isVoteTooLate = (choice: VoteChoice, at: string, { deadline }: Pick<ApprovalRound, 'deadline'>): boolean =>
   (isApproval(choice) || choice === 'extend') && at > deadline;
 
-/** A question without a plan of its own is about the plan in force. */
+/** Applies one event to the approval rounds. A new round that has no plan of its own uses the current plan. */
 export function foldRounds(event: LedgerEvent, rounds: Rounds, current: Pick<ApprovalRound, 'plan' | 'facts'>): Rounds {
   switch (event.type) {
     case 'approval-asked': {

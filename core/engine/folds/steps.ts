@@ -14,30 +14,30 @@ export interface StepState {
   readonly detail: string;
   readonly data: unknown;
   readonly acts: readonly RecordedAct[];
-  /** The act that AWS took and gave up again, the newest. `firstCalledAt` is the time of the oldest such call. */
+  /** The newest act that AWS accepted and then cancelled. `firstCalledAt` is the time of the oldest such call. */
   readonly lastCancellation:
     | (EventData['step-cancelled'] & { readonly at: string; readonly firstCalledAt: string })
     | undefined;
   readonly pause: Pause | undefined;
-  /** Why it was paused when people skipped it. */
+  /** If people skipped the step, the reason why it was paused. */
   readonly skippedPauseReason?: string | undefined;
-  /** What it last reported while it waited. Undefined if it did not wait for long. */
+  /** The step's latest progress report. Undefined if the step never waited long enough to write one. */
   readonly progress: (Omit<EventData['step-looked'], 'step'> & { readonly at: string }) | undefined;
-  /** When it last reported a wait that was no stall. */
+  /** When the step last reported progress without being stalled. */
   readonly advancedAt?: string;
-  /** When its last wait without a limit ended. Its limits count from then. */
+  /** When the step's last open-ended wait finished. The step's time limits count from then. */
   readonly waitEndedAt?: string;
   /** When people last chose Retry. Failures before it no longer count. */
   readonly resumedAt: string | undefined;
   /** People have overruled the gate's objections. */
   readonly isGateSkipped?: true;
-  /** When they last did. */
+  /** When people last overruled the gate. */
   readonly gateSkippedAt?: string;
   /** How often people chose Retry. */
   readonly retryCount: number;
 }
 
-/** Returns what people call the vote `retry` for this pause. */
+/** Returns the label of the `retry` button for this pause. */
 export const getRetryLabel = ({ pause }: Pick<StepState, 'pause'>): string =>
   pause?.cause === 'question' ? 'Confirm' : 'Retry';
 
@@ -52,8 +52,8 @@ export function findNoSkipReason({ step, pause }: Pick<StepState, 'step' | 'paus
 }
 
 /**
- * Changes the step that the event is about. It extends the map in place, because a copy for each event would take
- * quadratic time. `defaultRegion` is that of a step whose first event names none.
+ * Updates the step that the event is about. Mutates the map, because a copy for each event would take quadratic time.
+ * `defaultRegion` is used if the step's first event names no region.
  */
 export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defaultRegion: string): void {
   if (!('step' in event.data) || event.data.step === undefined) return;

@@ -7,7 +7,7 @@ import { formatTimestamps } from '../../base/timestamps.ts';
  * Every builder here cuts to its limit, so that no state of an operation makes a message that Slack refuses.
  */
 type DeepReadonly<T> = T extends object ? { readonly [K in keyof T]: DeepReadonly<T[K]> } : T;
-/** Slack's type, with what Muster never leaves out. */
+/** A read-only Slack type with some fields replaced, usually to require those that Muster always sets. */
 type Override<T, Overrides> = DeepReadonly<Omit<T, keyof Overrides> & Overrides>;
 interface HasActionId {
   action_id: string;
@@ -58,7 +58,7 @@ export const SLACK_LIMITS = {
 
 /** Cuts to `limit` UTF-16 units, and never within a character, an entity, a mention or a date. */
 export function truncateMrkdwn(input: string, limit: number): string {
-  // Text of others may end with its own full stop.
+  // Collapse a double full stop, which appears when quoted text ends with its own.
   const text = input.replace(/(?<=[^.])\.\.(?=\s|$)/g, '.');
   if (text.length <= limit) return text;
   const head = text.slice(0, limit - 3);
@@ -75,10 +75,7 @@ function findDanglingEntityIndex(text: string): number {
   return index >= 0 && index > text.length - 6 && !text.slice(index).includes(';') ? index : -1;
 }
 
-/**
- * Escapes Muster's text with text of others in it. Code and line breaks stay. Mentions, links and dates become plain
- * text.
- */
+/** Escapes text that may contain external input. Keeps code and line breaks. Mentions, links and dates become plain text. */
 export const escapeEntities = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
@@ -96,16 +93,16 @@ const BIDI_CONTROLS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 const ZERO_WIDTH_SPACE = '\ufeff';
 
 /**
- * A backtick starts code even with a space after it. So Slack shows an apostrophe. In text without markup, it becomes a
- * backtick again.
+ * Replaces a backtick, which starts code in Slack even if a space follows. Slack shows an apostrophe instead, and
+ * `unescapeMrkdwn` restores the backtick.
  */
 const ESCAPED_BACKTICK = `${ZERO_WIDTH_SPACE}'`;
 
-/** People copy addresses and ARNs, so nothing is inserted into them. They contain no markup. */
+/** Matches URLs and ARNs. They are not escaped, because people copy them and they contain no markup. */
 const URL_OR_ARN = /^(https?:\/\/|arn:)/;
 
 function escapeMarkup(text: string): string {
-  // A single mark has no effect, and may be part of a name that people copy: `s3:Get*`.
+  // Do not escape a lone `*`, `~` or `_`. It has no effect, and may be part of a name that people copy: `s3:Get*`.
   const needsEscape = (mark: string): boolean => !/[*~_]/.test(mark) || text.indexOf(mark) !== text.lastIndexOf(mark);
   const escapeMark = (mark: string): string =>
     needsEscape(mark) ? `${ZERO_WIDTH_SPACE}${mark}${ZERO_WIDTH_SPACE}` : mark;
@@ -118,8 +115,8 @@ function escapeMarkup(text: string): string {
 }
 
 /**
- * The marks to escape. `_` counts only at the edge of a word, and `:` only before a possible emoji. A command counts
- * too, because Slack shows it under its own name.
+ * The markup to escape. `_` matches only at the edge of a word, and `:` only before a possible emoji. A slash command
+ * matches too, so that quoted text is not rewritten to the configured command name.
  */
 const MARKUP_CHARACTERS = /[*~]|(?<![A-Za-z0-9])_|_(?![A-Za-z0-9])|(?<!\d):(?=[a-z0-9_+'-]+:)|^(&gt;|\/(?=[a-z]+$))/g;
 
@@ -133,7 +130,7 @@ export const escapeProse = (text: string): string =>
 /** Text that Slack shows in bold: between spaces or punctuation, and without spaces at its ends. */
 export const BOLD_PATTERN = /(?<![\w*])\*(?=\S)([^*\n]*[^*\s])\*(?![\w*])/g;
 
-/** For a terminal, where nothing is markup. */
+/** Reverses the escaping for output to a terminal, which has no markup. */
 export const unescapeMrkdwn = (text: string): string =>
   text
     .replaceAll(ESCAPED_BACKTICK, '`')
@@ -143,13 +140,16 @@ export const unescapeMrkdwn = (text: string): string =>
     .replaceAll('&amp;', '&');
 
 /**
- * Returns text of others as it was typed, at most `limit` characters. It is cut first, so that no escape is counted or
- * cut. For code that people copy, use `escapeEntities`.
+ * Escapes external text so that Slack shows it literally, and shortens it to `limit` characters. Shortening comes
+ * first, so that escapes are neither counted nor split. For code that people copy, use `escapeEntities`.
  */
 export const quoteText = (text: string, limit = 300): string =>
   escapeMarkup(formatTimestamps(escapeEntities(shortenKeepingCause(text.replace(/\s+/g, ' ').trim(), limit))));
 
-/** Returns the same for a text that reports contain. It may end within a word, because stored reports keep their hash. */
+/**
+ * Like `quoteText`, for text in reports. It keeps the older truncation, which may split a word, so that stored reports
+ * keep their hashes.
+ */
 export const quoteForReport = (text: string): string =>
   escapeMarkup(
     formatTimestamps(escapeEntities(shortenKeepingCause(text.replace(/\s+/g, ' ').trim(), 300, truncateText))),
@@ -159,7 +159,7 @@ export const plainText = (text: string, limit: number): PlainText => ({
   type: 'plain_text',
   text: truncateText(text, limit),
 });
-/** A quote that was cut ends with dots, and the sentence around it adds its full stop. */
+/** Matches the four dots that appear when a sentence's full stop follows a truncated quote. */
 const FOUR_DOTS_PATTERN = /(?<!\.)\.{4}(?=[\s*]|$)/g;
 const mrkdwn = (text: string): Mrkdwn => ({
   type: 'mrkdwn',
@@ -234,8 +234,8 @@ export function formatList(items: readonly string[], maxItems: number): string {
 }
 
 /**
- * Returns the same text as plain sections, for when Slack refuses the blocks. The buttons stay, because people need
- * them to decide in Slack.
+ * Returns the message's text as plain sections, for use when Slack rejects its blocks. Keeps the buttons, because
+ * people need them to decide in Slack.
  */
 export function toFallbackMessage(message: Message): Message {
   const textSections = packLines([message.text], SLACK_LIMITS.section).map(section);

@@ -2,11 +2,15 @@ import type { Operation } from '../operation.ts';
 import { getTotalOutage_s, type Outage, type Report } from '../report.ts';
 import { formatDuration, formatDurationRange } from './text.ts';
 
-// Every text takes a move's downtime and loss from here. A bound is rounded away from the truth, and named as a bound.
+// All messages and reports format downtime and data loss with these functions. Upper bounds are rounded up, lower
+// bounds are rounded down, and both are labelled as bounds.
 
 export const formatUpperBound = (most_s: number): string => `at most ${formatDuration(Math.ceil(most_s))}`;
 
-/** Ledgers before version 5 have one end of the range, or only an estimate. */
+/**
+ * Returns the lower and upper bound of an outage. Ledgers before version 5 store only one bound or an estimate, so the
+ * rest is derived.
+ */
 export function getDowntimeRange(outage: Outage): Required<Pick<Outage, 'least_s' | 'most_s'>> {
   const total_s = getTotalOutage_s(outage);
   const { least_s = outage.bound === 'at-most' ? 0 : total_s, most_s = outage.bound === 'at-least' ? null : total_s } =
@@ -32,7 +36,8 @@ export function findProbableLoss({
   plan,
   facts,
 }: Pick<Operation, 'ended' | 'plan'> & Partial<Pick<Operation, 'facts'>>): NonNullable<Report['lag']> | undefined {
-  // A read replica's lag grows while its source is idle, and is 0 while nothing arrives.
+  // A read replica's lag does not indicate the loss: it grows while the source is idle, and can be 0 while no data
+  // arrives.
   const isReplicaLag = facts?.lag.known === true && facts.lag.value.newest_ms !== undefined;
   const { lag, rpoParts } = ended?.report ?? {};
   return plan.forced && !isReplicaLag && rpoParts === undefined ? (lag ?? undefined) : undefined;

@@ -42,7 +42,7 @@ function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string): st
   return `at most *${formatDuration(Math.ceil(expectedLoss_s.value))}* of writes (${basisText})${stillDownText}`;
 }
 
-/** Returns the same for a notification or a dialog's plain text. */
+/** Returns the possible data loss as short plain text, for a notification or a dialog. */
 export function formatLossShort(
   plan: { readonly database: Pick<Plan['database'], 'method'> },
   { expectedLoss_s: databaseLoss_s, data = [] }: Pick<PlanFacts, 'expectedLoss_s' | 'data'>,

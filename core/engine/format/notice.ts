@@ -2,7 +2,10 @@ import { escapeEntities, quoteText } from './block-kit.ts';
 
 const ENDS_WITH_COMMAND = /^([^`]*): `((?=[^`]*\baws )[^`\n]{1,900})`$/;
 
-/** Quotes a notice of a plan. People copy a command at its end, so that stays whole, as code. */
+/**
+ * Escapes a plan's notice for Slack. A trailing AWS CLI command is kept whole and shown as code, so that people can
+ * copy it.
+ */
 export function quoteNotice(notice: string): string {
   const [, text = '', command] = ENDS_WITH_COMMAND.exec(notice) ?? [];
   return command === undefined ? quoteText(notice) : `${quoteText(text)}: \`${escapeEntities(command)}\``;

@@ -38,14 +38,17 @@ export function formatResourceValue(value: unknown): string {
   return JSON.stringify(value);
 }
 
-/** States of a listener and of tasks that stand for more than one word. */
+/** Descriptions for the one-word states of listeners and tasks that the ledger stores. */
 const VALUE_LABELS: Readonly<Record<string, string>> = {
   open: 'no rule of Muster',
   closed: 'a first rule answers 503',
   redeployed: 'a forced new deployment',
 };
 
-/** A report keeps the targets of record sets as JSON. In a message they are words: `shop.example.com A to lb.example.com`. */
+/**
+ * Formats a value for a message. Record targets, which reports show as JSON, become `shop.example.com A to
+ * lb.example.com`.
+ */
 function formatAdjustedValue({ resource, value }: Pick<FailedAdjustment, 'resource' | 'value'>): string {
   if (resource.kind !== 'record' || typeof value !== 'object' || value === null) return formatResourceValue(value);
   const targets = Object.entries(value).map(([recordSet, target]) => `${recordSet} to ${target}`);
@@ -56,7 +59,7 @@ function formatAdjustedValue({ resource, value }: Pick<FailedAdjustment, 'resour
 export const formatAdjustment = ({ resource, region, value }: Adjustment): string =>
   `${formatResource(resource)} in ${region}${value === 'absent' ? ' removed' : `: ${formatAdjustedValue({ resource, value })}`}`;
 
-/** Returns the same, and why it was not done. */
+/** Describes an adjustment that was not made, with the reason. */
 export function formatFailedAdjustment({ resource, region, value, why }: FailedAdjustment): string {
   const resourceText = `${formatResource(resource)} in ${region}`;
   if ('operation' in why) return `${resourceText}: ${why.operation} uses it now`;

@@ -2,7 +2,7 @@ import type { StoreLoss } from '../../data/store.ts';
 import { formatList, quoteForReport } from './block-kit.ts';
 import { formatDuration } from './text.ts';
 
-/** One store may be a fault, and fifty may not fill a message. */
+/** The most stores that a message names, so that a long list does not fill the message. */
 const MAX_NAMED_STORES = 5;
 
 const STORE_LABELS = { 'dynamodb-table': 'table', 's3-bucket': 'bucket' } as const satisfies Record<
@@ -10,7 +10,7 @@ const STORE_LABELS = { 'dynamodb-table': 'table', 's3-bucket': 'bucket' } as con
   string
 >;
 
-/** `table carts`: for people. */
+/** Returns a store's display name, such as `table carts`. */
 export const formatStoreName = ({ kind, name }: Pick<StoreLoss, 'kind' | 'name'>): string =>
   `${STORE_LABELS[kind]} ${name}`;
 
@@ -30,18 +30,18 @@ export function formatStoreLosses(stores: readonly StoreLoss[] = [], includesEvi
   return formatList(items, MAX_NAMED_STORES);
 }
 
-/** Returns the same for a line that must stay short: of more than `maxNamedCount` stores only their number. */
+/** A short form of `formatStoreLosses`. If more than `maxNamedCount` stores may lose writes, returns only their number. */
 export function formatStoreLossesShort(stores: readonly StoreLoss[] = [], maxNamedCount = 2): string {
   const lossyStores = stores.filter(({ loss }) => loss !== 'none');
   if (lossyStores.length <= maxNamedCount) return formatStoreLosses(lossyStores);
   return `${lossyStores.length} store${lossyStores.length === 1 ? '' : 's'} may lose writes`;
 }
 
-/** Returns whether a store lacks writes that AWS does not deliver later either. */
+/** Returns whether any store has replication faults. AWS will not deliver the affected writes, even after recovery. */
 export const hasCopyFaults = (stores: readonly StoreLoss[] = []): boolean =>
   stores.some(({ faults }) => faults !== undefined);
 
-/** Why writes that are missing after a move are not gone. */
+/** Returns a notice that unreplicated writes stay in the lost region, and which of them AWS delivers when it recovers. */
 export const formatLateDeliveryNotice = (region: string, stores: readonly StoreLoss[] = []): string =>
   hasCopyFaults(stores)
     ? `AWS keeps these writes in ${region}. When it recovers, it delivers only those that were on their way: failed copies, and what no rule copies, stay there.`

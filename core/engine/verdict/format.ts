@@ -12,7 +12,7 @@ export const ANSWER_TEXTS: Readonly<Record<Verdict['answer'], string>> = {
   unknown: 'not known to be ready',
 };
 
-/** For an application that Muster may not move, the answer is about its standby. */
+/** The answers for an application whose mode forbids moves. They describe only the standby. */
 export const STANDBY_ANSWER_TEXTS: Readonly<Record<Verdict['answer'], string>> = {
   ready: 'its standby is ready',
   'not-ready': 'its standby is NOT ready',
@@ -32,17 +32,21 @@ export function formatVerdict(
   const [worst, ...others] = reasons;
   if (worst === undefined) return `${formatAnswer(application, answer, app)} ${mayMove(app) ? 'to' : 'in'} ${standby}.`;
   const countNote = others.length === 0 ? '' : ` (and ${others.length} more)`;
-  // Muster's own refusals may contain a command.
+  // Keep the code formatting of Muster's own refusals, because they may contain a command.
   const what = worst.source === 'assessment' ? escapeEntities(worst.what) : quoteText(worst.what, 400);
   const text = `*${formatAnswer(application, answer, app)}:* ${what}${countNote}.`;
-  // A status has its own line for the plan's advice, and the fix of a check may be a long command.
+  // Omit an assessment's advice, which the status shows on its own line. For a readiness finding, refer to `/dr
+  // readiness`, because the fix may be a long command.
   if (worst.source === 'assessment') return text;
   return `${text} ${worst.source === 'readiness' ? `Run \`/dr readiness ${application}\`` : quoteText(capitalize(worst.fix), 300)}.`;
 }
 
 export const COLD_STANDBY_TEXT = 'the cold standby';
 
-/** Returns the entries of `notChecked` that short views show too: a standby that is cold, or closed to Muster. */
+/**
+ * Returns the `notChecked` entries that even short views show: a standby that runs no tasks, or that blocks Muster's
+ * probes.
+ */
 export const formatUncheckedStandby = (
   { notChecked }: Pick<Verdict, 'notChecked'>,
   standby: string,

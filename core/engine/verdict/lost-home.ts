@@ -4,7 +4,7 @@ import type { Topology } from '../../plan/topology.ts';
 import { getTrafficRules, needsTrafficApiIn } from '../../traffic/kinds.ts';
 import type { Reason } from './reasons.ts';
 
-/** What counts against an application only if home is lost. While home answers, a promote works in spite of it. */
+/** A problem that matters only if home is lost. While home responds, a promote still works. */
 interface Judgement extends Pick<Reason, 'what' | 'fix'> {
   readonly verdict: Reason['verdict'] | 'warn';
 }
@@ -27,7 +27,10 @@ export function judgeLag({ database, standby }: ApplicationConfig, topology: Top
   return lag_s > database.maxLoss_s ? [{ verdict: 'warn', what, fix }] : [];
 }
 
-/** Route 53's API is lost with its region. Users then leave only if a health check moves them. */
+/**
+ * Fails if moving users needs Route 53's API and that API is in the home region. If home is lost, only a health check
+ * could move them.
+ */
 export function judgeWayOutOfHome(
   { home, traffic }: ApplicationConfig,
   { recordSets }: Topology,

@@ -13,11 +13,11 @@ export interface Reason {
     | 'doctor';
   readonly verdict: 'fail' | 'unknown';
   readonly what: string;
-  /** How to repair it, or to settle it. */
+  /** How to fix the problem or, for `unknown`, how to find out. */
   readonly fix: string;
 }
 
-/** Whether a promote would work now. People read it, and it holds no move. */
+/** Whether a promote would work now. The verdict is informational and never blocks a move. */
 export interface Verdict {
   readonly answer: 'ready' | 'not-ready' | 'unknown';
   /** Failures first. Empty if the application is ready. */
@@ -31,7 +31,7 @@ export type VerdictPart =
   | (Omit<Reason, 'verdict'> & { readonly verdict: ReadinessVerdict })
   | { readonly notChecked: string };
 
-/** Doctor and a drill join their own results with the reasons of `judgeReadiness`. */
+/** Combines parts into one verdict. `muster doctor` and drills use it to add their results to those of `judgeReadiness`. */
 export function joinVerdict(parts: readonly VerdictPart[]): Verdict {
   const reasons = (['fail', 'unknown'] as const).flatMap((verdict) =>
     parts.flatMap((part): Reason[] =>

@@ -43,7 +43,7 @@ export function judgeResources(app: ApplicationConfig, placement: Placement): re
   return [...missing, ...denials];
 }
 
-/** Returns what the standby's health page says. `isReported`: the watch has said that it fails, and not yet that it passes. */
+/** Evaluates the standby's health endpoint. `isReported` is true if the watch has reported a failure and no recovery yet. */
 export function judgeHealthPage(
   app: ApplicationConfig,
   placement: Placement,
@@ -66,7 +66,7 @@ export function judgeHealthPage(
         ? toReason('fail', failure)
         : toReason('unknown', failure, `ask again in five minutes, or ${repair}`);
     if (isTargetHealth(answer)) return [{ notChecked: `the health endpoint, because ${formatClosed(standby)}` }];
-    // While a share of the requests fails, a single one that passes proves nothing.
+    // One passing request does not clear a reported failure, because the failure may be intermittent.
     return isReported && target.value.of === 1
       ? toReason(
           'fail',

@@ -15,9 +15,9 @@ import { COLD_STANDBY_TEXT } from './format.ts';
 import { joinVerdict, type Reason, type Verdict, type VerdictPart } from './reasons.ts';
 import { describeLastStart, judgeHealthPage, judgeResources } from './standby.ts';
 
-/** People are told after so many hours without a success (infra/stacks/alarms.ts). */
+/** An alarm fires after this many hours without a successful self-test (infra/stacks/alarms.ts). */
 export const SELF_TEST_OVERDUE_HOURS = 26;
-/** Checks run every hour. If two runs are missing, there is a fault. */
+/** The hourly readiness check is overdue after two missed runs. */
 const READINESS_OVERDUE_S = 2 * 3600 + 600;
 
 /** What the ledger knows of Muster's own periodic checks. A field is left out before its first record. */
@@ -25,13 +25,16 @@ export interface VerdictRecords {
   readonly readiness: Readiness;
   readonly readinessCheckedAt?: string | undefined;
   readonly watched?: RecordedPlacement | undefined;
-  /** The watch has said that the standby fails, and not yet that it passes. */
+  /** True if the watch has reported that the standby fails, and has not reported its recovery yet. */
   readonly isStandbyReported?: boolean;
   /** The end of the last self-test. */
   readonly selfTest?: Pick<NonNullable<Operation['ended']>, 'at' | 'outcome' | 'why'> | undefined;
 }
 
-/** A caller leaves out what it cannot have, such as the records before a deployment. That is then "not checked". */
+/**
+ * The inputs of a verdict. Callers omit what is unavailable, such as ledger records before the first deployment.
+ * Omitted inputs are reported as "not checked".
+ */
 interface VerdictEvidence {
   readonly now: string;
   readonly records?: Observed<VerdictRecords> | undefined;
@@ -43,7 +46,7 @@ interface VerdictEvidence {
   readonly promote?: PlanResult;
   /** The recent operations, newest first. */
   readonly operations?: readonly Operation[];
-  /** The same, back to the last drill that passed. */
+  /** The operations back to the last drill that passed, newest first. */
   readonly operationsSinceDrill?: readonly Operation[] | undefined;
 }
 
@@ -59,7 +62,7 @@ const NEVER_CHECKED = [
 export function judgeReadiness(app: ApplicationConfig, evidence: VerdictEvidence): Verdict {
   const { now, records } = evidence;
   const recorded = records?.known ? records.value : undefined;
-  // A record from before a change of muster.yaml may be of other regions.
+  // Ignore a record that lacks the home region, because it predates a change of regions in muster.yaml.
   const watched = app.watch && recorded?.watched?.placement.regions[app.home] ? recorded.watched : undefined;
   const isWatchLate = watched !== undefined && !isPlacementCurrent(watched, now);
   const placement = evidence.placement ?? (isWatchLate ? undefined : watched?.placement);
@@ -99,10 +102,13 @@ const reportUnknown = (what: string, fix: string): Reason => ({ source: 'records
 const reportLateFunction = (name: 'watch' | 'readiness', at: string): Reason =>
   reportUnknown(`Muster’s function ${name} has recorded nothing since ${formatUtc(at)}`, 'read its log');
 
-/** Long details in brackets are left out, because the plan has them. */
+/** Matches a long parenthesis. The verdict omits such details, because the plan shows them. */
 const LONG_PARENTHESIS_PATTERN = / \((?:[^()]|\([^()]*\)){60,}\)/;
 
-/** Returns why a promote could not start, or would not serve users. That it is needless, or done, is no obstacle. */
+/**
+ * Returns why a promote could not start, or would not serve users. A promote that is unnecessary or already done is no
+ * problem.
+ */
 function judgePromote(promote: PlanResult | undefined): readonly Reason[] {
   if (promote === undefined) return [];
   const toReason = (what: string, fix: string): Reason => ({
@@ -147,7 +153,7 @@ function judgeChecks(app: ApplicationConfig, evidence: VerdictEvidence, isHomeLo
   if (evidence.readiness !== undefined) return judgeFindings(app, evidence.readiness, isHomeLost);
   if (!records?.known) return [{ notChecked: 'the hourly checks' }];
   const { readiness, readinessCheckedAt, selfTest } = records.value;
-  // Before the first run, a self-test shows how long Muster has been deployed.
+  // If readiness has never run, count from the last self-test, which proves that Muster was deployed by then.
   const dueSince = readinessCheckedAt ?? selfTest?.at ?? now;
   const lateness = getElapsed_s(dueSince, now) > READINESS_OVERDUE_S ? [reportLateFunction('readiness', dueSince)] : [];
   if (readiness.passed.length + readiness.findings.length === 0)
@@ -159,7 +165,7 @@ function judgeChecks(app: ApplicationConfig, evidence: VerdictEvidence, isHomeLo
 
 function judgeFindings({ home }: ApplicationConfig, readiness: Readiness, isHomeLost: boolean): readonly VerdictPart[] {
   const findings = listStandbyFindings(readiness);
-  // A lost home answers no check. That is the case for which the standby exists.
+  // Checks that are unknown only because home is lost do not count, since the standby exists for exactly that case.
   const isOfOutage = ({ id, verdict, what }: ReadinessFinding): boolean =>
     isHomeLost && verdict === 'unknown' && !id.startsWith('denied ') && `${id} ${what}`.includes(home);
   return [
