@@ -16,6 +16,6 @@ export const wouldUndoMissedMoveHome = (operation: Operation, now: string): bool
       hasRecordSetsLeadingHome(operation) &&
       isAdjustmentDue(Date.parse(operation.ended.at), undefined, Date.parse(now))));
 
-/** Returns the interruption because of which this operation must not go on, or undefined if there is none. Pure. */
+/** Returns the gap in Muster's own activity that blocks this operation, or undefined if there is none. Pure. */
 export const findInterruption = (operation: Operation, now: string): Interruption | undefined =>
   wouldUndoMissedMoveHome(operation, now) ? findUnsettledInterruption(operation, now) : undefined;

@@ -16,7 +16,7 @@ export interface ComputeClient {
   listActivities(maxCount: number): Promise<readonly ScalingActivity[]>;
   /** Returns why the newest start of a task or instance since that time failed, in AWS's words. */
   findStartFailure(since_ms: number): Promise<string | undefined>;
-  /** Null if no deployment moves the service out of the target group that muster.yaml names. */
+  /** Reads the target groups of blue/green deployments. Null if the service always stays in its configured group. */
   readonly deployments: {
     listTargetGroups(): Promise<readonly string[]>;
     /** Returns the target groups that deployments alternate between, and whether the listener must name them all. */

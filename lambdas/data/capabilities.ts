@@ -21,7 +21,7 @@ import { getRdsClient } from '../aws/rds.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { isNotFoundError } from '../base/errors.ts';
 
-/** Reads everything that making a database of this shape needs. Changes nothing. */
+/** Reads the engine versions, instance classes, groups, keys and quotas needed to create this database in a region. */
 export async function readRegionCapabilities(
   region: string,
   clientOptions: ClientOptions,

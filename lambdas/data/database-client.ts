@@ -159,7 +159,7 @@ export interface RebuildClient {
   planCleanUp(activeDatabase: ActiveDatabase): RebuildDecision | undefined;
   /** Plans the change that lets the writer be replicated, such as a new global cluster. */
   planReplicationSource(activeDatabase: ActiveDatabase): RebuildDecision | undefined;
-  /** Creates the follower. Without a `shape`, it only waits for one that exists. */
+  /** Plans the creation of home's replica. Without a `shape`, only waits for an existing replica. */
   planFollowerCreation(
     activeDatabase: ActiveDatabase,
     home: ClusterDetails | undefined,

@@ -20,7 +20,7 @@ export function rememberAccepted(scope: string, act: Act, now_ms: number): void 
   if (!acceptedAtByKey_ms.has(key)) acceptedAtByKey_ms.set(key, now_ms);
 }
 
-/** Returns whether the change was accepted so long ago that an observation of this time must show it. */
+/** Returns whether AWS accepted the change long enough before `observedAt_ms` that the observation must show it. */
 export const mustShowChange = (scope: string, act: Act, observedAt_ms: number): boolean =>
   observedAt_ms - (acceptedAtByKey_ms.get(toKey(scope, act)) ?? observedAt_ms) >=
   (act.kind === 'point-names' ? RECORD_SHOWS_WITHIN_S : CHANGE_SHOWS_WITHIN_S) * 1000;

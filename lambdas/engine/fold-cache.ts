@@ -16,7 +16,7 @@ const lastFolds = new WeakMap<LedgerEvent, Fold>();
 const areSame = (events: Events, others: Events = []): boolean =>
   events.length === others.length && events.every((event, index) => event === others[index]);
 
-/** Folds an operation, unless its last fold had the very same events. Most reads of a waiting step find nothing new. */
+/** Builds an operation's state from its events. Reuses the last result if they are unchanged, as in most polls. */
 export function foldUnlessUnchanged(
   id: string,
   ...streams: [events: Events, votes: Events, aborts: Events]

@@ -35,9 +35,9 @@ export interface Ledger extends StreamNames {
   /** Returns whether this record was signed with the ledger's key. Throws if KMS does not answer. */
   hasValidMac(record: LedgerRecord): Promise<boolean>;
   /**
-   * Appends the event that `decide` returns for the present stream, or none if it returns undefined. If another writer
-   * was first, it reads the stream again and repeats `decide`. Of a stream that is too long to read, `newest-only` gives
-   * `decide` the newest record alone.
+   * Appends the event that `decide` returns for the stream's current records, or nothing if it returns undefined. After
+   * a write conflict, rereads the stream and calls `decide` again. For very long streams, `newest-only` passes only the
+   * newest record.
    */
   append(
     stream: Stream,

@@ -171,7 +171,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies, 
   );
   const duePage = stagePage && canWait ? limitToOnePage(stagePage, operation) : stagePage;
   if (duePage === undefined) return;
-  // The first member that waits for the answer pages for its whole group.
+  // In a group, only the first member that awaits approval sends the page.
   const members = await loadMembersIfGroupRound(operation, deps);
   if (members !== undefined && members.find(needsGroupApproval)?.id !== operation.id) return;
   const { pageFailedAt, lastPageStage = 0 } = getCurrentRound(operation) ?? {};
@@ -261,7 +261,7 @@ export async function resolvePagerIncident(
       SINGLE_QUICK_TRY,
     );
   } catch (error) {
-    // The approvers were reached and have answered, so they can close the incident themselves.
+    // Only log the failure. The approvers have answered, so they can close the incident themselves.
     logError('the page was not cleared', { operation: operation.id, why: toCallFailure(error).text });
   }
 }

@@ -46,7 +46,7 @@ export const readRegionChosenByHand = async (
 ): Promise<string | undefined> =>
   mayMove(app) ? undefined : findRegionChosenByHand(app, (await readCurrentPlacement(ledger, application))?.placement);
 
-/** Returns what the watch knows of the start of an outage, for a plan. A plan does without it if the ledger fails. */
+/** Returns the watch's start times of the current outage, for a plan. Undefined if the ledger read fails. */
 export async function readOutageStartTimes(
   ledger: Ledger,
   application: string,

@@ -23,7 +23,7 @@ export interface MinutelyRunDependencies extends ReconcilerDependencies {
   readonly inFlightCount: number;
 }
 
-/** The newest operations under one lock, and since when the newest holds it. */
+/** The latest operations that held one application's lock, and when the newest of them took it. */
 export interface RecentOperations {
   /** Newest first. */
   readonly operations: readonly Operation[];

@@ -84,7 +84,7 @@ export async function restoreHomeAfter(
     ({ change }) => !owedWorkers.some((worker) => isSameResource(change.resource, worker)),
   );
   const { done, left } = await applySettings(listPendingSettings(settings, recordedRestore), app, guard, deps.now_ms);
-  // A worker that the standby has taken over stays there.
+  // A worker that now runs in the standby stays there, so it does not count as a failed restore.
   const adjustments = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
   // Record even an empty restore for a running operation. After Retry, the step waits for it before it fences home
   // again.

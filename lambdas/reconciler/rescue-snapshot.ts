@@ -21,8 +21,8 @@ const CALL_TIMEOUT_MS = 3_000;
 type RescueEventData = EventData['rescue-observed'];
 
 /**
- * After a forced failover, Aurora tries to save the old writer's unreplicated writes in a snapshot, as soon as that
- * region is back. The snapshot expires with the cluster's retention, so Muster makes a copy that stays. It may come
+ * Copies Aurora's rescue snapshot, which expires with the cluster's backup retention. After a forced failover, Aurora
+ * tries to save the old writer's unreplicated writes in that snapshot once its region is back. The snapshot may appear
  * late, or never.
  */
 export async function preserveRescueSnapshot(

@@ -37,7 +37,7 @@ export function describeUndoneFence(
   if (mayMusterHaveStarted) return undefined;
   const wasConfirmed = verdict !== undefined && isFenceConfirmed(verdict.fence) && home.states.at(-1)?.state !== 'open';
   const earlierActs = [...(steps.get('fence')?.acts ?? []), ...home.fenceActs];
-  // A confirmed fence proves that the counts were 0, but a listener may never have been closed.
+  // Use a confirmed fence as evidence only for counts. It proves that they were 0, but not that a listener was closed.
   const wasSeenStopped = (act: Act): boolean =>
     wasConfirmed && act.kind === 'set-capacity' && earlierActs.some((earlier) => isSameAct(earlier.act, act));
   return changes

@@ -24,7 +24,7 @@ export function planAgain(
   observedTopology: Topology,
 ): PlanResult {
   const { facts, home } = operation;
-  // The reconciler has observed home every minute since the last plan.
+  // Home is still lost unless the reconciler, which checks every minute, has seen it answer since the last plan.
   const isHomeStillLost = facts.verdict === 'lost' && (home.answeredAt ?? '') < facts.observedAt;
   const outageStarts = { outage: facts.outageSince, homeLost: facts.lostSince ?? facts.observedAt };
   const topology = {
@@ -50,7 +50,7 @@ export function planAgain(
     chosenResult.ok || choice === 'proposed'
       ? chosenResult
       : planner.plan(application, app, topology, 'proposed', plan.terms);
-  // A plan that can no longer be a drill is a real move, and people decide on it as one.
+  // If the new plan no longer qualifies as a live drill, present it for approval as a real move.
   const liveDrillResult = getRunMode(plan) === 'live drill' ? markAsLiveDrill(replanResult) : replanResult;
   const result = liveDrillResult.ok ? liveDrillResult : replanResult;
   if (!result.ok) return result;

@@ -9,7 +9,7 @@ import type { AwsCallFailure } from '../base/errors.ts';
 /** An approved move of users. The client's `app` is oriented for this move, so `home` is the side that is left. */
 export interface UserMove {
   readonly operationId: string;
-  /** The application with the sides of muster.yaml. */
+  /** The application as muster.yaml has it, not reversed in a failback. */
   readonly configuredApp: ApplicationConfig;
   readonly isReturningHome: boolean;
   /** The dials that the plan restores. Without them, all users go to the side that takes over. */
@@ -76,7 +76,7 @@ export const createBlockedSwitchState = (fault: string): SwitchState => ({
 
 /** The effect that a move would have on the current record sets. */
 export interface SwitchPreview {
-  /** Why users could not follow. */
+  /** Why the record sets could not move users, or undefined if they can. */
   readonly fault: string | undefined;
   /** The sets that may lead users to the side that takes over. */
   readonly setsToDestination: readonly RecordSet[];
@@ -95,7 +95,7 @@ export interface TrafficClient {
   observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState>;
   /** Returns what would move users to the standby ahead of the writer. `routeHome` undoes all of it. */
   observeEarlySwitch(move: UserMove): Promise<SwitchState>;
-  /** `earlyChange` is the early change in the ledger. Changes nothing if users are home already. */
+  /** Undoes `earlyChange`, the recorded change of `early-traffic`. Does nothing if users are already home. */
   routeHome(earlyChange: Change): Promise<void>;
   preview(sets: readonly RecordSet[], move: UserMove): Promise<SwitchPreview>;
   /** Reads a change's resource in the form in which it was written. Undefined if the strategy cannot. */

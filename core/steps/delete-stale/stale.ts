@@ -14,7 +14,7 @@ import type { StaleSnapshotData } from '../snapshot-stale/definition.ts';
 export const IDLE_BEFORE_DELETE_MINUTES = 15;
 /** Minutes to wait until clients disconnect. After that, people are asked about them. */
 export const DISCONNECT_TIMEOUT_MINUTES = 45;
-/** CloudWatch is a minute or two late, and may lack a data point. */
+/** Tolerance for connection metrics, which CloudWatch publishes a minute or two late and sometimes omits. */
 const METRIC_DELAY_MINUTES = 2;
 
 /**

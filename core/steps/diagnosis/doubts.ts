@@ -63,7 +63,7 @@ const DOUBTS = {
     getMoveRules(move.plan).oldDatabaseAfterMove === 'stale' &&
     move.home.lastObservation?.verdict === 'impaired' &&
     getLatestFenceVerdict(move)?.fence === 'unreachable',
-  /** A lost home never received the fence. If it recovers, it may accept writes until the writer has moved. */
+  /** A lost home could not be told to stop writing. If it recovers, it may accept writes until the writer has moved. */
   'old-writer-awake': (users, { facts, home }, { noReturn_ms, writerMoved_ms }) =>
     lacksWriter(users) &&
     users.at_ms <= writerMoved_ms &&

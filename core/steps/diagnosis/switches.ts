@@ -11,7 +11,7 @@ import { isStandbyDetachedBy } from '../verify/detached-database.ts';
  */
 export function findStuckNameFailure({ at, lostRegion, writer }: UsersObserved, move: Operation): string | undefined {
   const { ended, notes, plan, steps } = move;
-  // People who have moved the writer by hand may have moved the name too.
+  // Infer nothing if people moved the writer by hand, because they may have moved its DNS name too.
   if (lostRegion !== plan.from || writer !== plan.to || plan.database.method === 'adopt') return undefined;
   // After a detach, people give the application the database's own address, so it may no longer use the name.
   if (getMoveRules(plan).changesEndpoint && isStandbyDetachedBy(move)) return undefined;

@@ -19,7 +19,7 @@ export function buildTimeline(move: Operation, evidence: OutsideEvidence): reado
     const isUnchanged = access === after.access && (access === 'down' || hasArrived === (after.hasArrived ?? false));
     // After the request, the reconciler observes every minute, so a change happened at most one gap before `after`.
     const lastSeen_ms = after.at_ms - OBSERVATION_GAP_MS > requested_ms ? after.at_ms - OBSERVATION_GAP_MS : at_ms;
-    // Muster's own changes may stop users between two observations, and take a while to do so.
+    // Time after a change by Muster counts as unknown, because the change may stop users between two observations.
     const hiddenOutages = changes_ms
       .filter((change_ms) => change_ms > at_ms - OBSERVATION_GAP_MS)
       .map((from_ms) => ({ from_ms, to_ms: Infinity }));

@@ -25,7 +25,7 @@ export function findEarlyTrafficBlocker(
     (showsMaintenancePage ? undefined : findOwnReadyStepObstacle(plan, getApprovedApp(operation)));
   if (plan.database.method === 'switchover') return obstacle;
   const silentSince = preflight?.silentSince ?? undefined;
-  // Two checks are needed: the plan's and the one after the approval. The reconciler also checks every minute.
+  // Home must be unreachable both in the plan's check and in `preflight`. The reconciler also checks every minute.
   if (facts.verdict !== 'lost' || silentSince === undefined) return `${plan.from} was not silent in two looks`;
   if (homeAnsweredAt !== undefined && homeAnsweredAt > silentSince) return `${plan.from} has answered meanwhile`;
   return obstacle;
@@ -111,7 +111,7 @@ export function isForcedMovePending(operation: Operation): boolean {
     return plan.forced ? getLastHomeVerdict(operation) === 'lost' : lostRegion?.region === plan.from;
   const { outcome, at: decidedAt } = round.decision;
   const { acts = [], status } = steps.get('promote-database') ?? {};
-  // Until RDS shows the new call, the last observation is of the move before.
+  // Require an observation after the forced call was accepted. An earlier one still describes the cancelled move.
   const wasCallObserved = acts.some(
     ({ noReturn, acceptedAt = '' }) =>
       noReturn === true && decidedAt <= acceptedAt && acceptedAt < (database?.at ?? ''),

@@ -107,8 +107,8 @@ function getFenceStepVerdict(operation: Operation): FenceVerdict | undefined {
 }
 
 /**
- * Returns why the step `fence` did not do enough for the present plan, or undefined if it did. A planned move stops
- * only workers, because users are served at home until the writer moves. Home may also have been restored while people
+ * Returns why the step `fence` is not enough for the current forced plan, or undefined. The move may have begun as a
+ * planned one, which stops only workers because home still serves users. Home may also have been restored while people
  * decided.
  */
 export function findFenceGap(operation: Operation): string | undefined {

@@ -39,7 +39,7 @@ function wereMostUsersServed(operation: Operation): boolean {
 export const shouldAwaitCapacity = (operation: Operation): boolean =>
   operation.plan.forced && wasPlannedInOutage(operation) && wereMostUsersServed(operation);
 
-/** Returns whether only the users are left to move, so that nothing more will repair a failing target. */
+/** Returns whether the target is fully set up. Only the traffic switch remains, which cannot fix a failing target. */
 export const isTargetComplete = ({ steps }: Operation): boolean => steps.get('switch-listener')?.status === 'done';
 
 /** Returns the assessment at the gate, with the objections that arise from how far the move has come. Pure. */

@@ -33,5 +33,5 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
   },
 };
 
-/** Part of the step's result if it leaves a cache to another application's move. People need not act on that. */
+/** Marks a step result that leaves a shared cache to another application's move. It needs no action from people. */
 export const SHARED_CACHE_TEXT = 'it moves with';

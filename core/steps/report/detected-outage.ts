@@ -1,6 +1,6 @@
 import type { LedgerEvent } from '../../engine/ledger.ts';
 
-/** The number of newest events to read. A flapping home writes fewer in a quarter of an hour. */
+/** How many watch events to read. This covers more than 15 minutes, even if home is flapping. */
 export const WATCH_HISTORY_EVENT_COUNT = 30;
 
 /** An outage that the watch detected: the time of its first failed check, and when people were alerted. */

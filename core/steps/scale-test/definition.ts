@@ -37,7 +37,7 @@ export const scaleTest: StepDefinition<'scale-test', DrillStepCheckData> = {
   },
 };
 
-/** Returns why the rehearsal starts no capacity, or undefined if it starts a share. */
+/** Returns why the drill starts no test capacity, or undefined if it starts `drill.scaleOut_percent` of it. */
 export function findReasonForNoShare(plan: Plan, { drill, services }: ApplicationConfig): string | undefined {
   if (drill?.scaleOut_percent === undefined) return 'drill.scaleOut_percent is not set in muster.yaml';
   // The guard never lowers capacity in a region with users, so the test capacity could not be removed again.

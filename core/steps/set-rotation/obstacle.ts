@@ -19,7 +19,7 @@ function findHealthObstacle(app: ApplicationConfig, isOut: boolean, evidence: Ro
   if (!answer.known)
     return isClosed(answer) ? undefined : `the application in ${app[side]} cannot be checked (${answer.why})`;
   const checks = getChecks(answer.value);
-  // A home that fails a little is still better for the users of a standby that fails far more.
+  // Allow a take-out to a partly failing home if the standby fails far more often.
   const isBetter =
     isOut &&
     evidence.standby.known &&
@@ -30,7 +30,7 @@ function findHealthObstacle(app: ApplicationConfig, isOut: boolean, evidence: Ro
     : `the application fails in ${app[side]} (${answer.value.detail})`;
 }
 
-/** Returns why the region that gains users must not get them, or undefined if it may. Pure. */
+/** Returns why users must not be sent to home (take-out) or the standby (put-back), or undefined. Pure. */
 export function findRotationObstacle(
   app: ApplicationConfig,
   isOut: boolean,

@@ -20,7 +20,7 @@ export function isTargetRestarted(operation: Operation): boolean {
   const { plan, steps } = operation;
   const app = getApprovedApp(operation);
   if (app === undefined || !canTargetWriteToOldDatabase(app, plan) || !isWriterLeaving(operation)) return false;
-  // If both the writer and the switches had moved before, the tasks may be serving users.
+  // Do not restart if the writer and the switches had both moved already, because the tasks may be serving users.
   return (
     plan.database.method !== 'adopt' ||
     (steps.get('set-switches')?.acts.length ?? 0) > 0 ||

@@ -9,7 +9,7 @@ import type { Topology } from '../../plan/topology.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { switchTraffic } from './definition.ts';
 
-/** The reconciler has seen that no record set leads home any more. */
+/** The note that the reconciler records once no record set points to home any more. */
 export const RECORDS_MOVED_NOTE: Note = { kind: 'records-moved' };
 
 /**

@@ -3,8 +3,8 @@ import { getStepData } from '../../engine/step-data.ts';
 import { verify } from './definition.ts';
 
 /**
- * Returns when the move's own checks last found users served, or undefined if they have not. That overrules an older
- * observation. After its write, `verify` may still wait a long time for an API.
+ * Returns when the move's own checks last found users served, or undefined. This overrules older observations. It
+ * prefers the test write's time to the end of `verify`, which may wait a long time for an API after the write.
  */
 export function getVerifiedAt(operation: Operation): string | undefined {
   const [verifyStep, isolateStep] = [operation.steps.get('verify'), operation.steps.get('isolate')];

@@ -121,7 +121,8 @@ export function createEcsClient(
       listTargetGroups: async () => (await describeServices([ref.service])).flatMap(listServiceTargetGroups),
       findAlternateTargetGroups: async (configuredArn) => {
         const ecsService = requireActiveService((await describeServices([ref.service]))[0], ref, region);
-        // CodeDeploy, which has task sets, rewrites the listener itself.
+        // A service with task sets uses CodeDeploy, which rewrites the listener itself and needs no group listed in
+        // advance.
         return {
           groupArns: listBlueGreenGroups(ecsService, configuredArn),
           needsAllInListener: (ecsService.taskSets ?? []).length === 0,

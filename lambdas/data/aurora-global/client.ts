@@ -85,7 +85,7 @@ const NOT_OBSERVED_DURING_MOVE = {
   lag: unknown('not asked'),
 } as const;
 
-/** CloudWatch shows a data point a minute or two late, and may miss some. */
+/** The age at which the lag metric counts as missing. CloudWatch publishes a minute or two late, and may skip points. */
 const MAX_METRIC_AGE_S = 420;
 
 /** The documentation does not say whether the metric also has the dimension `SourceRegion`, so both forms are read. */

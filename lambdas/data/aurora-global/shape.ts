@@ -11,8 +11,8 @@ import {
 type WithUndefinedValues<T> = { readonly [K in keyof T]: T[K] | undefined };
 
 /**
- * Converts what RDS describes into the input that creates the same again. Some names differ between the two (API
- * reference, DBCluster and CreateDBCluster, DBInstance and CreateDBInstance).
+ * Converts RDS's description of a cluster into the input for recreating it. Some field names differ between the two
+ * (API reference, DBCluster and CreateDBCluster, DBInstance and CreateDBInstance).
  */
 export function toDatabaseShape(cluster: DBCluster, instances: readonly DBInstance[]): DatabaseShape {
   // Leave out auto-scaled replicas. Aurora Auto Scaling adds them again once it is registered for the new cluster.

@@ -18,7 +18,7 @@ export const createBatchedInstanceReader =
     const key = `rds-replica ${app.standby} ${options.account?.id ?? 'own'} ${options.timeout_ms}`;
     if (!batches.has(key)) batches.set(key, createListReader(app.standby, options));
     const { instance } = await (batches.get(key) as FindInList)(app.database.standby.toLowerCase());
-    // Only a call by name proves that an instance does not exist.
+    // If the list lacks the instance, describe it by name. Only that call proves that it does not exist.
     return instance ?? describeStandbyInstance(app, options);
   };
 

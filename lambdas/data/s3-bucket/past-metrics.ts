@@ -7,8 +7,8 @@ const DAY_MS = 86_400_000;
 const choosePeriod_s = (age_ms: number): number => (age_ms <= 15 * DAY_MS ? 60 : age_ms <= 63 * DAY_MS ? 300 : 3_600);
 
 /**
- * Returns whether S3 measured each of these rules in the day before an instant. A day, because S3 publishes in the
- * destination's region, and that region may have been lost for hours before.
+ * Returns whether each of these rules has replication metrics in the day before `instant_ms`. The window is a whole day
+ * because S3 publishes them in the destination's region, which may have been down for hours.
  */
 export async function hadReplicationMetrics(
   cloudWatch: CloudWatchClient,

@@ -132,7 +132,7 @@ async function applyDecision(
       }
       const wereAllChangesTried = decision.changes.every((change) => wasChangeTried(change, context.state));
       if (wereAllChangesTried && isPastStepOrOutageLimit(attempt, context)) {
-        // The last check has just shown that the changes had no effect.
+        // The latest observation shows that the changes had no effect, so withdraw them and allow an abort again.
         for (const { act, closesAbort } of decision.changes) {
           if (closesAbort === true) await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect');
         }
@@ -226,7 +226,7 @@ const recordStepStart = ({ step: { definition }, deps, operation }: Attempt): Pr
     data: { step: definition.id, region: operation.plan[definition.side] },
   });
 
-/** Records now and then what the step waits for. Returns whether it did. */
+/** Records the reason for the step's wait if a progress update is due. Returns whether it wrote an event. */
 async function recordProgressIfDue(
   { step, deps, operation }: Attempt,
   { state }: StepContext,

@@ -35,7 +35,7 @@ export async function observeAndDecide(
   return { decision: step.decide(observation, context), hasWrittenEvents: events.length > 0, observation };
 }
 
-/** Rejects before Lambda ends the function, so that the step can say what it waits for and keep its own limit. */
+/** Rejects a slow observation before the Lambda timeout, so that the step can report it and apply its time limit. */
 async function awaitWithinObserveLimit(
   observation: Promise<unknown>,
   { getNow_ms, observeUntil_ms }: StepDependencies,

@@ -142,8 +142,8 @@ async function handleFailedChange(
     if (isOrderedWithAbort(stepChange) && isFirstTry) await tryWithdrawCall();
     return undefined;
   }
-  // Only a first try is known to have had no effect. An earlier try may have had its effect, and AWS may refuse this one
-  // because of that.
+  // A refusal proves that nothing changed only on the first try. AWS may refuse a retry because an earlier try
+  // succeeded.
   if (handling?.do === 'retry') {
     await recordStepNote(deps, operation, id, handling.note, isFirstTry ? stepChange.act : undefined);
     return undefined;
@@ -191,7 +191,7 @@ async function tryClaimChanges(
   return false;
 }
 
-/** Records once that AWS accepted an irreversible call. If AWS gives the move up later, that is no refusal. */
+/** Records that AWS accepted an irreversible call, so that a later cancellation is not mistaken for a refusal. */
 const recordCallAccepted = (
   deps: StepDependencies,
   operation: Operation,

@@ -27,9 +27,9 @@ const LEDGER_POLL_INTERVAL_S = 2.5;
 const MAX_SLEEP_S = 20;
 
 /**
- * Repeats the checks inside one invocation while the step has to wait. So Muster sees the end of Aurora's work within a
- * second. A turn of the state machine for each check would fill most of its history. All state is in the ledger, so a
- * crash here loses nothing.
+ * Polls a waiting step within one invocation, so that Muster sees Aurora finish within a second. A state machine
+ * transition per poll would use up most of the execution's history. All state is in the ledger, so a crash here loses
+ * nothing.
  */
 export async function pollStep(step: Step, input: StepInput, baseDeps: PollDependencies): Promise<StepResult> {
   const invokedAt_ms = baseDeps.getNow_ms();

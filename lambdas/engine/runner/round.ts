@@ -210,7 +210,7 @@ async function appendRoundDecision(
   operation: Operation,
   decision: Omit<EventData['approval-decided'], 'votes'>,
 ): Promise<Operation> {
-  // Read after the votes were counted, so this position covers them all, and perhaps more.
+  // Read the vote stream's head after counting the votes, so that it covers at least all counted votes.
   const voteStreamHead = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some(({ event: { type, data } }) =>

@@ -17,7 +17,7 @@ function getScope(step: StepId, { operation: { id, home, notes }, state }: StepC
     act.kind === 'set-capacity' &&
     step === 'set-switches' &&
     notes.findLast(({ note }) => note.kind === 'switch-seen')?.at;
-  // A driver that was broken may have accepted a count without setting it. So it gets one more try.
+  // After a pause for another fault, allow one more try. A broken driver may have accepted a count without setting it.
   const hasOtherFault = act.kind === 'set-capacity' && state?.pause !== undefined && !state.pause.isSetBack;
   return [id, step, home.openedAt, home.reopenedAt, switchSeenAt, hasOtherFault].join();
 }

@@ -103,8 +103,8 @@ export async function pauseStep(
 }
 
 /**
- * Records a note once. With `refusedAct`, it always does: the ledger must know that the first try of this act was
- * refused, or the act would seem accepted.
+ * Records a note unless the step already has it. With `refusedAct`, always records it, because the act would otherwise
+ * seem accepted although its first try was refused.
  */
 export async function recordStepNote(
   deps: Pick<StepDependencies, 'ledger'>,

@@ -104,8 +104,8 @@ export type Decision<Action = unknown, Data = unknown> =
       readonly canStall?: true;
     }
   /**
-   * `isUnobserved` means that the step could not see its subject. That is no sign of a long wait, so it checks again soon.
-   * `waitsForStep` means that it waits for another step, so it reads the ledger again before the next check.
+   * Waits and observes again. `isUnobserved` means that the step's read failed, so it retries soon. `waitsForStep`
+   * means that it waits for another step, so it reloads the ledger before the next poll.
    */
   | {
       readonly do: 'wait';
@@ -149,8 +149,8 @@ export type Decision<Action = unknown, Data = unknown> =
 export type RenewalResult = Result<PlanWithFacts, string>;
 
 /**
- * How a step goes on after a refusal by AWS. `surelyHadNoEffect` means that no try of this act had its effect. `allowsAbortUntilRetry` means
- * the same for an act that is tried again. Until then, it does not prevent an abort.
+ * How a step continues after AWS refuses a call. `surelyHadNoEffect` means that no try of the call took effect.
+ * `allowsAbortUntilRetry` says the same of a call that will be retried, so that people can abort until that retry.
  */
 export type RefusalHandling = { readonly allowsAbortUntilRetry?: true } & (
   | { readonly do: 'retry'; readonly note: Note }
@@ -201,7 +201,7 @@ export interface Step<Observation = unknown, Action = unknown, Data = unknown> {
    * `needsOldRegion`, or if a change has `noReturn` or `destroysResource`.
    */
   replan?(context: StepContext): Promise<RenewalResult>;
-  /** Returns whether the step of a planned move cannot end while the region that is left is lost. Pure. */
+  /** Returns whether this step of a planned move needs the old region to be reachable. Pure. */
   needsOldRegion?(operation: Operation): boolean;
   /**
    * Fixed number of seconds between two checks: 1 where other steps wait for this one, more where none does. If left

@@ -132,7 +132,7 @@ export function decideSync(
     };
   }
   const syncProblem = findSyncProblem(observation, context);
-  // The operation does not have this check's own note yet. Without an earlier one, the cluster came into sync just now.
+  // Without an earlier note, the cluster came into sync just now. This poll's own note is not in `operation` yet.
   const inSyncSince_ms = syncProblem === undefined ? (getInSyncSince_ms(context) ?? now_ms) : undefined;
   const inSync_s = inSyncSince_ms === undefined ? 0 : (now_ms - inSyncSince_ms) / 1000;
   const syncText = `${formatLag(getReplicationLag(observation))}, ${syncRules.lagGoalText} for ${formatDuration(inSync_s)}`;

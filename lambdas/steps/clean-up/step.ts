@@ -25,7 +25,7 @@ export async function cleanUp(
 ): Promise<StepResult> {
   const { ledger } = deps;
   const drill = await requireOperation(deps, input.operation);
-  // A second call must not undo what people have set since then. The reconciler removes what was left.
+  // Do not roll back twice, which could undo people's later changes. The reconciler removes any leftovers.
   if (drill.ended !== undefined && drill.rollback !== undefined) return DONE_RESULT;
   // Stop accepting aborts. An abort that was accepted earlier becomes the drill's outcome.
   if (drill.ended === undefined) await tryPassNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');

@@ -250,8 +250,8 @@ function handleDeletionRefusal(
   // AWS may not list a new snapshot yet right after the call.
   if (act.kind === 'take-snapshot' && /AlreadyExists/.test(code))
     return { do: 'retry', note: { kind: 'snapshot-requested' } };
-  // AWS's message for a cluster that has left: "is not found in global cluster" (hashicorp/terraform-provider-aws,
-  // aws_rds_global_cluster).
+  // AWS returns this code with "is not found in global cluster" for a cluster that has already left
+  // (hashicorp/terraform-provider-aws, aws_rds_global_cluster).
   const hasLeftGlobalCluster = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
   if (!hasLeftGlobalCluster && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code))
     return undefined;

@@ -38,7 +38,7 @@ export const fence: Step<FenceObservation, FenceAction | undefined, FenceData> =
   atLimit: 'go-on',
   needsDecisionAtLimit: (operation) => needsDecisionIfNotStopped(operation.plan) || needsWorkerStopConfirmed(operation),
   delaysUsers: ({ plan }) => needsDecisionIfNotStopped(plan),
-  // The question is obsolete once the workers have stopped, home is lost, or the move is forced.
+  // Keep polling during a pause, which becomes obsolete once the workers stop, home is lost, or the move is forced.
   pollsWhilePaused: true,
   observe: async (context) => observeBothFences(getFenceScope(context), context.config, getCallTimeout_ms(context)),
   decide: decideFenceStep,

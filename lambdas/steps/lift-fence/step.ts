@@ -7,7 +7,7 @@ import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import type { Decision, Step, StepChange } from '../../engine/runner/step.ts';
 
-/** Lets users into the region that takes over again. It deletes Muster's own rule, and no other. */
+/** Reopens the target region's listeners to users, by deleting Muster's own 503 rule and no other. */
 export const liftFence: Step<readonly CallResult<ListenerBlockState>[], string> = {
   definition,
   getTimeLimit_s: () => 5 * 60,

@@ -34,7 +34,7 @@ type PreflightObservation =
   | { readonly why: undefined; readonly holdReason: string }
   /** Muster cannot observe something that the approval depends on, so the step waits. */
   | { readonly why: undefined; readonly unobservedReason: string }
-  /** `isRenewal` means that the plan is still right, and that its second half or its late start needs its own approval. */
+  /** `isRenewal` means that the plan still holds but needs a fresh approval: for a failback's move, or after a long wait. */
   | { readonly why: string; readonly topology: Topology; readonly isRenewal?: true }
   | { readonly why: string; readonly topology: undefined };
 
@@ -48,7 +48,7 @@ async function recheckHome(
 ): Promise<HomeResponse> {
   const { method } = plan.database;
   if ((method !== 'failover' && method !== 'detach') || facts.verdict !== 'lost') return 'not-asked';
-  // The reconciler has checked home every minute since. If home was back for one check, it has written data.
+  // The reconciler checks home every minute. If home has answered even once since the plan, assume that it wrote data.
   if (homeAnsweredAt !== undefined && homeAnsweredAt > facts.observedAt) return 'answered';
   const wasResampled = (facts.home?.lookedAt.length ?? 0) > 1;
   const { verdict, accessError } = await sampleHome(app, wasResampled ? INTERACTIVE_LIMITS : PLAN_LIMITS);
@@ -147,7 +147,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     const staleReason =
       operation.request.isWaveReleased && findStaleApprovalReason(operationAsOfNow, valid_minutes, now_ms);
     if (staleReason) return { why: staleReason, topology: await reobserve(), isRenewal: true };
-    // The standby's answer and home's silence are enough to check the approval.
+    // Checking the approval needs only the standby's view of the database, and whether home is still unreachable.
     const [database, homeResponse, objection] = await Promise.all([
       observeAppDatabase(app, now_ms),
       recheckHome(operation, app),

@@ -18,8 +18,8 @@ export interface CacheObservation {
 }
 
 /**
- * Makes the caches of the region that takes over the primaries of their Global Datastores. Users wait for a cache at
- * most until the limit. `verify` finds the faults that a missing cache causes.
+ * Promotes the target region's caches to primaries of their Global Datastores. Gives up at its time limit, so that
+ * users do not wait longer. `verify` then detects any failures that a read-only cache causes.
  */
 export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
   definition,

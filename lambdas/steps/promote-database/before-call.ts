@@ -5,9 +5,9 @@ import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker, PREFLIGH
 import { getAge_s } from './stuck.ts';
 
 /**
- * Returns what the call has to wait for, or undefined if it can go out. Muster fences a home that answers first. It
- * does not wait for the fence of a lost home, because the move continues either way. A switchover also waits until the
- * standby can carry the load, because users are still served before it.
+ * Returns the step that the promotion must wait for, or undefined. It waits for the fence if home answers, but not if
+ * home is lost, because the move continues either way. A switchover also waits for the standby's capacity, because
+ * users are still served until then.
  */
 export function findPendingPrerequisite(
   { operation }: Pick<StepContext, 'operation'>,

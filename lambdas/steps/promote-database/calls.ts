@@ -43,7 +43,7 @@ function isFailoverRecorded(context: Context): boolean {
 export const wasFailoverObserved = (observation: DatabaseObserved, context: Context): boolean =>
   isFailoverShown(observation) || isFailoverRecorded(context);
 
-/** Records a failover in place of the switchover, because AWS shows no trace of it once it has ended. */
+/** Records that a failover replaced the planned switchover, because AWS shows no trace of it once it has ended. */
 export function listFailoverEvents(observation: DatabaseObserved, context: Context): readonly NewEvent[] {
   const isSwitchoverExpected =
     (context.operation.plan.database.method === 'switchover' || hasCalledSwitchover(context)) &&

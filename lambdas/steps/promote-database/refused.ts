@@ -93,7 +93,7 @@ export function isFailoverRetryDue({ operation, state, now_ms }: Context): boole
   const round = getCurrentRound(operation);
   const call = findNewestCall({ state }, 'failover');
   if (round === undefined || operation.plan.database.method !== 'failover') return false;
-  // Home serves users while people decide, so Muster does not stop it every minute for a call that AWS refuses.
+  // Do not retry once home is restored to serve users. Each retry would fence it again for a call that AWS refuses.
   if (operation.home.fenceLifted !== undefined) return false;
   if (round.plan.database.method !== 'detach' || call?.refusedAt === undefined || call.acceptedAt !== undefined) {
     return false;

@@ -65,7 +65,7 @@ export interface PromoteAction {
   readonly plan: DatabasePlan;
 }
 
-/** `homeFence` is read only before a fallback's call, because home must no longer be a writer after it. */
+/** `homeFence` is read only before a fallback's call, because home must have stopped writing by then. */
 interface PromotionObservation {
   readonly database: DatabaseObservation;
   readonly homeFence: FenceObservation | undefined;
@@ -121,7 +121,7 @@ export const promoteDatabase: Step<
   decide: ({ database, homeFence, blocker, oldRegionTasks }, context) => {
     const { decisionBeforeCall, fence } = homeFence === undefined ? {} : decideFallbackFence(homeFence, context);
     const decision = decidePromotion(database, context, fence, oldRegionTasks);
-    // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
+    // The fence and blockers delay only the promotion call. Other decisions, such as finishing the step, apply at once.
     if (decision.do !== 'change' || decision.changes.every(({ noReturn }) => noReturn !== true)) return decision;
     if (decisionBeforeCall !== undefined || blocker === undefined) return decisionBeforeCall ?? decision;
     // Wait instead of pausing. The fallback's round is still open, and a pause would delay it once approved.

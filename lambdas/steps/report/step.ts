@@ -105,9 +105,9 @@ interface FinalObservation {
   readonly homeResponse: HomeResponse;
   /** The database of the region that was left. Undefined if there is none, or if Muster could not read it. */
   readonly oldDatabase: OldDatabaseState | undefined;
-  /** The operations since the application left the region to which this one returns it. */
+  /** In a failback, the operations since the application left home. Otherwise empty. */
   readonly operationsSinceMove: readonly Operation[];
-  /** The present value of everything that these operations changed (read-back.ts). */
+  /** The current value of each resource that this operation or `operationsSinceMove` changed (read-back.ts). */
   readonly currentValues: ReadonlyMap<string, unknown>;
   /** The loss of each store beside the database. Left out if muster.yaml names none. */
   readonly storeLosses?: readonly StoreLoss[];
@@ -127,7 +127,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
     };
   const { plan } = operation;
   const earlierOperations = plan.to === app.home ? await loadOperationsSinceMove(deps.ledger, operation) : [];
-  // If the application has come home since Muster's last move away, people made the move that this one reverses.
+  // Ignore Muster's last move away if a failback already reversed it. This failback then reverses a manual move.
   const hasReturnedBefore = earlierOperations.some(
     (earlier) => isSuccessfulMove(earlier) && earlier.plan.to === plan.to,
   );
@@ -178,8 +178,8 @@ const listRecordedChanges = (operations: readonly Operation[]): readonly Change[
     .flatMap(({ change }) => change ?? []);
 
 /**
- * Checks home once more if the loss bound relies on home's silence since the plan: home itself, and the data it has
- * sent since.
+ * Rechecks home if the loss bound assumes that it stayed unreachable since the plan. Probes home, and looks for data
+ * that it has replicated since.
  */
 async function recheckHomeSilence(operation: Operation, { getNow_ms }: StepDependencies): Promise<HomeResponse> {
   const app = getApprovedApp(operation);

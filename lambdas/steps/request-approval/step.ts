@@ -11,9 +11,9 @@ import { type PagingDependencies, pageIfDue } from '../../engine/page.ts';
 import { pollVetoWindow } from './veto-window.ts';
 
 /**
- * Asks people, once a round. Each time the state machine calls it, it records a task token. The vote that completes the
- * quorum sends this token back. The state waits at most 30 s and `read-approval` reads the ledger itself, so a crash
- * between the two loses nothing.
+ * Requests the approval, once per round, and records the state machine's task token on every invocation. The vote that
+ * completes the quorum returns that token. The state times out after 30 s and `read-approval` then reads the ledger, so
+ * a token that is never returned loses nothing.
  */
 export async function requestApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
   const { config, environment, ledger } = deps;

@@ -25,7 +25,7 @@ export interface BoundsAction {
 
 interface BoundsTest {
   readonly check: DrillStepCheck;
-  /** The call that is still needed for a result. */
+  /** The call that registers the bounds again. Set only while the check has no result. */
   readonly change?: StepChange<BoundsAction>;
 }
 

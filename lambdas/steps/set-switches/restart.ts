@@ -32,9 +32,9 @@ const ID = setSwitches.definition.id;
 const STOP_WAIT_S = 130;
 
 /**
- * `set-switches`, for tasks that keep their connections to an old database which still takes writes. The target's
- * services stay at 0 until every switch has settled, and then start with the plan's counts. The fence of a planned move
- * has stopped them already. A forced move stops them here, best effort.
+ * Extends `set-switches` to restart tasks that would stay connected to an old database that still accepts writes. The
+ * target's services stay at 0 until every switch has settled, and then start with the plan's counts. In a planned move,
+ * the fence has already stopped them. A forced move stops them here, best effort.
  */
 export const setSwitchesWithRestart: Step<RestartObservation, PendingChange | CapacityAction> = {
   ...setSwitches,

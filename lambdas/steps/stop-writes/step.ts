@@ -122,7 +122,7 @@ const findApiFailure = ({ services, workers }: FenceObservation): string | undef
     result.ok || result.failure.kind === 'throttled' ? [] : result.failure.text,
   )[0];
 
-/** Seconds since the step could begin, began to stop the region, or was last told to go on. */
+/** Returns the seconds since the latest of: the step's start, its prerequisites' end, its first stop, and the last Retry. */
 function getWaitTime_s({
   operation: { steps },
   state,

@@ -9,7 +9,7 @@ import { observeUserRouting } from '../users.ts';
 
 const TIMEOUT_MS = 3_000;
 
-/** Returns an address of the host of `verify.healthUrl`, or undefined if that is the record itself, or has none. */
+/** Resolves the host of `verify.healthUrl`, such as a CDN. Undefined if it is `traffic.record` or does not resolve. */
 export async function resolveFront(app: ApplicationConfig, resolvers: readonly string[]): Promise<string | undefined> {
   const { hostname } = new URL(app.verify.healthUrl);
   if (!hasFront(app) || hostname === app.traffic.record) return undefined;

@@ -151,7 +151,10 @@ const findAnswerFault = (
 ): string | undefined =>
   answer.ok ? findStatusProblem(healthUrl, answer.value) : `${healthUrl} at ${address}: ${answer.failure.text}`;
 
-/** Returns whether the record sets lead to both regions by design, or only home's silence can tell the side. */
+/**
+ * Returns whether to skip checking which region answered: either both serve by design, or the addresses identify no
+ * region and home is unreachable.
+ */
 const isAnySideAccepted = async (context: StepContext): Promise<boolean> =>
   getStepData(context.operation, switchTraffic)?.isShared === true ||
   (needsResponseToLocateUsers(context) && (await isHomeSilent(context.app)));

@@ -51,8 +51,8 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       act: { kind: 'pin-health-check', healthCheck: healthCheckId },
       change: { resource: healthCheckResource, region: 'global', before: 'watching', after: 'pinned' },
       isBestEffort: true,
-      // A control plane that does not answer must not delay the step. If users were moved early, no other step waits for
-      // it, and the reconciler sets the pin later.
+      // Ignore failures, so that Route 53's control plane cannot delay the step. The reconciler sets the pin later. Use
+      // a shorter timeout if users were moved early, because the step then has nothing else to wait for.
       apply: async () => {
         await tryCall(
           pinHealthCheck(app, healthCheckId, progress.wereUsersRoutedEarly ? SHORT_PIN_TIMEOUT_MS : undefined),
