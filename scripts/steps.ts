@@ -11,6 +11,7 @@ const DOCUMENTED = [...new Map(APPLICATION_CHANGING_KINDS.flatMap(listSteps).map
 /** Steps with a `noSkipReason` whose function offers Skip in some pauses all the same (`canSkip`). */
 const SKIPPABLE_PAUSES: Readonly<Record<string, string>> = {
   preflight: 'for a finding or an earlier wave',
+  'promote-database': 'for clients of a read replica’s source',
   'await-sync': 'for the stores',
 };
 
@@ -24,7 +25,15 @@ export function stepsPage(page: string): string {
     }),
   );
   const made = DOCUMENTED.map((step) => `## ${step.id}\n${factsOf(step)}\n\n${written.get(step.id) ?? ''}`.trim());
-  return `${[head.trim(), ...made].join('\n\n')}\n`;
+  const intro = head.trim().replace(/(?<=^\*\*Steps by title:\*\*)(?:\n.+)*/m, `\n${renderTitleIndex()}`);
+  return `${[intro, ...made].join('\n\n')}\n`;
+}
+
+/** Returns links to the sections in the order of the steps' titles, because Slack shows a step's title and not its id. */
+function renderTitleIndex(): string {
+  return DOCUMENTED.map(({ id, title }) => `[${title}](#${id})`)
+    .sort()
+    .join(' ·\n');
 }
 
 function factsOf(step: StepDefinition): string {
@@ -48,7 +57,7 @@ function skipOf(step: StepDefinition): string {
       ? `It cannot be skipped: ${noSkipReason}.`
       : `Only a pause ${pauses} offers Skip. The rest cannot be skipped: ${noSkipReason}.`;
   }
-  const who = skipNeedsSecondPerson ? 'Another approver than the requester may skip it.' : 'Any approver may skip it.';
+  const who = skipNeedsSecondPerson ? 'An approver other than the requester may skip it.' : 'Any approver may skip it.';
   return pauseTimeout_minutes === undefined
     ? who
     : `${who} Without an answer for ${pauseTimeout_minutes} min, the operation goes on.`;

@@ -14,6 +14,7 @@ import * as kms from '@aws-sdk/client-kms';
 import * as lambda from '@aws-sdk/client-lambda';
 import * as rds from '@aws-sdk/client-rds';
 import * as route53 from '@aws-sdk/client-route-53';
+import * as routingControls from '@aws-sdk/client-route53-recovery-cluster';
 import * as s3 from '@aws-sdk/client-s3';
 import * as s3Control from '@aws-sdk/client-s3-control';
 import * as scheduler from '@aws-sdk/client-scheduler';
@@ -39,6 +40,7 @@ const CLIENTS: Readonly<Record<string, object>> = {
   logs: cloudWatchLogs,
   rds,
   route53,
+  'route53-recovery-cluster': routingControls,
   fis,
   s3api: s3,
   s3control: s3Control,
@@ -50,7 +52,16 @@ const CLIENTS: Readonly<Record<string, object>> = {
 };
 
 /** Options of the command line itself. https://docs.aws.amazon.com/cli/latest/userguide/cli-configure-options.html */
-const GLOBAL = ['region', 'query', 'output', 'profile', 'cli-read-timeout', 'cli-connect-timeout', 'cli-input-json'];
+const GLOBAL = [
+  'region',
+  'query',
+  'output',
+  'profile',
+  'endpoint-url',
+  'cli-read-timeout',
+  'cli-connect-timeout',
+  'cli-input-json',
+];
 
 export interface AwsCommand {
   readonly line: string;

@@ -62,6 +62,33 @@ describe('docs/reference/steps.md', () => {
     expect(written).toMatch(/\*\*By hand/);
   });
 
+  const sections = page.slice(page.indexOf('\n## ')).split(/^#{2,3} /m);
+
+  test('the causes and commands under each heading fit one screen: 36 lines and 350 words', () => {
+    const tooLong = sections.filter((text) => text.trim().split('\n').length > 36 || text.split(/[\s|]+/).length > 350);
+    expect(tooLong.map((text) => text.split('\n')[0])).toEqual([]);
+  });
+
+  test('each step that pauses at its time limit names the causes', () => {
+    const pausing = sections.filter((text) => text.includes('then it asks'));
+    expect(pausing.length).toBeGreaterThan(15);
+    expect(pausing.filter((text) => !text.includes('**Paused:**'))).toEqual([]);
+  });
+
+  test('each step with rules in Internals links to them', () => {
+    const withRules = headingsOf(read('docs/internals/step-rules.md'), '2');
+    expect(steps.filter((id) => page.includes(`step-rules.md#${id})`))).toEqual(withRules);
+  });
+
+  test('bash turns each payload for a team’s function into a JSON event', () => {
+    const payloads = page.match(/(?<=fileb:\/\/<\()[^)]+/g) ?? [];
+    expect(payloads.length).toBeGreaterThan(5);
+    for (const payload of payloads) {
+      const event = execFileSync('bash', ['-uc', `APP=shop HOME_R=a STANDBY_R=b; ${payload}`], { encoding: 'utf8' });
+      expect(JSON.parse(event)).toMatchObject({ version: 1, application: 'shop' });
+    }
+  });
+
   test('a step without a section gets one', () => {
     const [before = '', after = ''] = page.split('## verify\n');
     const without = before + after.slice(after.indexOf('\n## ') + 1);

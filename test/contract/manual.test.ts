@@ -13,25 +13,20 @@ const pages = globSync('docs/**/*.md', { cwd: ROOT }).map((path) => path.replace
 
 test('the index links to every page', () => {
   const index = read('docs/README.md');
-  expect(pages.filter((page) => !index.includes(`](${page.replace('docs/', '')})`))).toEqual(['docs/README.md']);
+  const current = pages.filter((page) => !read(page).startsWith('# Moved\n'));
+  expect(current.filter((page) => !index.includes(`](${page.replace('docs/', '')})`))).toEqual(['docs/README.md']);
 });
 
-test('operate.md keeps the anchors that deployed alarms and sent messages link to', () => {
-  expect(anchorsOf(read('docs/operate.md'))).toEqual(
-    expect.arrayContaining([
-      'recover-lost-rows',
-      'alarm-a-function-fails',
-      'alarm-a-function-is-throttled',
-      'alarm-an-event-was-dropped',
-      'alarm-the-ledgers-stream-is-behind',
-      'alarm-the-ledger-was-changed',
-      'alarm-an-execution-did-not-end-well',
-      'alarm-an-operation-is-stuck',
-      'alarm-the-reconciler-is-silent',
-      'alarm-no-self-test-has-passed',
-      'alarm-the-flags-endpoint-fails',
-    ]),
-  );
+describe('released anchors', () => {
+  /** Every heading of the manual of 0.3.0, and of each earlier page that a release named in a message, an error or an alarm. */
+  const released: Record<string, string> = JSON.parse(read('test/contract/released-anchors.json'));
+
+  test.each(Object.entries(released))('%s has a heading or a forwarding anchor for each', (page, anchors) => {
+    const text = read(page);
+    const forwarded = [...text.matchAll(/<a id="([^"]+)"><\/a>/g)].map(([, id]) => id);
+    const present = new Set([...anchorsOf(text), ...forwarded]);
+    expect(anchors.split(' ').filter((anchor) => !present.has(anchor))).toEqual([]);
+  });
 });
 
 describe('generated pages', () => {
