@@ -19,25 +19,25 @@ interface HttpRequest {
   readonly body: string;
 }
 
-/** How Muster's function URL is reached, and by whom. Time and network are arguments: the sandbox has its own. */
+/** The connection to Muster's endpoint. The clock and the network are injected, so the sandbox can replace them. */
 export interface MusterConnection {
   readonly url: URL;
   /** Muster's region. */
   readonly region: string;
-  /** Asked for every request: a session may have been renewed meanwhile. */
+  /** Called for every request, because the user may have renewed the AWS session since the last request. */
   loadCredentials(): Promise<Credentials>;
-  /** Unix milliseconds. An answer may correct this clock. */
+  /** The current time in Unix milliseconds. The connection may correct its clock skew from a response. */
   now_ms(): number;
   sleep(delay_ms: number): Promise<void>;
-  /** Unique to one sending. */
+  /** Returns a new id for each request. */
   createId(): string;
   /** Rejects if Muster does not answer in time. */
   send(request: HttpRequest): Promise<{ readonly status: number; readonly text: string }>;
 }
 
 /**
- * Why Muster did not do what it was asked. `refused`: it would say no again; `signed-out`: until the person has signed in;
- * `unanswered`: the next try may succeed.
+ * Why a request failed. `refused`: a retry would be refused too. `signed-out`: the user must sign in again first.
+ * `unanswered`: a retry may succeed.
  */
 export type RequestFailureKind = 'refused' | 'signed-out' | 'unanswered';
 
@@ -58,7 +58,7 @@ export async function sendForm(connection: MusterConnection, form: string): Prom
   return parseResponse(status, text);
 }
 
-/** How AWS and Muster refuse a signature for its time. Nothing was done then, so the request may be sent again. */
+/** Matches the clock skew errors of AWS and Muster. Such a request had no effect, so it is safe to retry. */
 const CLOCK_SKEW_PATTERN = /Signature (expired|not yet current)|signed more than \d+ minutes ago/;
 
 async function postSigned(connection: MusterConnection, form: string): ReturnType<MusterConnection['send']> {
@@ -91,7 +91,7 @@ async function postSigned(connection: MusterConnection, form: string): ReturnTyp
   }
 }
 
-/** The answer of the function, or AWS's own answer in place of it. */
+/** The body of an error response, either from Muster's function or from AWS in front of it. */
 interface ErrorResponseBody {
   readonly refusal?: Refusal;
   readonly error?: string;
@@ -104,7 +104,7 @@ function parseResponse(status: number, text: string): CliResponse {
   try {
     body = JSON.parse(text) as ErrorResponseBody;
   } catch {
-    // A proxy's page: the status says enough.
+    // The body is not JSON, such as a proxy's error page. The status code alone decides the result.
   }
   if (status === 200) return body as CliResponse;
   if (body.refusal !== undefined)

@@ -38,7 +38,10 @@ export async function followOperation(
   }
 }
 
-/** Asks until there is an answer, and complains once. What is refused once would be refused again. */
+/**
+ * Fetches the progress, and retries until the reconnect timeout. Prints only the first error. A refusal is not retried,
+ * because it would be repeated.
+ */
 async function fetchProgress(
   connection: MusterConnection,
   terminal: Terminal,

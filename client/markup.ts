@@ -2,9 +2,9 @@ import { BOLD_PATTERN, unescapeMrkdwn } from '../core/engine/format/block-kit.ts
 import { COMMANDS } from '../core/slack/commands.ts';
 
 const BOLD_REPLACEMENT = '\u001b[1m$1\u001b[0m';
-/** Text of others must not steer the terminal. */
+/** Control characters are replaced, so that text from other people cannot inject terminal escape sequences. */
 const CONTROL_CHARACTERS = /[^\P{Cc}\n]/gu;
-/** The slash command has the name that `slack.command` gives it. */
+/** Matches a slash command of any name before a known subcommand, because `slack.command` can rename `/dr`. */
 const SLASH_COMMAND_PATTERN = new RegExp(
   `(^|[\\s\`(])/[a-z0-9_-]+ (?=(?:${COMMANDS.map(({ name }) => name).join('|')})\\b)`,
   'gm',
@@ -20,16 +20,19 @@ const EMOJI_SIGNS: Readonly<Record<string, string>> = {
   white_check_mark: '✓',
   x: '✗',
 };
-/** Within a word, such as an ARN, colons mark no emoji. */
+/** Matches `:emoji:` codes, except inside a word such as an ARN. */
 const EMOJI_PATTERN = new RegExp(`(?<!\\w):(${Object.keys(EMOJI_SIGNS).join('|')}):`, 'g');
 
-/** Slack's mrkdwn (docs.slack.dev/messaging/formatting-message-text) as a terminal shows it, with the commands to type there. */
+/**
+ * Converts Slack's mrkdwn (docs.slack.dev/messaging/formatting-message-text) to terminal text. Slash commands become
+ * `npx muster` commands.
+ */
 export function toTerminalText(mrkdwn: string, isColored: boolean): string {
   const text = mrkdwn
     .replace(CONTROL_CHARACTERS, ' ')
     .replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1')
     .replace(/<(https?:[^|>]*)\|([^>]*)>/g, '$2 ($1)')
-    // Whom Slack would notify; their names are beside it.
+    // Remove Slack mentions. The surrounding text already names the people.
     .replace(/<[@#!][^>]*>\s?/g, '')
     .replace(/<(https?:[^>]*)>/g, '$1')
     .replace(EMOJI_PATTERN, (code, name: string) => EMOJI_SIGNS[name] ?? code)

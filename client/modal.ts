@@ -6,7 +6,7 @@ type InputBlock = Extract<Block, { readonly type: 'input' }>;
 /** Block id -> what was typed or chosen. */
 export type ModalValues = Readonly<Record<string, string>>;
 
-/** All that a dialog says, without what is to be filled in. */
+/** Returns the text of a dialog without its input fields. */
 export function formatModal({ blocks }: ModalView, isColored: boolean): string {
   return blocks
     .flatMap(listBlockTexts)

@@ -9,10 +9,16 @@ import { toTerminalText } from './markup.ts';
 import { formatModal, type ModalValues, promptForModal } from './modal.ts';
 import type { RemoteCommandOptions, Terminal } from './terminal.ts';
 
-/** The answer is no; whatever went wrong has another status, so that no pipeline takes one for the other. */
+/**
+ * The exit status of a query that worked and has a negative answer. It differs from the status of an error, so that a
+ * pipeline can tell the two apart.
+ */
 const ANSWER_IS_NO_EXIT_STATUS = 3;
 
-/** Exit status: 0 done, 1 refused, not answered, or the operation that was watched did not succeed, 3 the answer is no. */
+/**
+ * Runs a command and returns its exit status: 0 for success, 3 for a query with a negative answer, and 1 if the request
+ * was refused or unanswered, or the watched operation did not succeed.
+ */
 export async function runRemoteCommand(
   connection: MusterConnection,
   terminal: Terminal,
@@ -43,7 +49,7 @@ function printResponse(
 ): void {
   if (view?.callback_id === REFUSAL_MODAL)
     throw new RemoteCommandError(formatModal(view, false).replaceAll('\n', ' '), 'refused');
-  // A reading that found nothing to read says so in its data.
+  // A query that cannot be answered reports its refusal in `data`, not in a dialog.
   if (data !== undefined && 'refused' in data)
     throw new RemoteCommandError(toTerminalText(said.join(' '), false), 'refused');
   if (renderDocument !== undefined) terminal.print(renderDocument(data));
@@ -51,11 +57,11 @@ function printResponse(
   else for (const text of said) terminal.print(toTerminalText(text, terminal.isColored));
 }
 
-/** Without a terminal the input may have ended before the last question. */
+/** The message also explains piped input, which may have ended before the last question. */
 const NOT_CONFIRMED_MESSAGE =
   'not confirmed, so nothing was sent. Run it again and answer each question. Without a terminal, write one answer a line to the standard input';
 
-/** A dialog is read, filled in and sent, again where something in it was wrong, as often as the person likes. */
+/** Shows a dialog, prompts for its fields and submits it. Prompts again for invalid fields, without a limit. */
 async function submitModalAndFollow(
   connection: MusterConnection,
   terminal: Terminal,
@@ -77,7 +83,7 @@ async function submitModalAndFollow(
     if (answer === null) {
       const { operation = '' } = JSON.parse(metadata) as { readonly operation?: string };
       const responseText = toTerminalText(response.said.join('\n'), false);
-      // While it watches, each line of JSON is a change of the operation.
+      // With --json and --watch, each output line must be a progress update, so show the response as text instead.
       if (options.shouldPrintJson && options.shouldWatch) terminal.show(responseText);
       else printResponse(terminal, { ...response, data: response.data ?? { operation, says: responseText } }, options);
       return options.shouldWatch

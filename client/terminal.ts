@@ -1,4 +1,4 @@
-/** A person who reads and answers. */
+/** Shows text to the user and reads the user's answers. */
 export interface Prompter {
   show(text: string): void;
   /** Returns the typed line, or undefined after the end of the input. */
@@ -8,17 +8,17 @@ export interface Prompter {
 
 /** The terminal of the person who typed the command. */
 export interface Terminal extends Prompter {
-  /** An answer: one or more whole lines. */
+  /** Prints the command's result, as one or more whole lines. */
   print(text: string): void;
   printError(text: string): void;
 }
 
 export interface RemoteCommandOptions {
-  /** As behind `/dr`: `status shop`. */
+  /** The text that would follow `/dr` in Slack, such as `status shop`. */
   readonly commandText: string;
-  /** Data instead of words. */
+  /** True to print JSON instead of text. */
   readonly shouldPrintJson: boolean;
   readonly renderDocument?: (data: object | undefined) => string;
-  /** Go on until the operation that was asked for, or decided, has ended. */
+  /** True to follow the operation that the command requested or voted on, until it ends. */
   readonly shouldWatch: boolean;
 }

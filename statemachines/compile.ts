@@ -21,8 +21,8 @@ export interface StateMachineDefinition {
 }
 
 /**
- * The states that follow a part. `ask` is undefined in a machine that never asks people. Its answer `ask` is then
- * unknown.
+ * The next state for each status that a step can return. `ask` is undefined in a state machine without an approval,
+ * where that status is treated as unknown.
  */
 interface NextStates {
   readonly done: string;
@@ -32,8 +32,7 @@ interface NextStates {
 
 /**
  * Returns the state machine of an operation, in the Amazon States Language (https://states-language.net/spec.html).
- * After `stop` the machine runs the closing step. Both ways out succeed, because the ledger records how the operation
- * ended.
+ * After `stop`, it runs the closing step. The execution succeeds either way, because the ledger records the outcome.
  */
 export function compileStateMachine({
   kind,
@@ -98,8 +97,9 @@ function compilePart(part: FlowNode, exits: NextStates): States {
 }
 
 /**
- * `again` waits as long as the step asked for and calls it once more, unless `stateOnAgain` does the waiting and comes
- * before it. Where it crashed, `crashed` says how long to wait, and a sleeper that wakes at once does not count.
+ * Compiles a step's polling loop. After the status `again`, the machine waits as long as the step requested and calls
+ * it again. If `stateOnAgain` is set, the machine goes there instead, and that state does the waiting. After a crash it
+ * always waits as long as `crashed` requested, because `stateOnAgain` might return immediately.
  */
 function compileStep({ id, comment }: StepDefinition, exits: NextStates, stateOnAgain?: string): States {
   const waitStateName = `${id}-wait`;
@@ -131,8 +131,8 @@ function compileStep({ id, comment }: StepDefinition, exits: NextStates, stateOn
 }
 
 /**
- * The states behind a part that failed for good: the function `crashed` writes it to the ledger, where people decide.
- * Whatever is broken there, too, the operation goes on trying: it never ends because something crashed.
+ * Compiles the states that run once a step's retries are exhausted. The function `crashed` records the failure in the
+ * ledger, and people decide what to do. If `crashed` fails too, the step is retried. A crash never ends an operation.
  */
 function compileCrashHandling(
   stateName: string,
@@ -174,21 +174,21 @@ function compileApproval(part: Extract<FlowNode, { kind: 'approval' }>, exits: N
       nextState: readStateName,
       stateOnError: `${requestStateName}-failed`,
     }),
-    // Without it, a request that fails at once would be posted in a tight loop until the history is full.
+    // Without this wait, an approval request that fails immediately would loop until the execution history is full.
     [`${requestStateName}-failed`]: {
       Type: 'Wait',
       Comment: `${requestStateName} failed; waits a moment, then reads the ledger.`,
       Seconds: 30,
       Next: readStateName,
     },
-    // Not decided yet: the request itself sleeps up to 30 s on its token, so no wait of our own.
+    // While undecided, loop back without a Wait state. The request state already waits up to 30 s for its task token.
     ...compileStep(read, { ...exits, ask: requestStateName }, requestStateName),
   };
 }
 
 /**
- * In a branch `stop` and `ask` end the branch without an error, so that the other branch is not cancelled half way
- * through a change; the step after it reads the ledger itself and stops or asks.
+ * Inside a branch, `stop` and `ask` end the branch without an error, so that other branches are not cancelled in the
+ * middle of a change. The step after the Parallel state reads the ledger, and stops or asks.
  */
 function compileParallel(part: Extract<FlowNode, { kind: 'together' }>, exits: NextStates): States {
   const { name, branches } = part;
@@ -231,7 +231,7 @@ function compileTrialBranch(steps: readonly StepDefinition[]): object {
   return { StartAt: names[0], States: mergeStates([...tasks, { [endName]: end }]) };
 }
 
-/** One call each; a function that does not start is called again when its step is due. */
+/** Invokes each step's function once to avoid a later cold start. A failed warm-up is ignored, unless `isTrial` is set. */
 function compileWarmUp(
   { steps, maxAtOnce = steps.length, isTrial }: Extract<FlowNode, { kind: 'warm' }>,
   exits: NextStates,
@@ -273,8 +273,8 @@ function createWaitState(name: string, nextState: string): State {
 }
 
 /**
- * A path that is missing ends an execution with States.Runtime, which nothing can catch
- * (https://docs.aws.amazon.com/step-functions/latest/dg/concepts-error-handling.html): so presence is asked first.
+ * Tests `IsPresent` before reading a path, because a missing path fails the execution with the uncatchable
+ * States.Runtime (https://docs.aws.amazon.com/step-functions/latest/dg/concepts-error-handling.html).
  */
 function createChoiceState(
   comment: string,

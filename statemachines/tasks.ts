@@ -1,6 +1,6 @@
 import { FUNCTION_NOT_READY_ERRORS } from '../core/base/function-states.ts';
 
-/** A state of the Amazon States Language. Every state says what it does. */
+/** A state of the Amazon States Language. Muster requires a `Comment` on every state. */
 export interface State {
   readonly Type: 'Task' | 'Choice' | 'Wait' | 'Pass' | 'Parallel' | 'Succeed';
   readonly Comment: string;
@@ -36,15 +36,15 @@ const createTransientRetrier = (maxRetries: number) => ({
   MaxAttempts: maxRetries,
 });
 
-/** Waking can take minutes. After two of them, people are told. */
+/** Lambda can take minutes to reactivate an idle function. After about two minutes of retries, people are notified. */
 const NOT_READY_RETRIER = {
   ...createTransientRetrier(15),
   ErrorEquals: FUNCTION_NOT_READY_ERRORS.map((name) => `Lambda.${name}`),
 };
 
 /**
- * Steps are idempotent, so every error may be retried. A timeout only once: each costs a minute of the outage.
- * Everything else (a thrown error, a killed process) twice, then people are asked.
+ * Steps are idempotent, so every error may be retried. A timeout is retried only once, because each adds a minute to
+ * the outage. Other errors, such as an exception or a killed process, are retried twice before people are asked.
  */
 const STEP_RETRY = [
   createTransientRetrier(5),
@@ -54,17 +54,17 @@ const STEP_RETRY = [
 ];
 
 /**
- * `crashed` is what is left when a step fails: it is tried again by itself, since one more attempt is three events of an
- * execution's history and a round of the state machine over twenty. After 29 minutes the step has its turn again.
+ * `crashed` is the last resort after a step fails, so it is retried for 29 minutes before the step runs again. A task
+ * retry adds three events to the execution history, while a loop through the state machine adds over twenty.
  */
 const CRASH_HANDLER_RETRY = [
   { ErrorEquals: ['States.ALL'], IntervalSeconds: 2, BackoffRate: 2, MaxDelaySeconds: 300, MaxAttempts: 12 },
 ];
 
 /**
- * After a timeout the request posts a new token once more, before Muster reads the ledger. A timeout is no error,
- * because people may take longer. The second post halves the execution history that waiting for people costs. A request
- * that cannot run is retried at growing intervals.
+ * A timeout is normal here, because people may take longer to approve. It is retried once, with a new task token,
+ * before the ledger is read. That halves the execution history that waiting uses. Other errors are retried with
+ * exponential backoff.
  */
 const APPROVAL_RETRY = [
   { ErrorEquals: ['States.Timeout'], IntervalSeconds: 1, BackoffRate: 1, MaxAttempts: 1 },
@@ -101,7 +101,7 @@ export function createInvokeTask(
   };
 }
 
-/** Calls a function with the task's token and sleeps until the token comes back or the time is over: both are normal. */
+/** Invokes a function with a task token, and waits for the callback or the timeout. Both lead to the next state. */
 export function createCallbackTask(options: TaskOptions & { readonly stateOnError: string }): State {
   return {
     Type: 'Task',
@@ -119,7 +119,10 @@ export function createCallbackTask(options: TaskOptions & { readonly stateOnErro
   };
 }
 
-/** `${Prefix}` is filled in at deployment; the context object is the same inside a Parallel's branches. */
+/**
+ * `${Prefix}` is substituted at deployment. The operation id comes from the context object (`$$`), which is also
+ * available inside the branches of a Parallel state.
+ */
 function createTaskParameters(options: TaskOptions, extraPayload: object): object {
   return {
     FunctionName: `\${Prefix}-${options.functionName}`,
@@ -127,7 +130,7 @@ function createTaskParameters(options: TaskOptions, extraPayload: object): objec
   };
 }
 
-/** Calls a function only so that it starts; whatever comes of it, its branch ends. */
+/** Invokes a function only to warm it up. Continues to `nextState` even if the call fails. */
 export function createWarmUpTask(functionName: string, stepId: string, timeout_s: number, nextState: string): State {
   return {
     Type: 'Task',
@@ -145,7 +148,10 @@ export function createWarmUpTask(functionName: string, stepId: string, timeout_s
   };
 }
 
-/** Lets a step make its harmless calls. It gets the same time to wake as in a move. `crashed` records a failure. */
+/**
+ * Creates the states of a trial, in which a step makes harmless calls to prove that it can run. An idle function gets
+ * as long to reactivate as in a real move. The function `crashed` records a failure.
+ */
 export function createTrialTasks(
   stepId: string,
   getTimeout_s: (functionName: string) => number,
@@ -171,7 +177,7 @@ export function createTrialTasks(
       comment: `Writes to the ledger that ${stepId} cannot run.`,
       errorPath: '$.error',
       nextState: endState,
-      // A failure that is not recorded must not look like a pass.
+      // If the failure cannot be recorded, repeat the trial, so that it is not mistaken for a pass.
       stateOnError: name,
     }),
   };

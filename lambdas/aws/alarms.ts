@@ -4,7 +4,7 @@ import { getMetricsClient } from './metric-data.ts';
 
 export interface AlarmsObservation {
   readonly firingNames: readonly string[];
-  /** Alarms in the configuration that do not exist. Muster does not check what they should watch. */
+  /** The configured alarms that do not exist, so their conditions go unchecked. */
   readonly missingNames: readonly string[];
 }
 

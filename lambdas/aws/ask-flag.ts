@@ -12,7 +12,10 @@ const askOnce: AskFlag = async (url) => {
   }
 };
 
-/** Asks the flag's endpoint as Route 53 does. It asks again after a wrong answer, because a single one moves no user. */
+/**
+ * Requests the flag's endpoint as Route 53's health check does. Retries once after an unexpected response, because
+ * Route 53 does not act on a single bad response either.
+ */
 export const askFlag: AskFlag = async (url) => {
   const answer = await askOnce(url);
   return isFlagAnswer(answer) ? answer : ((await askOnce(url)) ?? answer);

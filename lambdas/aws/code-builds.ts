@@ -46,7 +46,7 @@ const getLogsClient = cachePerRegion(
 export function createBuildClient(region: string, options: ClientOptions): BuildClient {
   const codeBuild = getCodeBuildClient(region, options);
   const listBuilds = async ({ project, operation, purpose }: BuildKey): Promise<readonly BuildObserved[]> => {
-    // The newest 100: an operation's own builds are among them.
+    // Read only the newest 100 builds, which include those of the current operation.
     const { ids = [] } = await codeBuild.send(
       new ListBuildsForProjectCommand({ projectName: project, sortOrder: 'DESCENDING' }),
     );
@@ -87,7 +87,7 @@ export function createBuildClient(region: string, options: ClientOptions): Build
         getLogsClient(region, options).send(new GetLogEventsCommand({ logGroupName, logStreamName, limit: lineCount })),
       );
       if (result.ok) return known((result.value.events ?? []).map(({ message = '' }) => message.trimEnd()));
-      // The group and the stream come into being with the first line.
+      // The log group and stream do not exist until the build writes its first line.
       const isLogMissing = result.failure.kind === 'refused' && result.failure.code === 'ResourceNotFoundException';
       return isLogMissing ? known([]) : unknown(result.failure.text);
     },

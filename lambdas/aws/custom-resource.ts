@@ -11,11 +11,11 @@ export function respondToCloudFormation(url: string, answer: object): Promise<vo
     const httpRequest = request(
       {
         method: 'PUT',
-        // A kept connection may have died while the function was frozen.
+        // Use a new connection, because a keep-alive connection may have died while the function was frozen.
         agent: false,
         host: target.hostname,
         path: `${target.pathname}${target.search}`,
-        // The address is signed for an empty type.
+        // The presigned URL is signed for an empty content type.
         headers: { 'content-type': '', 'content-length': String(Buffer.byteLength(body)) },
       },
       (response) => {

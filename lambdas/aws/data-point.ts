@@ -2,16 +2,16 @@ import type { CloudWatchClient, MetricDataQuery, MetricDataResult } from '@aws-s
 import type { MetricPoint } from '../../core/aws/stores.ts';
 import { readMetricData } from './metric-data.ts';
 
-/** A metric of CloudWatch, by the very dimensions that it is published with. */
+/** Identifies a CloudWatch metric by the exact dimensions that it is published with. */
 export interface MetricSelector {
   readonly namespace: string;
   readonly name: string;
   readonly dimensions: Readonly<Record<string, string>>;
-  /** An expression that finds it where it has other dimensions than these. */
+  /** A SEARCH expression that finds the metric if it is published with different dimensions. */
   readonly searchExpression?: string;
 }
 
-/** One call takes 500 queries, and each metric is two at most (CloudWatch API reference, GetMetricData). */
+/** A call accepts 500 queries, and a metric needs up to two (CloudWatch API reference, GetMetricData). */
 export const MAX_METRICS_PER_CALL = 250;
 
 /**

@@ -57,7 +57,7 @@ export async function observeExecution(environment: Environment, operation: stri
   }
 }
 
-/** The ids of the operations that change an application and whose executions run. */
+/** Returns the ids of the running operations, for the kinds that change an application. */
 export async function listRunningOperations(environment: Environment): Promise<readonly string[]> {
   const lists = await Promise.all(
     APPLICATION_CHANGING_KINDS.map((kind) => listExecutions(environment, kind, 'RUNNING')),
@@ -65,7 +65,7 @@ export async function listRunningOperations(environment: Environment): Promise<r
   return lists.flat().flatMap(({ name }) => name ?? []);
 }
 
-/** Returns the ids of the operations whose executions have started since then, as far as Step Functions still lists them. */
+/** Returns the ids of the operations that started since `since_ms`, if Step Functions still lists their executions. */
 export async function listOperationsSince(
   environment: Environment,
   kinds: readonly OperationKind[],
@@ -98,7 +98,7 @@ async function listExecutions(
   }
 }
 
-/** The state machine of the operation's kind. Throws for what is no operation's id. */
+/** Returns the ARN of the state machine for the operation's kind. Throws if the operation id is invalid. */
 function getStateMachineArn(environment: Environment, operation: string): string {
   const kind = parseOperationKind(operation);
   if (kind === undefined) throw new Error(`${operation} is the name of no kind of operation`);

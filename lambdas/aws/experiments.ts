@@ -1,7 +1,10 @@
 import { FisClient, GetExperimentCommand, StartExperimentCommand, StopExperimentCommand } from '@aws-sdk/client-fis';
 import { cachePerRegion, createClientConfig, type RetryPolicy } from '../base/clients.ts';
 
-/** The step repeats each call itself. A silent FIS must not delay its checks of the users. */
+/**
+ * One short attempt, because the step retries by itself. An unresponsive FIS must not delay the step's checks of
+ * whether users are served.
+ */
 const FIS_RETRY: RetryPolicy = { timeout_ms: 5_000, attempts: 1, isBestEffort: false };
 const getClient = cachePerRegion((region, policy: RetryPolicy) => new FisClient(createClientConfig(region, policy)));
 

@@ -42,8 +42,8 @@ export interface Clock {
 }
 
 /**
- * Waits until the status of a health check follows from what its checkers get. Returns their reports, or undefined at
- * the time limit. Throws if Route 53 refuses a call.
+ * Waits until Route 53's checkers have reported the same result for long enough to decide the health check's status.
+ * Returns their reports, or undefined on timeout. Throws if Route 53 refuses a call.
  */
 export async function waitForSettledHealthCheck(
   route53: Route53Api,

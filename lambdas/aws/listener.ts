@@ -14,15 +14,15 @@ export interface ListenerObserved {
   readonly targetGroupArn: string | undefined;
   /** Every target group that gets requests. Left out if there is none. */
   readonly targetGroups?: readonly string[];
-  /** The action that decides all this. Only `observe` of the client returns it. */
+  /** The raw action that the other fields are derived from. Only `ListenerClient.observe` sets it. */
   readonly action?: Action | undefined;
 }
 
 export interface ListenerClient {
   observe(arn: string): Promise<ListenerObserved>;
-  /** Forwards everything to one target group. Twice is as once. */
+  /** Forwards all requests to one target group. Idempotent. */
   forward(arn: string, targetGroupArn: string, zeroWeightGroupArns?: readonly string[]): Promise<void>;
-  /** Writes an action that `observe` returned again. */
+  /** Restores an action that `observe` returned earlier. */
   restore(arn: string, action: Action): Promise<void>;
 }
 
@@ -50,7 +50,7 @@ export function createListenerClient(region: string, clientOptions: ClientOption
   };
 }
 
-/** Orders count upwards; without one an action stands alone. */
+/** Sorts by ascending `Order`. Only a listener's sole action can lack an `Order`. */
 const sortActions = (defaultActions: readonly Action[]): Action[] =>
   [...defaultActions].sort((a, b) => (a.Order ?? 0) - (b.Order ?? 0));
 

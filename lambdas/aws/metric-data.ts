@@ -13,12 +13,15 @@ export const getMetricsClient = cachePerRegion(
 
 /** A page has 100,800 data points, and Muster asks for far fewer. */
 const MAX_PAGES = 5;
-/** CloudWatch has refused more (github.com/grafana/grafana, issue 20057), although its guide allows 100 in a graph. */
+/**
+ * CloudWatch has rejected calls with more than 5 SEARCH expressions (github.com/grafana/grafana, issue 20057), although
+ * its guide allows 100 in a graph.
+ */
 const MAX_SEARCHES_PER_CALL = 5;
 
 /**
- * Returns the complete results of GetMetricData, and throws for any other. The call succeeds although CloudWatch could
- * not compute a result, which then looks like "no data" (API reference, MetricDataResult, `StatusCode`).
+ * Returns the results of GetMetricData, and throws if any is incomplete. The API call succeeds even if CloudWatch could
+ * not compute a result, which would look like "no data" (API reference, MetricDataResult, `StatusCode`).
  */
 export async function readMetricData(
   client: CloudWatchClient,

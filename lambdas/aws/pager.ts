@@ -18,9 +18,10 @@ const MAX_SUBJECT_LENGTH = 99;
 const truncateForSms = (text: string): string => text.slice(0, /^[\x20-\x7e]*$/.test(text) ? 140 : 70);
 
 /**
- * Pages people who do not look at Slack. Throws if SNS does not accept it. People get the text. Paging services get the
- * format of a CloudWatch alarm, because PagerDuty is reported to discard everything else. Its subject begins with the
- * state, and its JSON body says the same (docs/guides/slack-and-paging.md).
+ * Publishes a page to the SNS topic, for people who are not watching Slack. Throws if SNS rejects it. Email and SMS
+ * subscribers get plain text. HTTP subscribers get the format of a CloudWatch alarm, because PagerDuty is reported to
+ * discard everything else. In that format, both the subject and the JSON body carry the alarm state
+ * (docs/guides/slack-and-paging.md).
  */
 export async function publishPagerMessage(
   topicArn: string,

@@ -32,7 +32,7 @@ export const observeRecordSets = async (
   retryPolicy?: RetryPolicy,
 ): Promise<readonly RecordSetSummary[]> => (await readRecordSets(app, retryPolicy)).map(summarizeRecordSet);
 
-/** Returns the same with all members, so that Muster can write them again. */
+/** Returns the application's record sets with all their fields, so that Muster can write them back. */
 export async function readRecordSets(
   app: ApplicationConfig,
   retryPolicy: RetryPolicy = STANDARD_RETRY,
@@ -46,7 +46,10 @@ export async function readRecordSets(
   return setsByName.flat();
 }
 
-/** Also those that are not on all name servers yet (Route 53 API reference, ListResourceRecordSets). */
+/**
+ * Lists the record sets of a name, including changes that have not yet reached all name servers (Route 53 API
+ * reference, ListResourceRecordSets).
+ */
 export const listRecordSetsByName = (client: Route53Client, hostedZoneId: string, name: string): Promise<RecordSet[]> =>
   readAllRecordSets(hostedZoneId, name, (request) =>
     client.send(new ListResourceRecordSetsCommand(request as ListResourceRecordSetsRequest)),

@@ -8,17 +8,20 @@ import { isDeployedFunction, readEnvironment } from '../base/environment.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 
 const CACHE_TTL_MS = 60_000;
-/** Without any value the test write fails, so the next read comes sooner. */
+/** A failed read is cached for less time, because the test write fails as long as the headers are missing. */
 const FAILURE_TTL_MS = 10_000;
-/** A health check waits for this read. */
+/** The timeout is short, because a probe of the health endpoint waits for the secret. */
 const READ_RETRY: RetryPolicy = { ...createBestEffortRetry(1_000), throttledAttempts: 2 };
 
 type HeadersResult = Result<SecretHeaders, string>;
 
-/** Requests at the same time share one read. */
+/** Caches promises, so that concurrent requests share one read of the secret. */
 const cache = new Map<string, { readonly result: Promise<HeadersResult>; expiresAt_ms: number }>();
 
-/** Returns the headers of a secret. If it cannot be used, returns its last good value, or else why not. Never rejects. */
+/**
+ * Returns the headers that a secret holds. If the secret is unreadable or invalid, returns the last good value, or the
+ * reason if there is none. Never rejects.
+ */
 export function readSecretHeaders(app: ApplicationConfig, secretName: string): Promise<HeadersResult> {
   const key = `${app.account?.id ?? 'own'} ${secretName}`;
   const cached = cache.get(key);
@@ -40,12 +43,13 @@ export function readSecretHeaders(app: ApplicationConfig, secretName: string): P
 }
 
 async function fetchHeaders(app: ApplicationConfig, SecretId: string): Promise<HeadersResult> {
-  // A failback exchanges the application's sides, so a function uses its own region. A terminal has its user's credentials.
+  // A Lambda function reads the secret in its own region, because a failback swaps `app.home` and `app.standby`. The
+  // CLI reads it in the standby, with the user's credentials.
   const config = isDeployedFunction()
     ? createClientConfig(readEnvironment().region, getClientOptions(app, READ_RETRY))
     : createClientConfig(app.standby, STANDARD_RETRY);
   const answer = await tryCall(new SecretsManagerClient(config).send(new GetSecretValueCommand({ SecretId })));
-  // The SDK's message about a damaged answer quotes that answer.
+  // Report only the error code. The SDK's message for a malformed response quotes it, and could leak the secret.
   return answer.ok
     ? parseSecretHeaders(answer.value.SecretString)
     : err(`reading it in ${config.region} failed (${toFailureCause(answer.failure).code})`);

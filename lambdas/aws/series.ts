@@ -2,7 +2,7 @@ import type { CloudWatchClient, MetricDataQuery } from '@aws-sdk/client-cloudwat
 import type { MetricPoint } from '../../core/aws/stores.ts';
 import { readMetricData } from './metric-data.ts';
 
-/** A metric of CloudWatch, as all series that match. */
+/** Selects all time series of a CloudWatch metric that match the dimensions. */
 export interface SeriesSelector {
   readonly namespace: string;
   readonly name: string;
@@ -10,9 +10,9 @@ export interface SeriesSelector {
   /** Further dimensions of the metric, whose values Muster does not know. */
   readonly otherDimensions?: readonly string[];
   readonly statistic: 'Maximum' | 'Sum';
-  /** Left out: the last 30 minutes. */
+  /** The start of the time window. Defaults to 30 minutes ago. */
   readonly since_ms?: number;
-  /** Left out: the shortest that suits the window. */
+  /** The period of a data point. Defaults to the shortest period that suits the time window. */
   readonly period_s?: number;
 }
 
@@ -59,7 +59,7 @@ export async function readMetricSeries(
   );
 }
 
-/** Reads the metrics of several subjects together, and returns their series subject by subject. */
+/** Reads several groups of metrics together, and returns the series in the same groups. */
 export async function readMetricSeriesGroups(
   cloudWatch: CloudWatchClient,
   selectorGroups: readonly (readonly SeriesSelector[])[],

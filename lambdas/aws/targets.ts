@@ -46,7 +46,10 @@ export const observeTargets = (
     }),
   );
 
-/** AWS calls a stopped or terminated instance `unused`, like a target that no listener uses. Here it is `unhealthy`. */
+/**
+ * Returns the health state of each target. A stopped or terminated instance is returned as `unhealthy`. AWS reports it
+ * as `unused`, the same as a target that no listener uses.
+ */
 export async function readTargetStates(
   region: string,
   options: ClientOptions,
@@ -58,7 +61,10 @@ export async function readTargetStates(
   );
 }
 
-/** Returns the states of the targets in each group of a load balancer. One page holds more groups than it can have. */
+/**
+ * Returns the states of the targets in each target group of a load balancer. No pagination is needed, because the page
+ * size exceeds a load balancer's quota of target groups.
+ */
 export async function readBalancerTargetStates(
   region: string,
   options: ClientOptions,
@@ -94,7 +100,7 @@ export const listHealthyTargetIds = (groups: readonly TargetsObserved[]): readon
   ...new Set(groups.flatMap(({ healthy }) => healthy.map(({ id }) => id))),
 ];
 
-/** Returns the group that holds the tasks, or the first one while none has any. */
+/** Returns the target group with the most registered targets, or the first group if all are empty. */
 export const findFullestGroupArn = ([first, ...others]: readonly TargetsObserved[]): string | undefined =>
   others.reduce(
     (best, candidate) => (candidate.registered.length > (best?.registered.length ?? 0) ? candidate : best),

@@ -6,10 +6,7 @@ import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { createAppRoute53Client, listRecordSetsByName } from './records.ts';
 
-/**
- * Returns the alias record of a rehearsal, which points to the standby's load balancer. Only Muster creates and removes
- * it.
- */
+/** Returns a drill's test record, an alias of the standby's load balancer. Only Muster creates and removes it. */
 const buildAliasRecord = ({ traffic }: ApplicationConfig, Name: string): ResourceRecordSet => ({
   Name,
   Type: 'A',
@@ -28,7 +25,7 @@ export const observeTestRecordSets = async (
     await listRecordSetsByName(createAppRoute53Client(app, STANDARD_RETRY), requireZone(app.traffic).hostedZoneId, name)
   ).map(summarizeRecordSet);
 
-/** Muster's own, whichever rehearsal made it. */
+/** Returns whether a record set is Muster's test record, from this drill or an earlier one. */
 export const isTestRecord = ({ type, target }: RecordSetSummary, { traffic }: ApplicationConfig): boolean =>
   type === 'A' && target === normalizeHostName(traffic.standby.target);
 

@@ -21,7 +21,7 @@ import { type ClientOptions, createClientConfig } from '../base/clients.ts';
 /** Workers of one side of an application, in that side's region. */
 export interface WorkerClient {
   observe(worker: WorkerConfig): Promise<WorkerObserved>;
-  /** Twice is as once. `now_ms`: Unix milliseconds. */
+  /** Enables or disables the worker. Idempotent. `now_ms` is in Unix milliseconds. */
   setEnabled(worker: WorkerConfig, shouldEnable: boolean, now_ms: number): Promise<void>;
 }
 
@@ -117,9 +117,9 @@ export function toWorkerObservation(reportedState: string | undefined): WorkerOb
 }
 
 /**
- * Returns the whole definition with its state changed, because UpdateSchedule resets everything that is left out
- * (EventBridge Scheduler API reference). It leaves out a start that has passed. Scheduler refuses a start more than 5
- * minutes ago, and a schedule without one starts at once, which is what a passed start means.
+ * Returns the schedule's whole definition with the new state, because UpdateSchedule resets omitted fields (EventBridge
+ * Scheduler API reference). Omits a `StartDate` in the past, because Scheduler rejects one that is over 5 minutes old.
+ * The effect is the same: a schedule without a start date is active at once.
  */
 export function toUpdateScheduleInput(
   schedule: GetScheduleOutput,

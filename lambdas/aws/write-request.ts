@@ -8,7 +8,10 @@ type WriteRequest =
   | { readonly isSent: false; readonly why: string }
   | { readonly isSent: true; readonly address: string; readonly result: ApplicationAnswer };
 
-/** Sends one POST to `verify.writeUrl`, where the users' resolvers lead. No other function writes to an application. Never rejects. */
+/**
+ * Sends one POST to `verify.writeUrl`, at the address that the configured resolvers return. All test writes go through
+ * this function. Never rejects.
+ */
 export async function sendWriteRequest(
   app: ApplicationConfig,
   timeout_ms: number,
@@ -16,7 +19,7 @@ export async function sendWriteRequest(
   target?: string,
 ): Promise<WriteRequest> {
   const { resolvers, writeUrl } = app.verify;
-  // IAM cannot withhold a request over HTTP.
+  // Enforce the application's mode here, because IAM cannot block a plain HTTP request.
   if (!mayMove(app)) return { isSent: false, why: `Muster sends no test write with mode: ${app.mode}` };
   if (writeUrl === undefined) return { isSent: false, why: 'muster.yaml has no verify.writeUrl' };
   const lookup = await tryCall(resolveFirstAddress(resolvers, target ?? new URL(writeUrl).hostname, timeout_ms));

@@ -10,9 +10,9 @@ export interface Credentials {
   readonly expiration?: Date;
 }
 
-/** The function of Muster that enters another account. */
+/** The Lambda function that assumes a role in an application's account. */
 export interface CallingFunction {
-  /** As Lambda knows it. Its roles are named after it. */
+  /** The deployed function name. The names of the roles that the function assumes are derived from it. */
   readonly functionName: string;
   /** Where Muster runs. */
   readonly region: string;
@@ -20,7 +20,7 @@ export interface CallingFunction {
   readonly rolePath?: string | undefined;
 }
 
-/** The code of a failure where STS refused (errors.ts). */
+/** The error name for a denied AssumeRole call. errors.ts turns it into the failure's code. */
 const NO_ACCESS_ERROR_NAME = 'NoAccess';
 
 /**
@@ -29,7 +29,7 @@ const NO_ACCESS_ERROR_NAME = 'NoAccess';
  * chaining).
  */
 const RENEW_BEFORE_EXPIRY_MS = 6 * 60_000;
-/** A call that is signed now must still be valid when it arrives. */
+/** Credentials count as expired this long before they expire, so that a signed call is still valid on arrival. */
 const EXPIRY_MARGIN_MS = 30_000;
 /** After a failure STS is not asked again for this long, while the old credentials still work. */
 const RENEW_RETRY_MS = 30_000;
@@ -112,7 +112,7 @@ async function assumeAccountRole(
   try {
     return await fromTemporaryCredentials({
       params: { RoleArn: arn, RoleSessionName: functionName, ExternalId: account.externalId },
-      // Without a region it would be us-east-1's.
+      // Without an explicit region, the SDK would call STS in us-east-1.
       clientConfig: { ...stsConfig, region },
     })();
   } catch (error) {

@@ -1,7 +1,7 @@
 /**
- * Combines questions that are asked at the same moment into one call, because AWS limits an account's call rate and
- * accepts many names in one call. `callBatch` gets each question once, at most `maxBatchSize` at a time, and answers in
- * their order. An `Error` is the answer to a single question.
+ * Batches concurrent requests into one call, because AWS limits an account's call rate and accepts many names in one
+ * call. `callBatch` receives each input once, at most `maxBatchSize` at a time, and returns the outputs in the same
+ * order. An `Error` among the outputs rejects only the corresponding request.
  */
 export function batchCalls<Input, Output>(
   maxBatchSize: number,
@@ -20,7 +20,7 @@ export function batchCalls<Input, Output>(
   };
   return (input) =>
     new Promise((resolve) => {
-      // Waits a moment, because callers that also wait for credentials ask some steps later.
+      // Delay the flush briefly, so that callers that are still awaiting credentials can join the batch.
       if (queue.length === 0) setTimeout(flushQueue, BATCH_WINDOW_MS);
       queue.push({ input, resolve });
     });

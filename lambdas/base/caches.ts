@@ -7,7 +7,7 @@ import type { CacheConfig } from '../../core/base/config/cache.ts';
 import { type ClientOptions, createClientConfig } from './clients.ts';
 
 export interface CacheObserved {
-  /** `available`, `modifying`, `primary-only` and what ElastiCache may say besides. */
+  /** ElastiCache's status of the global datastore, such as `available`, `modifying` or `primary-only`. */
   readonly status: string;
   /** The region whose cache takes writes. Undefined if AWS shows none. */
   readonly primaryRegion: string | undefined;
@@ -15,11 +15,14 @@ export interface CacheObserved {
 
 export interface GlobalDatastoreClient {
   observe(cache: CacheConfig): Promise<CacheObserved>;
-  /** Returns once ElastiCache has begun. The region that is left need not answer. */
+  /** Resolves once ElastiCache has started the failover. The source region does not have to be reachable. */
   promote(cache: CacheConfig): Promise<void>;
 }
 
-/** Asks in the region that takes over, whose cache stands under `standby` (core/plan/direction.ts). */
+/**
+ * Creates a client for the move's target region. `cache.standby` always names that region's cache, even in a failback
+ * (core/plan/direction.ts).
+ */
 export function createGlobalDatastoreClient(region: string, clientOptions: ClientOptions): GlobalDatastoreClient {
   const elasticache = new ElastiCacheClient(createClientConfig(region, clientOptions));
   return {

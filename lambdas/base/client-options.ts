@@ -13,7 +13,7 @@ interface HasAccount {
   readonly account?: AccountConfig | undefined;
 }
 
-/** Returns the settings of a call about an application. The clients for applications require them. */
+/** Returns the options that every client for an application's resources needs: the retry policy and the account. */
 export const getClientOptions = ({ account }: HasAccount, retryPolicy: RetryPolicy): ClientOptions => ({
   ...retryPolicy,
   account:
@@ -48,8 +48,8 @@ function getAccountCredentials(
 }
 
 /**
- * Returns who this function is. It is the same for all calls of a function, so no call has to name it: a call that forgot
- * would fail only for an application in another account.
+ * Returns this Lambda function's identity from its environment. It is not a parameter, because a caller that forgot to
+ * pass it would fail only for an application in another account.
  */
 function getCallingFunction(): CallingFunction {
   const { region, stateMachineArnPrefix } = readEnvironment();

@@ -6,17 +6,18 @@ export interface RetryPolicy {
   /** The limit of one attempt, including the connection. The function's own CPU time does not count. */
   readonly timeout_ms: number;
   readonly attempts: number;
-  /** Attempts if AWS throttles. `attempts`, if left out. */
+  /** The number of attempts if AWS throttles the call. Defaults to `attempts`. */
   readonly throttledAttempts?: number;
   /**
-   * Best effort, so nothing may depend on the answer. The user agent says so too, which makes it visible in CloudTrail.
+   * True if the operation must not depend on the response. Such calls are marked in the user agent, so they can be
+   * recognised in CloudTrail.
    */
   readonly isBestEffort: boolean;
 }
 
 /**
- * For calls to the standby that the operation needs. More tries of a throttled call take some seconds. Giving up would
- * cost a person the whole command.
+ * The policy for essential calls to the standby. Throttled calls get more attempts, because retrying takes seconds,
+ * while giving up fails the user's whole command.
  */
 export const STANDARD_RETRY: RetryPolicy = {
   timeout_ms: 10_000,
@@ -25,7 +26,7 @@ export const STANDARD_RETRY: RetryPolicy = {
   isBestEffort: false,
 };
 
-/** For calls to the region that is left, and to distant control planes. One try. */
+/** Returns a single-attempt policy, for calls to a move's source region and to control planes in other regions. */
 export const createBestEffortRetry = (timeout_ms: number): RetryPolicy => ({
   timeout_ms,
   attempts: 1,
@@ -33,8 +34,8 @@ export const createBestEffortRetry = (timeout_ms: number): RetryPolicy => ({
 });
 
 /**
- * Returns the reach for a service that only adds to another's answer. If it is silent, that costs about a second. If it throttles,
- * it gets some more tries.
+ * Returns the options for a service that only supplements another service's data. An unresponsive service delays the
+ * caller by at most 1.5 s. Throttled calls are still retried.
  */
 export const withShortTimeout = (clientOptions: ClientOptions): ClientOptions =>
   clientOptions.isBestEffort
@@ -78,7 +79,7 @@ export function cachePerRegion<Client, Options extends RetryPolicy>(
 const findAssumedAccount = (options: RetryPolicy | ClientOptions): AssumedAccount | undefined =>
   'account' in options ? options.account : undefined;
 
-/** Part of the user agent of every call, as soon as a step has set it. */
+/** A tag in the user agent of every AWS call. Steps set it with `setUserAgentTag`. */
 let userAgentTag = 'muster';
 export function setUserAgentTag(tag: string): void {
   userAgentTag = tag;
@@ -111,7 +112,7 @@ class UnbudgetedRetryStrategy extends ConfiguredRetryStrategy {
   }
 }
 
-/** A call with a longer limit gives up a connection that is not made by then, and tries again. */
+/** The connection timeout for calls with a longer overall timeout, so that they retry a failed connection sooner. */
 const CONNECT_TIMEOUT_MS = 3_000;
 
 /** The settings that every SDK client of ours gets. */

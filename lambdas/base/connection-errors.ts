@@ -13,16 +13,19 @@ const TEXT_BY_CODE: Readonly<Record<string, string>> = {
 
 const getCode = (error: unknown): string => String((error as { readonly code?: unknown } | null)?.code);
 
-/** A server that fails the handshake has answered, so its region is not silent. */
+/** Returns whether the TLS handshake failed. The server did respond in that case, so its region is reachable. */
 export const isTlsError = (error: unknown): boolean => TLS_CODE_PATTERN.test(getCode(error));
 
-/** Returns why no connection came about, or undefined if the error does not tell. */
+/** Returns why the connection failed, or undefined if the error code is not recognised. */
 export function formatConnectionError(error: unknown): string | undefined {
   const code = getCode(error);
   const tlsText = /CERT|LEAF/.test(code) ? `TLS fails, the certificate is not trusted, ${code}` : `TLS fails, ${code}`;
   return TEXT_BY_CODE[code] ?? (isTlsError(error) ? tlsText : undefined);
 }
 
-/** A security group drops the first packet, and so does a lost region. An application that hangs has accepted it. */
+/**
+ * Returns whether the request timed out during the TCP handshake. That points to a security group or a lost region. An
+ * application that hangs would have accepted the connection.
+ */
 export const isHandshakeUnanswered = (error: unknown): boolean =>
   (error as { readonly isConnecting?: unknown } | null)?.isConnecting === true;

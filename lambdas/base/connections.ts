@@ -49,6 +49,6 @@ function withResponseTimeout<Agent extends http.Agent>(agent: Agent, timeout_ms:
   return Object.assign(Object.create(agent) as Agent, { addRequest });
 }
 
-/** As `fetch`, on a connection that ends with the answer. Node offers no way to close the connections that `fetch` keeps. */
+/** Like `fetch`, but closes the connection after the response. Node has no API to close `fetch`'s pooled connections. */
 export const fetchAndClose = (url: string, init: RequestInit): Promise<Response> =>
   fetch(url, { ...init, headers: { ...(init.headers as Record<string, string> | undefined), connection: 'close' } });

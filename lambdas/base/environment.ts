@@ -1,4 +1,4 @@
-/** The environment variables that the deployment sets for every function. An error names a missing one. */
+/** The environment variables that the deployment sets for every function. `readEnvironment` throws if one is missing. */
 export interface Environment {
   /** Deployed names are `<prefix>-<name>`. */
   readonly prefix: string;
@@ -7,12 +7,12 @@ export interface Environment {
   readonly ledgerTableName: string;
   /** The KMS key (HMAC_256) that signs the ledger's chain. */
   readonly macKeyId: string;
-  /** Secrets, each of them one bare word, and each with readers of its own (infra/grants.ts). */
+  /** The ids of the secrets. Each holds a single plain token, and has its own read permissions (infra/grants.ts). */
   readonly secretIds: {
-    /** Proves that a request is Slack's. */
+    /** The signing secret, which authenticates requests from Slack. */
     readonly signing: string;
     readonly botToken: string;
-    /** Proves that a request is the daily self-test's. */
+    /** The key that authenticates the requests of the daily self-test. */
     readonly selfTest: string;
   };
   /** The common prefix of the ARNs of all state machines: `arn:aws:states:...:stateMachine:muster`, then `-promote`. */
@@ -37,7 +37,7 @@ export function readEnvironment(): Environment {
   };
 }
 
-/** Returns false in a terminal, whose commands share some code with the functions. */
+/** Returns true in a deployed Lambda function, and false in the CLI, which shares some of this code. */
 export const isDeployedFunction = (): boolean => process.env['MUSTER_MACHINES'] !== undefined;
 
 export function requireEnvVariable(name: string): string {

@@ -4,8 +4,8 @@ import { formatConnectionError } from './connection-errors.ts';
 import { startStopwatch } from './stopwatch.ts';
 
 /**
- * A failed call, as decisions see it. Errors cross contexts and bundles, so code tells them apart by name and never by
- * `instanceof`.
+ * The classification of a failed AWS call. Errors cross contexts and bundles, so code tells them apart by name and
+ * never by `instanceof`.
  */
 export type AwsCallFailure =
   /** No answer came in time, or the connection broke. The call may have had an effect. */
@@ -25,11 +25,11 @@ export const toFailureCause = (failure: AwsCallFailure): FailureCause => ({
 export const toObserved = <T>(result: Result<T, AwsCallFailure>): Observed<T> =>
   result.ok ? known(result.value) : unknown(result.failure.text, toFailureCause(result.failure).code);
 
-/** Like `toObserved`, with one code for all of AWS's names of throttling. */
+/** Like `toObserved`, but maps all of AWS's throttling errors to the code `throttled`. */
 export const toObservedOrThrottled = <T>(result: Result<T, AwsCallFailure>): Observed<T> =>
   !result.ok && result.failure.kind === 'throttled' ? unknown(result.failure.text, 'throttled') : toObserved(result);
 
-/** Returns the error for a missing resource when AWS answered without one. */
+/** Creates the error for a successful AWS response that lacks the requested resource. */
 export const createNotFoundError = (message: string): Error =>
   Object.assign(new Error(message), { reason: 'NotFound' });
 
@@ -38,9 +38,9 @@ interface SdkError {
   /** The system's code if the connection broke: `ECONNRESET`. */
   readonly code?: string;
   readonly message?: string;
-  /** The reason for people, if Muster gave the call up itself or knows better what was refused. */
+  /** A message for users that replaces the SDK's. Set if Muster timed the call out, or can explain a refusal better. */
   readonly says?: string;
-  /** The name of an adapter's own error, for decisions. */
+  /** A machine-readable code for an error that one of Muster's adapters threw, such as `NotFound`. */
   readonly reason?: string;
   readonly $metadata?: { readonly httpStatusCode?: number; readonly attempts?: number };
   readonly $response?: { readonly headers?: Readonly<Record<string, string>> };
@@ -56,9 +56,9 @@ let throttleCount = 0;
 export const getThrottleCount = (): number => throttleCount;
 
 /**
- * Converts an SDK error. Source: AWS SDK for JavaScript v3, "Error handling": `name` is the code, `$metadata` the
- * answer. `waited_ms` is how long the caller waited, if it knows. If a service did not answer, the text says only that,
- * and not the SDK's name for it.
+ * Classifies an SDK error. Its `name` is the error code, and `$metadata` describes the response (AWS SDK for JavaScript
+ * v3, "Error handling"). `waited_ms` is how long the caller waited, if known. For a timeout, the text says "no answer"
+ * instead of the SDK's error name.
  */
 export function toCallFailure(error: unknown, waited_ms = 0): AwsCallFailure {
   const sdkError = (error ?? {}) as SdkError;
@@ -86,7 +86,7 @@ export function toCallFailure(error: unknown, waited_ms = 0): AwsCallFailure {
 export const formatNoAnswer = (waited_ms: number): string =>
   waited_ms < 100 ? 'no answer' : `no answer in ${Math.round(waited_ms / 100) / 10} s`;
 
-/** Returns the error of a call that Muster gave up itself. */
+/** Creates the error for a call that exceeded one of Muster's own timeouts. */
 export const createTimeoutError = (message: string): Error =>
   Object.assign(new Error(message), { name: 'TimeoutError', says: message });
 
@@ -108,8 +108,8 @@ export function isNotFoundError(error: unknown): boolean {
 }
 
 /**
- * Returns the region of a bucket that S3 was asked for in another one, or undefined. S3 then refuses with 301 or 400,
- * and only a header says why (API reference, HeadBucket).
+ * Returns the bucket's real region if the request went to the wrong region, or else undefined. S3 rejects such a
+ * request with 301 or 400, and only a header gives the reason (API reference, HeadBucket).
  */
 export function findOtherBucketRegion(error: unknown, askedRegion: string): string | undefined {
   const region = ((error ?? {}) as SdkError).$response?.headers?.['x-amz-bucket-region'];
@@ -122,7 +122,7 @@ export function findOtherBucketRegion(error: unknown, askedRegion: string): stri
  */
 export const countAttempts = (error: unknown): number => ((error ?? {}) as SdkError).$metadata?.attempts ?? 1;
 
-/** Runs a call that nothing may depend on. */
+/** Awaits a call and returns its value or its classified failure. Never rejects. */
 export async function tryCall<T>(call: Promise<T>): Promise<Result<T, AwsCallFailure>> {
   const stopwatch = startStopwatch();
   try {

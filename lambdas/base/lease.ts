@@ -17,12 +17,13 @@ const getDynamoClient = cachePerRegion(
 );
 
 /**
- * Returns a handler that never runs twice at once. A reserved concurrency of 1 does that, and then nothing is added.
- * Without it, the deployment names a table of leases (core/operations/concurrency.ts). A lease ends when Lambda would
- * end its holder, so a crash blocks no longer than a hang.
+ * Wraps a handler so that it never runs concurrently. With a reserved concurrency of 1, Lambda ensures that, and the
+ * wrapper does nothing. Otherwise the deployment provides a table of leases (core/operations/concurrency.ts). A lease
+ * expires at its holder's Lambda timeout, so a crash blocks no longer than a hang.
  *
- * `whenBusy` applies after the wait: `skip` if the next run does the same work, `fail` if the event must not be lost
- * in silence. `clearCaches` is called if another execution environment may have run since this one did.
+ * `whenBusy` applies if the lease is still held after the wait: `skip` if the next run does the same work, `fail` if
+ * the event must not be dropped silently. `clearCaches` is called if another execution environment may have held the
+ * lease in between.
  */
 export function withLease<Event>(
   run: (event: Event) => Promise<void>,
@@ -50,7 +51,7 @@ export function withLease<Event>(
     try {
       await run(event as Event);
     } finally {
-      // If this fails, the lease expires.
+      // Release the lease. If the call fails, the lease expires by itself.
       await tryCall(lease.tryHoldUntil(0));
     }
   };
@@ -60,7 +61,10 @@ function createLease(dynamo: DynamoDBClient, TableName: string, functionName: st
   const holder = { S: randomUUID() };
   return {
     holderId: holder.S,
-    /** Returns undefined if another invocation holds the lease. The SDK may repeat the call, so the holder itself passes. */
+    /**
+     * Acquires the lease, or returns undefined if another invocation holds it. The condition also accepts the current
+     * holder, because the SDK may retry the call.
+     */
     tryHoldUntil: async (until_ms: number): Promise<{ readonly previousHolderId: string | undefined } | undefined> => {
       const command = new PutItemCommand({
         TableName,

@@ -1,10 +1,10 @@
 /**
- * The operation in the lines of the function's log. Lambda's JSON format adds time, level and request id (Lambda
- * developer guide, "Log formats"). With the operation, one query finds all lines about it.
+ * The operation id that is added to each log entry, so that one query finds all entries of an operation. Lambda's JSON
+ * format adds the time, level and request id (Lambda developer guide, "Log formats").
  */
 let currentOperation: string | undefined;
 
-/** Sets the operation that this invocation works on. Undefined if it is no single one. */
+/** Sets the operation id for later log entries. Pass undefined if the invocation handles none, or several. */
 export function setLogOperation(operation: string | undefined): void {
   currentOperation = operation;
 }

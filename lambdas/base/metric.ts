@@ -1,7 +1,7 @@
 /**
- * Counts in CloudWatch's namespace `Muster` by a log line, which needs no right to CloudWatch
+ * Publishes a metric in the namespace `Muster` by writing a log line, which needs no CloudWatch permission
  * (https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html).
- * `properties` stand in the line beside it and are not counted.
+ * `properties` are logged in the same line, and are not metrics.
  */
 export function emitMetric(prefix: string, metricName: string, value: number, properties: object): void {
   const directive = {

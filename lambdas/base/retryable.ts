@@ -2,14 +2,14 @@ import { FUNCTION_NOT_READY_ERRORS } from '../../core/base/function-states.ts';
 import type { AwsCallFailure } from './errors.ts';
 
 /**
- * Refusals (4xx) that pass by themselves, because AWS is still busy with something else there. Every other refusal stands until a
- * person acts. The codes are from the "Errors" sections of each service's API reference.
+ * The 4xx errors that are transient, because AWS is still busy with another change to the resource. Any other refusal
+ * persists until a person acts. The codes are from the "Errors" sections of each service's API reference.
  */
 const RETRYABLE_CODES_BY_SERVICE: Readonly<Record<string, readonly string[]>> = {
   'EC2 Auto Scaling': ['ScalingActivityInProgress', 'ResourceContention'],
   'Application Auto Scaling': ['ConcurrentUpdate'],
   ECS: ['UpdateInProgress'],
-  // A state of a cluster, an instance or a snapshot that ends, such as `backing-up` or `modifying`.
+  // A cluster, instance or snapshot is in a temporary state, such as `backing-up` or `modifying`.
   RDS: [
     'InvalidGlobalClusterState',
     'InvalidDBClusterState',
@@ -27,6 +27,6 @@ const RETRYABLE_CODES_BY_SERVICE: Readonly<Record<string, readonly string[]>> = 
 };
 const RETRYABLE_CODES = Object.values(RETRYABLE_CODES_BY_SERVICE).flat();
 
-/** Returns whether waiting may cure a refusal. */
+/** Returns whether a refused call may succeed if it is retried later. */
 export const isRetryableRefusal = (failure: AwsCallFailure): boolean =>
   failure.kind === 'refused' && RETRYABLE_CODES.some((code) => failure.code.startsWith(code));

@@ -1,11 +1,17 @@
 import { isBareSecret } from '../../core/base/secrets.ts';
 import { logError } from './log.ts';
 
-/** A new secret works this soon, and a stolen one stops working. No number of requests causes more reads. */
+/**
+ * How long a secret is cached. After a rotation, the new value works and a stolen one stops working within this time. A
+ * flood of requests causes no additional reads.
+ */
 export const SECRET_MAX_AGE_MS = 15_000;
-/** Without any value Muster can do nothing, so it reads again sooner. */
+/** The retry interval while no value is cached. It is short, because Muster cannot work without the secret. */
 const RETRY_AFTER_MS = 1_000;
-/** Slack's 3 s must cover this wait in the receiver and in the function behind it. */
+/**
+ * How long a request waits for a refresh. Both the receiver and the function that it invokes may wait this long, within
+ * Slack's deadline of 3 s.
+ */
 const REFRESH_WAIT_MS = 600;
 
 export type SecretCache = (fetchText: () => Promise<string>, maxAge_ms?: number) => Promise<string>;

@@ -7,10 +7,13 @@ export interface Stopwatch {
   getWaitTime_ms(): number;
 }
 
-/** More own work counts as waiting, so that every time limit ends before the function's own. */
+/** CPU time above this cap counts as waiting, so that every timeout expires before the Lambda function times out. */
 export const MAX_CPU_MS = 10_000;
 
-/** If the wall clock runs ahead of the event loop's by more, it was set, and the two cannot be compared. */
+/**
+ * If the wall clock runs ahead of the event loop's clock by more than this, the wall clock was adjusted. The two cannot
+ * be compared then, so no CPU time is subtracted.
+ */
 const MAX_CLOCK_DRIFT_MS = 50;
 
 /** Returns how long the event loop has worked and waited (nodejs.org/api/perf_hooks.html). */

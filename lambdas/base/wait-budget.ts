@@ -10,7 +10,7 @@ export interface WaitBudget {
   onExpiry(expire: () => void): () => void;
 }
 
-/** No timer is set again for less. */
+/** A budget with less time left than this expires, instead of scheduling another timer. */
 const MIN_TIMER_MS = 5;
 
 export function startWaitBudget(limit_ms: number): WaitBudget {
@@ -34,7 +34,7 @@ export function startWaitBudget(limit_ms: number): WaitBudget {
   return { limit_ms, getRemaining_ms, onExpiry };
 }
 
-/** Returns the result of `promise`, or `fallback` if the deadline passes first. It continues in the background. */
+/** Returns the result of `promise`, or `fallback` if the budget expires first. The promise is not cancelled. */
 export async function withWaitBudget<T>(budget: WaitBudget, promise: Promise<T>, fallback: T): Promise<T> {
   let cancelTimeout = (): void => undefined;
   const timeout = new Promise<T>((resolve) => {
@@ -47,7 +47,7 @@ export async function withWaitBudget<T>(budget: WaitBudget, promise: Promise<T>,
   }
 }
 
-/** Returns the answer of a service that nothing may depend on, or after `within_ms` a failure that names it. */
+/** Like `tryCall`, but after `timeout_ms` returns a failure that names the unresponsive service. */
 export const tryCallWithin = <T>(
   timeout_ms: number,
   service: string,

@@ -17,13 +17,13 @@ import type { SdkReader } from './sender.ts';
  * whole account.
  */
 const CALLS_PER_S: Readonly<Record<string, number>> = { route53: 2, ecs: 8, rds: 8, wafv2: 0.5 };
-/** These have a lower rate of their own, beside their service's. */
+/** Actions with a lower rate limit, which applies in addition to their service's limit. */
 const CALLS_PER_S_BY_ACTION: Readonly<Partial<Record<ReadAction, number>>> = { 'route53:GetHealthCheckStatus': 0.5 };
 const DEFAULT_CALLS_PER_S = 5;
 /** After so many calls in a row without an answer, this run no longer calls the service. */
 const MAX_CONSECUTIVE_FAILURES = 2;
 
-/** AWS states no rate for it, so its calls are made one after the other. */
+/** AWS documents no rate limit for policy simulations, so they run sequentially. */
 const SIMULATION: ReadAction = 'iam:SimulatePrincipalPolicy';
 
 export interface CachedReader {
@@ -31,11 +31,11 @@ export interface CachedReader {
   readonly countCalls: () => number;
 }
 
-/** Shared by everything that is asked in the same account, so that its rates are kept. */
+/** Paces calls to stay within AWS's rate limits. All readers of one account share an instance. */
 export class RateLimiter {
   readonly #nextCallAt_ms = new Map<string, number>();
 
-  /** Waits for its turn at a service of a region. */
+  /** Waits until the rate limit of the action's service in that region allows another call. */
   async waitForTurn(action: ReadAction, region: string): Promise<void> {
     const [service = ''] = action.split(':');
     await this.#wait(`${service} ${region}`, CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S);
@@ -53,9 +53,9 @@ export class RateLimiter {
 
 interface ReaderOptions {
   readonly send: SdkReader;
-  /** Null for a person's few calls, which the SDK's retries keep within the rates. */
+  /** Null for an interactive command. It makes few calls, so the SDK's retries are enough to handle throttling. */
   readonly rateLimiter: RateLimiter | null;
-  /** No call begins after that. */
+  /** The time after which the reader starts no new call. */
   readonly deadline_ms: number;
   readonly suggestPermissionFix: (action: ReadAction, region: string) => string;
   /** Returns what to do if AWS gave no answer, or refused for another reason. */
@@ -63,9 +63,9 @@ interface ReaderOptions {
 }
 
 /**
- * Answers the questions of the checks. It makes each call once, however many checks need it, and stays within the
- * rates. It no longer calls a service that has stopped answering. So a lost region costs seconds, and not a timeout for
- * each question.
+ * Creates the AWS reader for the checks. It makes each call once, however many checks need it, and respects rate
+ * limits. It stops calling a service that has stopped responding, so a lost region costs seconds instead of a timeout
+ * for each call.
  */
 export function createCachedReader({
   send,
@@ -81,7 +81,8 @@ export function createCachedReader({
   const sendUncached = async (request: ReadRequest<unknown>): Promise<unknown> => {
     const { action, region, endpoint, input } = request;
     const [service = ''] = action.split(':');
-    // A throttled simulation must not leave IAM's other questions unanswered, which could hold an armed promote.
+    // Count failed policy simulations separately. Otherwise their throttling would stop all other IAM reads, which
+    // could block an armed promote.
     const key = `${action === SIMULATION ? action : service} ${endpoint ?? region}`;
     if (action !== SIMULATION) await rateLimiter?.waitForTurn(action, region);
     if (Date.now() > deadline_ms) throw createOutOfTimeError();
@@ -93,7 +94,7 @@ export function createCachedReader({
       failureStreaks.delete(key);
       return answer;
     } catch (error) {
-      // A sender may judge its own failures.
+      // Pass on an error that the sender has already classified.
       if (isReadError(error)) throw error;
       const failure = toCallFailure(error);
       if (failure.kind === 'refused') failureStreaks.delete(key);
@@ -126,7 +127,7 @@ export function createCachedReader({
     });
     const parsed = v.safeParse(schema, response);
     if (parsed.success) return parsed.output;
-    // The issue's own message quotes the value, which may be a secret.
+    // Do not use Valibot's message, because it quotes the value, which may be a secret.
     const [issue] = parsed.issues;
     const problem = `the answer of ${action} in ${region} lacks what it should have (${v.getDotPath(issue) ?? issue.expected})`;
     throw new ReadError(
@@ -155,7 +156,7 @@ function toReadError(error: unknown, failure: AwsCallFailure, { action, region, 
     const what = `the bucket ${bucket} is in ${bucketRegion}, not in ${region}`;
     return new ReadError('elsewhere', bucket, what, `name a bucket of ${region} in muster.yaml`);
   }
-  // For this call, "absent" means that the bucket has no rules.
+  // Report a missing bucket as `elsewhere`, because for this action `absent` means "no replication rules".
   if (action === 's3:GetReplicationConfiguration' && failure.kind === 'refused' && failure.code === 'NoSuchBucket') {
     const bucket = String(input['Bucket']);
     return new ReadError(
@@ -186,7 +187,7 @@ function toReadError(error: unknown, failure: AwsCallFailure, { action, region, 
   );
 }
 
-/** One sentence for all that a service leaves unanswered, so that it is one finding. */
+/** All unanswered calls to a service in a region get the same error, so that they merge into one finding. */
 const createNoAnswerError = (service: string, region: string, fix: string): ReadError =>
   new ReadError('silent', `${service}@${region}`, `${service} in ${region} does not answer`, fix);
 

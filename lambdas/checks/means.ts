@@ -10,7 +10,10 @@ import { toSdkCall } from './sender.ts';
 /** The JSON of infra/promote-rights.ts. A deployment puts it into the bundle, beside the configuration. */
 declare const MUSTER_RIGHTS: string;
 
-/** A drill makes these calls too. They are apart from the others, so that the steps' bundle stays small. */
+/**
+ * The calls that check Muster's own deployment. A drill makes them too, so they are separate from the other checks'
+ * calls to keep the steps' bundle small.
+ */
 export const MEANS_CALLS = {
   'iam:SimulatePrincipalPolicy': toSdkCall(IAMClient, SimulatePrincipalPolicyCommand),
   'lambda:InvokeFunction': toSdkCall(LambdaClient, InvokeCommand),

@@ -7,8 +7,8 @@ interface Client {
   send(command: unknown): Promise<unknown>;
 }
 /**
- * The SDK classes that call an action. The SDK's types of inputs and answers end here. A question is data, and its own
- * schema checks the answer.
+ * The SDK client and command classes of an action. The SDK's input and output types are erased here, because each read
+ * request is plain data with its own schema for the response.
  */
 export interface SdkCall {
   readonly client: new (settings: never) => unknown;
@@ -17,7 +17,7 @@ export interface SdkCall {
 
 export const toSdkCall = (client: SdkCall['client'], command: SdkCall['command']): SdkCall => ({ client, command });
 
-/** Makes calls with one client a service and endpoint, as long as it is kept. */
+/** Returns a function that sends read requests. It caches one SDK client for each service and endpoint. */
 export function createSender(
   calls: Readonly<Partial<Record<ReadAction, SdkCall>>>,
   getClientConfig: (region: string) => SdkClientConfig,
@@ -40,6 +40,6 @@ export function createSender(
   };
 }
 
-/** A question without the shape of its answer. */
+/** A read request without its response schema. */
 type ReadCall = Omit<ReadRequest<unknown>, 'schema'>;
 export type SdkReader = ReturnType<typeof createSender>;

@@ -33,7 +33,7 @@ export const createAcceleratorSwitch = (groupArns: BySide, regions: BySide): Swi
   set: ({ from, to }, clientOptions) => turnDials(groupArns, regions, buildDialsOfMove(from, to), to, clientOptions),
 });
 
-/** Turns the dial of the region that gains users first, so that one is always open. */
+/** Sets both traffic dials. The region that gains users goes first, so that the dials are never both at zero. */
 export async function turnDials(
   groupArns: BySide,
   regions: BySide,
@@ -44,7 +44,8 @@ export async function turnDials(
   const client = createClient(clientOptions);
   const gainingSide = getSide(regions, gainingRegion);
   for (const side of [gainingSide, getOtherSide(gainingSide)]) {
-    // With `EndpointConfigurations`, AWS would resolve every endpoint again, and reset what cannot be read back.
+    // Omit `EndpointConfigurations`. With it, AWS would resolve every endpoint again, and reset settings that the API
+    // does not return.
     await client.send(
       new UpdateEndpointGroupCommand({
         EndpointGroupArn: groupArns[side],

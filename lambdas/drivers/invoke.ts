@@ -32,7 +32,7 @@ export interface DriverAddress {
 
 type EventFields<Event> = Omit<Event, 'version' | 'do' | 'notAfter'>;
 
-/** These three throw like an SDK client, so `tryCall` gives the kind of failure that the driver named. */
+/** The driver calls in this file throw SDK-style errors, so `tryCall` returns the failure kind that the driver reported. */
 export const observeCountDriver = (
   address: DriverAddress,
   fields: EventFields<CountObserveEvent>,

@@ -2,14 +2,14 @@ import type { ClientOptions } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { sleep, startWaitBudget } from '../base/wait-budget.ts';
 
-/** The second try may reach another execution environment, whose connection has died too. */
+/** Three tries, because the second may reach another execution environment that also has a dead connection. */
 const MAX_TRIES = 3;
 const THROTTLE_PAUSE_MS = 200;
 
 /**
- * Repeats an observation that has one attempt and fails quickly, as on a connection that died while the driver was frozen.
- * All tries share the attempt's time limit, so a lost region costs no more time. Throws the first failure: a later try
- * has less time, and its timeout would look like a lost region.
+ * Retries a single-attempt observation if it fails quickly, for example on a connection that died while the driver was
+ * frozen. All tries share one timeout, so a lost region costs no extra time. Throws the first failure, because a later
+ * try has less time, and its timeout would look like a lost region.
  */
 export async function repeatQuickFailure<Answer>(
   clientOptions: ClientOptions,

@@ -11,7 +11,10 @@ import type { SwitchDriver } from './switch-driver.ts';
 const createClient = (clientOptions: ClientOptions): Route53Client =>
   new Route53Client(createClientConfig(ROUTE_53_REGION, clientOptions));
 
-/** Reads the record set, and asks no resolver: Muster is in none of the VPCs of a private zone. */
+/**
+ * The driver reads the record through the Route 53 API instead of DNS, because Muster runs outside the VPCs of a
+ * private zone.
+ */
 export function createNameSwitch(config: NameSwitch, regions: Readonly<Record<Side, string>>): SwitchDriver {
   const { record, hostedZoneId } = config;
   return {

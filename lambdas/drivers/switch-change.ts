@@ -6,13 +6,13 @@ import { getBestEffortOptions } from '../base/client-options.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import type { SwitchDriver } from './switch-driver.ts';
 
-/** A team's function may start cold, and try several endpoints. A step asks again by itself. */
+/** Long enough for a team's function to cold-start and try several endpoints. The step does its own retries. */
 const STEP_CALL_TIMEOUT_MS = 10_000;
 
 export const getSwitchStepOptions = (app: ApplicationConfig): ClientOptions =>
   getBestEffortOptions(app, STEP_CALL_TIMEOUT_MS);
 
-/** Returns the change that leads a switch to `app.standby`. `app` faces the move. */
+/** Returns the change that points a switch to `app.standby`, which is the move's target even in a failback. */
 export const createSwitchChange = (
   driver: SwitchDriver,
   name: string,
@@ -34,8 +34,9 @@ const REPEAT_SET_EVERY_S = 30;
 const REPEAT_SET_FOR_S = 6;
 
 /**
- * Returns whether a step waits instead of setting a switch again. A system may show an accepted change only after minutes,
- * and a call may have got no answer. The ledger has only the first call, so the step tries for some seconds of each half minute.
+ * Returns whether a step should wait instead of setting a switch again. An accepted change may take minutes to show,
+ * but a call may also have been lost. The ledger records only the time of the first call, so the step retries during
+ * the first 6 s of every 30 s since then.
  */
 export const isSetStillPending = (sinceFirstSet_s: number | undefined): boolean =>
   sinceFirstSet_s !== undefined && sinceFirstSet_s % REPEAT_SET_EVERY_S >= REPEAT_SET_FOR_S;

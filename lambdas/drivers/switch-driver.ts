@@ -3,14 +3,14 @@ import type { SwitchObserved } from '../../core/drivers/switch-state.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { observeSwitchDriver, setDriver } from './invoke.ts';
 
-/** Says to which region something leads, and changes that. Both may be repeated, and throw like an SDK client. */
+/** Reads and sets the region that a switch points to. Both methods are idempotent, and throw SDK-style errors. */
 export interface SwitchDriver {
   observe(clientOptions: ClientOptions): Promise<SwitchObserved>;
   /** Resolves as soon as the change is accepted. */
   set(move: { readonly from: string; readonly to: string }, clientOptions: ClientOptions): Promise<void>;
 }
 
-/** The functions run in Muster's own region, in either direction. */
+/** Creates a driver that invokes the team's functions. They run in Muster's region, for a promote and a failback alike. */
 export function createFunctionSwitch(functions: SwitchFunctions, name: string): SwitchDriver {
   const { application, regions } = functions;
   const [, region] = regions;

@@ -85,7 +85,7 @@ function routeRequest(signed: SignedRequest): RoutedRequest | undefined {
     case 'command': {
       const parsed = parseCommand(payload.text, Object.keys(config.applications), config.groups);
       const isVote = parsed.ok && parsed.value.spec.vote !== undefined;
-      // The terminal shows dialogs itself. The request names the one to fill in.
+      // The CLI renders dialogs itself and has no Slack view, so the trigger id serves as the view id.
       return {
         functionName: isVote ? 'approve' : 'command',
         inbound: { kind: 'command', signed, viewId: payload.triggerId },

@@ -41,7 +41,10 @@ import {
 } from '../slack/context.ts';
 import type { SlackPayload } from '../slack/slack-payloads.ts';
 
-/** Takes the votes of people and of the self-test, from buttons, dialogs and commands. `armed` names Muster's own request. */
+/**
+ * Records the votes of people and of the self-test, from buttons, dialogs and commands. An event with `armed` settles
+ * the veto window of that armed promote instead.
+ */
 export async function handler(inbound: InboundRequest | VetoPoll): Promise<SubmissionResponse | CliResponse> {
   setUserAgentTag('approve');
   const environment = readEnvironment();
@@ -65,7 +68,7 @@ async function dispatch(
   if (selfTest === undefined && findIdentity(context.config, payload.user) === undefined) {
     return sendRefusal(refuse('not-listed', { approvers: formatApproverNames(context.config) }));
   }
-  // A submission has only Slack's 3 s, and its dialog was opened after this check.
+  // Skip this check for a submission. It must finish within Slack's 3 s, and the check ran when its dialog opened.
   const readerRefusal = payload.kind === 'submission' ? undefined : await checkListedReader(context, payload.user);
   if (readerRefusal !== undefined) return sendRefusal(readerRefusal);
   const overlongField = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
@@ -85,7 +88,7 @@ async function dispatch(
   }
   const refusal = vote === undefined ? refuse('button-unknown') : await castVote(context, vote, selfTest);
   if (refusal === undefined && vote !== undefined) {
-    // A click closes the dialog and redraws the message. A person who typed a command sees neither.
+    // Send a receipt only for a typed command. After a click, the closing dialog and updated message confirm the vote.
     if (payload.kind === 'command' || context.terminal !== undefined) await sendVoteReceipt(context, payload, vote);
     return null;
   }
@@ -104,7 +107,7 @@ async function sendVoteReceipt(context: RequestContext, payload: SlackPayload, v
 /** Enough for thirty members that each have a reason of their own. */
 const MAX_RECEIPT_SECTIONS = 5;
 
-/** A dialog closes, unless it has to name the operations that the vote did not reach. */
+/** Confirms a group vote. A dialog just closes, unless it must list the operations for which the vote did not count. */
 async function sendGroupVoteReceipt(
   { slack, terminal }: RequestContext,
   payload: SlackPayload,
@@ -169,7 +172,7 @@ async function respondWithRefusal(
   const { responseUrl } = payload;
   const text = escapeProse(formatRefusal(refusal));
   const respondResult = responseUrl === undefined ? { ok: false } : await context.slack.respond(responseUrl, text);
-  // Unlisted people cost no call of Slack's Web API, because the others need its rate limits.
+  // Make no Web API call for an unlisted user, so that outsiders cannot use up Slack's rate limits.
   if (respondResult.ok || refusal.code === 'not-listed') return null;
   await context.slack.postEphemeral(payload.channel, payload.user, text);
   return null;

@@ -85,9 +85,9 @@ interface Archive {
 }
 
 /**
- * Stores a record once. A batch that fails half way is delivered again, with the same content. A different event at a
- * taken place means that the first was cut off. It is stored beside the first, and the function returns a sentence
- * about it.
+ * Stores a record idempotently, because a partly failed batch is delivered again. A different event under an existing
+ * key means that the stream was truncated and rewritten. That event is stored under a second key, and the function
+ * returns a description of the conflict.
  */
 async function archiveRecord({ s3, bucket }: Archive, record: DynamoDBRecord): Promise<string | undefined> {
   const { key, body } = toArchiveObject(record);

@@ -15,8 +15,8 @@ import { tryCall } from '../base/errors.ts';
 import { sleep } from '../base/wait-budget.ts';
 
 /**
- * Holds back the records of the stack Stop until their health check has data. Before that an inverted check is
- * unhealthy, and Route 53 would send all users to the idle standby.
+ * A custom resource that delays the DNS records of the Stop stack until their health check has data. Until then an
+ * inverted check is unhealthy, and Route 53 would send all users to the idle standby.
  */
 export async function handler(event: CloudFormationCustomResourceEvent): Promise<void> {
   setUserAgentTag('await-check');
@@ -46,7 +46,7 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
 async function waitForHealthCheckData(id: string): Promise<boolean> {
   const route53 = new Route53Client(createClientConfig(ROUTE_53_REGION, STANDARD_RETRY));
   const healthCheck = await readHealthCheck(route53, id);
-  // A promote has pinned it. It is not new, and its checkers ask nothing.
+  // A disabled health check was pinned by a promote. It is not new and sends no requests, so there is no need to wait.
   if (healthCheck.Disabled === true) return true;
   const reports = await waitForSettledHealthCheck(route53, id, healthCheck, { getNow_ms: () => Date.now(), sleep });
   // Only the flag's check is inverted.

@@ -82,9 +82,9 @@ import { findFeatureModal } from './modals.ts';
 setAllowListSource(createAllowListSource(config));
 
 /**
- * Handles commands, events, submitted dialogs, and the buttons that are no votes. It passes votes on to `approve`, the only
- * function that may write them. All other buttons are votes, and the receiver sends them to `approve` directly. The
- * watch names an `armed` application, and nothing else.
+ * Handles commands, events, submitted dialogs, and all buttons except votes, which the receiver sends directly to
+ * `approve`. Other votes are forwarded to `approve`, the only function that may write them. The watch also invokes this
+ * handler, with only the name of an `armed` application.
  */
 export async function handler(
   inbound: InboundRequest | { readonly armed: string },
@@ -132,7 +132,7 @@ async function dispatch(
         return null;
       }
       const response = await handleSubmission(context, payload, inbound, now_ms);
-      // In Slack the dialog closes, and the message in the channel says the rest.
+      // Only the CLI needs a receipt. In Slack the dialog closes, and the operation's message appears in the channel.
       if (response === null) await context.terminal?.respond('', formatRequestReceipt(payload.ids?.operation ?? ''));
       return response;
     }
@@ -141,7 +141,7 @@ async function dispatch(
   }
 }
 
-/** Draws the Home tab, or answers a message as if the person had typed a status or a help. */
+/** Publishes the Home tab, or answers a message as if the user had typed `/dr status` or `/dr help`. */
 async function handleEvent({ context, event, origin }: VerifiedEvent, inbound: InboundRequest): Promise<void> {
   if (event === undefined) return;
   if (event.kind === 'home-opened') return publishHomeTab(context, event.user);
@@ -163,7 +163,8 @@ async function handleCommand(context: RequestContext, payload: CommandPayload, i
     loadGroupConfirmation: loadGroupVoteModal,
   };
   const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
-  // Guests can type commands and mention Muster. The help's examples and most refusals name applications.
+  // Hide application names from unlisted users. Guests can type commands and mention Muster, and both the help's
+  // examples and most refusals name applications.
   const isUnlisted = context.terminal === undefined && findIdentity(context.config, payload.user) === undefined;
   if (isUnlisted && !parsed.ok && parsed.failure.code !== 'unknown-command')
     return showRefusal(context, request, refuse('not-listed', { approvers: formatApproverNames(context.config) }));
@@ -202,14 +203,15 @@ async function authorizeCommand(
     return checkRole(context.config, spec.role, findIdentity(context.config, user));
   const person = await identifyPerson(context, user, spec.role);
   const application = 'application' in command ? command.application : undefined;
-  // A request still needs the votes of the application's own approvers. A direct change has no vote.
+  // A command that changes state without a vote needs one of the application's own approvers. A request does not,
+  // because those approvers vote on it later.
   if (!person.ok || spec.role !== 'approver' || !spec.changesState || application === undefined) return person;
   const refusal =
     checkOwnApprover(context.config, application, person.value) ?? (await checkApproverGroup(context, user));
   return refusal === undefined ? person : err(refusal);
 }
 
-/** The dialog of a plan or of a feature, or the words for a vote. */
+/** Routes a submitted dialog to its feature, to the plan's handler, or to `approve` if it belongs to a vote. */
 function handleSubmission(
   context: RequestContext,
   payload: SubmissionPayload,
@@ -229,7 +231,7 @@ function handleSubmission(
 const getViewId = (inbound: InboundRequest): string | undefined =>
   inbound.kind === 'submission' ? undefined : inbound.viewId;
 
-/** A live drill's second half is the same command once more. */
+/** Returns the command that reverses a move. After a successful live drill, that is the same command again. */
 const formatMoveBackCommand = ({ ended, plan }: MoveOperation): string =>
   ended?.outcome === 'succeeded' && getRunMode(plan) === 'live drill'
     ? formatRepeatCommand(plan)
@@ -267,7 +269,7 @@ async function handleMoveBack(
   );
 }
 
-/** Shows an application's open request. The status answers if there is none, and refuses a person who is not listed. */
+/** Shows an application's open request. Falls back to `/dr status` if there is none, which also refuses unlisted users. */
 async function handleOpenRequest(
   context: RequestContext,
   payload: ActionPayload,
@@ -282,13 +284,13 @@ async function handleOpenRequest(
   await showModal(context, payload, getViewId(inbound), view, refuse('confirmation-not-opened', { application }));
 }
 
-/** An old message may still show the button of an operation that is over. */
+/** Returns the dialog that asks for a reason, or a refusal. An old message may still show buttons of an ended operation. */
 function renderStopModal(kind: ReasonModalKind, operation: Operation, round: number): ModalView {
   const stopRefusal = checkCanStop(operation, kind);
   return stopRefusal === undefined ? renderReasonModal(kind, operation, round) : renderRefusalModal(stopRefusal);
 }
 
-/** Gives a button that needs words its dialog. */
+/** Handles a button press, usually by opening a dialog or running the equivalent command. */
 async function handleAction(context: RequestContext, payload: ActionPayload, inbound: InboundRequest): Promise<void> {
   const viewId = getViewId(inbound);
   const { actionId, ids } = payload;
@@ -323,7 +325,7 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
     operation === undefined || !isReasonModalKind(modalKind)
       ? renderRefusalModal(refuse('button-unknown'))
       : renderStopModal(modalKind, await vetoIfArmed(context, operation, payload.user), ids?.round ?? 0);
-  // To stop no dialog is needed.
+  // If the dialog does not open, this refusal names the command that stops the operation without a dialog.
   const refusal = refuse('confirmation-not-opened', {
     application: operation?.application ?? '<application>',
   });

@@ -12,8 +12,8 @@ interface FlagResponse {
 }
 
 /**
- * Shorter than the 4 s for a connection and the 2 s for an answer that Route 53 allows (Route 53, "How health checks
- * work").
+ * The total time for reading the flag. Route 53 allows 4 s to connect and 2 s for the response (Route 53, "How health
+ * checks work").
  */
 const S3_CALL_BUDGET_MS = 1_200;
 
@@ -26,16 +26,22 @@ interface FlagRequest {
   readonly rawPath: string;
 }
 
-/** An execution environment that was not asked for so long may have missed a failback. */
+/**
+ * How long the flag is assumed to exist after the last 200. An environment that was idle longer may have missed a
+ * failback.
+ */
 const ASSUME_FLAG_FOR_MS = 120_000;
-/** Until when a doubt counts as "the flag still exists". */
+/** Until this time, an S3 error is treated as "the flag still exists". */
 let flagAssumedUntil_ms = 0;
 
 /**
- * Returns 200 while the flag exists, 404 if it is certainly absent, and 503 in doubt. The check is inverted: 200 sends
- * users to the standby, and every other answer sends them home. After a promote, home may be lost and the check not
- * pinned yet. So once the flag was seen, only a certain 404 ends the 200. Only the health check knows the path. A request
- * for any other path costs no call to S3, and hardly any of the function's few concurrent executions.
+ * Returns 200 if the flag exists, 404 if it is certainly absent, and 503 if S3 cannot be read. The health check is
+ * inverted: 200 sends users to the standby, and any other response sends them home.
+ *
+ * Once the flag was seen, S3 errors also return 200, because home may be lost and the health check not yet pinned.
+ *
+ * Only the health check knows the path. Requests for other paths return without an S3 call, so they barely use the
+ * function's limited concurrency.
  */
 export async function handler({ rawPath }: FlagRequest): Promise<FlagResponse> {
   const key = requireEnvVariable('FLAG_KEY');

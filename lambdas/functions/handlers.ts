@@ -55,7 +55,7 @@ export const COMMAND_HANDLERS: { readonly [Name in CommandName]: CommandHandler<
   help: handleHelp,
 };
 
-/** What takes their place if the command names a group. */
+/** The handlers that replace those of `COMMAND_HANDLERS` if the command names a group. */
 const GROUP_HANDLERS: { readonly [Name in CommandName]?: CommandHandler<Name> } = {
   plan: createQueryHandler(queryGroupPlan),
   promote: draftAndShowGroupPlan,

@@ -11,7 +11,7 @@ import { findJoin } from '../slack/commands/submit-plan.ts';
 import type { RequestContext } from '../slack/context.ts';
 import type { SubmissionPayload } from '../slack/slack-payloads.ts';
 
-/** Slack must first show the receiver's answer, or that would replace the confirmation. */
+/** Gives Slack time to show the receiver's response. Otherwise that response could overwrite the confirmation dialog. */
 const ACK_DELAY_MS = 1_000;
 
 /** Fills the dialog of a person who lost the race for the lock (`JOINING_MODAL`). It requests nothing. */

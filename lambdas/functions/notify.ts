@@ -18,18 +18,18 @@ import type { PublishedState } from '../slack/notify/publish-context.ts';
 import { listOperationUpdates, type RedrawRequest } from '../slack/notify/stream-updates.ts';
 import { FEATURE_MESSAGE_HOOKS } from './message-hooks.ts';
 
-/** What was drawn when. It lives as long as the execution environment. Losing it costs one needless update. */
+/** The last published state of each message, kept in this execution environment. A cache miss costs one extra update. */
 const publishedCache = new Map<string, PublishedState>();
-/** What was read of the ledger. Losing it costs some reads. */
+/** Caches ledger streams across invocations. A cache miss costs only additional reads. */
 const streamCache: StreamCache = new Map();
 const MAX_CACHED_STREAMS = 1_000;
-/** A question takes up to five calls. The function's limit is 120 s. */
+/** How long to wait for a slow Slack. Posting a question takes up to five calls, and the function times out at 120 s. */
 const PATIENCE_MS = 110_000;
 
 /**
- * Draws the operations in a batch of the ledger's stream. A stream record only says that there is news. The content
- * comes from the ledger. If Slack refuses one operation, the others are still drawn. Then the function throws, and the
- * mapping sends the batch again.
+ * Updates the Slack messages of the operations in a DynamoDB Streams batch. A stream record only signals a change, and
+ * the content is read from the ledger. If one update fails, the others still run. The function then throws, so that the
+ * event source mapping retries the batch.
  */
 async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
   setUserAgentTag('notify');
@@ -54,7 +54,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     groupsToRedraw: new Map<string, GroupRequest>(),
     operationsToFollow: new Map<string, Operation>(),
   };
-  // The page does not wait for Slack.
+  // Start paging in parallel, so that a slow Slack cannot delay it.
   const pendingPage = pageIfArmedPromoteWaits(
     deps,
     updates.flatMap(({ id, haveOnlyFindingsChanged }) => (haveOnlyFindingsChanged ? [] : [id])),
@@ -68,7 +68,8 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
   for (const group of deps.groupsToRedraw.values()) {
     await publishGroup(deps, group).catch((error: unknown) => {
       failures.push(error);
-      // Otherwise the repeated batch would pass over a member with a message of its own, and so over its group.
+      // Mark the members as unpublished. Otherwise the retried batch would skip any member whose own message is
+      // current, and would not redraw its group.
       for (const { operation } of group.members) {
         const state = publishedCache.get(operation);
         if (state !== undefined) publishedCache.set(operation, { ...state, opSeq: 0 });

@@ -11,8 +11,8 @@ import { type ReminderDependencies, reserveReminder, sendReminders } from '../fe
 import { connectSlack } from '../slack/connect.ts';
 
 /**
- * Runs every hour and reminds people of due rehearsals, and of other matters that are open for longer. If one
- * application fails, the others continue. Its reminder stays due, and the alarm on errors reports the failure.
+ * Runs every hour, and reminds people of due drills and of long-open issues. If one application fails, the others
+ * continue. Its reminder stays due, and the alarm on function errors reports the failure.
  */
 export async function handler(): Promise<void> {
   setUserAgentTag('reminders');

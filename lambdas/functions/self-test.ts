@@ -24,9 +24,9 @@ const POLL_INTERVAL_MS = 3_000;
 const RESEND_INTERVAL_MS = 20_000;
 
 /**
- * Runs every day. It plays the person of an operation that changes nothing, from the receiver to the end in the ledger.
- * It counts a success or none (`SelfTestPassed`). The alarm is on missing successes, so a dead Muster need not report
- * anything.
+ * Runs daily. Requests and approves a no-op operation through the receiver, as a user would, and waits for its end in
+ * the ledger. Publishes 1 or 0 to the metric `SelfTestPassed`. The alarm fires when successes are missing, so it also
+ * works if Muster cannot run at all.
  */
 export async function handler(): Promise<void> {
   setUserAgentTag(SELF_TEST);

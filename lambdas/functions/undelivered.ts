@@ -20,12 +20,12 @@ interface FailureRecord {
   readonly responsePayload?: { readonly errorMessage?: string } | null;
 }
 
-/** An older request is a replay. Muster refused it as one, so no command was lost. */
+/** A request older than this is a replay that Muster rightly refused, so it is not reported as lost. */
 const MAX_REQUEST_AGE_S = 10 * 60;
 
 /**
- * Reports a request in the channel that Lambda could not deliver to `command` or `approve`. Otherwise the requester
- * would wait for an answer in vain.
+ * Posts in the channel when Lambda could not deliver a request to `command` or `approve`. Otherwise the requester would
+ * wait for an answer in vain.
  */
 export async function handler(record: FailureRecord): Promise<void> {
   setUserAgentTag('undelivered');
@@ -40,7 +40,7 @@ export async function handler(record: FailureRecord): Promise<void> {
   if (inbound.kind !== 'submission' && inbound.viewId !== undefined) {
     const why = request.wasHandlerStarted ? 'Muster failed while it worked on it' : 'it waited too long';
     const view = renderRefusalModal(refuse('not-delivered', { why }));
-    // The dialog may be closed by now, so the message in the channel is the one that counts.
+    // Best effort, because the dialog may be closed by now. The channel message below is the reliable notice.
     await slack.updateView(inbound.viewId, view);
   }
   const postResult = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(request));
@@ -54,7 +54,7 @@ export async function handler(record: FailureRecord): Promise<void> {
 function parseUndelivered(record: FailureRecord, signingSecret: string): UndeliveredRequest | undefined {
   const { signed } = record.requestPayload;
   const sentAt_s = Number(signed.timestamp);
-  // Verified at the time of sending, because a wait in a queue makes a signature old, but not wrong.
+  // Verify the signature as of the time of sending, because it may have expired while the request was queued.
   if (!isSignedWithKey(signed, signingSecret, 1000 * sentAt_s)) return undefined;
   if (Date.parse(record.timestamp) / 1000 - sentAt_s > MAX_REQUEST_AGE_S) return undefined;
   const payload = parsePayload(signed.body);

@@ -15,7 +15,10 @@ import {
 const MAX_BODY_BYTES = 256 * 1024;
 const MAX_REQUEST_AGE_MS = 300_000;
 const MAX_CLOCK_SKEW_MS = 60_000;
-/** The watch hears of one application so often at most, from each of the two functions that run at once. */
+/**
+ * The minimum interval between alerts to the watch for one application. It applies separately in each of the function's
+ * two concurrent execution environments.
+ */
 const MIN_ALERT_INTERVAL_MS = 60_000;
 const lastAlertAtByApp_ms = new Map<string, number>();
 

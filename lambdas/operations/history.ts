@@ -38,7 +38,7 @@ export async function readPlanningHistory(
       readPriorMoveFacts(ledger, application, app, kind),
       readOutageStartTimes(ledger, application, app.home),
       readBucketCopyFaults(ledger, application, app),
-      // A plan does not fail for its samples: it takes what it has, and says so.
+      // Unreadable load samples must not fail the plan. It then uses the data that it has, and says so.
       tryCall(readLastReadinessRun(ledger, application)).then(toObserved),
       readEarlierEvidence(ledger, application),
       servesBoth(app) ? readRotationHistory(ledger, application, app) : undefined,
@@ -58,8 +58,8 @@ export async function readPlanningHistory(
 }
 
 /**
- * Returns where Muster's newest finished move holds users, and whether the flag still does. A promote with a database
- * needs only the intent.
+ * Returns the facts about the last finished move: where it sent users, and whether the flag still keeps them there. A
+ * promote with a database needs only the intended region and the last writer.
  */
 async function readPriorMoveFacts(
   ledger: Ledger,
@@ -104,7 +104,7 @@ async function readRotationHistory(
   };
 }
 
-/** Where each kind finds the dials that it restores. */
+/** For each operation kind that restores traffic dials, the function that reads them from an earlier operation. */
 const DIAL_FINDERS: Partial<Record<OperationKind, (operation: Operation) => Dials | undefined>> = {
   'put-back': findDialsOfRotation,
   failback: findDialsBeforePromote,
@@ -118,7 +118,7 @@ async function readRecordedDials(
 ): Promise<Dials | undefined> {
   const findDials = DIAL_FINDERS[kind];
   if (findDials === undefined || !servesBoth(app) || !hasDials(app.traffic)) return undefined;
-  // An earlier failback has restored the dials of the promotes before it.
+  // Stop at an earlier successful failback, because it already restored the dials of the promotes before it.
   const endsSearch = (operation: Operation): boolean =>
     findDials(operation) !== undefined || (isSuccessfulMove(operation) && operation.plan.kind === kind);
   const newest = (await loadOperationsBackTo(ledger, application, endsSearch)).operations.find(endsSearch);

@@ -25,9 +25,10 @@ export async function findLockHolder(
 }
 
 /**
- * Returns whether the running operation ends for the new one. A rehearsal does, except for another rehearsal, and a kind
- * with `yieldsLockTo` does for that one. A move that is paused and can no longer be aborted ends for the opposite move,
- * which may be the only way to serve users.
+ * Returns whether the running operation must end so that a new one can take its lock. That happens in three cases:
+ * - A drill yields to anything except another drill.
+ * - A kind with `yieldsLockTo` yields to that kind.
+ * - A paused move past its point of no return yields to the opposite move, which may be the only way to serve users.
  */
 export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: OperationKind | undefined): boolean {
   if (KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back') return newKind !== plan.kind;
@@ -38,7 +39,10 @@ export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: O
   );
 }
 
-/** Ends the operation for its steps. A rehearsal's clean-up follows (lambdas/steps/close/step.ts). */
+/**
+ * Records the lock holder's end, which stops its steps. A drill still cleans up afterwards
+ * (lambdas/steps/close/step.ts).
+ */
 async function endLockHolder(deps: Dependencies, holder: Operation, newOperationId: string, by: string): Promise<void> {
   const data = !isMove(holder.plan)
     ? ({
@@ -57,8 +61,8 @@ async function endLockHolder(deps: Dependencies, holder: Operation, newOperation
 }
 
 /**
- * Takes the lock for `operationId`, or returns the operation that holds it, or that has done the work of its `draft`
- * meanwhile. A repeated call has the same result.
+ * Acquires the lock for `operationId` and returns undefined. Otherwise returns the operation that holds the lock, or an
+ * ended one that has already done what `draft` plans. Idempotent.
  */
 export async function acquireLockOrFindHolder(
   deps: Dependencies,
@@ -85,8 +89,8 @@ export async function acquireLockOrFindHolder(
             holder = lastOperation;
             return undefined;
           }
-          // This comes before the lock. A crash in between ends an operation for nothing, but two never run
-          // at once.
+          // End the holder before taking the lock. A crash in between ends an operation needlessly, but two operations
+          // never run at once.
           await endLockHolder(deps, lastOperation, operationId, by);
         }
       }
@@ -97,12 +101,12 @@ export async function acquireLockOrFindHolder(
   return holder;
 }
 
-/** Starts the execution of a lock that has none, after a crash between the two. It gets the same name. */
+/** Starts the lock holder's execution, in case a crash left it without one. The fixed execution name prevents duplicates. */
 export async function ensureLockHolderExecution(deps: Dependencies, holder: Operation): Promise<void> {
   if (holder.request.requestedAt !== undefined) await startExecution(deps.environment, holder.id);
 }
 
-/** A request holds the lock too, but runs only after its approval. */
+/** Describes the lock holder as requested or as running. A request holds the lock even before it is approved. */
 function describeHolder(holder: Operation): Readonly<Record<'state' | 'verb' | 'advice', string>> {
   return KIND_TRAITS[holder.plan.kind].needsApproval && findApprovedRound(holder) === undefined
     ? {

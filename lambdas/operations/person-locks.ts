@@ -5,7 +5,7 @@ import type { Ledger } from '../engine/ledger.ts';
 export const loadActiveLocks = async (ledger: Ledger, application: string): Promise<readonly PersonLock[]> =>
   listActiveLocks(toEvents(await ledger.read(ledger.lock(application))));
 
-/** The reason for passing the locks that the requester has read, up to the place `seq` of their stream. */
+/** A requester's override of `/dr lock`. It covers the locks that the requester saw, up to sequence number `seq`. */
 export interface LockOverrideInput {
   readonly seq: number;
   readonly reason: string;
@@ -18,8 +18,9 @@ type LockPassResult =
   | { readonly kind: 'no-reason' };
 
 /**
- * Takes an operation past people's locks. Both are events in one stream, so their order decides. An earlier lock needs
- * a reason, and a later one does not stop the operation. A repeated call returns the first result.
+ * Checks an operation against the locks set with `/dr lock`, and records that it passed. Locks and passes share one
+ * stream, so their order is unambiguous. An earlier lock needs an override reason, and a later lock does not stop the
+ * operation. A repeated call returns the first result.
  */
 export async function passPersonLocks(
   ledger: Ledger,

@@ -20,25 +20,28 @@ import { type LockOverrideInput, loadActiveLocks, passPersonLocks } from './pers
 
 /** A plan older than this no longer shows the present state. */
 const DRAFT_TTL_S = 15 * 60;
-/** The second check begins 5 s after the first, and gives home 3 s. */
+/**
+ * How long a request that can lose data waits for the second check of home. That check starts 5 s after the first, and
+ * has a timeout of 3 s.
+ */
 const SECOND_SAMPLE_WITHIN_S = 20;
-/** The function that checks home has ended by then (core/operations/functions.ts). */
+/** The timeout of the function that checks home (core/operations/functions.ts). No result can arrive later. */
 const HOME_CHECKS_TIMEOUT_S = 60;
 
 const PLAN_CHANGED_REASON = 'its plan changed at the moment of the request';
 
 export interface RequestInput {
-  /** The caller has proved this identity and its role. */
+  /** The requester's id. The caller must already have verified this person's identity and role. */
   readonly requester: string;
   /** The `revision` of the draft that the requester has read. Null if it had no plan yet. */
   readonly shownRevision: number | null;
   /** The requester confirms the target region, which prevents a move to the wrong one. */
   readonly region: string;
   readonly reason: string;
-  /** Left out for Muster's proposal. */
+  /** The method that the requester chose. Undefined means the proposed method. */
   readonly choice?: string | undefined;
   readonly override?: LockOverrideInput | undefined;
-  /** Why the request is not the requester's own vote. */
+  /** Set if the request does not count as the requester's own approval. Gives the reason. */
   readonly notCountedReason?: string | undefined;
   readonly group?: GroupRequest;
 }
@@ -46,14 +49,15 @@ export interface RequestInput {
 interface RefusedRequest {
   readonly kind: 'refused';
   readonly refusal: Refusal;
-  /** The input that is wrong, or the operation that holds the lock. */
+  /** The input field that is invalid, if any. */
   readonly field?: 'region' | 'reason' | 'choice' | 'override' | undefined;
+  /** Set if the request was refused because this other operation holds the lock. */
   readonly lockHolderId?: string;
 }
 
 export type RequestResult =
   | { readonly kind: 'started' }
-  /** The plan or people's locks have changed. The requester has to read them before people are asked. */
+  /** The plan or the `/dr lock` locks have changed. The requester must review them and submit again. */
   | { readonly kind: 'unread'; readonly locks: readonly PersonLock[] }
   | RefusedRequest;
 
@@ -105,8 +109,8 @@ export async function requestOperation(
   const { records } = await ledger.append(ledger.op(id), (existing) => {
     const events = toEvents(existing);
     if (events.some(({ type }) => type === 'operation-requested' || type === 'operation-ended')) return undefined;
-    // A check of home may have replaced the plan since it was loaded. The draft holds the lock by now, and only its end
-    // releases that.
+    // A check of home may have replaced the plan since it was loaded. In that case, end the operation, because the
+    // draft already holds the lock and only its end releases it.
     return readDraft(events)?.revision === input.shownRevision
       ? { type: 'operation-requested', by, data }
       : { type: 'operation-ended', by, data: { outcome: 'refused', why: PLAN_CHANGED_REASON } };
@@ -142,7 +146,7 @@ function checkDraft(
   if (ended !== undefined)
     return toRefusedRequest(refuse('operation-over', { operation: id, outcome: ended.outcome, application }));
   if (request.requestedAt === undefined) {
-    // Reading a plan takes no lock, so a deploy may have come in between. People approve the present configuration.
+    // A draft holds no lock, so Muster may have been redeployed since. Refuse a plan made from an older configuration.
     if (
       request.terms !== undefined &&
       !areSameTerms(request.terms, createTerms(getOperationConfig(config, id), plan.kind, application))
@@ -175,8 +179,9 @@ function checkInput(
   if (choiceId === STAY_CHOICE) return err(toRefusedRequest(refuse('stays'), 'choice'));
   const chosen = request.choices.find(({ choice }) => choice === choiceId);
   if (chosen === undefined) return err(refuseStaleDraft(operation, 'it offers another method now'));
-  // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester
-  // has to submit again. If that check never comes because its function died, the request passes later.
+  // A method that can lose data needs a second check of home, which runs while the requester reads the plan. A
+  // requester who submits earlier must submit again. If the checking function died, the request is accepted after
+  // `SECOND_SAMPLE_WITHIN_S`.
   const isSecondSamplePending =
     (chosen.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
   const needsSecondSample = isSecondSamplePending && request.requestedAt === undefined && canLoseData(chosen.plan);

@@ -17,14 +17,14 @@ export interface ObservationClients {
     side: Side,
     clientOptions: ClientOptions,
   ) => Pick<CapacityClient, 'observe' | 'observeCount' | 'listScheduledActions'>;
-  /** Only the watch has it: it reads all applications at once, and no person waits for it. */
+  /** Paces Route 53 calls. Set only by the watch, which reads all applications at once and keeps no user waiting. */
   readonly waitForRoute53?: WaitForRoute53;
 }
 
 /**
- * Returns clients for checking many applications at once, with one call for many of them. They leave out what a single
- * line does not show: bounds of scaling and load balancers. With the scope `left`, a worker that is stopping counts
- * as running, which costs a call for each worker that is switched off.
+ * Returns clients that batch the calls of many applications. They skip scaling bounds and load balancers, which a
+ * one-line status does not show. With the scope `left`, a worker that is still stopping counts as running. That costs
+ * an extra call for each worker that is switched off.
  */
 export function createFleetClients(workerScope: 'count' | 'left' = 'count'): ObservationClients {
   const databaseBatches = new Map<string, unknown>();

@@ -35,22 +35,26 @@ interface HealthOptions {
   readonly timeout_ms: number;
   /** How many requests each address gets at once. */
   readonly checkCount?: number;
-  /** People wait, so home's lookup and requests share `timeout_ms`. */
+  /** True if home's DNS lookup and HTTP requests must share one `timeout_ms`, because a user is waiting. */
   readonly hasHomeDeadline?: boolean;
-  /** The caller's role may describe the services. */
+  /** True if the calling function's IAM role may describe the services. */
   readonly canReadServices?: boolean;
-  /** Left out, no switch driver is asked, which not every role may do. */
+  /** Observes where users are routed. The default uses only DNS, because not every role may invoke a switch driver. */
   readonly observeRouting?: () => Promise<Observed<TrafficObserved>>;
 }
 
-/** An open load balancer has answered by then, and costs no further call. One that drops packets takes the whole timeout. */
+/**
+ * How long to wait for a load balancer before starting the fallback checks. A reachable one responds within this time,
+ * which saves those calls. One that drops packets would take the whole timeout.
+ */
 const HEAD_START_MS = 500;
 
 const OTHER_SIDE = { home: 'standby', standby: 'home' } as const;
 
 /**
- * One observation of an application's health. It asks each address once, and only when needed. For a load balancer that is closed to
- * Muster it goes by the front, or by target health (docs/reference/assessment.md, "Closed load balancers"). No method rejects.
+ * One observation of an application's health. Probes each address lazily and at most once. If a load balancer blocks
+ * Muster, falls back to the front (such as a CDN) or to target health (docs/reference/assessment.md, "Closed load
+ * balancers"). No method rejects.
  */
 export class HealthObserver {
   readonly #app: ApplicationConfig;
@@ -62,7 +66,7 @@ export class HealthObserver {
     this.#options = { checkCount: 1, ...options };
   }
 
-  /** Returns what the users' name answers. Unknown behind an allow-list. */
+  /** Returns the health at the application's public name. Unknown if an allow-list blocks Muster. */
   async observeUsers(): Promise<Health> {
     const { health } = await this.#askName();
     if (!isTurnedAway(health)) return health;
@@ -77,7 +81,8 @@ export class HealthObserver {
     const [other, front] = await Promise.all([this.#askSide(OTHER_SIDE[side]), this.#findFrontAnswer(side)]);
     const isClosedToo = looksClosed(direct, other.health) && (hasFront(this.#app) || (await this.#mayHaveAllowList()));
     if (!isClosedToo && front?.result !== 'ok') return direct;
-    // A firewall that refuses users too is an outage, and healthy targets do not show that a move would end it.
+    // If the public name also refuses the request, a firewall is blocking users. Report that outage, because healthy
+    // targets would not prove that a move helps.
     if (hasFront(this.#app) && isRefusal(direct) && isRefusal(await this.observeUsers())) return direct;
     if (front !== undefined) return known(judgeByFront(direct.value, front));
     return judgeWithoutFront(
@@ -88,13 +93,13 @@ export class HealthObserver {
     );
   }
 
-  /** Returns home's health as one of the probes by which a plan judges it. */
+  /** Returns the health of home's application as a `Probe`, one input of the plan's verdict on home. */
   async probeHome(): Promise<Probe> {
     const what = `application at ${this.#app.traffic.home.target}`;
     const health = await this.observeRegion('home');
     if (isClosed(health)) return toFrontDoorProbe(what, health);
     const direct = toHomeProbeResult(await this.#askSide('home'), this.#app, this.#options.timeout_ms);
-    // A hang or a reset is a failure, but a region that serves the front is not lost.
+    // A hang or reset is still a failed probe. But mark home as alive if it serves requests through the front.
     const front = health.known && direct.result === 'silent' ? await this.#findFrontAnswer('home') : undefined;
     const servesFront = front !== undefined && doChecksPass(getChecks(front));
     return { part: 'frontDoor', what, ...direct, ...(servesFront && { closed: 'alive' }) };
@@ -107,7 +112,10 @@ export class HealthObserver {
     return health.known && front !== undefined && front.result !== 'silent';
   }
 
-  /** Asks the standby under `drill.host`. Undefined unless muster.yaml names that and a listener. */
+  /**
+   * Probes the standby's application behind its maintenance page, with the host name `drill.host`. Returns undefined
+   * unless muster.yaml has both `drill.host` and a listener.
+   */
   async observeBehindPage(): Promise<Health | undefined> {
     const { drill, listener, standby, verify } = this.#app;
     if (listener === undefined || drill?.host === undefined) return undefined;
@@ -128,7 +136,10 @@ export class HealthObserver {
     return this.#once(side, () => sampleHealth(this.#app, side, { ...this.#options, hasOneDeadline }));
   }
 
-  /** The load balancers count the share that fails, unless they may be a CDN themselves. */
+  /**
+   * Returns how many requests to send to the public name. One is normally enough, because the load balancer probes
+   * measure the failure rate. With a region header, those targets may be CDNs themselves, so send the full count.
+   */
   #countNameChecks(): number {
     return this.#app.verify.regionHeader === undefined ? 1 : this.#options.checkCount;
   }
@@ -139,7 +150,7 @@ export class HealthObserver {
     );
   }
 
-  /** Returns a full count of replies under the users' name, and the side that the routing leads to, if it is only one. */
+  /** Returns `checkCount` replies from the public name, and the side that users are routed to, if there is only one. */
   #askFront(): Promise<{ readonly replies: readonly HealthReply[]; readonly routedSide: Side | undefined }> {
     return this.#once('front', async () => {
       const checkCount = this.#options.checkCount - this.#countNameChecks();
@@ -155,7 +166,7 @@ export class HealthObserver {
     });
   }
 
-  /** Returns undefined unless the front has asked that side. */
+  /** Returns a side's health as seen through the front, or undefined if the front forwarded no request to that side. */
   async #findFrontAnswer(side: Side): Promise<HealthAnswer | undefined> {
     if (!hasFront(this.#app)) return undefined;
     const { replies, routedSide } = await this.#askFront();
@@ -196,7 +207,7 @@ export class HealthObserver {
     );
   }
 
-  /** Starts the other questions early, so that their timeouts do not add up. `observeRegion` awaits those that it needs. */
+  /** Starts the fallback checks early, so that their timeouts overlap. `observeRegion` awaits those that it needs. */
   #prefetchIfTurnedAway(side: Side): void {
     void this.#peek(side).then(async (own) => {
       if (own !== undefined && !isTurnedAway(own.health)) return;
@@ -208,9 +219,9 @@ export class HealthObserver {
   }
 }
 
-/** HTTP 401 or 403. */
+/** Returns whether the response was HTTP 401 or 403. */
 const isRefusal = (health: Health): boolean => isTurnedAway(health) && health.known && health.value.result !== 'silent';
 
-/** The front's own 502 or 504 means that its origin is silent. A load balancer signs its own with `awselb`. */
+/** Treats a CDN's own 502 or 504 as an unreachable origin. A load balancer's has the `Server` header `awselb`. */
 const toOriginAnswer = ({ answer, isGatewayError }: HealthReply): HealthAnswer =>
   isGatewayError && !answer.signature?.includes('awselb') ? { ...answer, result: 'silent' } : answer;

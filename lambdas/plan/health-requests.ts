@@ -14,14 +14,14 @@ import { formatNoAnswer, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
 import { repeatCheck } from './repeat-check.ts';
 
-/** What became of one request for the health endpoint. */
+/** The result of one request to the health endpoint. */
 export interface HealthReply {
   readonly answer: HealthAnswer;
   /** The side that `verify.regionHeader` names. */
   readonly side?: Side | undefined;
-  /** A CDN may have answered for an origin that does not. */
+  /** True for a 502 or 504 without the region header, which a CDN may have generated for an unreachable origin. */
   readonly isGatewayError?: boolean;
-  /** A CDN goes on serving its copy while the origin fails. */
+  /** True for a success from a cache. It proves nothing, because a CDN keeps serving its copy while the origin fails. */
   readonly isCachedPass?: boolean;
 }
 
@@ -41,7 +41,7 @@ interface SampleOptions {
   readonly hasOneDeadline?: boolean;
 }
 
-/** Asks for the health endpoint at one side's load balancer, or without a side where the users' name leads. Never rejects. */
+/** Requests the health endpoint at a side's load balancer, or at the public name if `side` is undefined. Never rejects. */
 export async function sampleHealth(
   app: ApplicationConfig,
   side: Side | undefined,
@@ -75,7 +75,7 @@ export async function sampleHealth(
   );
 }
 
-/** Returns undefined without an answer. */
+/** Merges the answers of one sample into a single result. Returns undefined for an empty list. */
 export function mergeHealthAnswers(answers: readonly HealthAnswer[], timeout_ms: number): HealthAnswer | undefined {
   const [first, ...others] = answers;
   if (first === undefined) return undefined;
@@ -114,7 +114,10 @@ function toReply(response: ApplicationAnswer, app: ApplicationConfig): HealthRep
   };
 }
 
-/** Returns what answered in place of a side, whose target may be a CDN or a record that has moved. Only the region header tells. */
+/**
+ * Describes what responded instead of the given side, or returns undefined if the side itself did. A side's target may
+ * be a CDN, or a DNS record that has moved. Detecting that requires `verify.regionHeader`.
+ */
 function findStandIn(reply: HealthReply, app: ApplicationConfig, side: Side): string | undefined {
   if (reply.side !== undefined && reply.side !== side) return `${app[reply.side]} answered in its place`;
   return reply.isGatewayError && app.verify.regionHeader !== undefined
@@ -122,7 +125,7 @@ function findStandIn(reply: HealthReply, app: ApplicationConfig, side: Side): st
     : undefined;
 }
 
-/** Returns a sample of home as a plan judges it: whatever is not home's own answer is silence. */
+/** Converts a sample of home into a probe result. A response that did not come from home itself counts as `silent`. */
 export function toHomeProbeResult(
   { health, replies, waited_ms }: HealthSample,
   app: ApplicationConfig,

@@ -6,8 +6,8 @@ import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 
 /**
- * Returns whether home has written data since it fell silent. Then it is alive, although Muster cannot reach it. The
- * standby's own metrics show that a minute or two late. Returns false if there is no data.
+ * Returns whether home has written data since it stopped responding. If so, home is alive, although Muster cannot reach
+ * it. Uses the standby's replication metrics, which are a minute or two late. Returns false without data.
  */
 export async function hasHomeWrittenSince(
   silentSince: string,

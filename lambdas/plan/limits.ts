@@ -9,41 +9,44 @@ import { createFleetClients, type ObservationClients } from './fleet.ts';
  * does not count (lambdas/base/stopwatch.ts).
  */
 export interface ObservationLimits {
-  /** For all calls to home together. */
+  /** The timeout for all calls to home together. */
   readonly home_ms: number;
   readonly standbyRetry: RetryPolicy;
-  /** For everything, including credentials for another account. */
+  /** The timeout for the whole observation, including fetching credentials for another account. */
   readonly total_ms: number;
   /**
-   * Which applications' records to read. Applications with the strategy `stop` depend on them too, and a plan must
-   * include all their users.
+   * Which applications' DNS records to read: all, only those whose records Muster changes (`moved`), or none. A plan
+   * uses `every`, because it must cover all users, and the strategy `stop` depends on the records too.
    */
   readonly dnsRecordScope: 'every' | 'moved' | 'none';
-  /** How many requests for the health page each load balancer gets at once. */
+  /** How many parallel requests for the health endpoint each load balancer gets. */
   readonly checkCount: number;
-  /** If left out, each question is a call of its own. */
+  /** Clients that batch calls across applications. By default, each read is a separate call. */
   readonly clients?: ObservationClients;
 }
 
 export const UNBATCHED_CLIENTS: ObservationClients = { getDatabaseClient, getCapacityClient: createCapacityClient };
 
-/** Muster makes a plan without home rather than late. It asks a throttled standby again. */
+/**
+ * The limits for planning. A slow home is treated as unknown instead of delaying the plan. Throttled calls to the
+ * standby are retried.
+ */
 export const PLAN_LIMITS: ObservationLimits = {
   home_ms: 3_000,
-  // Without the writer there is no plan. Up to `total_ms`, another try costs people less than another command.
+  // No plan is possible without knowing the writer. Retrying until `total_ms` is faster than a repeated command.
   standbyRetry: { ...STANDARD_RETRY, throttledAttempts: 24 },
   total_ms: 15_000,
   dnsRecordScope: 'every',
   checkCount: COUNTED_CHECKS,
 };
 /**
- * For checks that people wait for. A lost home gets no more time here. Before Muster gives up any data, it checks home
- * for longer.
+ * The limits for a check that a user waits for, with a short timeout for home. Before any move that can lose data,
+ * Muster checks home again with a longer timeout.
  */
 export const INTERACTIVE_LIMITS: ObservationLimits = { ...PLAN_LIMITS, home_ms: 1_200 };
-/** For a second check. A fact that stays unknown delays the verdict on home by little. */
+/** The limits for a second check. The total is short, so that a hanging call barely delays the verdict on home. */
 export const RECHECK_LIMITS: ObservationLimits = { ...PLAN_LIMITS, total_ms: 5_000 };
-/** People wait at most 3 s for the answer, and can ask again. A cold start and Slack take one of these seconds. */
+/** The limits for status, which must answer within 3 s and can be repeated. A cold start and Slack take 1 s of that. */
 export const STATUS_LIMITS: ObservationLimits = {
   home_ms: 1_200,
   standbyRetry: { timeout_ms: 1_700, attempts: 2, isBestEffort: false },
@@ -52,7 +55,7 @@ export const STATUS_LIMITS: ObservationLimits = {
   checkCount: COUNTED_CHECKS,
 };
 
-/** For a line about each of many applications. Route 53 accepts 10 calls a second from an account. */
+/** The limits for a status list. It reads no DNS records, because Route 53 allows an account only 10 calls a second. */
 export const createFleetLimits = (): ObservationLimits => ({
   ...STATUS_LIMITS,
   dnsRecordScope: 'none',

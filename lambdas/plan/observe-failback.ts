@@ -10,7 +10,7 @@ import { observeStores } from '../data/stores.ts';
 import { type ObservationLimits, PLAN_LIMITS } from './limits.ts';
 import { observeAppDatabase, observeTopology } from './observe.ts';
 
-/** Observes the same for a failback, and also the database as RDS in home describes it. */
+/** Like `observeTopology`, plus what a failback needs: home's view of the database, and the stores' replication to home. */
 export async function observeFailback(
   name: string,
   app: ApplicationConfig,

@@ -23,7 +23,7 @@ import { HealthObserver } from './health-observer.ts';
 import { observeFrontDoors } from './observe-front-doors.ts';
 import { observeSwitchPlacements } from './observe-switches.ts';
 
-/** Either region may be lost, so no call is repeated, and none takes longer. */
+/** The timeout of every call. Calls are not retried, because either region may be down. */
 const CALL_TIMEOUT_MS = 3_000;
 
 interface PlacementReader {
@@ -41,7 +41,7 @@ export async function observePlacement(
   clients: ObservationClients = { ...createFleetClients('left'), getDatabaseClient },
   checkCount = 1,
 ): Promise<Placement> {
-  // Late or missing credentials say nothing about a region.
+  // Fetch credentials first, so that a slow or failed AssumeRole is not mistaken for a failure of a region.
   const credentialsResult = await tryCall(preloadAccountCredentials(app));
   const at = new Date().toISOString();
   const read: PlacementReader['read'] = async (call) => {
@@ -100,7 +100,10 @@ function observeCluster({ app, clients, read }: PlacementReader, side: Side): Pe
   );
 }
 
-/** Asks only the standby. A home that wakes up after a forced move names itself for a while. */
+/**
+ * Takes the writer from the standby's view only. After a forced move, a recovering home reports itself as the writer
+ * for a while.
+ */
 async function observeWriter(
   { app, clients, read }: PlacementReader,
   pendingClusters: readonly PendingClusterRead[],

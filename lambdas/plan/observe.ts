@@ -41,8 +41,8 @@ import {
 } from './probes.ts';
 
 /**
- * Checks home alone: its front door, and the control planes of its database and its services. Missing credentials say
- * nothing about home: with `accessError`, the verdict is neither an answer nor a silence.
+ * Checks only home: its health endpoint, and the control planes of its database and services. If credentials are
+ * missing, sets `accessError`, and home counts as neither responding nor unreachable.
  */
 export async function sampleHome(
   app: ApplicationConfig,
@@ -74,9 +74,9 @@ export async function sampleHome(
 }
 
 /**
- * Checks home again, some seconds after the check behind `topology`, until two in a row agree. Yields the result after
- * each check. The second check also repeats every fact that is unknown. While all checks agree, the known facts of the
- * first observation stay, because the bound on the loss relies on them.
+ * Checks home again every few seconds, until two consecutive checks agree. Yields the topology after each check. The
+ * second check also rereads every unknown fact. While all checks agree, the known facts of the first observation are
+ * kept, because the upper bound on data loss relies on them.
  */
 export async function* resampleHome(
   name: string,
@@ -89,7 +89,7 @@ export async function* resampleHome(
   while (merged.home.samples.length < MAX_HOME_SAMPLES && !doLastTwoSamplesAgree(merged.home)) {
     await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     if (merged.home.samples.length > 1) {
-      // From the third check on, home differs from the first one, so everything else is observed again too.
+      // A third check means that home's state has changed, so observe everything else again too.
       const later = await observeAll(name, app, { ...limits, total_ms: PLAN_LIMITS.total_ms });
       merged = {
         ...withEarlierLag(merged, later),
@@ -117,8 +117,9 @@ const mergeHomeSamples = (earlier: Topology, { samples }: HomeObservation): Home
   evaluateHomeSamples([...earlier.home.samples, ...samples]);
 
 /**
- * Observes both regions for people who are asked again. If home is as it was when they were asked, one check is enough.
- * Otherwise home is checked again. An unknown lag is read once more, so that people get a bound on the loss.
+ * Observes both regions for a new approval round. If home is unchanged since the last round, one check is enough.
+ * Otherwise home is resampled. An unknown replication lag is read once more, so that approvers see a bound on data
+ * loss.
  */
 export async function observeForNewRound(
   name: string,
@@ -214,7 +215,8 @@ export async function observeTopology(
     ]);
   const [isStandbyOut, switches] = await Promise.all([pendingPin, pendingSwitches]);
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
-  // On a slow CPU the requests left later, and home may have written until then.
+  // Add the CPU time to the timestamp. On a slow CPU the requests were sent later, and home may have written until
+  // then.
   const at = new Date(now_ms + stopwatch.getCpuTime_ms()).toISOString();
   return {
     application: name,
@@ -249,7 +251,7 @@ const createHealthObserver = (
 const needsAwsAccess = (app: ApplicationConfig): boolean =>
   app.services.length + getDatabaseRules(app).parts.length + listStores(app).length > 0;
 
-/** Without access to the application's account AWS cannot be asked, and that says nothing of home. */
+/** Returns an all-unknown topology for an account whose role cannot be assumed. That does not mean that home is down. */
 function createNoAccessTopology(
   name: string,
   app: ApplicationConfig,

@@ -39,7 +39,7 @@ const PLANNERS: Readonly<Record<OperationKind, Planner>> = {
     plan: (name, app, topology, _, termsHash) => planFailback(name, app, topology, termsHash),
     alternativeMethods: [],
   },
-  // The self-test plans nothing, and has no second round of approval.
+  // This entry is a placeholder. The self-test has a fixed plan, and no second approval round that would replan it.
   'self-test': { observe: (name, app) => observeTopology(name, app), plan: planPromote, alternativeMethods: [] },
   unfence: {
     observe: (name, app) => observeTopology(name, app),

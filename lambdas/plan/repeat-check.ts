@@ -1,4 +1,7 @@
-/** A function has 1,024 file descriptors (Lambda quotas), and a lost region holds the requests of all its applications. */
+/**
+ * Caps the additional open requests. A function has 1,024 file descriptors (Lambda quotas), and during a regional
+ * outage the requests of all applications hang at once.
+ */
 const MAX_OPEN_REPEATS = 360;
 let openRepeatCount = 0;
 

@@ -4,7 +4,7 @@ import { sleep } from '../base/wait-budget.ts';
 /** An account may make 50 calls at once, then 10 a second (Developer Guide, "Throttling for Amazon Route 53 API requests"). */
 const BURST_CALLS = 40;
 const CALL_INTERVAL_MS = 125;
-/** Enough for 100 calls. Later ones may be throttled, because an alert must not wait for them. */
+/** The longest delay, enough to pace 100 calls. Further calls risk throttling rather than delay an alert. */
 const MAX_DELAY_MS = 7_500;
 
 export type WaitForRoute53 = (app: Pick<ApplicationConfig, 'account'>) => Promise<void>;

@@ -9,7 +9,7 @@ import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
 import { getComputeClient } from '../compute/kinds.ts';
 
-/** Returns what a region's load balancer finds of its own targets. Never rejects. */
+/** Returns a region's health according to its load balancer's target health checks. Never rejects. */
 export async function observeTargetHealth(
   app: ApplicationConfig,
   side: Side,
@@ -22,7 +22,8 @@ export async function observeTargetHealth(
     const states = await readGroup(arn);
     const { deployments } = getComputeClient(service, app[side], side, options);
     if (!deployments || states.includes('healthy')) return known(states);
-    // A blue/green deployment moves the tasks to another group, which only the service names.
+    // A blue/green deployment may have moved the tasks to another target group. Finding it requires reading the
+    // service.
     if (!canReadServices)
       return states.includes('unhealthy')
         ? known(states)

@@ -6,10 +6,10 @@ import { isThrottleCode } from '../base/errors.ts';
 import { Sha256 } from '../base/sha256.ts';
 
 /**
- * Proves through AWS who uses the command line. Each request carries a signed call of `GetCallerIdentity`, which needs
- * no permission and returns whose credentials signed it (STS API reference). One of its signed headers is the hash of
- * the request, so that it proves nothing else. The context of a function URL also names the caller. But a principal
- * that may invoke the function without its URL can write any name there.
+ * Authenticates CLI users through AWS. Each request carries a signed `GetCallerIdentity` call, which needs no
+ * permission and returns the signer's identity (STS API reference). This signed header holds the hash of the request,
+ * so the signature cannot be reused for another request. The caller in a function URL's event is not trusted, because a
+ * principal that may invoke the function directly can forge it.
  */
 const REQUEST_HASH_HEADER = 'x-muster-request';
 const GET_CALLER_IDENTITY = 'Action=GetCallerIdentity&Version=2011-06-15';
@@ -36,7 +36,7 @@ const createHeaders = (region: string, body: string): Record<string, string> => 
   [REQUEST_HASH_HEADER]: createHash('sha256').update(body).digest('hex'),
 });
 
-/** `region` is Muster's own. */
+/** Signs a CLI request with the user's AWS credentials. `region` is the region where Muster runs. */
 export async function signAsCaller(
   body: string,
   region: string,
@@ -104,7 +104,7 @@ async function callSts(region: string, headers: Record<string, string>): Promise
       signal,
     });
     const text = await response.text();
-    // STS would refuse the same request again, so only its own failures are worth a second try. It throttles with status 400.
+    // Throw, and so retry, only for throttling and 5xx. A refusal would recur. STS signals throttling with status 400.
     if (isThrottleCode(/<Code>([^<]+)<\/Code>/.exec(text)?.[1] ?? '')) throw new Error('too many requests');
     if (response.status >= 500) throw new Error(`status ${response.status}`);
     return text;

@@ -24,13 +24,13 @@ const FIX_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   ...Object.fromEntries(TOKEN_ERROR_CODES.map((code) => [code, TOKEN_FIX])),
 };
 
-/** Refusals of one message. The channel may accept the next. */
+/** Errors that concern only one message, so the channel may still accept others. */
 const MESSAGE_ERROR_PATTERN =
   /blocks|^msg_too_long$|^no_text$|^invalid_arguments$|^cannot_reply_to_message$|(message|thread)_not_found$/;
 
 /**
- * Returns why Slack accepts no message for the channel, with the fix. Undefined if it may accept one later. Slack's
- * list of errors is open, so an unknown refusal counts as lasting: a needless direct message is the smaller harm.
+ * Returns why the channel accepts no messages, with the fix, or undefined if a later message may succeed. Slack's list
+ * of errors is not exhaustive, so an unknown error counts as permanent. At worst that causes a needless direct message.
  */
 export function findChannelProblem(failure: SlackFailure): string | undefined {
   if (failure.kind !== 'rejected' || MESSAGE_ERROR_PATTERN.test(failure.code)) return undefined;
@@ -41,8 +41,8 @@ export function findChannelProblem(failure: SlackFailure): string | undefined {
 }
 
 /**
- * Throws if Muster could not ask for an approval now, because people should not discover that during an outage. The
- * alarm on functions' errors reports it. If Slack does not answer, this proves nothing.
+ * Throws if Muster cannot post in its channel, so that the alarm on function errors reveals the problem before an
+ * outage does. Does not throw if Slack is merely unreachable.
  */
 export async function requireChannelAccess(slack: Pick<Slack, 'checkChannelAccess'>, channel: string): Promise<void> {
   const result = await slack.checkChannelAccess(channel);

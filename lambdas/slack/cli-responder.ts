@@ -7,15 +7,15 @@ import type { QueryResult } from '../../core/slack/query-result.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import type { Responder, SlackFailure, SlackResult } from './slack.ts';
 
-/** Slack may hang, and AWS has said already who it is. */
+/** A short timeout, because the CLI must work while Slack hangs, and AWS has already authenticated the user. */
 const SLACK_TIMEOUT_MS = 2_500;
 
 const OK_RESULT: SlackResult<null> = { ok: true, value: null };
 
 /**
- * Takes Slack's place for a request from the command line. It collects what Slack would show, and returns it in the
- * answer. AWS proves the person's identity. Slack can only restrict it: a deactivated account, or one outside the group
- * of approvers, counts here too. If Slack does not answer, nothing is restricted.
+ * Replaces Slack for a CLI request. Collects what Slack would show, and returns it in the response. AWS authenticates
+ * the user, and Slack can only restrict access: a deactivated account, or one outside the approvers' user group, is
+ * refused here too. If Slack does not respond, neither restriction applies.
  */
 export class CliResponder implements Responder {
   readonly #slack: Responder;

@@ -3,7 +3,7 @@ import { SECRET_MAX_AGE_MS } from '../base/secret-cache.ts';
 import { readBotToken } from '../base/secrets.ts';
 import { createSlack, type Slack, type SlackOptions } from './slack.ts';
 
-/** Slack itself refuses a revoked token, so one that it accepts may be kept for long. */
+/** The bot token can be cached this long, because Slack rejects a revoked token, which triggers a new read. */
 const ACCEPTED_TOKEN_MAX_AGE_MS = 5 * 60_000;
 
 /** Returns a client with the stored bot token, which follows a rotation. Throws if the token was never read. */
@@ -21,7 +21,7 @@ export async function connectSlack(
 
 let renewedAt_ms = 0;
 
-/** The first refusal reads the token at once, so that a rotation loses no message. Further ones share that read for 15 s. */
+/** Reads the token again after Slack rejected it, so that a rotation loses no message. Reads at most once in 15 s. */
 function renewBotToken(environment: Environment): Promise<string> {
   const isDue = Date.now() - renewedAt_ms >= SECRET_MAX_AGE_MS;
   if (isDue) renewedAt_ms = Date.now();

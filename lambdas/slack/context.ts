@@ -38,9 +38,10 @@ export interface VerifiedRequest {
 }
 
 /**
- * Opens a signed request. It verifies the signature again, so that a fault in front of this function cannot create a
- * vote. Throws unless the request comes from Slack, the daily self-test, or a person's AWS credentials. Also throws if
- * it names another team or app. `selfTest` is set if the request is the self-test's. Its key opens no other request.
+ * Verifies and parses a signed request. The signature is checked again here, so that a fault in the receiver cannot
+ * create a vote. Throws unless the request is signed by Slack, the daily self-test, or a person's AWS credentials. Also
+ * throws if it names another team or app. The self-test's key is valid only for self-test requests, for which
+ * `selfTest` is set.
  */
 export async function verifyRequest(
   config: Config,
@@ -50,8 +51,8 @@ export async function verifyRequest(
 ): Promise<VerifiedRequest> {
   const now_s = Math.floor(now_ms / 1000);
   if (isSignedByAws(signedRequest)) return verifyCliRequest(config, environment, signedRequest, now_s);
-  // Without the token, Muster cannot ask Slack about people, so approvals are refused. A stop needs no such check, and
-  // still counts.
+  // If the bot token is unreadable, Muster cannot look users up in Slack, so approvals are refused. An abort or a
+  // decline needs no lookup, and still counts.
   const [signingSecret, slack] = await Promise.all([
     readSigningSecret(environment),
     connectForRequest(config, environment),
@@ -70,7 +71,7 @@ export async function verifyRequest(
   return { context: { config, environment, ledger: createLedger(environment), slack }, payload, selfTest };
 }
 
-/** Opens a request from the command line. It has the same form as Slack's, and AWS says who sent it. */
+/** Verifies and parses a CLI request. It has the same format as Slack's, but STS identifies the sender. */
 async function verifyCliRequest(
   config: Config,
   environment: Environment,
@@ -140,8 +141,8 @@ export async function identifyPerson(
 }
 
 /**
- * Three lookups for each vote would reach Slack's limits (users.info: tier 4, usergroups.users.list: tier 2) when votes
- * matter most.
+ * How long Slack lookups are cached. Uncached, three lookups for each vote would hit Slack's rate limits during an
+ * outage (users.info: tier 4, usergroups.users.list: tier 2).
  */
 const CACHE_TTL_MS = 60_000;
 const verifiedUntilByUser_ms = new Map<string, number>();
@@ -160,8 +161,9 @@ export async function checkAccountWithSlack(context: RequestContext, user: strin
 const refusedReaders = new Map<string, { readonly refusal: Refusal; readonly expiresAt_ms: number }>();
 
 /**
- * Returns why a listed person may see nothing, such as being a guest now. Fails open, because people need the status
- * most when Slack fails too. A refusal then stands for a minute, so that using up Slack's rate limit gains nothing.
+ * Returns a refusal if a listed user may no longer read anything, for example because the account is now a guest. Fails
+ * open, because people need the status most when Slack is failing too. A refusal from the last minute still applies
+ * then, so that exhausting Slack's rate limit does not bypass the check.
  */
 export async function checkListedReader(context: RequestContext, user: string): Promise<Refusal | undefined> {
   if (findIdentity(context.config, user) === undefined) return undefined;
@@ -189,7 +191,7 @@ export async function checkApproverGroup(context: RequestContext, user: string):
   const groupId = context.config.slack.approverGroup;
   if (groupId === undefined) return undefined;
   const cached = groupMembersCache.get(groupId);
-  // Only membership is cached, so that a new member need not wait.
+  // Trust the cache only if it contains the user, so that a new member need not wait for it to expire.
   if (cached !== undefined && cached.expiresAt_ms > Date.now() && cached.users.includes(user)) return undefined;
   const result = await context.slack.listUserGroupMembers(groupId, context.config.slack.team_id);
   if (!result.ok) return refuse('person-unverified', { why: formatGroupFailure(groupId, result.failure) });

@@ -14,7 +14,7 @@ interface Sender {
 interface CommandFields {
   readonly text: string;
   readonly channel?: string;
-  /** Unique to one sending. */
+  /** A unique id for this request. */
   readonly triggerId: string;
 }
 
@@ -25,7 +25,7 @@ export function encodeCommandForm({ text, channel = '', triggerId }: CommandFiel
 }
 
 interface SubmissionFields {
-  /** Unique to one showing of the dialog. */
+  /** A unique id for this instance of the dialog. */
   readonly viewId: string;
   readonly callbackId: string;
   readonly metadata: string;

@@ -3,9 +3,9 @@ import { invokeMusterFunction } from '../aws/functions.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 
-/** A dialog waits 2 s in all for what this answers. */
+/** The policy for forwarding a submitted dialog. It must fit within the 2 s that the receiver waits for the response. */
 const MODAL_RETRY: RetryPolicy = { timeout_ms: 1_500, attempts: 1, isBestEffort: false };
-/** On the command line people wait for the plan itself, and see that they do. */
+/** The CLI has no 3 s deadline and waits for the finished plan, so this timeout covers the whole invoked function. */
 const CLI_RETRY: RetryPolicy = { timeout_ms: 62_000, attempts: 1, isBestEffort: false };
 
 /** Passes a signed request to `approve`, which verifies the signature again. `Event` means asynchronously. */
@@ -16,7 +16,7 @@ export const invokeApprove = (
 ): Promise<SubmissionResponse> =>
   invokeMusterFunction<SubmissionResponse>(environment, 'approve', inbound, invocationType, MODAL_RETRY);
 
-/** Passes on a request from the command line, and waits for everything that it shows. */
+/** Forwards a CLI request synchronously, and returns all of its output. */
 export const invokeForCli = (
   environment: Environment,
   name: 'command' | 'approve',

@@ -2,7 +2,7 @@ import { SELF_TEST } from '../../core/base/kinds.ts';
 import { logError } from '../base/log.ts';
 import type { Ledger } from '../engine/ledger.ts';
 
-/** People who type several commands in a row do not need one event each. */
+/** At most one command arrival is recorded in this interval, so that a burst of commands writes only one event. */
 const MIN_RECORD_INTERVAL_MS = 5 * 60_000;
 
 /**

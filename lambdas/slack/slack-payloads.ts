@@ -19,7 +19,7 @@ export interface CommandPayload extends Sender {
   /** The text after the command, with Slack's escapes undone. */
   readonly text: string;
   readonly channel: string;
-  /** Unique to one sending: the dedupe key. */
+  /** Unique for each command that a user sends, so it serves as the dedupe key. */
   readonly triggerId: string;
   readonly responseUrl: string;
 }
@@ -31,7 +31,7 @@ export interface ActionPayload extends Sender {
   readonly ids: PayloadIds | undefined;
   /** The ids in a reminder's button. */
   readonly reminder: ReminderIds | undefined;
-  /** The application that a button is about which is about no operation. */
+  /** Set if the button refers to an application instead of an operation. */
   readonly application: string | undefined;
   readonly channel: string;
   readonly triggerId: string;
@@ -67,9 +67,9 @@ export interface PayloadIds {
   readonly step?: StepId;
   /** In a finding's button: the finding's id (core/features/findings/). */
   readonly finding?: string;
-  /** In a dialog with a plan: how often the plan had been replaced when the dialog was made. */
+  /** In a plan's dialog: the revision of the draft that the dialog shows. */
   readonly shown?: number;
-  /** In such a dialog while it shows no plan, because Muster checks home again. */
+  /** True in a plan's dialog that shows no plan yet, because Muster is checking home again. */
   readonly isChecking?: true;
 }
 
@@ -193,7 +193,7 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
   };
 }
 
-/** A button that is about an application and no operation. */
+/** Returns the application name in the value of a button that refers to an application instead of an operation. */
 function parseApplication(json: string): string | undefined {
   const application = asString(parseJsonObject(json)?.['application']);
   return canBeOperationId(application) ? application : undefined;
@@ -209,9 +209,9 @@ function parseReminderIds(json: string): ReminderIds | undefined {
 }
 
 /**
- * With `should_escape`, people and channels arrive as `<@U123|ana>` and `<#C123|dr>`, links as `<https://a.example>` or
- * `<http://a.example|a.example>`, and `&`, `<`, `>` as entities (https://docs.slack.dev/interactivity/implementing-slash-commands).
- * Words go into the record as they were typed.
+ * Restores the text that the user typed, for the ledger. With `should_escape`, Slack sends users and channels as
+ * `<@U123|ana>` and `<#C123|dr>`, links as `<https://a.example>` or `<http://a.example|a.example>`, and `&`, `<`, `>`
+ * as entities (https://docs.slack.dev/interactivity/implementing-slash-commands).
  */
 function unescapeCommandText(input: string): string {
   return input

@@ -36,9 +36,9 @@ export interface MessageRef {
 
 export interface PostOptions {
   readonly threadTs?: string | undefined;
-  /** The channel shows the reply and notifies of it, too. */
+  /** True to also show a thread reply in the channel (`reply_broadcast`). */
   readonly isBroadcast?: boolean;
-  /** Names what the message tells, so that it is there once, however often it is sent. */
+  /** An idempotency key. Posts with the same key appear only once in a channel. */
   readonly dedupeKey?: string;
 }
 
@@ -53,7 +53,7 @@ interface TextFile {
   readonly text: string;
 }
 
-/** The calls that Muster makes to Slack. They never throw for an answer or a missing one. */
+/** The calls that Muster makes to Slack. They return errors and timeouts as results, and do not throw them. */
 export interface Slack {
   postMessage(channel: string, message: Message, options?: PostOptions): Promise<SlackResult<MessageRef>>;
   updateMessage(messageRef: MessageRef, message: Message): Promise<SlackResult<MessageRef>>;
@@ -63,13 +63,13 @@ export interface Slack {
   /** Replaces a person's Home tab. */
   publishView(user: string, view: HomeView): Promise<SlackResult<null>>;
   readAccount(user: string): Promise<SlackResult<SlackAccount>>;
-  /** Fails like a message would if the channel accepts none. */
+  /** Checks the channel without posting. Returns the failure that a post would get, if any. */
   checkChannelAccess(channel: string): Promise<SlackResult<null>>;
   /** `team` is required if the app is installed in a whole organisation. */
   listUserGroupMembers(group: string, team: string): Promise<SlackResult<readonly string[]>>;
-  /** Into the thread of a message, all of them at once. */
+  /** Uploads the files as one reply in a message's thread. */
   attachFiles(threadRoot: MessageRef, files: readonly TextFile[]): Promise<SlackResult<null>>;
-  /** Five uses within 30 minutes, so never for progress. Only the person who asked sees it. */
+  /** Replies privately through a response URL. Slack allows five uses in 30 minutes, so do not use it for progress. */
   respond(responseUrl: string, text: string, blocks?: readonly Block[]): Promise<SlackResult<null>>;
 }
 
@@ -80,24 +80,27 @@ export type Responder = Pick<
 >;
 
 const TIMEOUT_MS = 4_000;
-/** An outage of AWS slows Slack down too. A caller that gives up on each call never gets to its second one. */
+/**
+ * A longer timeout for background functions. An AWS outage slows Slack down too, and with the short timeout, a sequence
+ * of calls might never get past the first.
+ */
 const PATIENT_TIMEOUT_MS = 25_000;
 
 export interface SlackOptions {
   /** Returns the stored token after Slack has refused one. If it is new, the call is repeated with it. */
   readonly renewToken?: () => Promise<string>;
   readonly retries?: 0 | 1;
-  /** Calls wait for a slow Slack if they end by then. */
+  /** Calls use the longer `PATIENT_TIMEOUT_MS` as long as that timeout would end before this time. */
   readonly patientUntil_ms?: number;
-  /** No call begins that cannot wait. Slack may still carry out an abandoned edit, after a newer one. */
+  /** True to start no call without time for the longer timeout. Slack may apply an abandoned edit after a newer one. */
   readonly keepsOrder?: boolean;
 }
 
 type SendRequest = (url: string, init: RequestInit) => Promise<BufferedResponse>;
 
 /**
- * `slashCommand` is the slash command in the client's texts. The library's own defaults (ten retries in half an hour, no
- * time limit, sleeping on 429) would outlive a Lambda function.
+ * Creates a Slack client that replaces `/dr` with `slashCommand` in all texts. Overrides the library's defaults (ten
+ * retries in half an hour, no timeout, sleeping on 429), which would outlast a Lambda invocation.
  */
 export function createSlack(
   token: string,
@@ -118,7 +121,7 @@ export function createSlack(
       logLevel: LogLevel.ERROR,
     });
   let client = createClient(token);
-  // The team's own command and the manual's path make a text longer, and Slack refuses a section over its limit.
+  // Split long sections last. Inserting the custom command and the manual's path can push one over Slack's limit.
   const localize = <T extends object>(content: T): T =>
     splitLongSections(mapStrings(withSlashCommand(content, slashCommand), withInstalledManual));
   const call = async (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> => {
@@ -157,7 +160,7 @@ export function createSlack(
         await call('chat.update', {
           channel: messageRef.channel,
           ts: messageRef.ts,
-          // The default of an edit, unlike that of a post, shows the markup of a link as text.
+          // With its default `parse` mode, chat.update shows link markup as plain text, unlike chat.postMessage.
           parse: 'none',
           blocks: [],
           ...toMessageBody(message),
@@ -212,8 +215,8 @@ function createStableUuid(seed: string): string {
 }
 
 /**
- * Slack knows the message by its `client_msg_id`, but shows it no longer. The documentation has the id in the errors of
- * chat.postMessage only (https://docs.slack.dev/reference/methods/chat.postMessage).
+ * Returns whether Slack rejected a post as a duplicate, by `client_msg_id`, of a message that no longer exists. Slack
+ * documents that id only in the method's errors (https://docs.slack.dev/reference/methods/chat.postMessage).
  */
 const isDuplicateOfDeletedMessage = (result: SlackResult<JsonObject>): boolean =>
   !result.ok && result.failure.kind === 'rejected' && /^duplicate_.*_not_found$/.test(result.failure.code);
@@ -310,7 +313,7 @@ async function respond(responseUrl: string, message: Message): Promise<SlackResu
   return postToUrl(responseUrl, { body, headers }, 'the response_url');
 }
 
-/** To an address that Slack gave, outside of its Web API. */
+/** Posts to a URL that Slack provided outside its Web API: a response URL or an upload URL. */
 async function postToUrl(
   url: string,
   init: RequestInit,

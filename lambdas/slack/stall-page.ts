@@ -13,8 +13,8 @@ import type { StepDependencies } from '../engine/runner/dependencies.ts';
 import { recordStepNote } from '../engine/runner/step-events.ts';
 
 /**
- * Pages once for a stalled step, and closes the incident at its end. The step sends it, so it does not wait for Slack.
- * The next check repeats a page that failed.
+ * Pages once for a stalled step, and resolves the incident when the step ends. The step's own function sends the page,
+ * so it does not depend on Slack. If paging fails, the step's next poll retries.
  */
 export async function updateStallPage(
   deps: StepDependencies,
@@ -26,7 +26,7 @@ export async function updateStallPage(
   const isOver = status === 'done' || status === 'stop';
   const wasPaged = operation.notes.some((entry) => entry.step === step && entry.note.kind === 'stall-paged');
   const isDue = isOver ? wasPaged : !wasPaged && isAskingAboutStall(operation.steps.get(step));
-  // Muster's own promote pages for every pause (lambdas/features/armed/page.ts).
+  // Skip an armed promote, which already pages for every pause (lambdas/features/armed/page.ts).
   if (!isDue || config.paging === undefined || isApprovedByMuster(operation)) return;
   const page = {
     incidentName: `${operation.id}-${step}`,

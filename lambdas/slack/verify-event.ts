@@ -13,11 +13,11 @@ import { isSignedWithKey } from './receiver/verify.ts';
 export interface VerifiedEvent {
   readonly context: RequestContext;
   readonly origin: RequestOrigin;
-  /** Undefined if Muster does not answer it. */
+  /** Undefined for an event that Muster ignores. */
   readonly event: SlackEvent | undefined;
 }
 
-/** Opens a signed event, as `verifyRequest` opens other requests. Only Slack sends events, so no other signer counts. */
+/** Verifies and parses an Events API request. Unlike `verifyRequest`, it accepts only Slack's signature. */
 export async function verifyEvent(
   config: Config,
   environment: Environment,

@@ -9,20 +9,20 @@ import { createBestEffortRetry, createClientConfig, type RetryPolicy, STANDARD_R
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
 
-/** One after the other, the files of 100 applications would take longer than the function may run. */
+/** Exports run in parallel, because exporting 100 applications sequentially would exceed the function's timeout. */
 const MAX_PARALLEL_APPLICATIONS = 8;
 
 interface DeploymentLocation {
-  /** Muster's own. */
+  /** The region where Muster runs. */
   readonly region: string;
   readonly account: string;
   readonly prefix: string;
 }
 
 /**
- * Writes the runbooks that move each application without Muster into buckets in both of its regions, so that one of
- * them is available. Throws if Muster's own region does not accept them. A home that does not answer gets them another
- * day.
+ * Exports each application's runbook for a move without Muster. It goes to a bucket in each of the two regions, so that
+ * one copy survives an outage. Throws if the export to Muster's region fails. A failed export to a home region is
+ * logged, and the next daily run retries it.
  */
 export async function exportRunbooks(config: Config, { region, account, prefix }: DeploymentLocation): Promise<void> {
   const exportTo = async (bucketRegion: string, names: readonly string[], retry: RetryPolicy): Promise<void> => {

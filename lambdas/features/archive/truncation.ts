@@ -51,7 +51,7 @@ async function listStreamTruncations(
   tableSeq: number,
 ): Promise<readonly string[]> {
   const Prefix = getArchiveFolder(stream);
-  // Changes are stored at the same place as their event. `~` sorts after all of them.
+  // Archived changes to an event share that event's key prefix. `~` sorts after all of those keys.
   const StartAfter = `${Prefix}${padSeq(tableSeq)}~`;
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix, StartAfter, MaxKeys: 1 }));
   return Contents.length === 0 ? [] : [formatTruncation(stream, tableSeq)];
@@ -62,15 +62,15 @@ const formatTruncation = (stream: string, tableSeq: number): string =>
 
 const MAX_PARALLEL_STREAMS = 16;
 
-/** Returns the same for every stream of this region in the archive, with one read for each. */
+/** Checks every archived stream of this region for missing final events, with one table read for each stream. */
 export async function listAllTruncations(deps: ArchiveDependencies, region: string): Promise<readonly string[]> {
   const archiveSeqs = new Map<Stream, number>();
-  // Placements are too many to list each day, and an operation records those that it relies on.
+  // Skip the placement streams, which are too long to list daily. An operation records the placements that it uses.
   for (const kind of STREAM_KINDS.filter((streamKind) => streamKind !== 'placement')) {
     for await (const key of listKeys(deps, `${kind}/${region}/`)) {
       const [, folder, seq] = /^(.+)\/(\d+)-/.exec(key) ?? [];
       const streamName = folder?.replaceAll('/', '#') ?? '';
-      // Only valid names became folders, and `parseStream` checks that.
+      // Skip keys whose folder is not a valid stream name. The archive creates folders only for valid names.
       if (parseStream(streamName) === undefined) continue;
       archiveSeqs.set(streamName as Stream, Math.max(archiveSeqs.get(streamName as Stream) ?? 0, Number(seq)));
     }

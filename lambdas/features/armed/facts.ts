@@ -9,7 +9,10 @@ import { getLatestReadiness, readLastReadinessRunTime, readReadinessHistory } fr
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 
-/** Reads the facts from the ledger, so the caller of a function has no say in them. `armedOperationId` is Muster's own request. */
+/**
+ * Reads the inputs of an armed decision from the ledger, so that a function's invoker cannot forge them.
+ * `armedOperationId` is Muster's own request, which is excluded from the recent operations.
+ */
 export async function readArmedFacts(
   ledger: Ledger,
   application: string,

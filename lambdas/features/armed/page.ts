@@ -8,8 +8,9 @@ import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 
 /**
- * Pages at once when Muster's own promote waits for people, because no one may be awake. Pauses at the same time are one
- * page. It never throws, which would hold up Slack's messages: the next event tries again, and the alarm `stuck` follows.
+ * Pages immediately when an armed promote waits for a person, because no one may be awake. Concurrent pauses share one
+ * page. Never throws, because that would delay Slack messages. After a failure the next event retries, and the alarm
+ * `stuck` is the fallback.
  */
 export async function pageIfArmedPromoteWaits(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
@@ -25,7 +26,8 @@ export async function pageIfArmedPromoteWaits(
       const records = await ledger.read(ledger.view(id));
       const earlierPages = records.flatMap(({ event }) => (event.type === 'armed-paged' ? [event.data] : []));
       if (earlierPages.some((page) => page.keys.some((key) => waitKeys.includes(key)))) return;
-      // The incident of the announcement is still open, and a page with its name might notify no one.
+      // Use a new incident name. The incident that announced the promote is still open, so reusing its name might
+      // notify no one.
       const incidentName = `${id}-waits-${earlierPages.length + 1}`;
       const page = { incidentName, ...formatUnattendedPage(operation, config, new Date().toISOString()) };
       await publishPagerMessage(topicArn, withSlashCommand(page, config.slack.command));

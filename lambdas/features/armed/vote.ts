@@ -11,8 +11,9 @@ import { readArmedFacts } from './facts.ts';
 const MUSTER_VOTER = { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, click: 'armed' };
 
 /**
- * Writes the vote `armed` once the veto window is over, or aborts Muster's request if home answers. A hold is a refused
- * vote. It decides inside the append, so a decline that came first wins.
+ * Writes the vote `armed` once the veto window is over, or aborts the armed promote if home responds again. A decision
+ * to hold is recorded as a refused vote. The decision is made inside the ledger append, so an earlier decline always
+ * wins.
  */
 export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Promise<void> {
   const [{ ledger }, id] = [deps, poll.armed];

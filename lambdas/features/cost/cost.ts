@@ -9,7 +9,7 @@ import { findOutageStart } from '../../../core/steps/report/outage.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
-/** So many of the last operations tell how long a move takes. */
+/** The number of recent operations that are used to estimate the duration of a move. */
 const MAX_SAMPLED_OPERATIONS = 10;
 
 /** Needs only the configured figures and the ledger, so it answers even while regions do not. */
@@ -42,8 +42,8 @@ async function loadCostHistory(ledger: QueryContext['ledger'], application: stri
 }
 
 /**
- * Returns since when users are not served, according to the watch or the running operation. Undefined if they are
- * served.
+ * Returns when the current outage began, according to the watch or the running operation. Returns undefined if users
+ * are served.
  */
 function findCurrentOutageStart(
   [newest, ...older]: readonly Operation[],

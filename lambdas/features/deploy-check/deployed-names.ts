@@ -4,11 +4,14 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 import { parseApplicationName } from '../../engine/operation-id.ts';
 import type { ReconcilerDependencies } from '../../engine/recent-operations.ts';
 
-/** The stream's key. No application's name begins with an underscore. */
+/** The key of the ledger stream of deployed names. It cannot collide, because no application name starts with `_`. */
 const DEPLOYMENT_KEY = '_deployment';
 const DUE_MINUTE_OF_HOUR = 55;
 
-/** Records the names of the deployed applications once an hour, if they have changed. The deploy check has only the new file. */
+/**
+ * Records the names of the deployed applications once an hour, if they have changed. The deploy check needs them to
+ * detect a removed application, because it sees only the new muster.yaml.
+ */
 export async function recordDeployedNames({ config, ledger, now_ms }: ReconcilerDependencies): Promise<void> {
   if (new Date(now_ms).getUTCMinutes() !== DUE_MINUTE_OF_HOUR) return;
   const names = Object.keys(config.applications).toSorted();

@@ -6,7 +6,10 @@ import { createClientConfig, STANDARD_RETRY } from '../../base/clients.ts';
 import { isNotFoundError } from '../../base/errors.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 
-/** Returns why the new file's entrance is refused, or undefined. The receiver waits for the check, so it is still the old one. */
+/**
+ * Returns a refusal text if the new muster.yaml changes `deployment.entrance`, or else undefined. The receiver function
+ * still shows the old setting, because CloudFormation updates it only after this check.
+ */
 export async function findEntranceChange({
   config,
   environment: { region, prefix },

@@ -22,7 +22,7 @@ export const queryMayDeploy: Query<'may-deploy'> = async function* (context, { a
   const states = await Promise.all(names.map((name) => loadDeployState(context, name)));
   const blockers = states.flatMap((state) => listDeployBlockers(state, (id) => formatNamesById(config, [id])));
   const data: MayDeployData = { answer: blockers.length === 0 ? 'yes' : 'no', hindrances: blockers };
-  // In a lock people say why.
+  // A lock's reason is text that a user typed, so it is quoted and truncated.
   const formatReason = ({ because, why }: DeployBlocker): string =>
     because === 'lock' ? quoteText(why, 600) : escapeEntities(why);
   const lines = blockers.map((blocker) => `${blocker.application}: ${formatReason(blocker)}`);

@@ -30,7 +30,7 @@ interface FindingRequest {
   readonly ids: PayloadIds | undefined;
 }
 
-/** Returns the person and the operation with the findings. Every listed person may ask. */
+/** Authorizes the user and loads the operation that the findings belong to. Anyone listed in `people` is allowed. */
 async function authorizeFindingRequest(
   context: RequestContext,
   { user, ids }: FindingRequest,
@@ -41,7 +41,10 @@ async function authorizeFindingRequest(
   return operation === undefined ? err(refuse('button-unknown')) : ok({ person: person.value, operation });
 }
 
-/** Returns the finding as the ledger has it now, whatever the message showed. Returns undefined for a new finding. */
+/**
+ * Returns the finding's current state from the ledger, because the Slack message may be stale. Refuses a closed or
+ * unknown finding. The value is undefined for the action `add`.
+ */
 function checkFindingOpen(
   records: readonly LedgerRecord[],
   action: FindingAction,
@@ -75,8 +78,8 @@ export async function openFindingModal(
 }
 
 /**
- * Handles a submitted dialog about a finding. It judges the words against the present ledger and records them once. The
- * thread is then redrawn.
+ * Handles a submitted dialog about a finding. Validates the input against the current ledger and records it
+ * idempotently. The new event triggers an update of the thread.
  */
 export async function submitFinding(
   context: RequestContext,

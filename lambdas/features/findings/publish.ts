@@ -31,7 +31,7 @@ export async function recordDrillFindings({ ledger }: FindingsDependencies, oper
   }
 }
 
-/** Redraws the findings after people have changed them, once the thread has the end of the operation. */
+/** Updates the findings message after a user changed a finding. The first post waits until the report is in the thread. */
 export async function redrawFindings(deps: FindingsDependencies, operationId: string): Promise<void> {
   setLogOperation(operationId);
   const operation = await loadOperation(deps.ledger, operationId);
@@ -88,7 +88,7 @@ async function postOrUpdate(
       : updateResult;
   if (result.ok) return { channel, thread, ts: result.value.ts };
   if (result.failure.kind !== 'rejected') throw new SlackCallError('show the findings', result.failure);
-  // Slack will not accept it later either. The report has the findings, and people are reminded of them.
+  // The rejection is permanent, so do not retry. The findings still appear in the report and in reminders.
   logError(`the findings are not in the thread: ${result.failure.why}`);
   return posted;
 }

@@ -9,7 +9,10 @@ import { type CommandHandler, requirePerson } from '../../slack/commands/handler
 import { postToChannelOrWarn, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
 import { STATUS_OPERATION_COUNT } from '../status/status.ts';
 
-/** `/dr dismiss`: takes an entry off the list of what is left to do. It changes nothing in AWS, and the channel reads it. */
+/**
+ * `/dr dismiss`: removes an entry from the list of follow-ups, and announces that in the channel. Changes nothing in
+ * AWS.
+ */
 export const handleDismiss: CommandHandler<'dismiss'> = async (context, { application, followUpKind }, request) => {
   const { config, ledger } = context;
   const { id: by } = requirePerson(request);

@@ -1,12 +1,18 @@
 import { logError } from '../../base/log.ts';
 import { sleep, startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 
-/** Four plans a second stay within AWS's rates (core/engine/pace.ts). A throttled check would misjudge home. */
+/**
+ * Starting four plans a second stays within AWS's rate limits (core/engine/pace.ts). Throttled calls could give a wrong
+ * verdict on home's health.
+ */
 const START_INTERVAL_MS = 250;
-/** `command` has 60 s. */
+/** Leaves a margin within the 60 s timeout of the `command` function. */
 const TOTAL_TIMEOUT_MS = 45_000;
 
-/** Begins to observe one application after the other. One that fails or is late has no result, and holds up no other. */
+/**
+ * Observes the entries concurrently, with staggered starts. An entry that fails or times out yields undefined, and does
+ * not delay the others.
+ */
 export function observeStaggered<Entry, T>(
   entries: readonly Entry[],
   observe: (entry: Entry) => Promise<T>,
@@ -21,7 +27,7 @@ export function observeStaggered<Entry, T>(
   );
 }
 
-/** Like `Promise.all`, but throws only when all have ended. Lambda would freeze the others half way. */
+/** Like `Promise.all`, but rejects only after all runs have settled. Otherwise Lambda would freeze the unfinished runs. */
 export async function runAllToEnd<Entry, T>(
   entries: readonly Entry[],
   run: (entry: Entry) => Promise<T>,

@@ -22,8 +22,9 @@ export async function loadOtherPromotes(
 }
 
 /**
- * Takes the first free lock of the group before all others. Otherwise two requests at the same instant would each get some
- * of the applications. Returns the member of another request for this group, if that one was faster.
+ * Acquires the first free application lock of the group before any other lock. Otherwise two simultaneous requests
+ * could split the applications between them. Returns an operation of a competing request for this group if that request
+ * won, or else undefined.
  */
 export async function claimGroupOrFindRival(
   deps: Dependencies,
@@ -38,7 +39,10 @@ export async function claimGroupOrFindRival(
   return undefined;
 }
 
-/** An operation takes its lock before it records its group. Until then, the drafts that share the end of its id tell. */
+/**
+ * Returns whether an operation belongs to a request for this group. An operation takes its lock before it records its
+ * group. In that gap, it counts as a member if every application of the group has a draft with the same id suffix.
+ */
 async function isDraftedWithGroup(
   { config, ledger }: Dependencies,
   { application, id, request }: Operation,

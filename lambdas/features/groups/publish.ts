@@ -26,12 +26,18 @@ import type { MessageRef, SlackResult } from '../../slack/slack.ts';
 import { runAllToEnd } from './concurrency.ts';
 import { askInThread, type GroupQuestion, updateGroupQuestions } from './questions.ts';
 
-/** The members of a group ask one question within so many seconds. Its first post waits for all: no edit notifies. */
+/**
+ * The members of a group reach the same question within this time. The group's first post waits for all of them,
+ * because Slack notifies no one of a later edit.
+ */
 const QUESTION_BATCH_WINDOW_S = 15;
-/** One click writes a vote for each member, usually within this time. The thread then has one line for all. */
+/** One click writes a vote for each member, usually within this time. Waiting lets one reply cover all of them. */
 const VOTE_BATCH_WINDOW_MS = 1_000;
 
-/** Draws the one message of a group and its thread. What people were told is in the view of its first member. */
+/**
+ * Posts or updates a group's Slack message and its thread. Sent notifications are recorded in the first member's view
+ * stream.
+ */
 export async function publishGroup(deps: PublishDependencies, group: GroupRequest): Promise<void> {
   const { config, ledger, slack } = deps;
   await waitForUpdateSlot(deps, group.id);
@@ -63,7 +69,10 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     hasChanged ? message.blocks : undefined,
   );
   let question: GroupQuestion | undefined;
-  /** Sends nothing while people know of one of the keys. A key that comes right after the others is the same news. */
+  /**
+   * Sends a notification unless one of its keys has been notified already. Keys that join within the batch window are
+   * recorded as part of the earlier notification.
+   */
   const notifyOnce = async (keys: readonly string[], send: (dedupeKey: string) => Promise<unknown>): Promise<void> => {
     if (keys.every((key) => notifications.some(({ data }) => data.keys.includes(key)))) return;
     const earlier = notifications.find(({ data }) => data.keys.some((key) => keys.includes(key)));
@@ -99,7 +108,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   await notifyOnce(status.notificationKeys.includes('end') ? ['ends'] : [], (dedupeKey) =>
     replyInThread(formatMemberSummaryLines(members, config, view.now), dedupeKey),
   );
-  // The post of the message has notified people of what it showed. An edit does not.
+  // A newly posted message has already notified people. After an edit, they need a separate reply.
   const isNewlyPostedInChannel = root.channel === config.slack.channel && root.ts !== previousRoot?.ts;
   const mentions = formatMentionPrefix(status.peopleToNotify, MAX_GROUP_MENTIONS);
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
@@ -132,7 +141,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     ({ operation, viewEvents }) =>
       findRootMessage(viewEvents.map((event) => ({ event }))) === undefined && !needsOwnMessage(operation),
   );
-  // A repetition may have more lines, and must then not count as the same post.
+  // The dedupe key includes the key count, so that a retry with additional lines is not dropped as a duplicate.
   for (const { keys, lines, isBroadcast } of listGroupNotices(group, snapshotsWithoutMessage, notifiedKeys, config))
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, `${dedupeKey}/${keys.length}`, isBroadcast));
   if (buildRefusedVotesNotice(snapshots, notifiedKeys, config).keys.length > 0) {
@@ -169,7 +178,7 @@ function findGroupMessage(viewEvents: readonly LedgerEvent[]): MessageRef | unde
     .at(-1);
 }
 
-/** Most events of most members change no count, and then cost no call of Slack. */
+/** Skips the Slack call if the rendered message is unchanged, which is the case after most member events. */
 async function postOrUpdateRootMessage(
   deps: PublishDependencies,
   group: GroupRequest,
@@ -198,7 +207,10 @@ async function postOrUpdateRootMessage(
   return root;
 }
 
-/** Posts in the channel, or to the requester if that is `refusedResult`. Each member's view records where, the first one last. */
+/**
+ * Posts the group's message in the channel, or to the requester if the channel refuses it. `refusedResult` is a refusal
+ * that the caller already got. Records the location in each member's view stream, the first member's last.
+ */
 async function postRootMessage(
   deps: PublishDependencies,
   { id, members }: GroupRequest,
@@ -223,7 +235,7 @@ async function postRootMessage(
   return { channel, ts };
 }
 
-/** Slack will not accept later what it rejects now, and the message itself is up to date. */
+/** Throws for a temporary Slack failure. Ignores a rejection: a retry would fail too, and the root message is current. */
 function throwIfRetryable(result: SlackResult<MessageRef>): void {
   if (!result.ok && result.failure.kind !== 'rejected') throw new SlackCallError('write in the thread', result.failure);
 }

@@ -17,7 +17,10 @@ import type { Query, QueryContext } from '../../slack/commands/query.ts';
 import { previewPromote } from '../status/plan.ts';
 import { observeStaggered } from './concurrency.ts';
 
-/** Returns a request of a group by its id. By the group's name it is the newest, unless an older one still runs. */
+/**
+ * Loads a group request by its id or by the group's name. A name selects the newest running request, or else the newest
+ * request.
+ */
 export async function loadGroupView(
   { config, ledger }: QueryContext,
   nameOrId: string,

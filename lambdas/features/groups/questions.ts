@@ -9,8 +9,8 @@ import type { MessageRef } from '../../slack/slack.ts';
 export type GroupQuestion = NonNullable<EventData['group-notified']['question']>;
 
 /**
- * Posts a question with its buttons, so that phones ring. `closedText` remains when it is closed.
- * Returns undefined if Slack refuses it for good.
+ * Posts a question with its buttons as a broadcast reply, so that Slack sends notifications. `closedText` replaces it
+ * once the question is closed. Returns undefined if Slack rejects the post permanently.
  */
 export async function askInThread(
   { slack, sleep }: PublishDependencies,
@@ -31,8 +31,8 @@ export async function askInThread(
 }
 
 /**
- * Takes the buttons from the questions that have none of the `openKeys`. The others get the `newBlocks` of the group's
- * message, if it has changed. `id` is the group's first member.
+ * Closes the questions that have none of the `openKeys`, which removes their buttons. Updates open questions to
+ * `newBlocks`, which is set if the group's message has changed. `id` is the operation id of the group's first member.
  */
 export async function updateGroupQuestions(
   { slack, ledger }: PublishDependencies,

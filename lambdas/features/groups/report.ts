@@ -5,7 +5,7 @@ import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import type { Query } from '../../slack/commands/query.ts';
 
-/** Sums up the newest operation of each member, or by the id of a group's request, the operations of that request. */
+/** Summarises a group. Given a group name, uses each member's newest operation. Given a request id, uses that request's. */
 export const queryGroupReport: Query<'report'> = async function* ({ config, ledger }, { operation, newestOfApp = '' }) {
   const nameOrId = operation ?? newestOfApp;
   const group = findGroupName(config, nameOrId) ?? nameOrId;

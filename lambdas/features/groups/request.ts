@@ -46,7 +46,7 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   const requester = requirePerson(request).id;
   const id = createOperationId(`promote-${groupName}`, Number(request.inbound.signed.timestamp), payload.triggerId);
   const entries = listGroupMembers(config, id);
-  // A second delivery of the command.
+  // Ignore a duplicate delivery of the command.
   if ((await ledger.read(ledger.op(entries[0]?.operation ?? id))).length > 0) return;
   const loadOpenPromotes = async (): Promise<readonly Operation[]> =>
     (await loadOtherPromotes(context, id)).filter(({ ended }) => ended === undefined);
@@ -90,7 +90,10 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   if (!updateResult.ok) await showRefusal(context, request, dialogRefusal);
 };
 
-/** Reads the drafts of a group. If one of them is requested already, its members stand, so a repetition does the rest. */
+/**
+ * Loads the drafts of a group. Once any draft has been requested, the member list recorded with it is final, so that a
+ * retried submission requests the remaining members.
+ */
 async function loadGroupDraft(
   { config, ledger }: RequestContext,
   id: string,
@@ -165,7 +168,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     view: await loadJoinView(context, { user, operations, loadGroupConfirmation: loadGroupVoteModal }),
   });
   const { members } = draft.value;
-  // A repeated submission finishes its own request.
+  // If this request has already begun, the submission is a retry. It finishes the request, and joins no other.
   const isBegun = members.some(({ request }) => request.requestedAt !== undefined);
   const rivals = isBegun ? [] : otherPromotes.filter((other) => members.some((member) => isOvertakenBy(member, other)));
   const groupRivals = rivals.filter(({ request }) => request.group?.name === groupName);
@@ -211,7 +214,8 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     return refusal;
   });
   if (!refusals.includes(undefined)) return toError(refusals[0] ?? draftGoneRefusal);
-  // The person wants the whole group moved, and that takes their approval of what others have requested.
+  // Some members may have been requested separately by other people. Offer the requester to approve those too, because
+  // the whole group should move.
   const now = new Date(now_ms).toISOString();
   const separateRequests = otherPromotes.filter(
     (one) => one.request.group === undefined && isAwaitingApprovalOf(one, person.value.id, config, now),
@@ -219,7 +223,10 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   return separateRequests.length === 0 || context.terminal !== undefined ? null : join(separateRequests);
 };
 
-/** Another person was faster with this application. The group's message says so, and the others go on. */
+/**
+ * Ends a member's draft as refused, for example because another request took its lock first. The group's message shows
+ * the reason, and the other members continue.
+ */
 async function recordNotStarted({ ledger }: RequestContext, { id, request }: Operation, refusal: Refusal) {
   await ledger.append(ledger.op(id), (records) =>
     records.some(({ event }) => event.type === 'operation-requested' || event.type === 'operation-ended')
@@ -228,7 +235,7 @@ async function recordNotStarted({ ledger }: RequestContext, { id, request }: Ope
   );
 }
 
-/** The button of the watch's alert does what the command does. */
+/** The group button on an outage alert runs `/dr promote GROUP`. */
 const toGroupPromoteCommand: FeatureModal['open'] = (_, { application }) =>
   Promise.resolve(application === undefined ? '/dr help promote' : `/dr promote ${application}`);
 

@@ -22,7 +22,7 @@ import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '
 import { runAllToEnd } from './concurrency.ts';
 import { loadGroupView } from './queries.ts';
 
-/** A member's question, as a vote on its group answers it. */
+/** One member's approval round or paused step that a group vote applies to. */
 interface Question {
   readonly member: Operation;
   readonly round: number;
@@ -30,8 +30,9 @@ interface Question {
 }
 
 /**
- * Returns what binds a vote to the members' rounds: the group's hash over each name and plan hash, and a nonce made of
- * theirs. Rounds never change, so both hold while some members go on. Round 0 is no part of the vote.
+ * Returns the values that bind a group vote to the members' rounds: a hash of each application name and plan hash, and
+ * a nonce derived from the members' nonces. Rounds are immutable, so both stay valid while some members proceed. A
+ * round number of 0 excludes that member from the vote.
  */
 function computeVoteBinding(members: readonly Operation[], roundNumbers: readonly number[], choice: string) {
   const shownQuestions = members.flatMap((member, index) => {
@@ -70,7 +71,7 @@ export const loadGroupVoteModal: LoadConfirmation = async (context, press, forma
   const acceptedVerdicts = verdicts.filter(({ member, accepted }) => accepted && waitingMembers.includes(member));
   if (acceptedVerdicts.length === 0) {
     const waitingVerdicts = verdicts.filter(({ member }) => waitingMembers.includes(member));
-    // The reason about the person's own application helps more than that about another team's.
+    // Prefer a refusal about the voter's own application, which is more useful than one about another team's.
     const verdict = waitingVerdicts.find((one) => !isOfOtherTeam(one)) ?? waitingVerdicts[0] ?? verdicts[0];
     return renderRefusalModal(verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(view.group.name));
   }
@@ -124,8 +125,8 @@ function formatRefusalLines(label: string, results: readonly MemberResult[]): re
 }
 
 /**
- * Records one ordinary vote for each operation that a vote on a group is about. Returns the answer for the person, or
- * why the vote counts nowhere. A repetition adds the votes that are missing.
+ * Records a group vote as one ordinary vote for each affected operation. Returns the receipt for the voter, or a
+ * refusal if the vote counts for no member. A retry adds only the missing votes.
  */
 export async function recordGroupVote(
   context: RequestContext,
@@ -186,7 +187,7 @@ export async function recordGroupVote(
 interface QuestionSelection {
   readonly members: readonly Operation[];
   readonly questions: readonly Question[];
-  /** The dialog showed them, but they have stopped asking since. They get no vote. */
+  /** Questions that the dialog showed, but that have closed since. No vote is recorded for them. */
   readonly closedQuestions?: readonly Question[];
   readonly groupHash?: string;
 }
@@ -221,12 +222,13 @@ async function selectQuestions(
   const openQuestions = groupQuestions.filter(
     ({ member, round }) => getCurrentRound(member)?.round === round && needsGroupApproval(member),
   );
-  // A wrong region must not approve the plans that ask for none.
+  // Validate the typed inputs against all plans first. Otherwise a mistyped region would still approve the plans that
+  // require no region.
   const plans = openQuestions.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
   const inputRefusal = plans.map((plan) => checkRequiredInputs(plan, vote)).find(Boolean);
   if (inputRefusal !== undefined) return err(inputRefusal);
   if (groupQuestions.length === 0) return err(refuseNoQuestion(groupName));
-  // If nothing is open any more, one member says why.
+  // If all questions are closed, vote on the first one anyway, so that its refusal tells the voter why.
   const questions = openQuestions.length > 0 ? openQuestions : groupQuestions.slice(0, 1);
   return ok({
     members,

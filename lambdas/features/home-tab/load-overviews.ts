@@ -13,10 +13,10 @@ import { loadStatusOperations, STATUS_OPERATION_COUNT } from '../status/status.t
 import { loadStatusRecords } from '../status/status-records.ts';
 
 const READ_TIMEOUT_MS = 8_000;
-/** With more applications, only so many operations of each are read, as by the reconciler. */
+/** Above `size` applications, read only `operationCount` recent operations of each, as the reconciler does. */
 const FLEET = { size: 10, operationCount: 5 };
 
-/** Returns what the ledger says of these applications, in their order. It asks no region. */
+/** Returns an overview of each application, in the order of `names`. Reads only the ledger, and probes no region. */
 export function loadOverviews(
   context: QueryContext,
   names: readonly string[],

@@ -4,7 +4,10 @@ import { logError } from '../../base/log.ts';
 import { checkListedReader, type RequestContext } from '../../slack/context.ts';
 import { loadOverviews } from './load-overviews.ts';
 
-/** Draws a person's Home tab. Slack keeps the last one, so a guest or a person who is no longer listed gets a new one too. */
+/**
+ * Publishes a user's Home tab. Guests and unlisted users get a placeholder, because Slack would otherwise keep showing
+ * their last view.
+ */
 export async function publishHomeTab(context: RequestContext, user: string): Promise<void> {
   const { config, slack } = context;
   const reader = (await checkListedReader(context, user)) === undefined ? findIdentity(config, user) : undefined;

@@ -38,9 +38,15 @@ export const handleLock: CommandHandler<'lock'> = async (context, { application,
   });
 };
 
-/** The newest requests are enough. Only one operation runs at a time, and the others may have ended without a move. */
+/**
+ * How many recent `lock-passed` events to check. Only one operation runs at a time, so a few are enough, even if some
+ * requests ended without a move.
+ */
 const MAX_RECENT_LOCK_PASSES = 5;
-/** A function needs milliseconds from passing the locks to the request. */
+/**
+ * An operation that passed the lock check this recently counts as running, even if its request is not recorded yet.
+ * That gap normally lasts milliseconds.
+ */
 const REQUEST_GRACE_MS = 60_000;
 
 /** Returns the operations that passed the locks before this one was set, and that still run. */

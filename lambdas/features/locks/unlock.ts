@@ -10,10 +10,7 @@ import {
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
 import { postToChannelOrWarn, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
 
-/**
- * `/dr unlock`: removes the caller's own lock, or the named person's. The channel reads it, and so does the lock's
- * owner.
- */
+/** `/dr unlock`: removes the caller's own lock, or the named person's. Notifies the channel and the lock's owner. */
 export const handleUnlock: CommandHandler<'unlock'> = async (context, { application, personName }, request) => {
   const { id: by } = requirePerson(request);
   const triggerId = request.payload.triggerId;

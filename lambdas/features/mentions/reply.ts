@@ -5,8 +5,8 @@ import type { RequestContext } from '../../slack/context.ts';
 import type { SlackResult } from '../../slack/slack.ts';
 
 /**
- * Returns a context whose private answers reply to a person's message, because an event has no response URL. In a
- * channel only that person sees them: guests may read along. `notice` comes before the text.
+ * Returns a context whose `slack.respond` replies to the user's message, because a Slack event has no response URL. In
+ * a channel the reply is ephemeral, because guests may be present. `notice` is prepended to each reply.
  */
 export function withReplyTo(context: RequestContext, event: MessageEvent, notice: string | undefined): RequestContext {
   const { slack } = context;
@@ -23,13 +23,13 @@ export function withReplyTo(context: RequestContext, event: MessageEvent, notice
   return { ...context, slack: { ...slack, respond } };
 }
 
-/** Slack repeats an event within minutes, so the newest are enough. */
+/** Slack redelivers an event within minutes, so remembering the newest ids is enough to detect duplicates. */
 const MAX_REMEMBERED_EVENTS = 200;
 const answeredEventIds = new Set<string>();
 
 /**
- * Answers an event unless this execution environment has done so. Another environment may answer a mention a second
- * time, which only repeats a private answer. A direct message has one answer in any case.
+ * Answers an event unless this execution environment has already done so. Another environment may answer a mention
+ * again, which only repeats an ephemeral reply. Replies to direct messages have their own dedupe key.
  */
 export async function answerOnce({ id }: MessageEvent, answer: () => Promise<void>): Promise<void> {
   if (answeredEventIds.has(id)) return;

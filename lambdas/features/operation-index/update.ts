@@ -36,7 +36,7 @@ export async function updateOperationIndex(
       candidates.push({ id, seq, ...classifyOperation(result instanceof Error ? undefined : result, app, now_ms) });
     }
   };
-  // An operation gets events after its end, so it is read again before it leaves the index.
+  // An ended operation can still get new events, so reload it before deciding whether it leaves the index.
   const replaceable = index.entries.filter(({ reason }) => reason !== 'lasting');
   for (let offset = 0; offset < replaceable.length; offset += OPERATIONS_PER_READ)
     await addCandidates(ledger, replaceable.slice(offset, offset + OPERATIONS_PER_READ));

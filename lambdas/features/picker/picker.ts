@@ -10,12 +10,12 @@ import type { CommandRequest } from '../../slack/commands/handler.ts';
 import type { RequestContext } from '../../slack/context.ts';
 import type { SubmissionPayload } from '../../slack/slack-payloads.ts';
 
-/** The list matters more than its order, so it waits no longer for the ledger. */
+/** The ledger is read only to list applications with an outage first, so the picker waits only briefly for it. */
 const READ_TIMEOUT_MS = 1_500;
-/** Slack must first show the loading view of the receiver's answer, or that view would replace a quick refusal. */
+/** Gives Slack time to show the receiver's loading view. Otherwise that view could overwrite a fast refusal. */
 const ACK_DELAY_MS = 500;
 
-/** Asks a listed person in Slack for the application of a command that names none. Returns false if it shows no dialog. */
+/** Shows an application picker if a listed user's command names no application. Returns whether the dialog was shown. */
 export async function tryShowApplicationPicker(
   context: RequestContext,
   { payload, viewId }: CommandRequest,

@@ -7,13 +7,13 @@ import { tryCall } from '../../base/errors.ts';
 import { type CachedReader, createCachedReader, RateLimiter } from '../../checks/cached-reader.ts';
 import { createSdkReader } from '../../checks/sdk-reader.ts';
 
-/** No person waits for these answers, but a lost region must not use up the run. */
+/** No user waits for these calls, but the timeout is short so that a lost region cannot use up the run's time. */
 export const READINESS_RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, isBestEffort: true };
 
 const getOwnRoleName = (): string =>
   getFunctionRoleName(process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '', process.env['AWS_REGION'] ?? '');
 
-/** The clients for each account. All applications in an account share its answers, its pace and its access. */
+/** One AWS reader for each account. Applications in an account share its cache, rate limiter and credentials. */
 export class AccountReaders {
   readonly #deadline_ms: number;
   readonly #readers = new Map<string | undefined, Promise<CachedReader>>();
@@ -47,7 +47,10 @@ export class AccountReaders {
   }
 }
 
-/** Without its role nothing of an account can be seen, and that says nothing of what is there. */
+/**
+ * Returns a reader for an account whose role cannot be assumed. Every read fails as `denied`, so that the checks do not
+ * report resources as missing.
+ */
 function createDeniedReader(account: string, why: string): CachedReader {
   console.error(`account ${account}: ${why}`);
   const fix = `npx cdk deploy ${getAccessStackName(account)} with credentials of account ${account}. If it is deployed, a policy denies sts:AssumeRole to the role ${getOwnRoleName()}`;

@@ -36,12 +36,12 @@ import { AccountReaders, READINESS_RETRY } from './accounts.ts';
 import { observeEndpointAnswers } from './endpoint-answers.ts';
 import { observeTableLags } from './table-lags.ts';
 
-/** The function has 15 minutes. It stops asking before that, so that it can still report the answers. */
+/** The checks stop calling AWS after this time, which leaves time to report results before the 15-minute timeout. */
 const TIME_LIMIT_MS = 12 * 60_000;
 
 /**
- * Checks how ready each standby is, records changes, and reports them once. `cache` is what the ledger keeps of its
- * streams. These grow for years, so only their newest events are read.
+ * Checks the readiness of each standby, records changes, and reports each change once. `cache` is the ledger's stream
+ * cache. It is primed with only the newest events, because the readiness streams grow for years.
  */
 export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache, isAfterMove = false): Promise<void> {
   const { config, environment, ledger } = deps;
@@ -63,7 +63,7 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
     sampleHomeInstanceSizes(config.applications, lastRun?.homeInstances ?? {}, getReadAws),
   ]);
   const means = describeMeans(environment, 'readiness');
-  // After a move, people wait for the other checks.
+  // Skip the slow IAM simulations after a move, because people are waiting for the other results.
   const dueRights = isAfterMove ? 'not-due' : means.rights;
   const lastRunStart_ms = Date.parse(lastRunRecord?.event.at ?? now) - (lastRun?.took_s ?? 0) * 1000;
   const updates = await Promise.all(
@@ -90,7 +90,7 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
         app,
         fleet,
         deployment,
-        // If nothing shows where people want it, the checks judge as they do for doctor.
+        // Omit the field if the intended region is unknown. The checks then behave as in `muster doctor`.
         ...((mayMove(app) || chosenRegion !== undefined || isIntendedInStandby) && { isIntendedInStandby }),
         isScaleInPending: intentHolder?.plan.from === app.standby && intentHolder.home.scaledIn === undefined,
         readMusterAccount: (await accountReaders.getReader({})).read,

@@ -8,10 +8,13 @@ import { resolveFirstAddress } from '../../aws/web.ts';
 
 const TIMEOUT_MS = 3_000;
 
-/** Asks the health endpoint for the hourly checks. Undefined without a front and without `verify.headers`. Never rejects. */
+/**
+ * Probes the health endpoint for the hourly checks. Returns undefined if the application has neither a front (such as a
+ * CDN) nor `verify.headers`. Never rejects.
+ */
 export async function observeEndpointAnswers(app: ApplicationConfig): Promise<EndpointAnswers | undefined> {
   if (!hasFront(app) && app.verify.headers === undefined) return undefined;
-  // The first request fills the cache, if there is one.
+  // Request the public name twice. The first request warms any CDN cache, so the second reveals caching.
   const [home, standby] = await Promise.all([askHealth(app, 'home'), askHealth(app, 'standby'), askHealth(app)]);
   const front = await askHealth(app);
   const answers = { home, standby };
@@ -22,7 +25,10 @@ export async function observeEndpointAnswers(app: ApplicationConfig): Promise<En
   };
 }
 
-/** Asks one side's load balancer, or without a side the users' name. Undefined if that name has no address. */
+/**
+ * Requests the health endpoint at a side's load balancer, or at the public name if `side` is omitted. Returns undefined
+ * if the name does not resolve.
+ */
 async function askHealth(app: ApplicationConfig, side?: Side): Promise<ApplicationAnswer | undefined> {
   const { healthUrl: url, resolvers } = app.verify;
   const hostname = side === undefined ? new URL(url).hostname : app.traffic[side].target;

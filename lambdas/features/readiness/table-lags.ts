@@ -9,8 +9,8 @@ import { tryCall } from '../../base/errors.ts';
 import { listTableSeriesSelectors } from '../../data/dynamodb-table/table.ts';
 
 /**
- * Returns the replication latency of every table. DynamoDB publishes it at home only, so after an outage this record is
- * all that people can see of it. A table that was not written in the last 30 minutes has none.
+ * Returns the replication latency of every table. DynamoDB publishes the metric only in the home region, so the
+ * recorded value is the only source during an outage. Omits tables without a write in the last 30 minutes.
  */
 export async function observeTableLags(
   applications: Config['applications'],

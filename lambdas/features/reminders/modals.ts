@@ -35,7 +35,7 @@ interface ModalStateWithHistory extends ReminderModalState {
   readonly history: RehearsalHistory;
 }
 
-/** The application as it is now, or why its reminder is of no account any more. */
+/** Returns the application's current drill schedule, or a refusal if the reminder is obsolete. */
 async function loadModalState(
   context: RequestContext,
   ids: ReminderIds,
@@ -65,7 +65,10 @@ async function loadModalState(
   });
 }
 
-/** The dialog of a reminder's button, or why there is none. `start` has that of `/dr drill`, and gets undefined here. */
+/**
+ * Returns the dialog for a reminder's button, or a refusal dialog. Returns undefined for `start`, which uses the dialog
+ * of `/dr drill`.
+ */
 async function openReminderModal(
   context: RequestContext,
   action: ReminderAction,
@@ -95,8 +98,8 @@ async function openReminderModal(
 }
 
 /**
- * Handles a submitted dialog about a reminder. It judges the choice against the present ledger, records it once, and
- * reports it in the thread.
+ * Handles a submitted dialog about a reminder. Validates the choice against the current ledger, records it
+ * idempotently, and reports it in the thread.
  */
 async function submitReminder(
   context: RequestContext,
@@ -179,7 +182,7 @@ function formatChoice(
   }
 }
 
-/** Below the newest reminder of the application. What was chosen counts, whether Slack takes this or not. */
+/** Replies in the thread of the application's newest reminder. A failure is only logged: the choice is already recorded. */
 async function postToThread(
   { config, slack }: RequestContext,
   { history }: ModalStateWithHistory,

@@ -7,7 +7,7 @@ import {
 } from '../../../core/features/reminders/round.ts';
 import type { Slack } from '../../slack/slack.ts';
 
-/** Gives each entry to a person of the rota who still is in Slack. Only those whose turn it would be are looked up. */
+/** Assigns each reminder to a rota member who is still active in Slack. Looks up only the people who would be assigned. */
 export async function assignRemindersToActivePeople(
   { config, slack }: { readonly config: Config; readonly slack: Slack },
   dueReminders: readonly DueReminder[],

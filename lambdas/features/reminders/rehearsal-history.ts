@@ -23,7 +23,7 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import { loadBackToPassedDrill } from './passed-drill.ts';
 
-/** An application, with what a reminder says of it beside what is due. */
+/** An application's reminder state, plus the background facts that a reminder message shows. */
 export interface RehearsalHistory extends ApplicationReminders {
   readonly lastRecoveryText: string | undefined;
   readonly openFindingCount: number;

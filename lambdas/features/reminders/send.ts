@@ -17,15 +17,15 @@ export interface ReminderDependencies {
   readonly today: Day;
 }
 
-/** An entry whose `reminder-begun` is in the ledger. */
+/** A reminder that this run has reserved by writing `reminder-begun` to the ledger. */
 export interface ReservedReminder {
   readonly content: ReminderContent;
   readonly id: string;
 }
 
 /**
- * Reserves an entry for this run. The ledger has it before people do, so that neither a parallel run nor one after a
- * crash sends it again. Returns undefined if another run was faster.
+ * Reserves a reminder for this run. The ledger event is written before the message is sent, so that neither a parallel
+ * run nor a retry after a crash sends a duplicate. Returns undefined if another run reserved it first.
  */
 export async function reserveReminder(
   { config, ledger, today }: ReminderDependencies,
@@ -45,8 +45,8 @@ export async function reserveReminder(
 }
 
 /**
- * Posts one message for all, and writes down what became of it. One that Slack will not have as it is, is halved until only
- * the application is left out that it is about. Throws for what was not posted.
+ * Posts all reminders in one message, and records the result. If Slack rejects the content, splits the batch in half
+ * recursively, so that only the offending reminder is left out. Throws if any reminder was not posted.
  */
 export async function sendReminders(
   deps: ReminderDependencies,
@@ -78,12 +78,15 @@ export async function sendReminders(
   if (!postResult.ok) throw new SlackCallError('take the reminders', postResult.failure);
 }
 
-/** https://docs.slack.dev/reference/methods/chat.postMessage#errors */
+/** The errors that reject a message's content (https://docs.slack.dev/reference/methods/chat.postMessage#errors). */
 const CONTENT_ERRORS = ['invalid_blocks', 'invalid_blocks_format', 'msg_too_long', 'msg_blocks_too_long', 'no_text'];
 const isContentError = (result: SlackResult<MessageRef>): boolean =>
   !result.ok && result.failure.kind === 'rejected' && CONTENT_ERRORS.includes(result.failure.code);
 
-/** Without an answer from Slack, people may have the message. Muster then reminds them again a day later. */
+/**
+ * Returns whether the message was certainly not posted. If Slack did not respond, it may have been, so Muster waits a
+ * day before it reminds again.
+ */
 const hadNoEffect = (failure: SlackFailure): boolean => failure.kind !== 'slack-down' || failure.hadNoEffect === true;
 
 async function recordDelivery(

@@ -10,8 +10,8 @@ import type { MessageRef, Slack } from '../../slack/slack.ts';
 import { loadReport } from './load-report.ts';
 
 /**
- * Adds the report as files to the thread of its operation, without words, since the end stands above them. Throws while
- * Slack is down, so that it is tried again later. After a crash right behind the upload, the files may be there twice.
+ * Uploads the report files to the operation's thread. They need no text, because the final message precedes them.
+ * Throws while Slack is down, to cause a retry. A crash right after the upload may duplicate the files.
  */
 export async function attachReport(
   {

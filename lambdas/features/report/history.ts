@@ -11,8 +11,8 @@ import type { Ledger } from '../../engine/ledger.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
 /**
- * Lists past operations, from the ledger alone. A page costs the same however long the history is. The lock's stream
- * has one event for each operation, without gaps, so the place of a page is known.
+ * Lists past operations from the ledger. Pagination costs the same for any length of history: the application's lock
+ * stream has exactly one event for each operation, so each page's sequence numbers can be computed.
  */
 export const queryHistory: Query<'history'> = async function* (context, { application, page }) {
   const data =
@@ -34,7 +34,7 @@ export const queryHistory: Query<'history'> = async function* (context, { applic
   yield { data: { refused: refusal.code }, text: formatRefusal(refusal) };
 };
 
-/** After a rollback, the ledger may hold events of a newer Muster. They hide only their own operation. */
+/** Accepts events from a newer Muster version, which exist after a rollback. Only their own operation is then unreadable. */
 const readOperationStarts = (
   ledger: Ledger,
   application: string,

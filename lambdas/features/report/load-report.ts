@@ -7,7 +7,7 @@ import { buildReport } from '../../../core/features/report/report.ts';
 import { hashText } from '../../base/digest.ts';
 import { type Ledger, loadOperationWithHistory, tryLoadOperations } from '../../engine/ledger.ts';
 
-/** The report reads so many operations to find the durations of earlier runs. */
+/** The number of recent operations that the report reads for the durations of earlier runs. */
 const MAX_PAST_RUNS = 12;
 
 /** Returns the report of an operation from the present ledger, or undefined for an unknown id. */
@@ -24,7 +24,7 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
   return buildReport(operation, history, config, context, hashText);
 }
 
-/** Returns the newest operations, oldest first. One of a newer Muster must not hide the reports of the others. */
+/** Returns the newest operations, oldest first. Skips any that a newer Muster version wrote, so the report still loads. */
 async function loadReadableOperations(ledger: Ledger, application: string): Promise<readonly Operation[]> {
   const startEvents = toEvents(await ledger.readNewest(ledger.app(application), MAX_PAST_RUNS, undefined, 'newer-too'));
   const ids = startEvents.flatMap((event) => (event.type === 'operation-started' ? [event.data.operation] : []));

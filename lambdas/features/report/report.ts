@@ -8,7 +8,7 @@ import type { Query } from '../../slack/commands/query.ts';
 import { findRootMessage } from '../../slack/notify/view.ts';
 import { loadReport } from './load-report.ts';
 
-/** The report of one operation, made from the ledger as it is now. People get its summary, and programs all of it. */
+/** Builds an operation's report from the current ledger. `text` is a summary, and `data` is the full report. */
 export const queryReport: Query<'report'> = async function* (
   { config, ledger },
   { operation: requestedId, newestOfApp },

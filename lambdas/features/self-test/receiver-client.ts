@@ -34,8 +34,8 @@ export function sendSelfTestCommand(
 }
 
 /**
- * The confirmation of an approval. A button alone counts nothing, and no dialog can be opened for an actor whom Slack does
- * not know.
+ * Sends the submission of the approval dialog directly. A button press alone is not a vote, and Slack cannot open a
+ * dialog for the self-test's synthetic user.
  */
 export function submitSelfTestApproval(
   receiver: ReceiverEndpoint,
@@ -68,7 +68,7 @@ async function postSigned(receiver: ReceiverEndpoint, body: string, sentAt_s: nu
       signal: controller.signal,
     });
     const responseText = (await response.text()).slice(0, 300);
-    // A refusal in words has status 200 too, because Slack shows it to the person.
+    // Only an empty body means success. A refusal also has status 200, so that Slack shows its text to the user.
     return response.ok && responseText === '' ? undefined : `the receiver answered ${response.status}: ${responseText}`;
   } catch (error) {
     return controller.signal.aborted

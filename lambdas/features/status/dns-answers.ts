@@ -20,14 +20,14 @@ async function queryServer(server: DnsServer, name: string, timeout_ms: number):
 
 interface DnsServer {
   readonly kind: DnsAnswer['kind'];
-  /** The name that people know. For a resolver, it is the address. */
+  /** The display name: a name server's host name, or a resolver's IP address. */
   readonly name: string;
   readonly address: string;
 }
 
 /**
- * Returns the answers of the resolvers and of the zone's own name servers. If they differ, the change is made but
- * resolvers still cache the old answer. DNS itself finds the servers, because Route 53's API is in us-east-1. Never
+ * Returns the answers of the resolvers and of the zone's authoritative name servers. If they differ, resolvers still
+ * cache an old answer. Finds the name servers through DNS, to avoid depending on Route 53's API in us-east-1. Never
  * rejects.
  */
 export async function observeDnsAnswers(

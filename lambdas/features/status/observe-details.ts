@@ -13,8 +13,8 @@ import { getTrafficReader } from '../../traffic/kinds.ts';
 import { observeDnsAnswers } from './dns-answers.ts';
 
 /**
- * Reads what is needed only for a single application, all in parallel. The result names every part that did not answer
- * in time. Never rejects.
+ * Reads, in parallel, the details that only the status of a single application shows. A part that times out is reported
+ * as unknown or empty. Never rejects.
  */
 export async function observeStatusDetails(
   app: ApplicationConfig,

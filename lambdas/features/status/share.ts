@@ -13,8 +13,8 @@ import type { ActionPayload } from '../../slack/slack-payloads.ts';
 import { queryStatus } from './status.ts';
 
 /**
- * Posts the status for everyone in the channel of the button, or from a direct message in Muster's own channel. It checks
- * again, because the button may be hours old.
+ * Posts the status publicly in the channel where the button was pressed. From a direct message, posts it in Muster's
+ * channel. Reads the status again, because the button may be hours old.
  */
 export async function shareStatus(context: RequestContext, action: ActionPayload): Promise<void> {
   const { config, slack } = context;
@@ -44,7 +44,7 @@ export async function shareStatus(context: RequestContext, action: ActionPayload
   );
 }
 
-/** The channel gets one message, so it waits if the first answer rests on a single time-out. */
+/** Returns the first confirmed status. A shared status is posted only once, so it must not rest on a single timeout. */
 async function readConfirmedStatus(
   context: RequestContext,
   application: string | undefined,

@@ -8,7 +8,10 @@ import type { StatusLedgerRecords } from '../../../core/features/status/ledger-r
 import type { Ledger } from '../../engine/ledger.ts';
 import { loadBackToPassedDrill } from '../reminders/passed-drill.ts';
 
-/** Reads the ledger's other records of an application. `pendingOperations` begin with all of its recent ones. */
+/**
+ * Reads the drill, readiness and watch records for an application's status. `pendingOperations` must start with all of
+ * the application's recent operations.
+ */
 export async function loadStatusRecords(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   application: string,
@@ -18,7 +21,7 @@ export async function loadStatusRecords(
   const [drillRecords, verdictRecords, watchRecords, recentOperations] = await Promise.all([
     ledger.read(ledger.drill(application)),
     pendingVerdictRecords,
-    // Each change is followed by an event that says where people were told of it.
+    // Read two events, because each availability change is followed by an event that records its Slack post.
     ledger.readNewest(ledger.watch(application), 2),
     pendingOperations,
   ]);

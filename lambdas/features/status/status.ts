@@ -30,9 +30,9 @@ import { observeStatusDetails } from './observe-details.ts';
 import { loadStatusRecords } from './status-records.ts';
 
 /**
- * Returns the status of one application, or a line for each, and of the self-test. The answer comes within 3 s. After a
- * time-out, and for one application with an unhealthy home, Muster checks home again and updates the answer. So the
- * caller need not ask twice to rule out a short failure.
+ * Yields the status of one application or a list of several, plus the self-test's. The first result comes within 3 s.
+ * After a timeout, or for a single application with an unhealthy home, Muster checks again and yields an update. The
+ * user then need not ask twice to rule out a short failure.
  */
 export const queryStatus: Query<'status', StatusData> = async function* (
   context,
@@ -74,7 +74,10 @@ export const queryStatus: Query<'status', StatusData> = async function* (
   yield buildStatusAnswer(toData(rechecked.toSorted(compareWorstFirst)), context.config, form, observed[0]?.status);
 };
 
-/** A list is sent again only for a time-out. A home that the application has left need not answer. */
+/**
+ * Returns whether to observe the application again. In a list, only an unconfirmed timeout causes that, and a timeout
+ * at home is ignored if the application has moved away.
+ */
 function needsRecheck({ observation, status }: ObservedStatus, isSingleApp: boolean): boolean {
   if (observation.topology.accessError !== undefined) return false;
   if (status.users.isUnconfirmed) return true;
@@ -84,8 +87,8 @@ function needsRecheck({ observation, status }: ObservedStatus, isSingleApp: bool
 }
 
 /**
- * Limits the time for the ledger, because people do not wait as long as its client. Without it, the rest is still
- * shown.
+ * Limits a ledger read to the status timeout, which is shorter than the DynamoDB client's. If the read fails, the rest
+ * of the status is still shown.
  */
 const tryReadInTime = <T>({ total_ms }: ObservationLimits, pendingRead: Promise<T>): ReturnType<typeof tryCall<T>> =>
   withWaitBudget(startWaitBudget(total_ms), tryCall(pendingRead), {
@@ -93,7 +96,7 @@ const tryReadInTime = <T>({ total_ms }: ObservationLimits, pendingRead: Promise<
     failure: { kind: 'silent', text: formatNoAnswer(total_ms) },
   });
 
-/** The duration of a move, and what is left to do, come from this many operations and the last move. */
+/** Status derives a move's duration and the open follow-ups from this many recent operations, plus the last move. */
 export const STATUS_OPERATION_COUNT = 10;
 
 interface ObservedStatus {
@@ -165,7 +168,7 @@ async function observeStatus(
   return { app, observation, factsKeptOnRecheck, status: buildApplicationStatus(app, config, observation) };
 }
 
-/** The newest operations, and where the message is of the one that is under way. */
+/** Returns the newest operations, and the URL of the Slack message of the running operation, if any. */
 export async function loadStatusOperations(
   ledger: Ledger,
   name: string,

@@ -21,14 +21,18 @@ import { readArmedFacts } from '../armed/facts.ts';
 import { formatArmedLine, readWatchHistory } from './draw-alert.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
-/** The watch has a minute. A plan takes about 10 s, and `command` goes on if the watch stops waiting. */
+/** Fits within the watch's one-minute timeout. Planning takes about 10 s, and `command` continues after this wait ends. */
 const MAX_DECISION_WAIT_MS = 56_000;
-/** After so long a silence one check a run is enough. Long runs delay the next one, and with it other applications. */
+/**
+ * Once home has been unreachable for this long, each run takes only one sample. A long run would delay the next run,
+ * and so the checks of other applications.
+ */
 const MAX_RESAMPLED_SILENCE_S = 900;
 
 /**
- * Keeps checking while home is silent, also during the veto window. Once both witnesses agree, `command` decides about
- * a request. Returns undefined if this run has no decision.
+ * Keeps sampling while home is unreachable, including during the veto window. Once Muster's probes and Route 53 agree
+ * that home is lost, asks the `command` function whether to request a promote. Returns undefined if this run reaches no
+ * decision.
  */
 export async function watchArmedHome(
   target: WatchTarget,

@@ -20,12 +20,15 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 /** The applications whose failed copies this execution environment could not read last time. */
 const applicationsWithUnreadFaults = new Set<string>();
 
-/** Only home knows of failed copies, and it may be lost before the next regular check. So a missed one is repeated soon. */
+/**
+ * Returns whether the last read of S3 replication failures failed. The watch then retries in its next run, because only
+ * home has these metrics, and home may be lost before the next regular check.
+ */
 export const hasUnreadCopyFaults = (application: string): boolean => applicationsWithUnreadFaults.has(application);
 
 /**
- * Records the faults of the copies out of home's buckets, and returns those that failed. Readiness tells people of
- * rules that copy only a part.
+ * Records the replication faults of home's buckets, and returns the buckets with failed copies. Rules that replicate
+ * only part of a bucket are reported by readiness instead.
  */
 export async function recordCopyFaults(
   { ledger, environment }: Pick<Dependencies, 'ledger' | 'environment'>,
@@ -62,7 +65,10 @@ const toLaggingBucket = (
   command: formatBatchJobCommand(bucket, jobOptions),
 });
 
-/** Returns the failed copies out of the standby's buckets. The `reportedFailures` stay until a job has copied them. */
+/**
+ * Returns the standby's buckets that failed to replicate objects to home. `reportedFailures` remain in the result until
+ * a batch job has copied the objects again.
+ */
 export async function findFailedCopiesToHome(
   { environment }: Pick<Dependencies, 'environment'>,
   app: ApplicationConfig,
@@ -89,7 +95,7 @@ export async function findFailedCopiesToHome(
   return (await Promise.all(pendingFailures)).flat();
 }
 
-/** The ledger does not keep the order of an object's keys. */
+/** Serialises arrays instead of objects, because the ledger does not preserve key order. */
 const fingerprintFaults = (stores: readonly StoreCopyFaults[]): string =>
   JSON.stringify(stores.map(({ name, faults = [] }) => [name, faults.map(({ says }) => says)]));
 

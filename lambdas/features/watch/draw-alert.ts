@@ -31,10 +31,13 @@ export interface AlertDependencies {
   readonly slack: Pick<Slack, 'postMessage' | 'updateMessage' | 'readAccount'>;
 }
 
-/** A few drills may have followed the move. */
+/** How many recent operations to search for the last move. A few drills may have run since. */
 const LOCK_ENTRY_COUNT = 5;
 const MAX_DRAW_PASSES = 3;
-/** The members of a large group end one by one, and their group's message needs Slack's 50 edits a minute too. */
+/**
+ * The minimum interval between alert edits while the members of a large group finish one by one. The alert shares
+ * Slack's limit of 50 edits a minute with the group's message.
+ */
 const BUSY_LIST_INTERVAL_MS = 10_000;
 
 export const readWatchHistory = async ({
@@ -82,7 +85,7 @@ async function loadProgress(
   return progress && { ...progress, url: message && formatMessageUrl(message) };
 }
 
-/** Returns the alert with each member's move. An operation that cannot be read keeps no alert back. */
+/** Renders the alert with the progress of each member's move. If an operation cannot be read, the alert omits that move. */
 export async function loadAlert(deps: AlertDependencies, members: readonly RecordedMember[]): Promise<Message> {
   const complete = async (member: RecordedMember): Promise<RecordedMember> => {
     try {
@@ -97,8 +100,8 @@ export async function loadAlert(deps: AlertDependencies, members: readonly Recor
 }
 
 /**
- * Edits an alert to what the ledger has, and to `news` that it lacks. Both `watch` and `notify` do so. Each reads again
- * after its edit, in case it has drawn an older state over a newer one.
+ * Updates an alert from the ledger, plus the `news` that is not recorded yet. `watch` and `notify` may both do this at
+ * once, so each rereads the ledger after its edit, in case it overwrote a newer state.
  */
 export async function redrawAlert(
   deps: AlertDependencies,
@@ -118,15 +121,15 @@ export async function redrawAlert(
   return { ok: true, value: alert };
 }
 
-/** By application: the move that this execution environment last showed. Losing it costs one needless edit. */
+/** The move progress that this execution environment last showed, by application. A cache miss costs one extra edit. */
 const shownMoves = new Map<
   string,
   { readonly id: string; readonly sentence: string; readonly stage: MoveProgress['stage']; readonly at_ms: number }
 >();
 
 /**
- * Redraws the alerts whose moves have news. `notify` calls it at once, and the watch catches up on a refused edit in its
- * next run. So it only logs a failure.
+ * Updates the alerts whose moves have progressed. `notify` calls this immediately. A failure is only logged, because
+ * the watch retries the edit in its next run.
  */
 export async function followMoves(deps: AlertDependencies, operations: Iterable<Operation>): Promise<void> {
   try {
@@ -182,7 +185,7 @@ async function findUnshownMove(
   return { name, home: app.home, id, progress, companions, alert: isFollowed ? alert : undefined };
 }
 
-/** Returns whether the list was just drawn, and the end of another running member will draw it again. */
+/** Returns whether an edit can be skipped: the alert was just updated, and a member that still runs will update it again. */
 function canWait(moves: readonly UnshownMove[]): boolean {
   const others = (moves[0]?.companions ?? [])
     .filter((other) => !moves.some(({ name }) => name === other))

@@ -15,7 +15,7 @@ export async function recordFailedChecks(
     const records = await ledger.readNewest(stream, SHARE_WINDOW_MINUTES);
     return records.flatMap(({ event }) => (event.type === 'checks-failed' ? [event.data] : []));
   } catch (error) {
-    // What this run has found by itself is still told.
+    // Without the ledger's history, still return the failures of this run, so that they can be reported.
     logError('failed checks were not counted', { application: name, why: String(error) });
     return data === undefined ? [] : [data];
   }

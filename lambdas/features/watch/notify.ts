@@ -42,13 +42,16 @@ import { type AlertDependencies, loadAlert, loadNeighbours, redrawAlert } from '
 
 /** Slack accepts about one message a second in a channel. */
 const BATCH_GAP_MS = 1_200;
-/** The applications of a lost region fail within two runs. People may have left an older alert, so its news goes to the channel too. */
+/**
+ * An alert counts as fresh for this long, because all applications of a lost region fail within two runs. Updates to an
+ * older alert also go to the channel, because people may have stopped watching it.
+ */
 const FRESH_ALERT_MS = 90_000;
 
-/** News for an application's alert. With `toldSeq`, people know the event, and the alert only needs an edit. */
+/** An update for an application's alert. If `toldSeq` is set, the event was already posted, and only an edit is needed. */
 type News = RecordedMember & WatchedApplication;
 
-/** Sends the news of one run, by home region. A batch returns the news that Slack has accepted. */
+/** Batches the alert updates of one run by home region. Each batch returns the updates that Slack accepted. */
 export type AlertQueue = Batcher<News, readonly News[]>;
 
 /** Until `patientUntil_ms`, calls wait for a slow Slack. */
@@ -68,7 +71,7 @@ export const createAlertQueue = (deps: Dependencies, patientUntil_ms: number): A
     sendBatch(await connectToSlack(deps, patientUntil_ms), home, batch),
   );
 
-/** Posts what the ledger already has. If Slack does not accept it, the next run posts it. */
+/** Posts a watch event that is already in the ledger. If Slack does not accept it, the next run retries. */
 export async function postWatchMessage(
   { name, app, queueAlert }: Pick<News, 'name' | 'app'> & { readonly queueAlert: AlertQueue },
   event: WatchUpdate,
@@ -80,7 +83,10 @@ export async function postWatchMessage(
   await queueAlert(app.home, { name, app, history, event, recordedAt, worstChange });
 }
 
-/** The operation's own message has told of a move. People who read the alert later must not promote once more. */
+/**
+ * Returns whether an update only edits the alert, without a new post. A move is announced by its own message, but the
+ * alert must show it too, so that a later reader does not promote again.
+ */
 const isOnlyEdit = ({ event, toldSeq }: News): boolean => toldSeq !== undefined || 'movedTo' in event;
 
 const isForChannel = (news: News): boolean =>
@@ -91,7 +97,7 @@ const listMembers = (
   alert: AlertRef | undefined,
 ): readonly RecordedMember[] => applications.flatMap((application) => (alert && findMember(application, alert)) ?? []);
 
-/** A slow Slack may post what Muster has given up on, and the next run sends it again. */
+/** The key is stable across runs, because Slack may still post a message that timed out, which the next run resends. */
 const getDedupeKey = (batch: readonly News[]): string =>
   batch
     .map(({ name, event }) => `watch/${name}/${toCanonicalJson(event)}`)
@@ -99,7 +105,7 @@ const getDedupeKey = (batch: readonly News[]): string =>
     .join();
 
 async function sendBatch(deps: AlertDependencies, home: string, batch: readonly News[]): Promise<readonly News[]> {
-  // A second alert is better than none.
+  // If the other applications cannot be read, go on without them. A duplicate alert is better than none.
   const others = await loadNeighbours(deps, home, batch).catch(() => []);
   const applications = [...others, ...batch];
   const chooseAlert = (news: News): AlertRef | undefined => {
@@ -173,14 +179,14 @@ async function updateAlert(
       ? `${formatAlertMentions(config, isOutageUpdate(event) ? [name] : [])}${formatHeadline(name, app, event).replaceAll('*', '')} ${quoteText(event.fails[0] ?? '')}`.trimEnd()
       : formatListReply(config, news, alert, first.recordedAt);
   const isBroadcast = !isFresh && news.some(isForChannel);
-  // A reply that the channel shows calls people. Other news for the channel, such as an all-clear, is a plain message.
+  // Broadcast replies are reserved for calls to action. Other channel updates, such as a recovery, are plain messages.
   const isReply = !isBroadcast || news.some((member) => isOutageUpdate(member.event));
   const options = { ...(isReply && { threadTs: alert.ts, isBroadcast }), dedupeKey: getDedupeKey(news) };
   const reply = await slack.postMessage(alert.channel, { text, blocks: [] }, options);
   return reply.ok ? edit : reply;
 }
 
-/** An earlier alert of the same outage is far up in the channel, and still offers a promote. */
+/** Updates earlier alerts of the same outage, which would otherwise keep offering a promote further up in the channel. */
 async function closeEarlierAlerts(
   deps: AlertDependencies,
   batch: readonly News[],
@@ -198,7 +204,7 @@ async function closeEarlierAlerts(
   }
 }
 
-/** Writes to each approver of the named applications if the channel accepts nothing. */
+/** Posts in the channel. If the channel is unusable, sends a direct message to each approver of the applications. */
 export async function postToChannelOrApprovers(
   { config, name }: { readonly config: Config; readonly name: string | readonly string[] },
   slack: Pick<Slack, 'postMessage' | 'readAccount'>,

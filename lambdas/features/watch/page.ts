@@ -20,7 +20,7 @@ import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import type { WatchTarget } from './watch-target.ts';
 
-/** Marks an outage for a page, or as damped if it follows closely on one that people were told of. */
+/** Sets `needsPage` on an outage, or `isDamped` if it closely follows an outage that was already reported. */
 export function markForPaging(
   { config }: WatchTarget,
   change: AvailabilityChange,
@@ -32,8 +32,9 @@ export function markForPaging(
 }
 
 /**
- * Pages for the newest change that needs a page, while users are affected: until SNS has accepted one, and again until a
- * person reacts. A repeated page belongs to the same incident, so a paging service in which it was acknowledged stays quiet.
+ * Pages for the newest change that needs a page, as long as users are affected. Retries until SNS accepts the page,
+ * then repeats it until a person reacts. Repeats use the same incident name, so an acknowledged incident does not ring
+ * again.
  */
 export async function pageOutage(target: WatchTarget, history: readonly LedgerEvent[]): Promise<void> {
   const { config, ledger, name } = target;
@@ -41,7 +42,7 @@ export async function pageOutage(target: WatchTarget, history: readonly LedgerEv
   const [newestChange, changeToPage] = [changes.at(-1), changes.findLast(({ data }) => data.needsPage)];
   if (config.paging === undefined || !newestChange || !changeToPage || !areUsersAffected(newestChange.data)) return;
   const stream = ledger.watch(`${name}/outage-pages`);
-  // A second page is better than none.
+  // If the ledger cannot be read, page anyway. A duplicate page is better than none.
   const [lastPage] = await ledger.readNewest(stream, 1).catch(() => []);
   const { since } = changeToPage.data;
   const isRepeat = lastPage?.event.type === 'outage-paged' && lastPage.event.data.changeSeq >= changeToPage.seq;
@@ -53,7 +54,7 @@ export async function pageOutage(target: WatchTarget, history: readonly LedgerEv
 }
 
 async function isRepeatDue({ ledger, name }: WatchTarget, outageSince: string, pagedAt: string): Promise<boolean> {
-  // Runs begin at any second of their minute, and the page should rather be early than late.
+  // Subtract a minute, because a run starts at any second of its minute, and an early page is better than a late one.
   if (Date.now() - Date.parse(pagedAt) < (PAGE_REPEAT_MINUTES - 1) * 60_000) return false;
   const [{ operations }, locks] = await Promise.all([
     loadRecentOperations(ledger, name),
@@ -62,7 +63,7 @@ async function isRepeatDue({ ledger, name }: WatchTarget, outageSince: string, p
   return !hasPersonReacted(outageSince, operations, locks);
 }
 
-/** The applications of a group take turns, so the next one pages only if the page before was not sent. */
+/** Sends the page. A group's applications page sequentially, and each skips its page if the group was just paged. */
 async function sendOutagePage(
   { config, ledger, name, app, lastPageAttemptByGroup }: WatchTarget,
   topicArn: string,
@@ -82,7 +83,7 @@ async function sendOutagePage(
   const memberApps = (config.groups?.[group] ?? []).flat().map((member) => config.applications[member]);
   const pageGroup = async (): Promise<void> => {
     const stream = ledger.watch(`${group}/pages`);
-    // A second page is better than none.
+    // If the ledger cannot be read, page anyway. A duplicate page is better than none.
     const [lastPage] = await ledger.readNewest(stream, 1).catch(() => []);
     if (lastPage !== undefined && Date.now() - Date.parse(lastPage.event.at) < GROUP_PAGE_WINDOW_MS) return;
     await send(`${subject} (group ${group})`, formatGroupPagerLine(group, change, app, memberApps));

@@ -23,7 +23,7 @@ export interface AlertText {
   readonly body: string;
 }
 
-/** Posts an alert and pages for it, as far as an earlier run has not. Then records how far it got. */
+/** Posts an alert and sends its page, skipping whichever an earlier run already did. Then records which succeeded. */
 export async function raiseAlert<Progress extends AlertProgress>(
   target: WatchTarget,
   alertText: AlertText,

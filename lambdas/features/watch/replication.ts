@@ -19,10 +19,10 @@ import { getDatabaseClient } from '../../data/kinds.ts';
 import { getReplicationPair, groupMetricsByRule, listBucketSeriesSelectors } from '../../data/s3-bucket/bucket.ts';
 
 const WATCH_RETRY = createBestEffortRetry(5_000);
-/** DynamoDB normally takes a second. Some minutes are a fault, and no peak. */
+/** DynamoDB normally replicates within a second. A lag of minutes indicates a fault, not a load peak. */
 const MAX_TABLE_LAG_MS = 180_000;
 
-/** Undefined if it follows. */
+/** The lagging replica, `unread` if its state could not be read, or undefined if it keeps up. */
 type LagVerdict = LaggingReplica | 'unread' | undefined;
 
 interface LagCheck {
@@ -33,9 +33,9 @@ interface LagCheck {
 }
 
 /**
- * Returns the copies in the standby that do not follow. All metrics of a region are one call. Readiness checks rules and
- * replicas every hour, so the watch reads only lags, and whether the standby's database is connected. A copy that cannot be
- * read stays behind if it is among the `reportedReplicas` ones.
+ * Returns the standby's replicas that lag behind. Reads all metrics of a region in one call. The watch checks only lag
+ * and whether the standby's database is connected, because readiness checks the replication setup hourly. An unreadable
+ * replica still counts as lagging if it is in `reportedReplicas`.
  */
 export async function findLaggingReplicas(
   app: ApplicationConfig,
@@ -101,7 +101,7 @@ const listDatabaseLagChecks = (app: ApplicationConfig): readonly LagCheck[] =>
     },
   }));
 
-/** The hourly readiness checks the replica and the rule, so here they count as well. */
+/** Checks only a store's lag. Assumes that its replica and replication rule are healthy, which readiness checks hourly. */
 function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagCheck {
   const { home, standby } = app;
   const direction = { from: home, to: standby };
@@ -143,6 +143,6 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
   };
 }
 
-/** A rehearsal fails at half a minute. People are told only of minutes. */
+/** Zeroes lags up to the watch's limit. The shared evaluation fails a drill at 30 s, which is too strict for an alert. */
 const withSmallLagsAsZero = (latency: readonly MetricPoint[]): readonly MetricPoint[] =>
   latency.map((point) => (point.value <= MAX_TABLE_LAG_MS ? { ...point, value: 0 } : point));

@@ -21,21 +21,24 @@ import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 interface TwoWritersAlert extends AlertProgress {
   readonly isOver: boolean;
-  /** Since when nothing leads to the old database. Null or left out while something does. */
+  /** When traffic stopped being routed to the old database. Null or absent while it still is. */
   readonly quietSince?: string | null;
 }
 
 declare module '../../../core/engine/ledger.ts' {
   interface EventData {
-    /** watch#: in a stream of its own. How far people were told that users write to the old database. */
+    /** Records whether the two-writers alert was posted and paged. Stored in its own `watch#` stream. */
     'two-writers-told': TwoWritersAlert;
   }
 }
 
 const CALL_TIMEOUT_MS = 2_000;
-/** Writes are lost for as long as it lasts, so people hear of it again. */
+/** The two-writers alert repeats at this interval, because writes are lost for as long as the condition lasts. */
 const ALERT_REPEAT_S = 3_600;
-/** A controller and the fence may take turns, and health checks then move users back and forth. */
+/**
+ * How long the old database must get no traffic before the alert ends. A controller and the fence may keep undoing each
+ * other's changes, and health checks then move users back and forth.
+ */
 const QUIET_UNTIL_OVER_S = 600;
 
 async function observeDataFacts({ app, ledger, name }: WatchTarget) {
@@ -52,7 +55,7 @@ async function observeDataFacts({ app, ledger, name }: WatchTarget) {
   };
 }
 
-/** Returns what an alert says in place of a move that Muster would refuse for its data. */
+/** Returns the advice that an alert shows instead of offering a move, if Muster would refuse that move to protect data. */
 export async function observeDataAdvice(
   target: WatchTarget,
   placement: Placement,
@@ -67,7 +70,7 @@ export async function observeDataAdvice(
   return why === undefined ? {} : { dataAdvice: `${why} Delete nothing.` };
 }
 
-/** Pages when users reach a database that has parted from the writer, and reports when nothing leads there any more. */
+/** Pages when users reach a database that is detached from the current writer, and reports when that traffic has stopped. */
 export async function watchTwoWriters(target: WatchTarget, placement: Placement): Promise<void> {
   const { app, ledger, name } = target;
   const partedRegion = findPartedRegion(placement);
@@ -90,7 +93,7 @@ export async function watchTwoWriters(target: WatchTarget, placement: Placement)
     return;
   }
 
-  // People believe that a move which has succeeded since the alert has ended the trouble.
+  // Alert again if a move has succeeded since the last alert, because people will assume that it fixed the problem.
   const lastMove = open && (await loadWatchContext(target)).lastMove;
   const isRelapse = lastMove?.movedAt !== undefined && lastMove.endedAt > (open?.since ?? '');
   const alert =
@@ -99,7 +102,7 @@ export async function watchTwoWriters(target: WatchTarget, placement: Placement)
       : { since: placement.at, isPosted: false, isPaged: false, isOver: false };
   if (alert.isPosted && alert.isPaged) return;
   const facts = await observeDataFacts(target);
-  // Right after a move, users and switches are still on their way.
+  // Do not alert right after a move, while DNS and the switches are still propagating.
   if (facts.lastWriter && secondsSince(facts.lastWriter.at, Date.now()) < getDnsPropagationTime_s(app)) return;
   const twoWriters = describeTwoWriters(placement, app, facts, facts.controllers);
   if (twoWriters === undefined) return;

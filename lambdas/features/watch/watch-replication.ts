@@ -47,17 +47,17 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   const update = findReplicationUpdate(history, laggingReplicas, Date.now());
   if (!update.isLaggingListChanged && update.notification === undefined && laggingReplicas.length === 0) return;
   const { intendedRegion, isHomeRebuilt, isMoveAffectingUsers } = await loadWatchContext(target);
-  // The standby's database is the writer then, so it always shows as one that does not follow.
+  // After a reprotect, the standby holds the writer and would always appear to lag. Watch home's replica instead.
   if (isHomeRebuilt) return watchRebuiltHome(target);
-  // After a move home resynchronises, and an operation's own messages tell about its data.
+  // Report no lag during or after a move. Home is resynchronising, and the operation's messages cover the data.
   if (intendedRegion !== app.home || isMoveAffectingUsers) return;
-  // A lost region copies nothing. Beside the alert of the outage, that would only confuse people.
+  // Report no lag during an outage. A lost region cannot replicate, and a second alert would only confuse people.
   const watchRecords = await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT);
   if (getReportedAvailability(toEvents(watchRecords)) === 'not-served') return;
   await recordAndPostUpdate(target, stream, laggingReplicas, update, renderReplicationMessage);
 }
 
-/** The same for the database that a reprotect has rebuilt at home, while the application stays in the standby. */
+/** Watches the replication to the database that a reprotect rebuilt at home, while the application runs in the standby. */
 async function watchRebuiltHome(target: WatchTarget): Promise<void> {
   const { ledger, name, app } = target;
   const stream = ledger.watch(`${name}/copy-at-home`);
@@ -68,7 +68,10 @@ async function watchRebuiltHome(target: WatchTarget): Promise<void> {
   await recordAndPostUpdate(target, stream, laggingReplicas, update, renderCopyAtHomeMessage);
 }
 
-/** Reports once that S3 could not copy objects home while the application is away, and edits that after a job. */
+/**
+ * Reports once that S3 failed to replicate objects to home while the application runs in the standby. Edits that
+ * message after a batch job has copied them.
+ */
 export async function watchCopiesToHome(target: WatchTarget): Promise<void> {
   const { ledger, name, app } = target;
   if (!isReplicationCheckDue(target) || listStoresOfKind(app, 's3-bucket').length === 0) return;

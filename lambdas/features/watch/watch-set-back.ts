@@ -10,12 +10,15 @@ import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 declare module '../../../core/engine/ledger.ts' {
   interface EventData {
-    /** watch#: in streams of their own. How far people were told that a count or the record of this promote was set back. */
+    /**
+     * Records whether the alert about a promote's reverted capacity or DNS record was posted and paged. Each of the two
+     * alerts has its own `watch#` stream.
+     */
     'set-back-told': AlertProgress & { readonly operation: string };
   }
 }
 
-/** Alerts once for each promote if a count or the record is set back while users are still served. */
+/** Alerts once for each promote if its capacity or DNS change is reverted, even while users are still served. */
 export async function watchSetBack(target: WatchTarget, placement: Placement): Promise<void> {
   const { app, name } = target;
   const lowCounts = listLowCounts(placement, app);
@@ -29,7 +32,7 @@ export async function watchSetBack(target: WatchTarget, placement: Placement): P
   const record = describeRecordSetBack(placement, app, move);
   if (record === undefined) return;
   const alert = { name: 'record-set-back', headline: `${name} has users in ${app.home} again`, body: record.says };
-  // Without a known tool, people may be moving the application home by hand. They need no page for that.
+  // Page only if a known tool reverted the record. Otherwise people may be moving the application home by hand.
   await alertOnce(target, alert, { ...start, isPaged: !record.isToolKnown });
 }
 

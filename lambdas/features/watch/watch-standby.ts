@@ -11,10 +11,13 @@ import { connectSlack } from '../../slack/connect.ts';
 import { isMessageUneditable } from '../../slack/notify/call-errors.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
-/** A deployment may take the standby's only task away for a minute or two. A share of failures may pass some checks. */
+/**
+ * Consecutive runs before a change is reported. A failure needs several, because a deployment may remove the standby's
+ * only task for a minute or two. A recovery needs more, because a partly failing standby passes some checks.
+ */
 const RUNS_UNTIL_NEWS = { failing: 4, passing: 10 } as const;
 
-/** By application: how many runs in a row found the same. A new execution environment begins to count again. */
+/** The number of consecutive runs with the same result, by application. A new execution environment starts from zero. */
 const streaks = new Map<string, { readonly isFailing: boolean; count: number; isSettled: boolean }>();
 
 /** Reports once that the standby's application fails while home serves all users, and edits that when it passes again. */
@@ -60,7 +63,10 @@ export async function watchStandby(
   await ledger.append(stream, () => ({ type: 'standby-told', by: 'muster', data }));
 }
 
-/** Otherwise the alert of the outage, or the message of the move, speaks of the standby. */
+/**
+ * Returns whether home serves all users and no move affects them. If not, the outage alert or the move's message
+ * already covers the standby.
+ */
 async function isServedAtHome(target: WatchTarget, placement: Placement): Promise<boolean> {
   if (summarizeUsers(placement).canWrite !== 'all') return false;
   const { intendedRegion, isMoveAffectingUsers } = await loadWatchContext(target);

@@ -26,9 +26,9 @@ export interface WatchTarget extends Dependencies {
   readonly name: string;
   readonly app: ApplicationConfig;
   readonly queueAlert: AlertQueue;
-  /** By application with an open alert: its newest operation. */
+  /** The newest operation of each application that has an open alert. */
   readonly operationsToFollow: Map<string, Operation>;
-  /** By group: the newest attempt of this run to page for it. */
+  /** This run's latest page attempt for each group. The next attempt waits for it. */
   readonly lastPageAttemptByGroup: Map<string, Promise<void>>;
 }
 
@@ -46,13 +46,13 @@ export async function loadWatchContext({
   };
 }
 
-/** For so long after a failed check, the watch counts its checks. */
+/** For this long after a failed check, each sample sends several requests, to measure the share of failures. */
 const COUNTING_WINDOW_MS = 300_000;
 
-/** By application. If the execution environment is replaced, the next failed check starts the count again. */
+/** The end of each application's counting window. After a cold start, the next failed check opens a new window. */
 const countUntilByApp_ms = new Map<string, number>();
 
-/** A region without users may fail by design, such as a standby without tasks. */
+/** Considers only regions that get users. Another region may fail by design, such as a standby without tasks. */
 function hasFailedCheck(placement: Placement): boolean {
   const { dns, users } = placement;
   const frontDoors = (dns.known ? dns.value : []).map((region) => getRegionPlacement(placement, region).frontDoor);
@@ -61,7 +61,10 @@ function hasFailedCheck(placement: Placement): boolean {
     .some(({ ok, of }) => ok < of);
 }
 
-/** Reads the operations only after a detach, before a test write, or if both regions serve. */
+/**
+ * Observes an application's placement. Reads its operations from the ledger only after a detach, before a test write,
+ * or if both regions serve.
+ */
 export async function observeWatchTarget(
   { ledger, name, app }: WatchTarget,
   clients: ObservationClients,

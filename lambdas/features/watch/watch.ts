@@ -44,13 +44,13 @@ import { watchSetBack } from './watch-set-back.ts';
 import { watchStandby } from './watch-standby.ts';
 import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 
-/** Of the function's minute, the rest is for two quick calls and the ledger. */
+/** How long a run waits for a slow Slack. The rest of its one-minute timeout is for two quick calls and ledger writes. */
 const SLACK_PATIENCE_MS = 48_000;
 
 /**
- * Observes every minute, from the standby, where each application is, and records that. It reports once when users
- * can no longer write, or can again, with what fails and what works. If one application's check fails, the others still
- * run. With an alert, it checks only that application, and reports it in the same way.
+ * Runs every minute in the standby, and records where each application is served. Reports once when users can no longer
+ * write, and once when they recover, listing what fails and what works. One application's failed check does not stop
+ * the others. If `event` is an external alert, checks and reports only the alert's application.
  */
 export async function runWatch(deps: Dependencies, event?: unknown): Promise<void> {
   const runDeps = {
@@ -79,7 +79,7 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 
-/** Returns a check of this run by its place, and makes it once it is due. */
+/** Returns this run's sample with the given index. Takes each sample once, at its scheduled time. */
 type GetSample = (index: number) => Promise<RecordedPlacement>;
 
 function createSampler(target: WatchTarget, clients: ObservationClients): GetSample {
@@ -133,7 +133,7 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   if (newestOperation !== undefined && getReportedAvailability(history) !== 'served')
     target.operationsToFollow.set(target.name, newestOperation);
   const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
-  // No person may know of a request of Muster's own.
+  // Post no alert during a move. An armed application still pages, because no one may know of an automatic promote.
   if (isMoveAffectingUsers) return app.armed && availability === 'not-served' ? pageOutage(target, history) : undefined;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listAvailabilityChanges(history).at(-1)?.at ?? '');
   const users = diagnoseUsers(summarizeUsers(firstSample.placement), endedMove);
@@ -147,9 +147,9 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
       history,
     );
   }
-  // This doubt ends within two minutes. One that may last must not keep an alert back.
+  // Wait while a move settles, which takes at most two minutes. Other doubts can last, so they suppress no alert.
   if (users.doubt === 'move-settling') return;
-  // Writes that reach the old database are no recovery. The alert about two writers speaks of them.
+  // Writes that reach the old database do not count as a recovery. The two-writers alert reports them.
   if (availability !== 'not-served' && users.writer === intendedRegion && findOldWriterUse(firstSample.placement, app))
     return;
   const believed = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
@@ -191,7 +191,7 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   ]);
 }
 
-/** A failure of one does not cut the other short. */
+/** Waits for all notifications before it throws, so that a failed page does not interrupt the post, or the reverse. */
 async function awaitAllNotifications(notifications: readonly (Promise<void> | undefined)[]): Promise<void> {
   for (const result of await Promise.allSettled(notifications)) if (result.status === 'rejected') throw result.reason;
 }
@@ -210,7 +210,7 @@ async function recordAndNotify(
   ]);
 }
 
-/** Observes again until the result is certain. Returns undefined if people already know this state. */
+/** Takes more samples until a change is confirmed. Returns undefined if the availability is still the `believed` one. */
 async function confirmChange(
   { app }: WatchTarget,
   intendedRegion: string,
@@ -247,7 +247,10 @@ async function confirmSpreadOutage(
 /** Limits text from other tools' alerts in the ledger. */
 const MAX_ALERT_LENGTH = 500;
 
-/** Most alerts during an outage end at the first condition, because people already know of it. */
+/**
+ * Checks an application and reports an alert from another tool. Most alerts during an outage are dropped at once,
+ * because the outage was already reported.
+ */
 async function handleAlert(
   target: WatchTarget,
   { by, says, sentAt }: Alert,

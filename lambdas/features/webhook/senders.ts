@@ -5,9 +5,9 @@ import * as v from 'valibot';
 export type GetHeader = (name: string) => string;
 
 interface IncidentEvent {
-  /** Unix time in ms, from what is signed. */
+  /** When the event was sent, in Unix milliseconds. Taken from the signed part of the request. */
   readonly sentAt_ms: number;
-  /** Undefined if the request is about no new incident. */
+  /** The incident's title, or undefined if the request does not announce a new incident. */
   readonly summary: string | undefined;
 }
 
@@ -19,7 +19,7 @@ interface WebhookSender {
   readonly signatureEncoding: 'hex' | 'base64';
   /** Returns the text that is signed before the body. */
   readonly getSignedPrefix?: (getHeader: GetHeader) => string;
-  /** Throws where the body is not what this sender sends. */
+  /** Parses the body, and throws if it does not match this sender's format. */
   readonly parse: (body: unknown, getHeader: GetHeader) => IncidentEvent;
 }
 

@@ -19,9 +19,9 @@ import type { ActionPayload } from '../slack-payloads.ts';
 export type ButtonPress = Pick<ActionPayload, 'actionId' | 'ids' | 'user' | 'channel' | 'responseUrl'>;
 
 /**
- * Opens the confirmation for Approve, Retry or Skip. The press itself counts nothing, whatever message its button was
- * in. Muster builds the confirmation from the ledger, and only that contains the nonce that makes a vote count. A
- * person who may not decide reads the reason there at once.
+ * Opens the confirmation dialog for Approve, Retry or Skip. The button press itself is never a vote. The dialog is
+ * built from the ledger, and only the dialog contains the nonce that a vote needs. A user who may not vote sees the
+ * reason instead.
  */
 export async function showConfirmation(
   context: RequestContext,
@@ -55,7 +55,7 @@ export async function loadConfirmationModal(
     slackUser: user,
     choice: actionId,
     round: ids.round ?? 0,
-    // Judges the press as if it were confirmed, so that people learn of any other obstacle before they read.
+    // Evaluate the press with a valid nonce, so that the user learns of any other refusal before reading the plan.
     nonce: isApproval(actionId) ? getCurrentRound(operation)?.nonce : stepState?.pause?.nonce,
     step: ids.step,
     reason: undefined,

@@ -40,7 +40,7 @@ export function parseVote(payload: ActionPayload | SubmissionPayload): IncomingV
   }
 }
 
-/** A confirmation carries what must be confirmed, a dialog for reasons all else. */
+/** Accepts a choice that needs confirmation only from the confirmation dialog, and any other only from the reason dialog. */
 function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefined {
   const { ids, callbackId, values } = payload;
   const choice = ids?.kind;
@@ -54,7 +54,7 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
     round: ids.round ?? 0,
     nonce: ids.nonce,
     step: ids.step,
-    // An approval has one only where the plan asks for it, and that is judged with the plan.
+    // An approval needs a reason only if the plan asks for one. `checkRequiredInputs` enforces that later.
     reason: choice === 'retry' || (choice === 'approve' && reason === '') ? undefined : reason,
     typedConfirmation: CONFIRMATION_FIELDS.map((field) => values[field]).find((input) => input !== undefined),
     click: payload.viewId,
@@ -62,6 +62,6 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
   };
 }
 
-/** Only this button counts without a confirmation, because more time decides nothing (docs/reference/security.md). */
+/** Only Extend counts without a confirmation, because it merely moves the deadline (docs/reference/security.md). */
 const parseOneClickChoice = (actionId: string): VoteChoice | undefined =>
   actionId === 'extend' ? actionId : undefined;

@@ -22,20 +22,23 @@ import type { RequestContext } from '../context.ts';
 import { type LoadConfirmation, loadConfirmationModal } from './confirmation.ts';
 
 const POLL_INTERVAL_MS = 1_000;
-/** Enough for the cold start of the step that asks. */
+/** Enough polls to cover a cold start of the step that requests approval. */
 const MAX_POLLS = 12;
 
-/** A person has asked for what is requested already. Joining it writes nothing: only its confirmation can become a vote. */
+/**
+ * A user has requested an operation that is already requested, and is shown the existing request instead. Joining
+ * writes nothing. Only submitting the confirmation dialog casts a vote.
+ */
 export interface Join {
   readonly user: string;
-  /** At least one. A group has one for each application that is requested. */
+  /** The existing operations, never empty. A group has one for each requested application. */
   readonly operations: readonly Operation[];
   readonly loadGroupConfirmation: LoadConfirmation;
   /** Returns the method that the person chose, if the operation has another one. */
   readonly findOtherMethod?: (operation: Operation) => string | undefined;
 }
 
-/** Shows the open request in a command's dialog. Without a dialog, the person reads its state and the command that approves. */
+/** Shows the open request in the command's dialog. Without a dialog, replies with its state and the approve command. */
 export async function showJoin(
   context: RequestContext,
   request: CommandRequest,
@@ -47,7 +50,10 @@ export async function showJoin(
   await respondPrivately(context, request, await loadStateText(context, join));
 }
 
-/** Returns what replaces a submitted dialog. It waits only in a terminal, because Slack allows 3 s. */
+/**
+ * Returns the view that replaces a submitted dialog. Waits for the approval round to open only for the CLI, because
+ * Slack needs a response within 3 s.
+ */
 export async function loadJoinView(context: RequestContext, join: Join): Promise<ModalView> {
   if (context.terminal !== undefined) return awaitJoinView(context, join);
   if (!(await isQuestionMissing(context, join))) return loadView(context, join);
@@ -71,7 +77,10 @@ async function awaitQuestion(context: RequestContext, initialJoin: Join): Promis
   return join;
 }
 
-/** A group's confirmation covers only the members that have asked, so it needs them all. */
+/**
+ * Returns whether an approval round has yet to open. Checks all members of a group, because the group's confirmation
+ * covers only members with an open round.
+ */
 async function isQuestionMissing(context: RequestContext, join: Join): Promise<boolean> {
   if (join.operations.some(isAboutToAsk)) return true;
   const { group } = chooseOperation(context, join).operation.request;
@@ -90,7 +99,8 @@ function chooseOperation({ config }: RequestContext, { operations, user }: Join)
 
 async function loadView(context: RequestContext, join: Join): Promise<ModalView> {
   const { operation, personId, canApprove } = chooseOperation(context, join);
-  // A script's answers were written for its own request, and must not approve another person's plan.
+  // The CLI gets no confirmation here. A script's piped answers are meant for its own request, and must not approve
+  // another person's plan.
   if (!canApprove || context.terminal !== undefined)
     return renderRequestStateModal(operation, await loadStateText(context, join));
   const ids = { operation: getApprovalTarget(operation), round: operation.rounds.length };

@@ -54,8 +54,8 @@ export async function recordVote(
   if (inputRefusal !== undefined) return inputRefusal;
   let verification: Promise<Refusal | undefined> | undefined;
   const verifyOnce = (): Promise<Refusal | undefined> => (verification ??= verifyVoter(context, vote));
-  // The lookup may take seconds, in which the request may be decided or expire. So the vote is judged again before it
-  // is written.
+  // This first evaluation performs the Slack lookup. That may take seconds, during which the request may be decided or
+  // expire, so the vote is evaluated again before it is written.
   await evaluateIncomingVote(context, initialOperation, vote, verifyOnce);
   const abortVerdict = usesAbortStream(vote.choice) ? await recordAbort(context, vote, verifyOnce) : undefined;
   let refusal: Refusal | undefined;
@@ -95,10 +95,7 @@ export async function recordVote(
   return refusal ?? wakeAndCheckLateVote(context, vote, records);
 }
 
-/**
- * Returns the step and the pause that the vote is about. Another pause may have begun by the time the vote is in its
- * stream.
- */
+/** Returns the step and the pause that the vote refers to, so that it cannot apply to a later pause of the same step. */
 function getPauseReference({ steps }: Operation, { step }: IncomingVote): Pick<EventData['vote'], 'step' | 'pausedAt'> {
   if (step === undefined) return {};
   const { pause } = steps.get(step) ?? {};
@@ -185,7 +182,10 @@ async function evaluateIncomingVote(
   return { identity, refusal: pagingRefusal ?? (await verifyVoter()) };
 }
 
-/** One member pages for its whole group, so only its stream says that the pages failed. */
+/**
+ * Refuses an approve-alone vote if all of a group's pages failed. Reads every member, because one member pages for the
+ * whole group, and only its stream records the failures.
+ */
 async function checkGroupPaged({ config, ledger }: RequestContext, operation: Operation): Promise<Refusal | undefined> {
   const [{ group }, round] = [operation.request, getCurrentRound(operation)];
   if (group === undefined || round === undefined || !isGroupRound(operation, round)) return undefined;
@@ -194,7 +194,7 @@ async function checkGroupPaged({ config, ledger }: RequestContext, operation: Op
   return refuse('alone-not-paged', { others: approverNames, application: group.name });
 }
 
-/** All other choices are about a step or the whole operation. */
+/** The choices that apply to an approval round. The others apply to a step or to the whole operation. */
 const ROUND_CHOICES: readonly VoteChoice[] = ['approve', 'approve-alone', 'decline', 'extend'];
 
 /**

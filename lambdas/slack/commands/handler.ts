@@ -5,20 +5,20 @@ import type { LoadConfirmation } from '../approve/confirmation.ts';
 import type { RequestContext } from '../context.ts';
 import type { CommandPayload } from '../slack-payloads.ts';
 
-/** A command that was understood, and whose role was checked (../command.ts). */
+/** A parsed command whose sender has the required role (lambdas/functions/command.ts). */
 export interface CommandRequest {
   readonly payload: CommandPayload;
   /** The request as it arrived, for passing it on. */
   readonly inbound: InboundRequest;
-  /** The dialog that the receiver opened, if the command has one and Slack would. */
+  /** The id of the dialog that the receiver opened. Undefined if the command has none, or Slack did not open it. */
   readonly viewId: string | undefined;
   /** Undefined if the command's role is `anyone`, or if it is a vote, which `approve` judges. */
   readonly person: Identity | undefined;
-  /** For a command about an application whose group is requested. */
+  /** Loads a group's confirmation dialog, for when the command's application is already part of a group request. */
   readonly loadGroupConfirmation: LoadConfirmation;
 }
 
-/** Returns the person who asked, for a command with a role. ../command.ts has identified them. */
+/** Returns the sender of a command that requires a role, as identified by lambdas/functions/command.ts. */
 export function requirePerson({ person }: CommandRequest): Identity {
   if (person === undefined) throw new Error('a command that needs a person is open to anyone: give its row a role');
   return person;

@@ -7,7 +7,7 @@ import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import type { RequestContext } from '../context.ts';
 import type { ActionPayload, SubmissionPayload } from '../slack-payloads.ts';
 
-/** A button of a feature, and its dialog, which writes people's words straight into the ledger. */
+/** A feature's button and its dialog. The feature handles the submission itself, without the `approve` function. */
 export interface FeatureModal {
   /** Returns the dialog of the button, or the command that the button stands for. */
   open(context: RequestContext, action: ActionPayload, now_ms: number): Promise<ModalView | string>;

@@ -8,7 +8,7 @@ import { respondPrivately } from './respond.ts';
 /** Contains no Slack client, because queries are also used where Slack may be down. */
 export type QueryContext = Pick<RequestContext, 'config' | 'environment' | 'ledger'>;
 
-/** A command that only reads. Answers within 3 s, even if a call hangs. Later results contain what was seen since. */
+/** A read-only command. Yields its first result within 3 s, even if a call hangs. Later results are updates. */
 export type Query<Name extends CommandName, Data extends object = object> = (
   context: QueryContext,
   command: CommandOf<Name>,
@@ -26,7 +26,7 @@ export const createQueryHandler =
     if (lastResult !== undefined) context.terminal?.setResult(lastResult);
   };
 
-/** A button has opened a dialog, where each result replaces the last. Otherwise each result with news is a message. */
+/** Shows a result in the open dialog, if there is one. Otherwise sends a private message, unless nothing has changed. */
 async function showResult(
   context: RequestContext,
   request: CommandRequest,
@@ -36,7 +36,7 @@ async function showResult(
   if (viewId !== undefined) {
     const view = renderModalView('answer', {}, 'Muster', renderAnswerBlocks(slackText, buttons));
     const updateResult = await context.slack.updateView(viewId, view);
-    // Slack no longer finds a dialog that the person has closed.
+    // `not_found` means that the user has closed the dialog, so no message is needed.
     if (updateResult.ok || (updateResult.failure.kind === 'rejected' && updateResult.failure.code === 'not_found'))
       return;
   }

@@ -16,9 +16,9 @@ export async function respondPrivately(
 ): Promise<void> {
   const { config, slack } = context;
   const { channel, responseUrl, user } = request.payload;
-  // Unlisted people cost no call of Slack's Web API, because the others need its rate limits.
+  // Make no Web API call for an unlisted user, so that outsiders cannot use up Slack's rate limits.
   if ((await slack.respond(responseUrl, text, blocks)).ok || findIdentity(config, user) === undefined) return;
-  // Slack may have rejected the blocks, so this has only the text. A button of the Home tab has no channel.
+  // Fall back to plain text, in case Slack rejected the blocks. A Home tab button has no channel, so use Muster's.
   const result = await slack.postEphemeral(channel || config.slack.channel, user, text);
   if (!result.ok) logError(`Slack took no answer for ${user}: ${JSON.stringify(result.failure)}`);
 }

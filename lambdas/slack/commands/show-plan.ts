@@ -16,9 +16,9 @@ import { type CommandRequest, requirePerson } from './handler.ts';
 import { respondPrivately, showRefusal } from './respond.ts';
 
 /**
- * Handles a command that shows a plan in its dialog, and checks home again while people read. It starts nothing.
- * Submitting the dialog does (submit-plan.ts). A live drill names the kind of its move. If the same is requested already,
- * it shows that request.
+ * Shows a command's plan in its dialog, and checks home again while the requester reads. Only submitting the dialog
+ * starts the operation (submit-plan.ts). For a live drill, `kind` is the kind of its move. If the same operation is
+ * already requested, shows that request instead.
  */
 export async function showPlan(
   context: RequestContext,
@@ -61,14 +61,14 @@ export async function showPlan(
   };
   if (!(await tryShowDraft()))
     return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
-  // Redraw the dialog only for news, because the requester may be reading it or typing.
+  // Update the dialog only if the plan changes, because the requester may be reading or typing.
   const refusal = await planResult.value.recheck(tryShowDraft);
   if (refusal !== undefined) await refuseCommand(refusal);
 }
 
 /**
- * Returns whether the event belongs to the same command. A replay, or a second delivery, opened no dialog of its own,
- * or names the same one. A new dialog means a different command that has the same id by chance.
+ * Returns whether the ledger event came from this same command. A replay or duplicate delivery has no dialog, or the
+ * same dialog. A different dialog means that another command got the same operation id by chance.
  */
 function isSameCommand({ event }: LedgerRecord, viewId: string | undefined): boolean {
   const draftViewId = event.type === 'operation-drafted' ? (event.data.viewId ?? undefined) : viewId;

@@ -27,7 +27,7 @@ export async function submitPlan(
   now_ms: number,
   loadGroupConfirmation: LoadConfirmation,
 ): Promise<SubmissionResponse> {
-  // A rehearsal asks for no region.
+  // By default, show an error at the region field. A drill's dialog has none, so use its reason field.
   const reject = (refusal: Refusal, blockId = 'region' in values ? 'region' : 'reason') =>
     toFieldError(blockId, refusal);
   const roleResult = checkRole(context.config, 'listed', findIdentity(context.config, user));
@@ -62,7 +62,7 @@ export async function submitPlan(
     now_ms,
   );
   if (result.kind === 'started') return null;
-  // If another request was faster, it no longer matters what is wrong with this one.
+  // If another request came first, show that request instead of this one's refusal.
   const join = await findJoin(context, [operation], { user, values }, loadGroupConfirmation);
   if (join !== undefined) return { response_action: 'update', view: await loadJoinView(context, join) };
   if (result.kind === 'refused') {

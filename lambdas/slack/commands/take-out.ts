@@ -18,7 +18,7 @@ export const handleTakeOut: CommandHandler<'take-out'> = async (context, command
   const { application, region, reason } = command;
   const app = context.config.applications[application];
   if (app === undefined) throw new Error(`there is no application ${application}`);
-  // The refusals below would name other moves. The draft refuses with the mode.
+  // Let `showPlan` refuse because of the mode. The refusals below would suggest moves that the mode forbids too.
   if (!mayMove(app)) return showPlan(context, command, request);
   if (!servesBoth(app)) return showRefusal(context, request, refuseServesHome(application, app));
   if (region === app.standby) return showPlan(context, command, request);

@@ -8,10 +8,10 @@ import type { CommandHandler } from './handler.ts';
 import { showRefusal } from './respond.ts';
 import { showPlan } from './show-plan.ts';
 
-/** `/dr unfence`: shows what it means to use home again while Muster fences it. Ends nothing. */
+/** `/dr unfence`: shows the plan for ending Muster's fence of home. Nothing changes until that plan is submitted. */
 export const handleUnfence: CommandHandler<'unfence'> = async (context, command, request) => {
   const { application } = command;
-  // The draft refuses with the mode.
+  // If the application's mode forbids moves, let `showPlan` refuse with that reason.
   if (!mayMove(context.config.applications[application])) return showPlan(context, command, request);
   const isOperationRunning = (await findLockHolder(context, application)) !== undefined;
   const { operations } = await loadOperationsBackTo(context.ledger, application);

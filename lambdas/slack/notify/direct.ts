@@ -19,8 +19,8 @@ interface DirectMessageDependencies {
 }
 
 /**
- * The conversation of the app with the person who asked takes the place of the channel, with the thread and all. If the
- * requester has no Slack account, that is the first approver.
+ * Posts an operation's message as a direct message to the requester, if the channel is unusable. The thread continues
+ * there. If the requester has no Slack account, the first approver gets the message.
  */
 export async function postToRequester(
   { ledger, slack, config }: DirectMessageDependencies,
@@ -45,7 +45,7 @@ export async function postToRequester(
 const DEFAULT_FIX =
   'unarchive it, invite Muster or let it post there, or name another channel in `slack.channel` of muster.yaml';
 
-/** The message of an operation with the reason why it is not in the channel. Beside buttons every line counts. */
+/** Adds a footnote that Muster cannot write in the channel. Omits the fix if the message has buttons, to keep it short. */
 export function withChannelWarning(message: Message, { slack }: Config, fix: string = DEFAULT_FIX): Message {
   const explanation = message.blocks.some(({ type }) => type === 'actions')
     ? ''
@@ -54,8 +54,8 @@ export function withChannelWarning(message: Message, { slack }: Config, fix: str
 }
 
 /**
- * Asks every approver in a message of their own, once for each round or pause, since the channel shows them nothing. When
- * that is decided, these messages say so, without buttons.
+ * Sends each approver a direct message for each round or pause, because the channel is unusable. Once the decision is
+ * made, updates those messages and removes their buttons.
  */
 export async function askApproversByDirectMessage(
   deps: DirectMessageDependencies,
@@ -103,7 +103,7 @@ export async function askApproversByDirectMessage(
   }
 }
 
-/** Throws if Slack may take one of them later, so that the stream mapping sends all again. Those that it has stay as they are. */
+/** Throws if any call failed temporarily, so that the stream batch is retried. Dedupe keys prevent duplicate posts. */
 function throwIfRetryable(action: string, results: readonly SlackResult<MessageRef>[]): void {
   for (const result of results)
     if (!result.ok && result.failure.kind !== 'rejected') throw new SlackCallError(action, result.failure);

@@ -2,7 +2,7 @@ import { isMove, isMoveFromHome } from '../../../core/plan/plan.ts';
 import { type Ledger, tryLoadOperations } from '../../engine/ledger.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
 
-/** Returns whether the application's newest operation moves it home, or has done so. One that cannot be read does not. */
+/** Returns whether the application's newest operation is an open or successful failback. False if it is unreadable. */
 export async function isFailbackOpenOrDone(ledger: Ledger, application: string): Promise<boolean> {
   const id = await readNewestOperationId(ledger, application);
   const [newestOperation] = id === undefined ? [] : await tryLoadOperations(ledger, [id]);

@@ -11,7 +11,7 @@ import type { MessageRef, Slack } from '../slack.ts';
 export interface PublishedState extends ThreadCursor {
   readonly publishedAt_ms: number;
   readonly thread?: ThreadProgress;
-  /** Of a group: its message as JSON. */
+  /** The last rendered message as JSON. Set only for a group. */
   readonly renderedJson?: string;
 }
 
@@ -48,7 +48,7 @@ export interface OperationSnapshot {
   /** The newest root message. Undefined if there is none yet. */
   readonly rootMessage: MessageRef | undefined;
   readonly cursor: ThreadCursor;
-  /** The cursor covers all that the post of the root message showed. */
+  /** True if the thread was updated after the root message was posted, so `cursor` covers everything in that post. */
   readonly isThreadUpdatedSincePost: boolean;
   /** The report's files are already in the thread, or cannot be attached. */
   readonly isReportAttached: boolean;
@@ -57,22 +57,19 @@ export interface OperationSnapshot {
 
 /** What this execution environment sent into an operation's thread. The ledger may not have recorded it. */
 export interface ThreadProgress {
-  /** Slack has taken all up to here. */
+  /** Slack has accepted the thread lines of all events up to this cursor. */
   readonly cursor?: ThreadCursor;
-  /** The event whose call Slack has taken. */
+  /** The sequence number of the last event whose notifying reply Slack accepted. */
   readonly notificationSeq?: number;
-  /** The same for notices (core/slack/messages/notices.ts). */
+  /** The sequence numbers of the events whose channel notices Slack accepted (core/slack/messages/notices.ts). */
   readonly noticeSeqs?: readonly number[];
-  /**
-   * A batch that Slack has not fully confirmed. It is sent again word for word, or people would read the same lines
-   * twice.
-   */
+  /** A batch that Slack has not fully confirmed. The retry must be identical, so that Slack can deduplicate it. */
   readonly pendingBatch?: ThreadBatch | undefined;
 }
 
 export interface ThreadBatch {
   readonly texts: readonly string[];
-  /** The news that the thread contains once Slack has accepted the texts. */
+  /** The thread's cursor once Slack has accepted all of `texts`. */
   readonly cursor: ThreadCursor;
 }
 

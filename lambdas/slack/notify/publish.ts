@@ -22,29 +22,29 @@ import { listOpenQuestions, updateQuestions } from './update-question.ts';
 import { findThreadCursor, updateThread } from './update-thread.ts';
 import { findRootMessage, isReportAttached, isThreadUpdatedSincePost } from './view.ts';
 
-/** chat.update allows about 50 calls a minute, all operations together. */
+/** The minimum time between edits of a message. All operations share chat.update's limit of about 50 calls a minute. */
 const UPDATE_INTERVAL_MS = 2_500;
-/** Rounds in one invocation. Newer events have a stream record of their own on the way. */
+/** The most redraws of an operation in one invocation. Later events trigger a new invocation with their stream records. */
 const MAX_PUBLISH_PASSES = 4;
-/** The function waits for a shorter rate limit. It leaves a longer one to the stream mapping's retry. */
+/** The longest `Retry-After` that the function sleeps for. After a longer one it throws, and the batch is retried. */
 const MAX_RATE_LIMIT_WAIT_S = 10;
 
 /**
- * Draws an operation as the ledger has it now, then reads the ledger again. If another invocation (for another stream
- * shard) drew an older state over a newer one, the next round corrects that. So the last drawing is always right.
- * Throws if Slack does not take it, so that the stream mapping retries.
+ * Updates an operation's Slack message from the ledger, then reads the ledger again. If an invocation for another
+ * stream shard overwrote a newer state with an older one, the next pass corrects that. Throws if Slack does not accept
+ * the update, so that the event source mapping retries.
  */
 export async function publishOperation(deps: PublishDependencies, update: OperationUpdate): Promise<void> {
   const { id } = update;
   setLogOperation(id);
   if (isUpdatePublished(deps.publishedCache, update)) return;
   for (let pass = 1; pass <= MAX_PUBLISH_PASSES; pass += 1) {
-    // In the first round, the stream record has already said that there is something to draw.
+    // Skip the check in the first pass, because the stream record already shows that there are new events.
     const hasNewEvents = pass === 1 && update.newestCursor !== undefined;
     if (!hasNewEvents && isSnapshotPublished(deps, id, await loadSnapshot(deps, id))) return;
     await waitForUpdateSlot(deps, id);
     const snapshot = await loadSnapshot(deps, id);
-    // The reconciler redraws much later, so it does not wait for the question.
+    // Delay the first post until approval is requested, except for a redraw by the reconciler, which comes much later.
     if (snapshot === undefined || (update.newestCursor !== undefined && isApprovalRequestImminent(snapshot))) return;
     try {
       await publishSnapshot(deps, snapshot);
@@ -57,8 +57,8 @@ export async function publishOperation(deps: PublishDependencies, update: Operat
 }
 
 /**
- * The question follows within seconds. Only the first post notifies people, so it must contain the question. No clock
- * decides that, because the clocks of two functions may differ.
+ * Returns whether the first post should wait for the approval request, which follows within seconds. Only the first
+ * post notifies people, so it must contain that request. Uses no timestamps, because the functions' clocks may differ.
  */
 const isApprovalRequestImminent = ({ operation, rootMessage }: OperationSnapshot): boolean =>
   rootMessage === undefined &&
@@ -67,7 +67,7 @@ const isApprovalRequestImminent = ({ operation, rootMessage }: OperationSnapshot
   operation.abort === undefined &&
   operation.ended === undefined;
 
-/** Returns whether this execution environment has already drawn the news. */
+/** Returns whether this execution environment has already published all events of the update. */
 export function isUpdatePublished(
   publishedCache: ReadonlyMap<string, PublishedState>,
   { id, newestCursor }: OperationUpdate,
@@ -88,8 +88,8 @@ function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: Op
 }
 
 /**
- * Draws the first change at once, and later ones at intervals. It sleeps before reading, so that the drawing is up to
- * date.
+ * Sleeps until `UPDATE_INTERVAL_MS` after the message's last update, if any. Call it before reading the ledger, so that
+ * the update shows the newest state.
  */
 export async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
   const state = deps.publishedCache.get(id);
@@ -100,7 +100,7 @@ export async function waitForUpdateSlot(deps: PublishDependencies, id: string): 
 const getRetryAfter_s = (error: unknown): number | undefined =>
   error instanceof SlackCallError && error.failure.kind === 'rate-limited' ? error.failure.retry_s : undefined;
 
-/** Returns undefined if the channel should not see it: an operation that is not requested yet, one that its group shows, or an unknown id. */
+/** Returns undefined if the operation gets no message: it is unknown, not yet requested, or shown by its group. */
 async function loadSnapshot(
   { ledger, publishedCache, groupsToRedraw, operationsToFollow }: PublishDependencies,
   id: string,
@@ -138,7 +138,7 @@ const mergeCursors = (cursor: ThreadCursor, other: ThreadCursor = cursor): Threa
 async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSnapshot): Promise<void> {
   const { id } = snapshot.operation;
   const previousState = deps.publishedCache.get(id) ?? { opSeq: 0, voteSeq: 0 };
-  // Noted before the call, because a failed call also counts for the rate limit.
+  // Record the time before calling Slack, because a failed call also counts towards the rate limit.
   deps.publishedCache.set(id, { ...previousState, publishedAt_ms: deps.getNow_ms() });
   const now = new Date(deps.getNow_ms()).toISOString();
   let rootContent = renderRoot(deps, snapshot.operation, now);
@@ -153,14 +153,15 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isQuestionInThread(snapshot);
   let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootContent) : rootContent, snapshot.rootMessage);
-  // A request gets its buttons by an edit. The self-test tries one before `thread-told`, which its last step waits for.
+  // A real request gets its buttons through an edit, so the self-test tests an edit too. That happens before the event
+  // `thread-told`, which the self-test's last step waits for.
   if (KIND_TRAITS[snapshot.operation.plan.kind].isInternal && snapshot.rootMessage === undefined)
     root = await postOrUpdateRoot(rootContent, root);
   const reply = renderNotificationReply(snapshot.operation, deps.config, now);
   const notification = { message: isNewQuestion ? withoutButtons(reply) : reply, phase };
   let latestSnapshot = snapshot;
   try {
-    // The buttons of a pause that is over go before anything new is asked.
+    // Remove the buttons of finished pauses before posting a new question.
     await updateQuestions(deps, snapshot, 'pause');
     await updateThread(deps, snapshot, root, notification);
   } catch (error) {
@@ -174,8 +175,8 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
     );
     await updateThread(deps, snapshot, root, notification);
   } finally {
-    // If Slack does not accept the thread, people still get the buttons. The dialog behind Approve contains what they
-    // need. Another invocation may have drawn a vote meanwhile, so the ledger is read again.
+    // Add the buttons even if the thread update failed, because the Approve dialog also shows the plan. Reload the
+    // ledger first, because another invocation may have published a vote meanwhile.
     if (isNewQuestion) {
       latestSnapshot = (await loadSnapshot(deps, id)) ?? snapshot;
       rootContent = renderRoot(deps, latestSnapshot.operation, new Date(deps.getNow_ms()).toISOString());
@@ -244,7 +245,7 @@ async function moveToDirectMessages(
   return root;
 }
 
-/** Records where the root message is. If another invocation was faster, this message points at that one's. */
+/** Records the root message's location. If another invocation posted one first, turns this duplicate into a link to it. */
 async function recordRoot(
   deps: PublishDependencies,
   id: string,

@@ -3,16 +3,17 @@ import { parseStream } from '../../../core/base/streams.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 
-/** The reconciler's request to draw operations again, after the stream has given up on them. */
+/** The reconciler's request to update these operations' messages, after the stream's retries were exhausted. */
 export interface RedrawRequest {
   readonly redraw: readonly string[];
 }
 
-/** An operation that may need a new drawing. */
+/** An operation whose Slack message may need an update. */
 export interface OperationUpdate {
   readonly id: string;
   /**
-   * The newest events in the batch. An invocation that has drawn them need not read the ledger. If left out, it must.
+   * The newest sequence numbers in the batch. If they are already published, the ledger need not be read. If the field
+   * is absent, the ledger is always read.
    */
   readonly newestCursor?: ThreadCursor;
   /** Only the operation's findings changed, and they are in another stream. */
@@ -20,8 +21,8 @@ export interface OperationUpdate {
 }
 
 /**
- * Returns the operations of a batch of stream records, each once, in order. Only new events count. The message's own
- * stream (`view#`) causes no drawing, or drawing would never end. Each region draws only its own streams.
+ * Returns the distinct operations in a batch of stream records, in order. Considers only inserts into this region's
+ * streams. Ignores `view#` streams, because publishing writes to them and would trigger itself for ever.
  */
 export function listOperationUpdates(
   event: DynamoDBStreamEvent | RedrawRequest,
@@ -46,7 +47,7 @@ export function listOperationUpdates(
   ];
 }
 
-/** The operation whose finding an event of drill# is about, if it is about one. */
+/** Returns the operation id of a `finding-*` event in a `drill#` stream, or an empty list for any other event. */
 function parseFindingOperationIds(body = '{}'): readonly string[] {
   const { type, data } = JSON.parse(body) as Partial<LedgerEvent>;
   return type?.startsWith('finding-') === true && data !== undefined && 'operation' in data ? [data.operation] : [];

@@ -26,8 +26,8 @@ export async function recordQuestion(
 }
 
 /**
- * Draws the open questions of one kind again. An approval has its buttons while people are asked, and then its decision.
- * A pause is drawn only to close it.
+ * Updates the thread replies that hold open questions of one kind. An approval reply shows buttons while its round is
+ * open, and the decision afterwards. A pause reply is updated only once, to close it.
  */
 export async function updateQuestions(
   deps: PublishDependencies,
@@ -46,7 +46,7 @@ export async function updateQuestions(
     const result = await sendWithSimplerFallback(message, (version) => slack.updateMessage(messageRef, version));
     if (!result.ok) {
       if (result.failure.kind !== 'rejected') throw new SlackCallError('update a question', result.failure);
-      // Slack will not accept it later either, and the root message has the same buttons.
+      // The rejection is permanent, so only log it. The root message has the same buttons.
       logError(`a question of ${operation.id} is out of date: ${result.failure.why}`);
     }
     if (isOpen && result.ok) continue;

@@ -26,7 +26,7 @@ export function findThreadCursor(viewRecords: readonly LedgerRecord[]): ThreadCu
   return event?.type === 'thread-told' ? event.data : { opSeq: 0, voteSeq: 0 };
 }
 
-/** Returns the history up to the operation's end. Undefined unless more has happened since. */
+/** Returns the history up to the operation's end, or undefined if it has not ended or no event follows the end. */
 function cutHistoryAtEnd({ events, votes, headMac }: OperationHistory): OperationHistory | undefined {
   const endEvent = events.find(({ type }) => type === 'operation-ended');
   if (endEvent === undefined || endEvent === events.at(-1)) return undefined;
@@ -37,7 +37,7 @@ function cutHistoryAtEnd({ events, votes, headMac }: OperationHistory): Operatio
   };
 }
 
-/** `message` is the message that notifies people, if `phase` is worth a notification. */
+/** Posts an operation's new events to its thread. Also posts `message`, if `phase` calls for a notification. */
 export async function updateThread(
   deps: PublishDependencies,
   snapshot: OperationSnapshot,
@@ -71,7 +71,7 @@ export async function updateThread(
       root.channel === deps.config.slack.channel && findChannelProblem(result.failure) !== undefined;
     if (result.failure.kind !== 'rejected' || isChannelUnusable)
       throw new SlackCallError('write in the thread', result.failure);
-    // Slack will not accept these words later either. The ledger has them, and the root message is up to date.
+    // The rejection is permanent, so skip this reply. Its events are in the ledger, and the root message is current.
     logError(`the thread of ${operation.id} lacks a message: ${result.failure.code} ${result.failure.why}`);
     return undefined;
   };
@@ -107,14 +107,15 @@ export async function updateThread(
     saveProgress({ notificationSeq: seq });
   };
 
-  // An event may be older than the post and still have come too late for it.
+  // Use the root's post time only for the first thread update after that post. A later update may find an event that is
+  // older than the post, but was written too late to appear in it.
   const rootPostedAt_ms =
     snapshot.isThreadUpdatedSincePost && snapshot.rootMessage?.ts === root.ts ? 0 : 1000 * Number(root.ts);
   const { notification, cursor: finalCursor } = buildThreadUpdate(operation, history, snapshot.cursor, deps.config, {
     phase,
     postedAt_ms: rootPostedAt_ms,
   });
-  // A question cannot wait. The end comes last: below it there is nothing left to read.
+  // Post a question before the progress lines, because it is urgent. The final result is posted after them.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);
   const notices = listChannelNotices(operation, history.events, snapshot.cursor.opSeq, deps.config);
   for (const { seq, message, proposesFailback } of notices) {
@@ -127,8 +128,9 @@ export async function updateThread(
   const { pendingBatch } = getProgress();
   if (pendingBatch !== undefined) await postBatch(pendingBatch);
   let postedCursor = pendingBatch?.cursor ?? snapshot.cursor;
-  // Slack may have the last lines although the ledger does not say so. It recognises a batch by where it ends, so what
-  // the reconciler adds later is a batch of its own.
+  // Post events after the operation's end, which the reconciler adds, as a separate batch. Slack may already have the
+  // lines up to the end without a ledger record. A batch's dedupe key depends on its last event, so a longer batch
+  // would post those lines twice.
   const historyUntilEnd = cutHistoryAtEnd(history);
   const updateUntilEnd = historyUntilEnd && buildThreadUpdate(operation, historyUntilEnd, postedCursor, deps.config);
   if (updateUntilEnd !== undefined && updateUntilEnd.lines.length > 0) {

@@ -8,7 +8,7 @@ export function findRootMessage(
   return event?.type === 'message-posted' ? event.data : undefined;
 }
 
-/** The files of its report are in the thread, or Slack refused them for good. */
+/** Returns whether the report's files are in the thread, or were permanently rejected by Slack. */
 export const isReportAttached = (viewRecords: readonly LedgerRecord[]): boolean =>
   viewRecords.some(({ event }) => event.type === 'report-attached');
 

@@ -50,7 +50,7 @@ export async function callWithRetry(
   }
 }
 
-/** The rest of the time that Slack waits. */
+/** The time that remains until Slack's deadline for the response. */
 export interface TimeBudget {
   readonly getRemaining_ms: () => number;
 }

@@ -3,13 +3,13 @@ export interface ReceiverEnvironment {
   readonly region: string;
   /** Functions are named `<prefix>-<name>`. */
   readonly functionPrefix: string;
-  /** Names or ARNs of the secrets, each one bare word. */
+  /** The names or ARNs of the secrets. Each secret holds a single plain token. */
   readonly secretIds: { readonly signing: string; readonly botToken: string; readonly selfTest: string };
   readonly slackAppId: string;
   readonly slackTeamId: string;
   /**
-   * Accounts of the people in muster.yaml. Undefined if they are not known here. Then the functions behind the receiver
-   * refuse.
+   * The Slack user ids in muster.yaml. If undefined, the receiver forwards every user's request, and `command` and
+   * `approve` refuse the unlisted users.
    */
   readonly listedSlackUserIds: ReadonlySet<string> | undefined;
   readonly credentials: {

@@ -7,7 +7,7 @@ import { invokeAndWait, invokeWithoutWaiting } from './signed-aws.ts';
 import { renderLoadingView } from './slack-api.ts';
 import { LOADING_TEXT } from './texts.ts';
 
-/** What a listener knows of the request that it answers. */
+/** The data about the current request that is passed to each Bolt listener. */
 export interface ReceiverRequest {
   readonly signed: SignedRequest;
   readonly timeBudget: TimeBudget;

@@ -30,7 +30,7 @@ export interface ReceiverDependencies {
   readonly getNow_ms: () => number;
 }
 
-/** Verifies, then lets Bolt answer. Keeps nothing between requests but the secret and what is made of it. */
+/** Returns a handler that verifies a request and passes it to Bolt. Caches only the secrets and the Bolt apps. */
 export function createReceiverHandler(deps: ReceiverDependencies): FunctionUrlHandler {
   let state: ReceiverState | undefined;
   return async (event) => {
@@ -60,7 +60,7 @@ interface Signer {
 
 interface ReceiverState {
   readonly env: ReceiverEnvironment;
-  /** Throws when the secret that proves who sent it cannot be read. */
+  /** Throws if the signing secret cannot be read. */
   readonly loadSlackSigner: (budget: TimeBudget) => Promise<Signer>;
   readonly loadSelfTestSigner: (budget: TimeBudget) => Promise<Signer>;
 }
@@ -98,7 +98,7 @@ function logAndUseEmptyToken(error: unknown): string {
   return '';
 }
 
-/** Bolt keeps the signing secret it was made with, so a rotated one makes a new Bolt. */
+/** Caches the Bolt app, and recreates it after a secret is rotated, because Bolt keeps the secrets it was created with. */
 function createSignerCache(env: ReceiverEnvironment): (key: string, token: string) => Signer {
   let cached: (Signer & { readonly token: string }) | undefined;
   return (key, token) => {
@@ -123,7 +123,7 @@ async function verifyAndDispatch(
   if (signedRequest === undefined || parsed.kind === 'malformed')
     return createTextResponse(400, 'The request cannot be read.');
   if (parsed.kind === 'foreign') return rejectForeignApp(parsed.payload);
-  // `command` and `approve` check in detail. Here it is enough that the self-test's key cannot sign people's requests.
+  // Ensure only that the self-test's key cannot sign a user's request. `command` and `approve` check the details.
   if (request.claimsToBeSelfTest && !parsed.isSelfTest)
     return createTextResponse(403, 'The self-test may ask for itself alone.');
   return (await signer.boltHandler(
@@ -156,7 +156,7 @@ function toBoltEvent(
   };
 }
 
-/** Slack shows people only "dispatch_failed". Anyone can send such a request, so the log has nothing of it. */
+/** Logs the likely cause, because Slack shows users only "dispatch_failed". Logs none of the untrusted request content. */
 function rejectSignature(request: ReceivedRequest, now_ms: number): FunctionUrlResponse {
   logError(`refused a request: ${explainBadSignature(request, now_ms)}`);
   return createTextResponse(401, 'The signature does not match.');
@@ -180,8 +180,9 @@ function rejectForeignApp(payload: PayloadSummary): FunctionUrlResponse {
 }
 
 /**
- * Slack shows the answer to a slash command. For a button or a dialog, only an error status makes Slack report the
- * failure. It sends an event again after an error status.
+ * Responds when the secret or the settings cannot be read. A slash command gets the error as text, which Slack
+ * displays. Other requests get 503: only an error status makes Slack report a failed button or dialog, or redeliver an
+ * event.
  */
 function rejectUnverifiable({ body }: ReceivedRequest): FunctionUrlResponse {
   const start = body.subarray(0, 8).toString();

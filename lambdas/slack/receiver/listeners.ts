@@ -44,7 +44,7 @@ export function createBoltHandler(
   });
   const app = new App({
     receiver,
-    // A token here would make Bolt call auth.test before its first answer.
+    // Use `authorize` instead of the `token` option, which would make Bolt call auth.test before its first response.
     authorize: async () => ({ botToken: secrets.botToken }),
     tokenVerificationEnabled: false,
     attachFunctionToken: false,
@@ -110,12 +110,13 @@ function listenToModals(app: App, env: ReceiverEnvironment): void {
       callbackId === PICKER_MODAL
         ? await forwardSubmissionAsCommand(env, getRequest(context), viewId)
         : await forwardSubmission(env, isVoteModal(callbackId) ? 'approve' : 'command', getRequest(context));
-    // If this call fails, the dialog still says where the request is.
+    // Ask `command` to fill in the joining dialog. A failure is ignored, because the dialog already points to the
+    // request.
     if (result.ok && result.value?.response_action === 'update' && result.value.view.callback_id === JOINING_MODAL)
       await forwardRequest(env, 'command', 'command', getRequest(context), viewId);
     if (result.ok) return result.value === null ? await ack() : await ack(toBoltResponse(result.value));
     const blockId = findFirstInputBlockId(body.view);
-    // Without a field to write at, leaving it unacknowledged makes Slack say that it did not work.
+    // If the dialog has no input to show the error at, do not acknowledge. Slack then shows its own error.
     if (blockId !== undefined)
       await ack({
         response_action: 'errors',
@@ -138,7 +139,7 @@ function listenToEvents(app: App, env: ReceiverEnvironment): void {
 const toBoltResponse = (response: NonNullable<SubmissionResponse>): ViewResponseAction =>
   response as unknown as ViewResponseAction;
 
-/** A button or a dialog costs calls of Slack's Web API. Its rate limits belong to the listed people. */
+/** Screens out unlisted users early, so that their buttons and dialogs cannot use up Slack's Web API rate limits. */
 const mayBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedSlackUserIds?.has(user) ?? true;
 
 function getRequest(context: AllMiddlewareArgs['context']): ReceiverRequest {

@@ -17,13 +17,13 @@ export type ClassifiedPayload =
   | { readonly kind: 'foreign'; readonly payload: PayloadSummary }
   | { readonly kind: 'malformed' };
 
-/** Parses once, after verification, so that Bolt meets only what it can parse and what is meant for this deployment. */
+/** Parses a verified request, so that malformed requests and those for another app or team never reach Bolt. */
 export function parseAndClassifyPayload(request: ReceivedRequest, env: ReceiverEnvironment): ClassifiedPayload {
   const text = request.body.toString('utf8');
   const data = request.contentType === 'application/json' ? parseJsonPayload(text) : parseForm(text);
   if (data === undefined) return { kind: 'malformed' };
   const payload = classifyPayload(data);
-  // The Events API asks once whether the URL is ours, before there is an app to name.
+  // Always accept the Events API's URL verification, because that request carries no app or team id.
   if (data['type'] === 'url_verification') return { kind: 'ours', payload, isSelfTest: false };
   return matchesConfiguredApp(parseRequestOrigin(data), { app_id: env.slackAppId, team_id: env.slackTeamId })
     ? { kind: 'ours', payload, isSelfTest: isSelfTest(data) }

@@ -8,9 +8,9 @@ import type { HttpResponse } from './http.ts';
  * Limit for the connection and answer of one call. A healthy regional endpoint answers in some tens of milliseconds.
  */
 const CALL_LIMIT_MS = 1_500;
-/** A read may be repeated, so one slow answer need not use up all of Slack's time. */
+/** Short enough that a slow read of a secret can be retried within Slack's deadline. */
 const SECRET_READ_LIMIT_MS = 900;
-/** It is worth waiting for a dialog's errors, within Slack's 3 s. */
+/** A submitted dialog waits longer, because its validation errors must be in the response, within Slack's 3 s. */
 const SUBMISSION_LIMIT_MS = 2_000;
 
 /** Invokes a function asynchronously. Returns once Lambda has accepted the event. */

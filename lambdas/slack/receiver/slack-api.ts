@@ -3,12 +3,12 @@ import { logError } from '../../base/log.ts';
 import { CallFailure, callHttp } from './calls.ts';
 import { LOADING_TEXT } from './texts.ts';
 
-/** A trigger id lives 3 s, and the hand-over needs its share of them. */
+/** The timeout for opening a dialog. A trigger id is valid for 3 s, and forwarding the request needs part of that time. */
 const VIEW_LIMIT_MS = 1_200;
 
 /**
- * Opens the modal that `command` fills in later. Returns undefined if Slack refuses, or without a token (''), because
- * the request continues without a view. A button in a dialog pushes it on top of that dialog.
+ * Opens the modal that `command` fills in later. Returns undefined if Slack refuses or the token is empty, so that the
+ * caller can continue without a view. `views.push` is for a button inside an open dialog.
  */
 export async function openLoadingView(
   botToken: string,
@@ -44,7 +44,7 @@ export async function setLoadingViewText(
   }
 }
 
-/** Answers the person whose button it was, for them alone. False when it did not reach Slack. */
+/** Sends an ephemeral reply to the user who pressed a button. Returns false if Slack did not accept it. */
 export async function respondEphemerally(responseUrl: string, text: string, remaining_ms: number): Promise<boolean> {
   try {
     const url = new URL(responseUrl);

@@ -2,7 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import type { SignedRequest } from '../../../core/slack/inbound.ts';
 
-/** The parts of a function URL's event that matter here. The data is foreign, so every field may be missing. */
+/** The fields of a function URL event that Muster reads. The input is untrusted, so any field may be missing. */
 export interface FunctionUrlEvent {
   readonly headers?: Readonly<Record<string, string | undefined>>;
   readonly body?: string | null;
@@ -36,7 +36,7 @@ const BODY_LIMIT_BYTES = 256 * 1024;
 const MAX_SIGNATURE_AGE_S = 5 * 60;
 const MAX_CLOCK_SKEW_S = 60;
 
-/** Checks only the form, before parsing and before reading a secret. */
+/** Checks the method, size and content type, before the body is parsed or a secret is read. */
 export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, FunctionUrlResponse> {
   if (event.requestContext?.http?.method !== 'POST') return rejectRequest(405, 'Only POST.', { allow: 'POST' });
   const text = event.body ?? '';
@@ -53,10 +53,10 @@ export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, 
 }
 
 /**
- * Returns whether the key signed the request within the last five minutes. It is an HMAC-SHA256 over the raw body
- * (https://docs.slack.dev/authentication/verifying-requests-from-slack). Bolt also accepts timestamps from the future,
- * which would make a replay valid for any length of time. The self-test signs in the same way, with a key of its own.
- * The function behind the receiver checks it again, so that a principal that may invoke it cannot pose as Slack.
+ * Returns whether the key signed the request within the last five minutes. The signature is an HMAC-SHA256 of the raw
+ * body (https://docs.slack.dev/authentication/verifying-requests-from-slack). Unlike Bolt, this rejects timestamps far
+ * in the future, which would allow replays for any length of time. The self-test signs in the same way with its own
+ * key. The functions behind the receiver repeat the check, so that a principal that invokes them cannot pose as Slack.
  */
 export function isSignedWithKey(request: ReceivedRequest | SignedRequest, key: string, now_ms: number): boolean {
   // Anyone can make an HMAC with an empty key.
@@ -83,8 +83,8 @@ export function toSignedRequest(request: ReceivedRequest): SignedRequest | undef
 }
 
 /**
- * Slack checks the certificate with an unsigned POST that carries `ssl_check=1`
- * (https://docs.slack.dev/interactivity/implementing-slash-commands). Exactly that is answered, and nothing follows.
+ * Returns whether the request is Slack's certificate check, an unsigned POST with `ssl_check=1`
+ * (https://docs.slack.dev/interactivity/implementing-slash-commands). It gets an empty response and is not forwarded.
  */
 export function isCertificateCheck(request: ReceivedRequest): boolean {
   if (request.contentType !== 'application/x-www-form-urlencoded' || request.body.length > 1_024) return false;
