@@ -86,7 +86,7 @@ export const tasksWontStart: Scenario = {
     // People read Slack only when the alarm of the stuck operation rings. By then there is capacity again.
     await script.pause(720, 900);
     world.environment.unfix('ecs.task-start');
-    await script.pause(60, 120);
+    // Bo retries at once, because Muster would resume by itself once the tasks run.
     await retry(bo);
   },
 };
