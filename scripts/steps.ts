@@ -11,7 +11,7 @@ const DOCUMENTED = [...new Map(APPLICATION_CHANGING_KINDS.flatMap(listSteps).map
 /** Steps with a `noSkipReason` whose function offers Skip in some pauses all the same (`canSkip`). */
 const SKIPPABLE_PAUSES: Readonly<Record<string, string>> = {
   preflight: 'for a finding or an earlier wave',
-  'promote-database': 'for clients of a read replica’s source',
+  'promote-database': 'at [the gate](assessment.md#the-gate), or for clients of a replica’s source,',
   'await-sync': 'for the stores',
 };
 
