@@ -25,11 +25,12 @@ export interface BuildKey {
 
 /** The builds of one region that Muster started. */
 export interface BuildClient {
-  /** Returns the builds, newest first. Known and empty if none was started so far. */
+  /** Returns the builds, newest first. The result is a known, empty list if no build was started yet. */
   list(key: BuildKey): Promise<Observed<readonly BuildObserved[]>>;
   /**
-   * Starts a build, with more variables for its buildspec. `attemptNumber` counts from 1. The same attempt within 5 minutes
-   * is the same build (CodeBuild API reference, StartBuild, `idempotencyToken`). After that, `list` finds it.
+   * Starts a build, and passes `variables` to its buildspec. `attemptNumber` counts from 1. Repeating an attempt within
+   * 5 minutes starts no second build (CodeBuild API reference, StartBuild, `idempotencyToken`). After that time, use
+   * `list` to find the existing build.
    */
   start(key: BuildKey, attemptNumber: number, variables?: Readonly<Record<string, string>>): Promise<void>;
   /** Returns the last lines of the build's log, oldest first. Empty if it has none so far. */

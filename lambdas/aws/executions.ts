@@ -15,13 +15,13 @@ import { logInfo } from '../base/log.ts';
 const createSfnClient = (environment: Environment): SFNClient =>
   new SFNClient(createClientConfig(environment.region, STANDARD_RETRY));
 
-/** Wakes the waiting state. Best effort, because the state reads the ledger itself every 30 s. */
+/** Sends the task token back, to resume a waiting execution. Best effort, because it also polls the ledger every 30 s. */
 export async function wakeExecution(environment: Environment, taskToken: string): Promise<void> {
   try {
     await createSfnClient(environment).send(new SendTaskSuccessCommand({ taskToken, output: '{}' }));
   } catch (error) {
-    // The state has moved on (TaskTimedOut, TaskDoesNotExist), or Step Functions does not answer. In both cases, the
-    // next check is near.
+    // Either the token has expired (TaskTimedOut, TaskDoesNotExist), or Step Functions is unreachable. Both are
+    // harmless, because the execution polls the ledger again soon.
     logInfo('the state machine was not woken', { failure: toCallFailure(error) });
   }
 }
@@ -109,8 +109,8 @@ const getExecutionArn = (environment: Environment, operation: string): string =>
   `${getStateMachineArn(environment, operation).replace(':stateMachine:', ':execution:')}:${operation}`;
 
 /**
- * Starts the state machine with the operation's name, so that a second start creates no second execution. AWS returns
- * `ExecutionAlreadyExists` for a closed execution too, so Muster reads its status.
+ * Starts an execution named after the operation, so that a repeated start creates no second execution. AWS returns
+ * `ExecutionAlreadyExists` for a closed execution too, so Muster then reads its status.
  */
 export async function startExecution(
   environment: Environment,

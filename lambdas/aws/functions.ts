@@ -18,13 +18,16 @@ export async function invokeMusterFunction<Answer>(
       Payload: Buffer.from(JSON.stringify(payload)),
     }),
   );
-  // The SDK answers `null` where a body was empty, as it is for `Event`, whatever its type says.
+  // Despite its type, `Payload` is `null` if the body is empty, as it is for an `Event` invocation.
   const text = Buffer.from(answer.Payload ?? []).toString('utf8');
   if (answer.FunctionError !== undefined) throw new Error(`${name} failed: ${parseFunctionError(text)}`);
   return JSON.parse(text === '' ? 'null' : text) as Answer;
 }
 
-/** Returns why a function died, for people and without the trace (Lambda developer guide, "Node.js errors"). */
+/**
+ * Returns a failed function's error type and message, without the stack trace (Lambda developer guide, "Node.js
+ * errors").
+ */
 function parseFunctionError(payload: string): string {
   const { errorType, errorMessage } = JSON.parse(payload || '{}') as {
     readonly errorType?: string;

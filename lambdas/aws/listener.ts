@@ -86,10 +86,10 @@ function toForwardObservation(action: Action): ListenerObserved {
 }
 
 /**
- * Replaces the last action, which alone says where users go. The earlier ones (`authenticate-*`, `jwt-validation`)
- * decide who gets in, and stay (ELB, "Listener rules for your Application Load Balancer"). AWS never returns the OIDC
- * secret, so the call keeps it. `zeroWeightGroupArns` get the weight 0, because ECS's next blue/green deployment needs them
- * there.
+ * Replaces the listener's last action, which does the routing. Earlier actions (`authenticate-*`, `jwt-validation`)
+ * control access, and are kept (ELB, "Listener rules for your Application Load Balancer"). AWS never returns the OIDC
+ * secret, so the result sets `UseExistingClientSecret`. `zeroWeightGroupArns` are included with weight 0, because ECS's
+ * next blue/green deployment needs them in the listener.
  */
 export function withForwardAction(
   defaultActions: readonly Action[],

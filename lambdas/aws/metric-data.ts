@@ -11,7 +11,7 @@ export const getMetricsClient = cachePerRegion(
   (region, options: ClientOptions) => new CloudWatchClient(createClientConfig(region, options)),
 );
 
-/** A page has 100,800 data points, and Muster asks for far fewer. */
+/** A safety limit on pagination. One response holds up to 100,800 data points, and Muster requests far fewer. */
 const MAX_PAGES = 5;
 /**
  * CloudWatch has rejected calls with more than 5 SEARCH expressions (github.com/grafana/grafana, issue 20057), although

@@ -20,8 +20,8 @@ import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry, createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 
 /**
- * Returns the client for the strategy `record`, which changes the alias itself. Route 53's control plane is in
- * us-east-1, and the plan says so.
+ * Returns the Route 53 client for the strategy `record`, in which Muster changes the alias record. Route 53's control
+ * plane is in us-east-1, and the plan warns of that dependency.
  */
 export const createAppRoute53Client = (app: ApplicationConfig, retryPolicy: RetryPolicy): Route53Client =>
   new Route53Client(createClientConfig('us-east-1', getClientOptions(app, retryPolicy)));
@@ -80,6 +80,6 @@ export async function writeRecordSets(
 export const DNS_PROPAGATION_S = 120;
 export const ROUTE_53_TIMEOUT_MS = 5_000;
 
-/** Route 53's control plane is in us-east-1. If users leave that region, nothing may depend on an answer from there. */
+/** Route 53's control plane is in us-east-1, so its calls are best effort if the move leaves that region. */
 export const getRoute53Retry = (sourceRegion: string): RetryPolicy =>
   sourceRegion === ROUTE_53_REGION ? createBestEffortRetry(ROUTE_53_TIMEOUT_MS) : STANDARD_RETRY;

@@ -24,9 +24,8 @@ export interface CallingFunction {
 const NO_ACCESS_ERROR_NAME = 'NoAccess';
 
 /**
- * Credentials are renewed this long before they expire, while calls still use the old ones. The SDK renews them 5
- * minutes before. STS grants an hour, and no more if the caller already has a role (STS API reference, AssumeRole: role
- * chaining).
+ * Credentials are renewed in the background this long before they expire, ahead of the SDK's own refresh at 5 minutes.
+ * They last an hour, the maximum for role chaining (STS API reference, AssumeRole).
  */
 const RENEW_BEFORE_EXPIRY_MS = 6 * 60_000;
 /** Credentials count as expired this long before they expire, so that a signed call is still valid on arrival. */

@@ -60,8 +60,9 @@ interface AssumedAccount {
 }
 
 /**
- * Keeps one client for each region and account as long as the environment lives, because making one costs CPU
- * time. Its connections end with the invocation (connections.ts). Best-effort clients have different time limits, so each call gets its own.
+ * Caches one client for each region, account and retry policy, because creating a client costs CPU time. Its
+ * connections still last only one invocation (connections.ts). Best-effort clients are not cached, because their
+ * timeouts vary from call to call.
  */
 export function cachePerRegion<Client, Options extends RetryPolicy>(
   create: (region: string, options: Options) => Client,
@@ -94,8 +95,8 @@ const pickBackoff_ms = (attemptCount: number): number =>
   Math.random() * Math.min(MAX_BACKOFF_MS, 200 * 2 ** attemptCount);
 
 /**
- * All calls of an SDK client share one budget of retries. An API that throttles most calls uses it up within minutes, and then each
- * call is made only once. Muster's calls are few and bounded by their attempts, so each retry begins with a full budget.
+ * Disables the SDK's retry quota, which all calls of a client share. Heavy throttling drains that quota within minutes,
+ * and then no call is retried. Muster makes few calls, each with limited attempts, so every retry gets a full quota.
  */
 class UnbudgetedRetryStrategy extends ConfiguredRetryStrategy {
   readonly #policy: RetryPolicy;

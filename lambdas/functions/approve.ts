@@ -104,7 +104,7 @@ async function sendVoteReceipt(context: RequestContext, payload: SlackPayload, v
   await context.slack.respond(responseUrl ?? '', operation === undefined ? text : prefixIfDrill(operation.plan, text));
 }
 
-/** Enough for thirty members that each have a reason of their own. */
+/** Enough Slack sections for a receipt in which thirty members each have a different refusal. */
 const MAX_RECEIPT_SECTIONS = 5;
 
 /** Confirms a group vote. A dialog just closes, unless it must list the operations for which the vote did not count. */

@@ -33,8 +33,9 @@ interface PlacementReader {
 }
 
 /**
- * Observes where an application is. `app` is as muster.yaml has it, never with its sides exchanged. Never rejects. With
- * `createFleetClients()`, many applications share their calls. Its rights are in infra/grants/placement.ts.
+ * Observes where an application runs and is served. Pass `app` as configured, never with home and standby swapped.
+ * Never rejects. `createFleetClients()` batches the calls of many applications. The IAM permissions that this function
+ * needs are in infra/grants/placement.ts.
  */
 export async function observePlacement(
   app: ApplicationConfig,
@@ -116,7 +117,7 @@ async function observeWriter(
   if (standbyCluster === undefined) return undefined;
   if (!globalCluster.known) return globalCluster;
   const standbyMember = globalCluster.value?.members.find(({ region }) => region === standby);
-  // Only the cluster itself tells whether it was detached, and so is a writer of its own.
+  // If the standby is missing from the global cluster, only its own cluster shows whether it was detached and writes.
   if (standbyMember === undefined && !standbyCluster.known) return { ...standbyCluster, at: globalCluster.at };
   const secondaryCluster = standbyMember?.isWriter === true ? homeCluster : standbyCluster;
   const observation = {

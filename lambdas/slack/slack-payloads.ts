@@ -6,8 +6,8 @@ import { PICKER_MODAL, type ReminderIds } from '../../core/slack/inbound.ts';
 import { parseRequestOrigin, type RequestOrigin } from '../../core/slack/slack-origin.ts';
 
 /**
- * The trusted part of Slack's payloads: ids and typed words. Muster renders everything else (the message's text,
- * labels) from the ledger and never reads it back. https://docs.slack.dev/reference/interaction-payloads
+ * Muster trusts only the ids and the user's input in Slack's payloads. It renders message text and labels from the
+ * ledger, and never reads them back. https://docs.slack.dev/reference/interaction-payloads
  */
 interface Sender extends RequestOrigin {
   readonly user: string;
@@ -199,7 +199,7 @@ function parseApplication(json: string): string | undefined {
   return canBeOperationId(application) ? application : undefined;
 }
 
-/** Reads the ids of an application's reminder, and of the last rehearsal that had passed when it was sent. */
+/** Parses a reminder's ids: its application, and the last drill that had passed when the reminder was sent. */
 function parseReminderIds(json: string): ReminderIds | undefined {
   const data = parseJsonObject(json);
   const application = asString(data?.['reminder']);

@@ -113,7 +113,7 @@ function evaluateClosedQuestion({ config }: RequestContext, vote: IncomingVote, 
   return { application, refusal: verdict.accepted ? refuse('request-outdated') : verdict.refusal };
 }
 
-/** Returns a line for each reason, with the members that it holds for. */
+/** Returns one line for each distinct refusal, which lists the members that it applies to. */
 function formatRefusalLines(label: string, results: readonly MemberResult[]): readonly string[] {
   const refusals = results.flatMap(({ application, refusal }) =>
     refusal === undefined ? [] : [{ application, why: formatRefusal(refusal) }],

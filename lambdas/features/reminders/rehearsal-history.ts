@@ -29,7 +29,7 @@ export interface RehearsalHistory extends ApplicationReminders {
   readonly openFindingCount: number;
 }
 
-/** Reads the ledger's records of an application's rehearsals, however old they are. */
+/** Loads an application's drill history from the ledger, however far back its last drill was. */
 export async function loadRehearsalHistory(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   application: string,
@@ -65,7 +65,7 @@ export async function loadRehearsalHistory(
       ...listLockIssues(config, application, locks, timeZone),
       ...listFindingIssues(config, events, today),
     ],
-    // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
+    // Drill reminders pause while an operation runs, or while the application has left home and has no standby.
     isRehearsalOnHold: lastMoveIssue !== undefined || isBusy || (app !== undefined && chosenRegion === app.standby),
     lastRecoveryText: formatLastRecovery(moveHistory.operations, app, timeZone, today),
     openFindingCount: filterOpenFindings(foldFindings(events)).length,

@@ -10,7 +10,7 @@ import { createOperationId } from '../../engine/operation-id.ts';
 import { recordDraft } from '../../operations/draft.ts';
 import { requestOperation } from '../../operations/request.ts';
 
-/** The schedule requests the self-test. It may not approve it. */
+/** The requester of every self-test. This identity may not approve its own request. */
 const REQUESTER = 'schedule';
 
 /**

@@ -10,7 +10,7 @@ import { type Ledger, loadOperationWithHistory } from '../../engine/ledger.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import type { Query } from '../../slack/commands/query.ts';
 
-/** Slack accepts 40,000 characters in one answer. The thread has the rest. */
+/** Only this many of the thread's last messages are shown, because Slack accepts 40,000 characters in one response. */
 const MAX_THREAD_MESSAGES = 8;
 
 /** Returns what an operation does now and what has happened, as its message and thread show it, but without Slack. */

@@ -3,7 +3,7 @@ import { sleep } from '../../base/wait-budget.ts';
 /** Adds an item to the next batch of its key, and returns the result of that batch. */
 export type Batcher<Item, Result> = (key: string, item: Item) => Promise<Result>;
 
-/** The first item of a key is sent at once. Later ones wait until `gap_ms` after the batch before, and go together. */
+/** Sends the first item of a key immediately. Later items are batched, and sent `gap_ms` after the previous batch ends. */
 export function createBatcher<Item, Result>(
   gap_ms: number,
   send: (key: string, items: readonly Item[]) => Promise<Result>,

@@ -54,7 +54,7 @@ type News = RecordedMember & WatchedApplication;
 /** Batches the alert updates of one run by home region. Each batch returns the updates that Slack accepted. */
 export type AlertQueue = Batcher<News, readonly News[]>;
 
-/** Until `patientUntil_ms`, calls wait for a slow Slack. */
+/** Creates a Slack client without retries. Until `patientUntil_ms`, its calls use a longer timeout. */
 export async function connectToSlack(
   { config, environment, ledger }: Dependencies,
   patientUntil_ms = 0,
@@ -124,7 +124,7 @@ async function sendBatch(deps: AlertDependencies, home: string, batch: readonly 
   for (const sameRoutes of groupBy(routes, ({ news, alert }) => alert?.ts ?? getSharingKey(news)).values()) {
     const [alert, part] = [sameRoutes[0]?.alert, sameRoutes.map(({ news }) => news)];
     const update = alert && (await updateAlert(deps, home, alert, part, applications));
-    // People may have deleted the alert, or archived its channel.
+    // If Slack rejects the update, post a new alert. The old one may be deleted, or its channel archived.
     const isRejected = update?.ok === false && update.failure.kind === 'rejected' && !part.every(isOnlyEdit);
     const result = update === undefined || isRejected ? await postAlert(deps, part) : update;
     if (!result.ok) {

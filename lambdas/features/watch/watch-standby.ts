@@ -20,7 +20,7 @@ const RUNS_UNTIL_NEWS = { failing: 4, passing: 10 } as const;
 /** The number of consecutive runs with the same result, by application. A new execution environment starts from zero. */
 const streaks = new Map<string, { readonly isFailing: boolean; count: number; isSettled: boolean }>();
 
-/** Reports once that the standby's application fails while home serves all users, and edits that when it passes again. */
+/** Reports once that the standby fails its health checks while home serves all users. Edits the message on recovery. */
 export async function watchStandby(
   target: WatchTarget,
   { placement, passedWhilePassive = [] }: RecordedPlacement,

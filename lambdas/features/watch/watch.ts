@@ -121,7 +121,7 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   const { app } = target;
   const [history, firstSample] = await Promise.all([readWatchHistory(target), getSample(0)]);
   const unpostedEvent = findUnpostedWatchEvent(history, Date.now());
-  // Most runs end here and read nothing else.
+  // Fast path: if users were and still are served, and nothing is left to post, skip the other ledger reads.
   if (
     unpostedEvent === undefined &&
     getReportedAvailability(history) === 'served' &&
@@ -173,7 +173,7 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     : (findLastingOutage(history, firstSample.placement, app, intendedRegion) ??
       (await confirmSpreadOutage(target, intendedRegion, history, getSample)));
   if (change !== undefined) {
-    // A move that began or ended during the checks may have caused what they found.
+    // Reload the context, because a move that began or ended during the checks may have caused the change.
     const [context, advice] = await Promise.all([loadWatchContext(target), observeDataAdvice(target, placement)]);
     if (context.isMoveAffectingUsers || context.intendedRegion !== intendedRegion) return;
     return recordAndNotify(

@@ -15,8 +15,8 @@ import type { ButtonPress } from './confirmation.ts';
 import type { IncomingVote } from './incoming.ts';
 
 /**
- * Returns the vote in a typed command, about the running operation and its open question. If the choice needs a
- * confirmation, it returns the press of the button that opens it.
+ * Parses a typed command into a vote on the running operation. If the choice needs a confirmation dialog, returns the
+ * equivalent button press instead.
  */
 export async function parseVoteCommand(
   context: RequestContext,

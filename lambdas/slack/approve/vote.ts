@@ -164,8 +164,8 @@ const isRefusalRecorded = (votes: readonly LedgerRecord[], vote: IncomingVote, r
   );
 
 /**
- * Checks Muster's own rules first and asks Slack only after that. So a vote that cannot count costs no lookup, and a
- * stop needs none.
+ * Checks Muster's own rules before it verifies the voter with Slack, so an invalid vote causes no lookup. An abort or a
+ * decline is never verified with Slack.
  */
 async function evaluateIncomingVote(
   context: RequestContext,
@@ -198,8 +198,8 @@ async function checkGroupPaged({ config, ledger }: RequestContext, operation: Op
 const ROUND_CHOICES: readonly VoteChoice[] = ['approve', 'approve-alone', 'decline', 'extend'];
 
 /**
- * Wakes the state machine if the vote decided the round. If this function dies here, the state checks by itself within
- * 30 s. Returns why a vote does not count if it was accepted in time but written after the deadline.
+ * Wakes the state machine if the vote decided the round. If this function crashes first, the state machine polls within
+ * 30 s anyway. Returns a refusal if the vote was accepted in time, but written after the deadline.
  */
 async function wakeAndCheckLateVote(
   context: RequestContext,

@@ -9,8 +9,8 @@ import { showRefusal } from './respond.ts';
 import { showPlan } from './show-plan.ts';
 
 /**
- * `/dr drill`: shows what a rehearsal checks, or the plan of a live drill. After a live drill's first half, it plans
- * the second one. Starts nothing.
+ * `/dr drill`: shows what a drill checks, or the plan of a live drill. After a live drill's promote, it plans the
+ * failback. Starts nothing.
  */
 export const handleDrill: CommandHandler<'drill'> = async (context, command, request) => {
   const { application } = command;

@@ -199,7 +199,7 @@ const renderRoot = ({ config, featureHooks }: PublishDependencies, operation: Op
     ? featureHooks.renderThreadlessMessage(operation, now)
     : renderRootMessage(operation, config, now, featureHooks.renderEndBlocks);
 
-/** Returns whether the thread already has the plan of the open question. It must be there before the buttons. */
+/** Returns whether the open approval's plan is in the thread. The buttons must not appear before the plan. */
 const isQuestionInThread = ({ operationRecords, cursor }: OperationSnapshot): boolean =>
   (operationRecords.findLast(({ event }) => event.type === 'approval-asked')?.event.seq ?? 0) <= cursor.opSeq;
 
