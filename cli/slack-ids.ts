@@ -57,14 +57,17 @@ export async function resolveSlackId(
 /** A channel or a person in Slack's lists. */
 export interface SlackDirectoryEntry {
   readonly id: string;
-  /** `#incident`, `@ana`. */
+  /** The name as Slack displays it, such as `#incident` or `@ana`. */
   readonly label: string;
   readonly names: readonly unknown[];
   readonly rawItem: SlackObject;
 }
 type SlackObject = Readonly<Record<string, unknown>>;
 
-/** Returns those whom the text names: by a name in any case, by an id or link, or with '@' by the handle first. */
+/**
+ * Returns the entries that match an id, a link, `@handle` or `#channel`, or else those whose name matches, ignoring
+ * case.
+ */
 export function findSlackEntries(
   entries: readonly SlackDirectoryEntry[],
   text: string,
@@ -116,7 +119,7 @@ export async function listActiveHumanMembers(
     });
 }
 
-/** The token of an app that is installed in a whole organisation lists nothing without a workspace. */
+/** Returns the `team_id` argument, which the token of an organisation-wide installation needs for list calls. */
 const toTeamArgument = (teamId: string): Readonly<Record<string, string>> =>
   isPlaceholderSlackId(teamId) ? {} : { team_id: teamId };
 

@@ -17,7 +17,7 @@ export class UsageError extends Error {
   }
 }
 
-/** Runs a command. Exit status 2: wrong usage. */
+/** Runs a command. Prints an error that the user can fix without a stack trace, and returns exit status 2 for it. */
 export async function runWithUsageErrors(command: string, usage: string, run: () => Promise<number>): Promise<number> {
   try {
     return await run();
@@ -32,19 +32,19 @@ export async function runWithUsageErrors(command: string, usage: string, run: ()
 function printUsageError(command: string, usage: string, problem: string, todo: string | undefined): number {
   const [, unknownFlag] = /^Unknown option '(--[^']+)'/.exec(problem) ?? [];
   const suggestion = unknownFlag && findNearestWord(unknownFlag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
-  // Node adds how to write an argument that begins with '-', which no command takes.
+  // Remove Node's hint on positional arguments that begin with '-', because no command takes one.
   const shortProblem = problem.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
   console.error(`muster ${command}: ${shortProblem}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
   console.error(todo ?? `'npx muster ${command} --help' shows its options.`);
   return 2;
 }
 
-/** `parseArgs` of node throws plain TypeErrors with a code; whatever is wrong with a file, the system names it by one. */
+/** Returns a message if the user can fix the error. Recognizes `parseArgs` and file system errors by their `code`. */
 function describeUserError(error: unknown): string | undefined {
   if (error instanceof UsageError || error instanceof TemplateLimitError) return error.message;
   const { code, message, path } = (error ?? {}) as { code?: unknown; message?: string; path?: string };
   if (typeof code !== 'string') return undefined;
-  // The error has no path if the file was opened before it was read.
+  // `path` is missing if the error came from an already open file descriptor.
   const problem = FILE_ERROR_TEXTS[code] ?? (path === undefined ? undefined : `cannot be used (${code})`);
   if (problem !== undefined) return `${path ?? 'what you named'} ${problem}`;
   return code.startsWith('ERR_PARSE_ARGS') ? message : undefined;
@@ -90,7 +90,7 @@ export function requireRegionPair(
   return pair;
 }
 
-/** A region that exists; `canBeUnknown`: or may exist by now. Throws UsageError. */
+/** Validates a region name. With `canBeUnknown`, accepts any well-formed name, for new regions. Throws UsageError. */
 export function requireKnownRegion(flag: 'home' | 'standby', name: string | undefined, canBeUnknown = false): string {
   if (name === undefined || name === '')
     throw new UsageError(`--${flag} is missing: name a region, such as 'us-west-2'`);
@@ -102,9 +102,9 @@ export function requireKnownRegion(flag: 'home' | 'standby', name: string | unde
   throw new UsageError(`--${flag} '${name}' is no AWS region that Muster knows${hint}${anyRegionHint}`);
 }
 
-/** `source` is the flag or variable that has the text. Throws UsageError. */
+/** Parses an HTTP or HTTPS URL, or throws UsageError. `source` names the flag or variable in the error message. */
 export function requireWebUrl(source: string, text: string, example: string): URL {
-  // `localhost:4567` is a URL too, of the scheme `localhost`.
+  // Check the scheme explicitly, because `localhost:4567` parses as a URL with the scheme `localhost`.
   if (/^\s*https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text);
   throw new UsageError(`${source} '${text}' is not a URL: write it like ${example}`);
 }

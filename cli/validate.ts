@@ -34,7 +34,7 @@ export const validateCommand = (args: readonly string[]): Promise<number> =>
     return valid ? 0 : 2;
   });
 
-/** A file that cannot be read is an error like any other, so that a pipeline always gets its JSON. */
+/** Returns the file's errors and warnings. An unreadable file is listed as an error, so that --json always prints JSON. */
 function findProblems(file: string): Problems {
   try {
     const result = checkConfig(file);

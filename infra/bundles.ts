@@ -12,8 +12,8 @@ export function readBuiltBundle(bundleName: string): string {
 }
 
 /**
- * The bundle as it is deployed: it begins with the constant that lambdas/base/config.ts declares. A bundle that does not use
- * the configuration stays as it is, so that a change of muster.yaml does not deploy it again.
+ * Prepends the constant MUSTER_CONFIG, which lambdas/base/config.ts declares, to a bundle. A bundle that does not use
+ * the constant stays unchanged, so that editing muster.yaml does not redeploy it.
  */
 export function embedConfigInBundle(source: string, config: Config | EksConfig): string {
   if (!source.includes('MUSTER_CONFIG')) return source;
@@ -27,7 +27,7 @@ export function embedConfigInBundle(source: string, config: Config | EksConfig):
 
 const rightsConstants = new WeakMap<Config, string>();
 
-/** Returns the rights as a string of JSON, which costs a step no time when it starts. */
+/** Returns MUSTER_RIGHTS as a string literal of JSON, so that a function need not parse it during its cold start. */
 export function formatRightsConstant(config: Config): string {
   const constant = rightsConstants.get(config) ?? JSON.stringify(JSON.stringify(listPromoteRights(config)));
   rightsConstants.set(config, constant);

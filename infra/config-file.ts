@@ -6,7 +6,7 @@ import { err } from '../core/base/result.ts';
 import { type ConfigResult, parseConfig } from '../core/config/parse.ts';
 import { readFileWithinLimit } from './read-limited.ts';
 
-/** `muster.yaml` did not pass; each line says what to fix. */
+/** Thrown if `muster.yaml` is invalid. Each line of the message describes one problem and its fix. */
 export class InvalidConfigError extends Error {
   override readonly name = 'InvalidConfigError';
 }
@@ -17,14 +17,14 @@ export function parseConfigFile(file: string): ConfigResult {
   return bytes === undefined ? err([CONFIG_TOO_LARGE_PROBLEM]) : parseConfig(bytes);
 }
 
-/** `muster.yaml`, valid, after its warnings were written to the standard error. Throws InvalidConfigError. */
+/** Loads and validates `muster.yaml`, and prints its warnings to standard error. Throws InvalidConfigError. */
 export function loadConfigFile(file: string): Config {
   const result = parseConfigFile(file);
   printConfigWarnings(result, file);
   return requireValidConfig(result, file);
 }
 
-/** A warning changes no exit status. */
+/** Prints a valid configuration's warnings to standard error. They do not affect the exit status. */
 export function printConfigWarnings(result: ConfigResult, file: string): void {
   if (!result.ok) return;
   for (const warning of result.value.warnings) console.error(`warning: ${formatConfigProblem(warning, file)}`);

@@ -6,10 +6,10 @@ import { InvalidConfigError } from './config-file.ts';
 
 type DeploymentConfig = Config['deployment'];
 
-/** The flags `-c NAME=VALUE` of the first release, each with the key of `deployment` that came after it. */
+/** The context flags `-c NAME=VALUE` of the first release, each with the key under `deployment` that it overrides. */
 const DEPLOYMENT_CONTEXT_FLAGS = {
   email: { key: 'alarmEmail', schema: DeploymentSchema.entries.alarmEmail },
-  // Any text that leads people to it, as it always was.
+  // For backward compatibility, this flag accepts any text, and not only a URL.
   runbook: { key: 'runbookUrl', schema: v.string() },
   warm: {
     key: 'warmReceiver',
@@ -27,8 +27,8 @@ export function getContextFlag(app: Stage, name: string): string | undefined {
 }
 
 /**
- * `deploymentConfig` of muster.yaml, with what the flags say instead. Each flag is reported on the standard error. Throws InvalidConfigError if
- * a flag has a value that its key cannot have.
+ * Returns the section `deployment` of muster.yaml, overridden by any context flags. Reports each override on standard
+ * error. Throws InvalidConfigError if a flag's value is invalid.
  */
 export function applyContextFlags(app: Stage, deploymentConfig: DeploymentConfig): DeploymentConfig {
   const overrides = Object.entries(DEPLOYMENT_CONTEXT_FLAGS).flatMap(([name, { key, schema }]) => {

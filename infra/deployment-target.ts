@@ -4,19 +4,19 @@ import * as names from '../core/base/names.ts';
 import { PLACEHOLDERS } from '../core/base/placeholders.ts';
 
 /**
- * Where Muster is deployed and what its parts are called. Names are known before anything exists, so that grants name
- * resources without needing them, and so that what is kept when the stack goes is found again when it comes back.
+ * The region, name prefix and configuration of a deployment. Resource names are deterministic, so that grants can name
+ * resources without depending on them, and so that retained resources can be found after the stack is recreated.
  */
 export interface DeploymentTarget {
   readonly prefix: string;
   /** The standby region of every application. */
   readonly region: string;
   readonly scopedConfig: Config;
-  /** With the applications of every account: what the functions carry. */
+  /** The full configuration, with the applications of all accounts. It is embedded in the functions' bundles. */
   readonly allAccountsConfig: Config;
 }
 
-/** Grants are read without the CDK too. A construct passes every ARN of this file through `bindToStack`. */
+/** Plain placeholders, because grants are also used without CDK. Constructs must pass these ARNs through `bindToStack`. */
 export const { partition: PARTITION, account: ACCOUNT_ID } = PLACEHOLDERS;
 
 export function createDeploymentTarget(scopedConfig: Config, prefix: string): DeploymentTarget {
@@ -26,7 +26,7 @@ export function createDeploymentTarget(scopedConfig: Config, prefix: string): De
   return { prefix, region, scopedConfig, allAccountsConfig: scopedConfig };
 }
 
-/** The same deployment with the applications of one account only; `undefined`: of Muster's own. */
+/** Returns the deployment limited to the applications of one account. `undefined` selects Muster's own account. */
 export const scopeToAccount = (deployment: DeploymentTarget, account: string | undefined): DeploymentTarget => ({
   ...deployment,
   scopedConfig: filterConfigByAccount(deployment.scopedConfig, account),
@@ -39,7 +39,7 @@ export const getRoleName = (deployment: DeploymentTarget, name: string): string 
   getFunctionRoleName(getFunctionName(deployment, name), deployment.region);
 export const getRoleArn = (deployment: DeploymentTarget, account: string, name: string): string =>
   formatRoleArn(PARTITION, account, deployment.scopedConfig.deployment.rolePath, getRoleName(deployment, name));
-/** The name contains the region, because IAM has none. */
+/** The name contains the region, because IAM is global, and an account can have a Muster in several regions. */
 export const getCommandLinePolicyName = ({ prefix, region }: DeploymentTarget): string =>
   `${prefix}-command-line-${region}`;
 export const getTableName = (deployment: DeploymentTarget): string => names.getLedgerTableName(deployment.prefix);

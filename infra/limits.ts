@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 /** CloudFormation user guide, "Understand CloudFormation quotas". */
 const MAX_RESOURCES = 500;
 const MAX_TEMPLATE_BYTES = 1_000_000;
-/** Below the size at which CDK warns that a template approaches the limit. */
+/** Templates above this size are shortened. It is below the size at which CDK warns about the limit. */
 const LONG_TEMPLATE_BYTES = 700_000;
 /** IAM user guide, "IAM and AWS STS quotas": the default for one role. */
 export const MAX_MANAGED_POLICIES = 10;
@@ -17,10 +17,10 @@ interface TemplateResource {
 }
 type Resources = Readonly<Record<string, TemplateResource>>;
 
-/** Context for an app whose stacks are checked here. CDK's own count would throw first, and names no next action. */
+/** Turns off CDK's resource count check, which would throw before this file's check can print its advice. */
 export const NO_RESOURCE_LIMIT_CONTEXT = { '@aws-cdk/core:stackResourceLimit': 0 };
 
-/** `muster.yaml` describes more than one deployment takes. Each line names a limit and what to do. */
+/** Thrown if `muster.yaml` is too large for one deployment. Each line names an exceeded limit and the fix. */
 export class TemplateLimitError extends Error {
   override readonly name = 'TemplateLimitError';
 }
@@ -67,8 +67,8 @@ function findExceededLimit(resources: Resources, template_bytes: number): string
 }
 
 /**
- * Returns a long template with `Fn::Sub` in place of CDK's `Fn::Join` for its ARNs. That means the same, and
- * saves a sixth. Others stay as they were deployed.
+ * Replaces CDK's `Fn::Join` in ARNs with the equivalent `Fn::Sub`, which makes a template a sixth smaller. Short
+ * templates stay unchanged, so that deployed stacks show no diff.
  */
 export function shortenTemplateIfTooLong(template: object): object {
   const text = JSON.stringify(template);
@@ -85,7 +85,7 @@ function toFnSubText(part: string | { readonly Ref?: string }): string | undefin
   return part.Ref === 'AWS::Partition' || part.Ref === 'AWS::AccountId' ? `\${${part.Ref}}` : undefined;
 }
 
-/** Counts the policies that a role names, and those that name the role. */
+/** Counts a role's managed policies, whether attached by its `ManagedPolicyArns` or by a policy's `Roles`. */
 function countManagedPolicies(resources: Resources, roleId: string): number {
   if (resources[roleId]?.Type !== 'AWS::IAM::Role') return 0;
   const attachedPolicies = Object.values(resources).filter(

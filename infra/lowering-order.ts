@@ -8,7 +8,10 @@ export const LOWERING_ORDER_NOTE =
 export const hasLoweredApplication = ({ applications }: Config): boolean =>
   Object.values(applications).some((app) => getMode(app) !== 'move');
 
-/** Lets a stack lose its rights only after the deploy check. Another account's credentials cannot deploy `muster`, so people get a note. */
+/**
+ * Deploys `stack` after Muster's main stack, so that the deploy check runs before a lower mode removes any rights. A
+ * stack in another account gets a note instead, because its credentials cannot deploy the main stack.
+ */
 export function orderAfterDeployCheck(stack: Stack, muster: Stack): void {
   if (stack.account === muster.account) stack.addDependency(muster);
   else Annotations.of(stack).addInfo(LOWERING_ORDER_NOTE);

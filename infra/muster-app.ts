@@ -32,15 +32,15 @@ export interface MusterApp extends MusterStacks {
   readonly app: App;
 }
 
-/** A CDK app that is Muster alone. */
+/** Creates a CDK app that contains only Muster's stacks. */
 export function createMusterApp(config: Config, props: AppProps = {}): MusterApp {
   const app = new App(props);
   return { app, ...addMusterStacks(app, config) };
 }
 
 /**
- * The whole deployment of a configuration. The account is whatever account deploys it, where `muster.yaml` does not say;
- * the region is not a choice. The ids of the stacks must stay: CloudFormation names resources by them.
+ * Adds all stacks for a configuration. The account is `account` of `muster.yaml`, or else that of the credentials. The
+ * regions follow from the applications. Never change the stacks' ids, because resource names derive from them.
  */
 export function addMusterStacks(app: Stage, config: Config): MusterStacks {
   const deployment = createDeploymentTarget(config, DEFAULT_PREFIX);
@@ -51,12 +51,13 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
     tags,
     ...otherSettings
   } = applyContextFlags(app, config.deployment);
-  // It belongs to one deployment, so no file has it (core/features/deploy-check/deploys.ts).
+  // This override applies to one deployment only, so muster.yaml has no key for it
+  // (core/features/deploy-check/deploys.ts).
   const deployDuringOperation = getContextFlag(app, 'deployDuringOperation');
-  // CDK sets it before it deploys, so a failed first deployment could not be removed. The ledger and its key are kept in
-  // any case.
+  // Configurable, because CDK enables termination protection before it deploys, so a failed first deployment could not
+  // be deleted. The ledger and its keys are retained either way.
   const terminationProtection = otherSettings.protected;
-  // Deployed with another account's credentials, the app still describes Muster's stacks in its own.
+  // Prefer `account` of muster.yaml, so that Muster's stacks keep their account if CDK runs with other credentials.
   const account = config.account ?? process.env['CDK_DEFAULT_ACCOUNT'];
   const musterAccountDeployment = scopeToAccount(deployment, undefined);
   const env = { region: deployment.region, ...(account === undefined ? {} : { account }) };

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 
-/** Sources and compiled files both lie one folder below it: a checkout, or node_modules/muster. */
+/** The root of the checkout, or node_modules/muster. This file is one folder below it, both as source and compiled. */
 const PACKAGE_ROOT = new URL('..', import.meta.url);
 
 /** The path of a file that every installation has (`files` in package.json), such as `muster.schema.json`. */

@@ -15,9 +15,12 @@ import { ARN_STAND_INS, allowInvoke } from './grants/muster-resources.ts';
 import { SECRET_HEADERS_SID } from './grants/secret-headers.ts';
 import { getCrossAccountGrants, getFunctionGrants } from './grants.ts';
 
-/** Keeps an answer of IAM within one page. */
+/** The number of resources per SimulatePrincipalPolicy call, low enough to avoid a paginated response. */
 const MAX_RESOURCES = 50;
-/** Reads are made every hour anyway. A key's policy decides about KMS, so the self-test tries it. No move waits for a log. */
+/**
+ * The actions that alone are no reason to simulate a grant. Reads are exercised every hour anyway. KMS access depends
+ * on the key policy, so the self-test covers it. Logging never blocks a move.
+ */
 const UNSIMULATED_ACTION_PATTERN = /^(kms|logs):|:(Describe|Get|List|BatchGet|Query)/;
 /** Calls of these services go to one region, wherever Muster runs. */
 const REGION_BY_GLOBAL_SERVICE: Readonly<Record<string, string>> = {
@@ -27,7 +30,7 @@ const REGION_BY_GLOBAL_SERVICE: Readonly<Record<string, string>> = {
 
 type RoleGrants = Pick<NeededRight, 'role' | 'account' | 'isFailbackOnly'> & { readonly grants: readonly Grant[] };
 
-/** The test write counts as a change, and needs the secret's headers. */
+/** Returns whether a grant must be simulated. Includes reading the secret headers, which the verifying write needs. */
 const isChange = ({ sid, actions }: Grant): boolean =>
   sid === SECRET_HEADERS_SID ||
   (sid !== 'SpareKeys' && actions.some((action) => !UNSIMULATED_ACTION_PATTERN.test(action)));
@@ -45,7 +48,7 @@ function listStepGrants(
   ];
 }
 
-/** Returns the actions that a failback adds to a promote's. Each is asked for one role, because IAM answers few questions a second. */
+/** Returns the actions that only a failback needs. Each is simulated for one role only, as IAM's rate limit is low. */
 function listFailbackGrants(
   deployment: DeploymentTarget,
   account: string | null,
@@ -67,10 +70,10 @@ function listFailbackGrants(
     });
 }
 
-/** Returns the statements by which a promote of the deployment's only application changes something. */
+/** Returns the write grants that a promote needs, by role. `deployment` must contain exactly one application. */
 function listRoleGrants(deployment: DeploymentTarget, account: string | null): readonly RoleGrants[] {
   const stepNames = listSteps('promote').map(({ id }) => `step-${id}`);
-  // Only a live drill isolates a region, and only a promote that came to nothing is closed.
+  // Skip `isolate`, which only a live drill needs, and `close`, which only a promote that stops early needs.
   const specs = MAIN_FUNCTIONS.filter(
     ({ name }) => stepNames.includes(name) && name !== 'step-isolate' && name !== 'step-close',
   );
@@ -87,7 +90,7 @@ function listRoleGrants(deployment: DeploymentTarget, account: string | null): r
   ];
 }
 
-/** Returns values that meet the grant's conditions. A condition that excludes something is met without its key. */
+/** Returns simulation context values that satisfy a grant's conditions. Skips `Null` and negated conditions. */
 const buildContext = ({ conditions = {} }: Grant): NeededRight['context'] =>
   Object.fromEntries(
     Object.entries(conditions)
@@ -100,7 +103,7 @@ const buildContext = ({ conditions = {} }: Grant): NeededRight['context'] =>
       ),
   );
 
-/** The functions of EKS are granted by a pattern, and a policy may deny one of them by its name. */
+/** Expands the wildcard ARN of the EKS driver functions, because a policy may deny a single function by name. */
 function expandEksPattern(arn: string, config: Config): readonly string[] {
   const verb = (['observe', 'set'] as const).find((one) => arn.endsWith(`:${getEksFunctions('*')[one]}`));
   if (verb === undefined) return [arn];
@@ -109,7 +112,7 @@ function expandEksPattern(arn: string, config: Config): readonly string[] {
     .map(({ cluster }) => arn.replace(/[^:]+$/, getEksFunctions(cluster)[verb]));
 }
 
-/** Returns what IAM is asked about. Applications share a question where they can, so a large fleet needs few calls. */
+/** Returns the requests for IAM's policy simulator. Applications share requests, so that a large fleet needs few calls. */
 export function listPromoteRights(config: Config): readonly NeededRight[] {
   const { resourcePrefix: _, ...settings } = config.deployment;
   const needs = Object.entries(config.applications).flatMap(([appName, app]) => {

@@ -10,7 +10,7 @@ import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
 
 const POLL_INTERVAL_MS = 3_000;
 const INVITATION_TIMEOUT_MINUTES = 10;
-/** The limits of lambdas/functions/self-test.ts, and a minute for its start. */
+/** These timeouts are those of lambdas/functions/self-test.ts, plus a minute for the function to start. */
 const START_TIMEOUT_MINUTES = 3;
 const RESULT_TIMEOUT_MINUTES = 15;
 
@@ -46,7 +46,7 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
         );
     }
   };
-  // A self-test that is under way refuses a second one.
+  // First wait for any running self-test to end, because a second one would be refused.
   console.log('\nWaiting for the self-test.');
   const previousTest = await waitForTestEnd(() => true);
   const isUpToDate =

@@ -80,7 +80,7 @@ export function setupCommand(
   });
 }
 
-/** Keeps no state: each stage observes what is there, and changes nothing if it cannot finish. */
+/** Runs the setup stages. Each inspects the current state and does only what is missing, so setup is safe to run again. */
 async function runSetupStages(initialContext: SetupContext): Promise<void> {
   const { configFile, target, account } = initialContext;
   const isFirstDeployment = (await listDeployedFunctions(target.region, target.prefix)).length === 0;
@@ -122,7 +122,7 @@ Then open Muster's Home tab. If it stays empty, Slack has not verified the reque
   }
 }
 
-/** A flag bucket's id only gets a warning, because setup does not deploy its stack. */
+/** Throws if an immutable setting would change. A flag bucket's id only warns, as setup does not deploy its stack. */
 async function requireFixedSettingsKept({ config, account, target }: SetupContext): Promise<void> {
   const findings = await checkFixedSettings(config, account, target);
   for (const { status, what, means, todo } of findings)
@@ -131,7 +131,7 @@ async function requireFixedSettingsKept({ config, account, target }: SetupContex
   if (todos.length > 0) throw new SetupError(`nothing was deployed: ${todos.join('; ')}, ${RUN_AGAIN_HINT}`);
 }
 
-/** Returns Muster's account. Without the key, a first deployment belongs beside the applications' target groups. */
+/** Returns `account` of muster.yaml. Without it, a first deployment is expected in the account of the target groups. */
 function findExpectedAccount({ account, applications }: Config, isFirstDeployment: boolean): string | undefined {
   const targetGroupArns = Object.values(applications).flatMap(({ services }) =>
     services.flatMap(({ standby }) => standby.targetGroupArn ?? []),
@@ -163,7 +163,7 @@ function formatFixableFailure(error: unknown): string | undefined {
   if (error instanceof PromptCancelled) return 'you left. Run npx muster setup again: it continues here';
   if (error instanceof NoCredentials) return `${error.message}: ${error.todo}`;
   if (error instanceof SlackUnavailableError) return `${error.message}: check slack-status.com, ${RUN_AGAIN_HINT}`;
-  // The SDK marks every error of a call, also that of a failed connection.
+  // The AWS SDK adds `$metadata` to every error of a call, including connection errors.
   if (!(error instanceof Error && '$metadata' in error)) return undefined;
   const { isDenied, text } = describeAwsError(error);
   if (isDenied)

@@ -29,12 +29,12 @@ export interface AlarmSpec {
   readonly description: string;
   readonly metric: IMetric;
   readonly threshold: number;
-  /** How many periods in a row; 1 when left out. */
+  /** The number of consecutive breaching periods that trigger the alarm. Default: 1. */
   readonly evaluationPeriods?: number;
   readonly comparison?: ComparisonOperator;
-  /** No data means that something is wrong. */
+  /** If true, missing data triggers the alarm. */
   readonly isMissingDataBreaching?: boolean;
-  /** People must act at once, so `paging.topicArn` gets it too. */
+  /** If true, the alarm is urgent, and also notifies `paging.topicArn`. */
   readonly shouldPage?: boolean;
 }
 
@@ -76,14 +76,14 @@ export class Alarms extends Construct {
   }
 
   /**
-   * Returns the team's own topic, if it is not Muster's, which every alarm notifies. An alarm can notify only topics of
-   * its region.
+   * Returns the topic `paging.topicArn`. Returns nothing if that is Muster's own topic, which every alarm already
+   * notifies, or if it is in another region, which an alarm cannot notify.
    */
   #importPagingTopics(alarmName: string): readonly ITopic[] {
     const { scopedConfig, region } = this.#deployment;
     const arn = scopedConfig.paging?.topicArn ?? '';
     const [, , , topicRegion, account, pagingTopicName] = arn.split(':');
-    // The template fits any account, so Muster's topic is known by its name unless muster.yaml names the account.
+    // Compare the account only if muster.yaml names it. Otherwise the template must work in any account.
     const isMusterTopic =
       pagingTopicName === getTopicName(this.#deployment) && account === (scopedConfig.account ?? account);
     return topicRegion !== region || isMusterTopic ? [] : [Topic.fromTopicArn(this, `${alarmName}-pager`, arn)];

@@ -18,7 +18,7 @@ import { addEntrance } from './receiver-url.ts';
 /** An event pattern has at most 2,048 characters (EventBridge user guide, "Amazon EventBridge quotas"). */
 const MAX_ALARM_NAMES_LENGTH = 1_800;
 
-/** The alarms that `muster.yaml` names call the watch when they ring; without any there is no rule. */
+/** Adds EventBridge rules that invoke the watch when an alarm of `muster.yaml` enters ALARM. Adds none without alarms. */
 export function addWatchedAlarmsRule(
   scope: Construct,
   { scopedConfig }: DeploymentTarget,

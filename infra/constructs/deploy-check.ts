@@ -4,15 +4,16 @@ import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { IConstruct } from 'constructs';
 import { FORGET_PREFIX, SKIP_DEPLOY_CHECK } from '../../core/features/deploy-check/deploys.ts';
 
-/** CloudFormation gives up on the check after so long: the function answers within seconds, or is dead. */
+/** The custom resource's timeout. A working check function responds within seconds. */
 const DEPLOY_CHECK_TIMEOUT_S = 120;
 
 /**
- * A deployment is refused while an operation runs. The check is a resource that everything else depends on, named by
- * the rest of the template: a template that differs makes a new one, before it changes anything, and `checkFunction`
- * says whether it may. A roll-back takes the new one away again without asking people
- * (docs/internals/decisions/steps.md, "Steps and state machines"). `checkDependencies`: what the guard itself needs,
- * and so cannot wait for it.
+ * Adds a custom resource that fails the deployment while an operation is running. The other resources depend on it, and
+ * its logical id is a hash of them. So any change first creates a new check, which calls `checkFunction`. A rollback
+ * just deletes the new check, and is never blocked (docs/internals/decisions/steps.md, "Steps and state machines").
+ *
+ * `checkDependencies` are the resources that `checkFunction` itself needs, and that therefore cannot depend on the
+ * check.
  */
 export function addDeployCheck(
   stack: Stack,
@@ -43,13 +44,13 @@ export function addDeployCheck(
 
 const listResources = (stack: Stack): readonly CfnResource[] => stack.node.findAll().filter(CfnResource.isCfnResource);
 
-/** The check's logical id: what the rest of the template comes to. */
+/** Returns a function that computes the check's logical id from a hash of all other resources in the template. */
 function createLogicalIdProducer(stack: Stack, check: CfnResource): () => string {
   let logicalId: string | undefined;
   let isResolving = false;
   return () => {
     if (logicalId !== undefined) return logicalId;
-    // The others depend on it, and so name it.
+    // Break the recursion: resolving the other resources asks for this id, because their DependsOn contains it.
     if (isResolving) return 'DeployCheck';
     isResolving = true;
     const otherResources = listResources(stack)

@@ -6,7 +6,7 @@ import type { DeploymentTarget } from '../deployment-target.ts';
 import { type Alarms, createLambdaMetric } from './alarms.ts';
 import { Gateway, type GatewayLimit } from './gateway.ts';
 
-/** Route 53 asks from eight regions, with two checkers each. */
+/** The number of Route 53 health checkers: two in each of eight regions. */
 const CHECKER_COUNT = 16;
 const HEADROOM_FACTOR = 25;
 const MIN_REQUESTS_PER_S = 500;
@@ -14,7 +14,7 @@ const MIN_REQUESTS_PER_S = 500;
 const MAX_LIMIT: GatewayLimit = { requests_perS: 2_000, burstCount: 1_000 };
 const ALARM_PERIOD_S = 300;
 
-/** Returns a limit far above the rate of all checkers together, because a throttled flag sends users home. */
+/** Returns a rate limit far above the checkers' total rate. A throttled check reads as "no flag", and sends users home. */
 export function computeFlagLimit(intervals_s: readonly number[]): GatewayLimit {
   const checks_perS = intervals_s.reduce((sum, interval_s) => sum + CHECKER_COUNT / interval_s, 0);
   const wanted_perS = Math.max(MIN_REQUESTS_PER_S, Math.round(checks_perS * HEADROOM_FACTOR));
@@ -24,7 +24,7 @@ export function computeFlagLimit(intervals_s: readonly number[]): GatewayLimit {
   };
 }
 
-/** Creates the API of an account's flags. It is apart from Slack's, so that a flood there cannot use up its limit. */
+/** Creates the HTTP API for an account's flag endpoints. It is separate, so a flood on Slack's API cannot throttle it. */
 export function addFlagGateway(scope: Construct, { prefix, scopedConfig }: DeploymentTarget, alarms: Alarms): Gateway {
   const intervals_s = listStopStrategyApplications(scopedConfig).map(([, traffic]) => traffic.interval_s);
   const gateway = new Gateway(scope, 'FlagGateway', `${prefix}-flags`, computeFlagLimit(intervals_s));
@@ -38,8 +38,9 @@ export function addFlagGateway(scope: Construct, { prefix, scopedConfig }: Deplo
 }
 
 /**
- * API Gateway counts a 429 and a missing route as 4xx, like the 404 of a sound flag. So this counts the requests that reach
- * the function. Too few mean that the API refuses them, and too many mean a flood.
+ * Returns the alarm metric for a flag endpoint behind API Gateway. The API's 4xx metric cannot tell a 429 or a missing
+ * route from the normal 404 of an unset flag, so this uses the function's invocation count. Too few invocations mean
+ * that the API rejects requests, and too many mean a flood.
  */
 export function createGatewayFlagMetric(
   deployment: DeploymentTarget,

@@ -9,9 +9,9 @@ import type { EksConfig } from '../../core/compute/eks/clusters.ts';
 import { embedConfigInBundle, readBuiltBundle } from '../bundles.ts';
 
 /**
- * A bundle with its configuration, as Lambda wants it: `index.cjs` alone in its folder, so that the handler is
- * `index.handler`. One asset a bundle, however many functions run it. The folder is in the output of the synth, where it
- * stays for a deployment without staged assets.
+ * Returns the Lambda code for a bundle with its configuration embedded: a folder with only `index.cjs`, so that the
+ * handler is `index.handler`. Functions with the same bundle share one asset. The folder is inside the synth output, so
+ * that it still exists for a deployment with asset staging turned off.
  */
 export function writeFunctionAsset(scope: Construct, bundleName: string, config: Config | EksConfig): Code {
   const stack = Stack.of(scope);
@@ -28,10 +28,10 @@ interface WrittenBundle {
   readonly folder: string;
 }
 
-/** Dozens of steps share the largest bundle. Reading and hashing it for each would take a quarter of a synth. */
+/** Caches bundles per stack. Dozens of steps share the largest, and rehashing it would take a quarter of the synth time. */
 const writtenBundles = new WeakMap<Stack, readonly WrittenBundle[]>();
 
-/** Returns its folder. */
+/** Writes a bundle into a folder named after its content hash, and returns that folder. */
 function writeBundle(scope: Construct, bundleName: string, config: Config | EksConfig): string {
   const text = embedConfigInBundle(readBuiltBundle(bundleName), config);
   const contentHash = createHash('sha256').update(text).digest('hex').slice(0, 16);
@@ -39,7 +39,7 @@ function writeBundle(scope: Construct, bundleName: string, config: Config | EksC
   const file = join(folder, 'index.cjs');
   if (!existsSync(file)) {
     mkdirSync(folder, { recursive: true });
-    // Another synth may be reading the folder: it never deploys half a function.
+    // Write atomically, so that a concurrent synth never picks up a half-written file.
     const temporaryFile = `${folder}.${process.pid}`;
     writeFileSync(temporaryFile, text);
     renameSync(temporaryFile, file);

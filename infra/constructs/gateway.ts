@@ -12,7 +12,7 @@ export interface GatewayLimit {
   readonly burstCount: number;
 }
 
-/** The limit for people and incident tools. The burst takes an alert for each of 100 applications at once. */
+/** The rate limit for Slack, terminals and webhooks. The burst allows simultaneous alerts for 100 applications. */
 export const CALLER_LIMIT: GatewayLimit = { requests_perS: 50, burstCount: 100 };
 
 interface GatewayRoute {
@@ -22,9 +22,9 @@ interface GatewayRoute {
   readonly authorizationType: 'NONE' | 'AWS_IAM';
 }
 
-/** Only this stage adds nothing to the path. */
+/** `$default` is the only stage whose name does not become part of the URL's path. */
 const STAGE = '$default';
-/** Only the last field says why the API could not call a function. */
+/** Includes `integrationErrorMessage`, the only field that shows why the API could not invoke a function. */
 const ACCESS_LOG_FORMAT =
   '$context.requestId $context.identity.sourceIp $context.routeKey $context.status $context.integrationErrorMessage';
 
@@ -57,7 +57,10 @@ export class Gateway extends Construct {
     return Stack.of(this).formatArn({ service: 'execute-api', resource: this.#apiId, resourceName: route });
   }
 
-  /** Whatever depends on the returned route also waits for the stage and the permission. */
+  /**
+   * Adds a route to a function. The route depends on the stage and the invoke permission, so it works once it is
+   * created.
+   */
   addRoute(scope: Construct, id: string, { routeKey, lambda, alias, authorizationType }: GatewayRoute): CfnRoute {
     const { functionArn } = alias ?? lambda;
     lambda.addEnvironment(GATEWAY_URL_VARIABLE, this.url);
@@ -65,7 +68,7 @@ export class Gateway extends Construct {
       action: 'lambda:InvokeFunction',
       functionName: functionArn,
       principal: 'apigateway.amazonaws.com',
-      // The ARN names the account. AWS does not document that an HTTP API sends `aws:SourceAccount`.
+      // No `sourceAccount`: the ARN contains the account, and AWS does not document `aws:SourceAccount` for HTTP APIs.
       sourceArn: this.formatRouteArn('*'),
     });
     const integration = new CfnIntegration(scope, `${id}Integration`, {

@@ -9,14 +9,14 @@ import { ACCOUNT_ID, type DeploymentTarget, getTableArn, getTableName, PARTITION
 import { acknowledgeNag } from './acknowledge.ts';
 import { bindToStack } from './bind.ts';
 
-/** Kept when the stack is deleted; removed when its creation fails, so that the next attempt finds the name free. */
+/** Retains a resource when the stack is deleted, but not when its creation is rolled back, so a retry can reuse the name. */
 const RETAIN_UNLESS_CREATE_FAILS = RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE;
 /** Longer than a year, so that a yearly audit finds every operation. */
 const ARCHIVE_RETENTION_DAYS = 400;
 
 /**
- * The append-only record of every operation: its table, the keys that encrypt it and sign its chain, and the archive
- * where not even an administrator changes an event by accident.
+ * The storage of the ledger, the append-only record of all operations: a table, an encryption key, a signing key, and
+ * an archive bucket whose Object Lock prevents accidental changes, even by administrators.
  */
 export class LedgerStore extends Construct {
   readonly table: Table;
@@ -38,7 +38,8 @@ export class LedgerStore extends Construct {
       alias: getMacKeyAlias(deployment.prefix),
       keySpec: KeySpec.HMAC_256,
       keyUsage: KeyUsage.GENERATE_VERIFY_MAC,
-      // A key of one region can never become one of several (KMS developer guide, "Multi-Region keys"): decided now.
+      // Multi-Region from the start, because a key cannot be converted later (KMS developer guide, "Multi-Region
+      // keys").
       multiRegion: true,
       removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
     });
@@ -51,14 +52,15 @@ export class LedgerStore extends Construct {
       encryptionKey: this.dataKey,
       stream: StreamViewType.NEW_AND_OLD_IMAGES,
       pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true, recoveryPeriodInDays: 35 },
-      // From the start it would block the roll-back of a first deployment that failed.
+      // Configurable, because deletion protection would block the rollback of a failed first deployment.
       deletionProtection: deployment.scopedConfig.deployment.protected,
       removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
       resourcePolicy: createAppendOnlyPolicy(deployment),
     });
     this.archiveBucket = new Bucket(this, 'Archive', {
       objectLockEnabled: true,
-      // Governance: who holds s3:BypassGovernanceRetention can still undo a mistake, and CloudTrail says so.
+      // In governance mode, a principal with s3:BypassGovernanceRetention can still undo a mistake. CloudTrail logs
+      // that.
       objectLockDefaultRetention: ObjectLockRetention.governance(Duration.days(ARCHIVE_RETENTION_DAYS)),
       versioned: true,
       encryption: BucketEncryption.S3_MANAGED,

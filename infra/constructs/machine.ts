@@ -12,7 +12,7 @@ import { resolvePackagePath } from '../package-path.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 import { createRole } from './policy.ts';
 
-/** A committed state machine, as statemachines/*.ts compiled it. */
+/** Deploys a state machine from its committed ASL file, which is generated from statemachines/*.ts. */
 export class MusterStateMachine extends Construct {
   readonly kind: OperationKind;
   readonly machine: CfnStateMachine;
@@ -21,10 +21,11 @@ export class MusterStateMachine extends Construct {
     super(scope, id);
     this.kind = kind;
     const path = resolvePackagePath(`statemachines/${kind}.asl.json`);
-    // In the template, the definitions would take a quarter of what CloudFormation accepts.
+    // Upload the definition as an asset. Inline, all definitions would use a quarter of the template size limit.
     const definition = new Asset(this, 'Definition', { path });
     const logGroup = new LogGroup(this, 'Logs', {
-      // Names that begin so need no resource policy of their own, whose size is limited (Step Functions, "Logging").
+      // The prefix /aws/vendedlogs/ avoids an entry in the size-limited logs resource policy (Step Functions,
+      // "Logging").
       logGroupName: `/aws/vendedlogs/states/${getMachineName(deployment, kind)}`,
       retention: RetentionDays.THREE_MONTHS,
       removalPolicy: RemovalPolicy.DESTROY,
@@ -43,7 +44,8 @@ export class MusterStateMachine extends Construct {
       definitionSubstitutions: { Prefix: deployment.prefix },
       loggingConfiguration: {
         level: 'ALL',
-        // A task token in a log could approve: what travels is in the ledger anyway.
+        // Execution data contains task tokens, which would let a log reader resume an approval. The ledger has the
+        // data.
         includeExecutionData: false,
         destinations: [{ cloudWatchLogsLogGroup: { logGroupArn: logGroup.logGroupArn } }],
       },

@@ -21,19 +21,19 @@ export interface MusterFunctionProps {
   readonly deployment: DeploymentTarget;
   readonly spec: FunctionSpec;
   readonly grants: readonly Grant[];
-  /** The name of its role, if roles of other accounts trust it by name. */
+  /** A fixed name for the execution role, so that roles in other accounts can trust it by name. */
   readonly roleName?: string;
   readonly environment: Readonly<Record<string, string>>;
-  /** The destination of asynchronous events that Lambda gave up on. Missing if the function gets none. */
+  /** The on-failure destination for asynchronous invocations. Undefined if the function is only invoked synchronously. */
   readonly failureDestinationArn?: string;
-  /** Called so often that Lambda's own lines about each call would cost more than the calls. */
+  /** Suppresses Lambda's platform log lines, for a function invoked so often that they would cost more than the calls. */
   readonly hasQuietLogs?: boolean;
 }
 
-/** These work on all applications in one run. */
+/** The functions that process all applications in one invocation. Their memory grows with the number of applications. */
 const FLEET_FUNCTIONS = ['watch', 'reconciler', 'command'];
 const MEMORY_PER_APPLICATION_MB = 18;
-/** Lambda's CPU grows with the memory, and is one core here (Lambda developer guide, "Configure Lambda function memory"). */
+/** The memory size at which a function gets one full vCPU (Lambda developer guide, "Configure Lambda function memory"). */
 const ONE_CORE_MEMORY_MB = 1_769;
 
 function chooseMemory_mb({ name, memory_mb }: FunctionSpec, { allAccountsConfig }: DeploymentTarget): number {
@@ -42,7 +42,7 @@ function chooseMemory_mb({ name, memory_mb }: FunctionSpec, { allAccountsConfig 
   return Math.max(memory_mb, Math.min(wanted_mb, ONE_CORE_MEMORY_MB));
 }
 
-/** A line of core/operations/functions.ts as a Lambda function: its own role, its own log group, its bundle. */
+/** Deploys one entry of core/operations/functions.ts as a Lambda function with its own role and log group. */
 export class MusterFunction extends Construct {
   readonly lambda: LambdaFunction;
   /** The retry settings for asynchronous events, or undefined if the function gets none. */
@@ -74,7 +74,7 @@ export class MusterFunction extends Construct {
       ...(spec.reservedConcurrency === undefined ? {} : { reservedConcurrentExecutions: spec.reservedConcurrency }),
     });
     if (props.failureDestinationArn === undefined) return;
-    // Without it Lambda tries twice more, for up to six hours (Lambda developer guide, "Asynchronous invocation").
+    // Override Lambda's default of two retries within six hours (Lambda developer guide, "Asynchronous invocation").
     this.asyncInvokeConfig = new CfnEventInvokeConfig(this, 'Events', {
       functionName: this.lambda.functionName,
       qualifier: '$LATEST',

@@ -7,15 +7,16 @@ import { MAX_MANAGED_POLICIES } from '../limits.ts';
 import { bindToStack } from './bind.ts';
 
 /**
- * Characters, of which white space is none, with some to spare (IAM user guide, "IAM and AWS STS quotas"): all inline
- * policies of a role have 10,240, a managed policy 6,144, and a role takes 10 of those.
+ * Policy size limits in characters, excluding white space, with a safety margin. IAM allows 10,240 for all inline
+ * policies of a role, 6,144 for a managed policy, and 10 managed policies per role (IAM user guide, "IAM and AWS STS
+ * quotas").
  */
 const MAX_INLINE_POLICY_LENGTH = 10_000;
 const MAX_MANAGED_POLICY_LENGTH = 6_000;
 
 /**
- * A role that a service, or a role elsewhere, assumes, with these grants and no others, and nothing added afterwards. What
- * many applications make too long for its inline policy is in managed policies of its own.
+ * Creates a role with exactly these grants. Callers must not add permissions to it afterwards. Statements that do not
+ * fit into the inline policy, as with many applications, overflow into managed policies.
  */
 export function createRole(
   scope: Construct,
@@ -50,12 +51,13 @@ export function createRole(
     acknowledgeWildcards(policy, policyGrants);
     return policy;
   });
-  // Lambda checks a role's rights when a destination or a stream is set. So what waits for the role waits for all of them.
+  // Make a dependency on the role include its managed policies. Lambda validates the role's permissions when a
+  // destination or an event source mapping is created.
   Dependable.implement(role, { dependencyRoots: [role, ...policies] });
   return role;
 }
 
-/** One that is too long for any policy, as several of which each names a part of its resources. */
+/** Splits a grant that is too long for a managed policy into several grants, each with a share of the resources. */
 function splitGrant(grant: Grant, measureLength: (grant: Grant) => number): readonly Grant[] {
   const partCount = Math.ceil(measureLength(grant) / (MAX_MANAGED_POLICY_LENGTH / 2));
   if (measureLength(grant) < MAX_MANAGED_POLICY_LENGTH || grant.resources.length < partCount) return [grant];
@@ -68,8 +70,8 @@ function splitGrant(grant: Grant, measureLength: (grant: Grant) => number): read
 }
 
 /**
- * In order: first what fits inline, then policy by policy. So few statements change their policy in an update. Only if
- * that takes too many policies, later statements fill the room that earlier ones have left.
+ * Distributes grants over the inline policy and then managed policies. Keeps their order, so that an update moves few
+ * statements between policies. If that needs too many policies, fills the gaps in earlier ones instead.
  */
 function packIntoPolicies(
   grants: readonly Grant[],
@@ -91,7 +93,7 @@ function packIntoPolicies(
   return inOrder.length - 1 <= MAX_MANAGED_POLICIES ? inOrder : pack(true);
 }
 
-/** A policy for people's own roles and users. Their administrators attach it, and this stack never does. */
+/** Creates a managed policy for the team's own IAM roles and users. Their administrators attach it; the stack does not. */
 export const createManagedPolicy = (
   scope: Construct,
   id: string,
@@ -113,7 +115,7 @@ function toStatement(grant: Grant): PolicyStatement {
   });
 }
 
-/** cdk-nag reports each pattern by the ARN as it stands in the template; the reason is the grant's own. */
+/** Suppresses cdk-nag's finding for each wildcard ARN, with the grant's `wildcardReason` as the justification. */
 function acknowledgeWildcards(roleOrPolicy: Role | ManagedPolicy, grants: readonly Grant[]): void {
   const stack = Stack.of(roleOrPolicy);
   for (const grant of grants) {

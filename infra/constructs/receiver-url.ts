@@ -48,7 +48,10 @@ export function addEntrance(
   return gateway.url;
 }
 
-/** A URL needs both permissions (Lambda developer guide, "Control access to function URLs"). */
+/**
+ * Adds a public function URL with the two permissions it needs (Lambda developer guide, "Control access to function
+ * URLs").
+ */
 export function addPublicUrl(scope: Construct, id: string, lambda: LambdaFunction, alias?: Alias): string {
   const url = new CfnUrl(scope, `${id}Url`, {
     targetFunctionArn: lambda.functionArn,

@@ -18,7 +18,8 @@ export class RunbookBucket extends Bucket {
       encryption: BucketEncryption.S3_MANAGED,
       blockPublicAccess: BlockPublicAccess.BLOCK_ALL,
       enforceSSL: true,
-      // Kept after the stack has gone; removed when its creation fails, so that the name is free again.
+      // Retain the bucket when the stack is deleted, but not when its creation is rolled back, so the name is free
+      // again.
       removalPolicy: RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE,
       lifecycleRules: [{ noncurrentVersionExpiration: Duration.days(90) }],
     });

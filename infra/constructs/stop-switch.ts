@@ -25,7 +25,7 @@ interface StopSwitchProps {
   readonly gateway: Gateway | undefined;
 }
 
-/** The flags of every application; versioned, so that it stays known who set and who removed one. */
+/** Creates a bucket for the applications' flags. Versioning keeps the history of setting and removing each flag. */
 export function createFlagBucket(scope: Construct, id: string, bucketName: string): Bucket {
   const bucket = new Bucket(scope, id, {
     bucketName,
@@ -67,15 +67,15 @@ export class StopSwitch extends Construct {
     });
     lambda.node.addDependency(props.flagBucket);
     this.endpointFunctionName = spec.name;
-    // The route takes the function URL's id on purpose. CloudFormation refuses a template that changes the type of a resource,
-    // so this stack, which has no deploy check, cannot change its entrance under a flag that holds users.
+    // The route reuses the function URL's logical id on purpose. CloudFormation rejects a change of a resource's type,
+    // so `deployment.entrance` cannot change while a flag keeps users in the standby. This stack has no deploy check.
     const route = gateway?.addRoute(this, 'FlagUrl', {
       routeKey: `GET /${application}/{key+}`,
       lambda,
       authorizationType: 'NONE',
     });
     const host = Fn.select(2, Fn.split('/', gateway?.url ?? addPublicUrl(this, 'Flag', lambda)));
-    // It names no regions, so it asks from all eight. The checkers of one region are then too few to decide.
+    // Without `regions`, Route 53 checks from all eight, so the checkers of a single region cannot decide the status.
     const flagCheck = new CfnHealthCheck(this, 'Check', {
       healthCheckConfig: {
         type: 'HTTPS',
@@ -85,7 +85,7 @@ export class StopSwitch extends Construct {
           route === undefined ? formatFlagPath(traffic.flag.key) : formatGatewayFlagPath(application, traffic.flag.key),
         requestInterval: traffic.interval_s,
         failureThreshold: traffic.threshold,
-        // Healthy while the flag is absent, and while its state is unknown: in doubt home keeps its users.
+        // The check is healthy while the flag is absent or cannot be read, so that users stay in home by default.
         inverted: true,
         enableSni: true,
       },
@@ -93,7 +93,8 @@ export class StopSwitch extends Construct {
     });
     if (route !== undefined) flagCheck.addResourceDependency(route);
     this.healthCheckId = flagCheck.attrHealthCheckId;
-    // A new inverted check is unhealthy until it has data. A change of its interval also makes a new one.
+    // Wait until the check has data, because a new inverted check starts as unhealthy, which would move users. Changing
+    // the interval also replaces the check.
     const healthCheckWaiter = new CfnResource(this, 'CheckHasData', {
       type: 'Custom::MusterAwaitCheck',
       properties: {
@@ -109,7 +110,7 @@ export class StopSwitch extends Construct {
             healthCheckConfig: {
               type: 'CALCULATED',
               childHealthChecks: [flagCheck.attrHealthCheckId, traffic.homeCheckId],
-              // Both: home is healthy, and the flag is absent.
+              // Both child checks must be healthy: home's own check passes, and the flag is absent.
               healthThreshold: 2,
             },
             healthCheckTags: [
@@ -117,7 +118,7 @@ export class StopSwitch extends Construct {
             ],
           });
     if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(healthCheckWaiter);
-    // Records outlive the stack, or were never in it. Without its pinned check, PRIMARY would send users home.
+    // Retain the checks, because the records outlive the stack. If a pinned check were deleted, users would go home.
     for (const check of [flagCheck, primaryCheck]) check.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
     if (traffic.recordsInStack === false) return;
     const recordSets = buildFailoverPairSets(traffic, primaryCheck.attrHealthCheckId);
@@ -125,7 +126,7 @@ export class StopSwitch extends Construct {
       recordSets.filter(({ Failover }) => Failover === failoverRole).map((set) => this.#addRecord(set, traffic));
     const primaries = addRecords('PRIMARY');
     for (const primary of primaries) primary.addResourceDependency(healthCheckWaiter);
-    // A SECONDARY without its PRIMARY gets all users.
+    // Create each PRIMARY record first, because a SECONDARY without its PRIMARY would get all users.
     for (const secondary of addRecords('SECONDARY')) {
       for (const primary of primaries) if (primary.name === secondary.name) secondary.addResourceDependency(primary);
     }
@@ -133,7 +134,7 @@ export class StopSwitch extends Construct {
 
   #addRecord(set: RecordSet, traffic: StopTraffic): CfnRecordSet {
     const { Name: name = '', Type: type = '', SetIdentifier = '', Failover = '', HealthCheckId, AliasTarget } = set;
-    // The A records of the first name keep the ids that they have in stacks which are deployed.
+    // The A records of `traffic.record` get no suffix, so that their logical ids match those in deployed stacks.
     const nameSuffix = name === traffic.record ? '' : `-${name}`;
     const id = `${Failover === 'PRIMARY' ? 'Primary' : 'Secondary'}${type === 'A' ? '' : 'Ipv6'}${nameSuffix}`;
     const record = new CfnRecordSet(this, id, {
@@ -149,7 +150,7 @@ export class StopSwitch extends Construct {
         evaluateTargetHealth: false,
       },
     });
-    // Users resolve this record, so it stays when the stack no longer has it.
+    // Retain the record when it is removed from the stack, because users still resolve it.
     record.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
     return record;
   }

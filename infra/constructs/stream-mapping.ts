@@ -3,15 +3,16 @@ import type { Construct } from 'constructs';
 
 /** How long a reader may fail before Lambda drops its records. */
 const STREAM_RETRY_LIMITS = {
-  // Slack may be down for a while. The newest state is drawn when it is back, and older records are worth nothing.
+  // An hour is enough: after a Slack outage, `notify` renders the newest state, and does not need older records.
   notify: { maximumRetryAttempts: 100, maximumRecordAgeInSeconds: 3_600 },
-  // A dropped record is a gap in the archive. The stream keeps it for 24 hours, and the alarm must ring before that.
+  // A dropped record leaves a gap in the archive. Give up after 23 hours, to alarm before the stream's 24 hours end.
   archive: { maximumRetryAttempts: 10_000, maximumRecordAgeInSeconds: 23 * 3_600 },
 } as const;
 
 /**
- * A reader of the ledger's stream, with bounds: Lambda's own default is to try for ever. At most two readers a shard
- * (DynamoDB developer guide, "Change data capture for DynamoDB Streams"), and Muster has two.
+ * Connects a function to the ledger's DynamoDB stream, with limited retries instead of Lambda's unlimited default.
+ * Muster already uses the maximum of two readers per shard (DynamoDB developer guide, "Change data capture for DynamoDB
+ * Streams").
  */
 export function addStreamMapping(
   scope: Construct,
@@ -31,7 +32,7 @@ export function addStreamMapping(
     ...STREAM_RETRY_LIMITS[props.reader],
     destinationConfig: { onFailure: { destination: props.failureDestinationArn } },
   });
-  // Lambda tries the role's rights when the mapping is made.
+  // Wait for the function and its role, because Lambda validates the role's permissions when it creates the mapping.
   mapping.node.addDependency(props.lambda);
   return mapping;
 }

@@ -7,8 +7,8 @@ import { getDatabaseRules } from '../../core/data/kinds.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 
 /**
- * Where alarms and Aurora's own events are published. Not encrypted with a key: it carries names of alarms and
- * clusters, and every service that publishes would need that key at the very moment.
+ * The SNS topic for alarms and Aurora events. It has no KMS encryption: messages contain only names of alarms and
+ * clusters, and a key would be one more dependency for every publisher during an outage.
  */
 export class AlarmTopic extends Construct {
   readonly topic: Topic;

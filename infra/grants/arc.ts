@@ -14,7 +14,7 @@ const allowOnControls =
       resources: unique(configs.flatMap(({ controls }) => [controls.home, controls.standby])),
     });
 
-/** No right overrides a safety rule, because none is asked for. */
+/** The rights to read and set routing controls. Muster never asks to override a safety rule. */
 const allowSetControls = allowOnControls('RoutingControls', [
   READ_CONTROL_ACTION,
   'route53-recovery-cluster:UpdateRoutingControlStates',

@@ -8,8 +8,9 @@ import { allowUseDatabaseKmsKeys } from './database-keys.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
 /**
- * Rights to home's half of a global database: one function may keep it, one may delete it, one may create it. Each names the
- * cluster that `muster.yaml` calls home's, and no right reaches the standby's but as the source of what is created.
+ * This file grants the rights to snapshot, delete and recreate the home cluster of a global database, each to a
+ * separate function. They are scoped to `database.home` of `muster.yaml`. The standby cluster appears only as the
+ * source of a new global cluster.
  */
 type Apps = readonly AuroraApp[];
 
@@ -29,7 +30,7 @@ const listSnapshotArns = (apps: Apps) =>
     `cluster-snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${home}-`)}`,
   ]);
 const listDbGroupArns = (apps: Apps) => listHomeRegionArns(apps, () => ['subgrp:*', 'cluster-pg:*', 'pg:*']);
-/** IAM is asked about the engine's default group, although the call names none (Service Authorization Reference). */
+/** IAM also checks the engine's default option group, although the call names none (Service Authorization Reference). */
 const listOptionGroupArns = (apps: Apps) => listHomeRegionArns(apps, () => ['og:default*']);
 const listInstanceArns = (apps: Apps) =>
   listHomeRegionArns(apps, (database) => listPermittedInstancePatterns(database).map((name) => `db:${name}`));
@@ -58,7 +59,7 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   ...allowReadRegionCapabilities(apps),
 ];
 
-/** Whether home's region has what its cluster is made of: read before the old one is deleted. */
+/** The reads that check, before home's old cluster is deleted, that the region has everything needed to recreate it. */
 const allowReadRegionCapabilities = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeOffer',
@@ -96,7 +97,7 @@ export const allowSnapshotHomeCluster = (apps: Apps): readonly Grant[] => [
   }),
 ];
 
-/** The only rights to delete a database that Muster grants. */
+/** The rights to detach and delete home's cluster, its instances and the global cluster. */
 export const allowDeleteHomeCluster = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'LeaveGlobal',

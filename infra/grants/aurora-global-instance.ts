@@ -6,7 +6,7 @@ import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
 type Apps = readonly AuroraApp[];
 
-/** Returns these resources of each application that has `database.addInstance`. */
+/** Returns the ARNs of the added instance, its cluster or its parameter group, for applications with `addInstance`. */
 const listAddedInstanceArns = (apps: Apps, ...types: readonly ('db' | 'cluster' | 'pg')[]): readonly string[] =>
   unique(
     apps.flatMap(({ database, standby }) => {
@@ -18,7 +18,7 @@ const listAddedInstanceArns = (apps: Apps, ...types: readonly ('db' | 'cluster' 
     }),
   );
 
-/** IAM may be asked about these, although the call names none (Service Authorization Reference). */
+/** IAM may check these groups for CreateDBInstance, although the call names none (Service Authorization Reference). */
 const IMPLIED_DB_GROUP_PATTERNS = ['subgrp:*', 'pg:default*', 'og:default*'];
 
 const listAppsAddingInstance = (apps: Apps): Apps => apps.filter(({ database }) => database.addInstance !== undefined);

@@ -46,8 +46,8 @@ export const allowReadInstances = (apps: Apps, sides: readonly Side[]): readonly
   });
 
 /**
- * Finds Aurora's snapshot of a cluster that was left, and copies it to one that does not expire. Its name ends in a time
- * that Aurora makes up; the copies are Muster's own by their names.
+ * The rights to find Aurora's rescue snapshot after a failover, and to copy it to a snapshot that does not expire. Both
+ * are matched by their name prefix, because Aurora ends the name with a timestamp.
  */
 export function allowCopyRescueSnapshots(apps: Apps, sides: readonly Side[]): readonly Grant[] {
   const listSnapshotArns = (prefix: string) =>
@@ -92,7 +92,7 @@ export function allowListClusters(apps: Apps): readonly Grant[] {
   ];
 }
 
-/** Switchover, failover, detach: of the configured clusters. Deleting one is another's right. */
+/** The rights to switch over, fail over and detach the configured clusters. They do not include deletion. */
 export const allowMoveWriter = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'MoveDatabase',

@@ -6,7 +6,7 @@ interface CodeBuildProject {
   readonly region: string;
 }
 
-/** Starts builds of these projects, finds them again, and reads how they ended. What a build may do is its project's role. */
+/** The rights to start these projects' builds, find them and read their results. A build runs with its project's role. */
 export function allowRunBuilds(projects: readonly CodeBuildProject[]): readonly Grant[] {
   const toArns = (service: string, toResource: (project: string) => string): readonly string[] =>
     unique(projects.map(({ project, region }) => buildArn(service, region, toResource(project))));

@@ -5,7 +5,7 @@ import { buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, grantReadOnAllResources, listApplications } from './grant.ts';
 import { allowTrafficAccess } from './traffic-kinds.ts';
 
-/** What `preflight` reads to learn whether a later step would keep users waiting (lambdas/steps/blockers.ts). */
+/** The reads with which `preflight` detects problems that would block a later step (lambdas/steps/blockers.ts). */
 export const allowReadStepBlockers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeRecordChecks',

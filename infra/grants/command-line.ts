@@ -24,7 +24,7 @@ export function allowUseCommandLine(deployment: DeploymentTarget): readonly Gran
   ];
 }
 
-/** The same rights in a region without function URLs. A variable of the function names its API. */
+/** The command line's rights in a region without function URLs. It reads the API's URL from the function's environment. */
 export const allowUseCommandLineGateway = (deployment: DeploymentTarget, routeArn: string): readonly Grant[] => [
   { sid: 'FindUrl', actions: ['lambda:GetFunctionConfiguration'], resources: [getFunctionArn(deployment, 'api')] },
   { sid: 'CallUrl', actions: ['execute-api:Invoke'], resources: [routeArn] },

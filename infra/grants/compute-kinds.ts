@@ -37,10 +37,10 @@ const withTargetHealth =
     ];
   };
 
-/** How many tasks or instances should run, and how many do. */
+/** The rights to read the desired and running counts of tasks or instances. */
 export const allowReadComputeCounts = allowComputeAccess('readCounts');
 export const allowReadStopping = allowComputeAccess('readStopping');
-/** For the region that an operation leaves. Muster does not ask that region's load balancers. */
+/** The rights to see what still runs in an operation's source region. They exclude that region's target health. */
 export const allowReadRemaining = allowComputeAccess('readCounts', 'readBounds', 'readStopping');
 export const allowReadCapacity = withTargetHealth(allowComputeAccess('readCounts', 'readBounds'));
 export const allowReadTargets = withTargetHealth(() => []);
@@ -49,7 +49,7 @@ export const allowReadScalingActivities = allowComputeAccess('readActivities');
 export const allowReadStartFailures = allowComputeAccess('readStartFailures');
 export const allowReadScheduledScaling = allowComputeAccess('readScheduledActions');
 export const allowSetCapacity = allowComputeAccess('setCapacity');
-/** Sets capacity back without reading it first. */
+/** The rights to restore a recorded capacity, for a role that does not otherwise read the services. */
 export const allowRestoreCapacity = allowComputeAccess('setCapacity', 'setCapacityDependencies');
 export const allowSuspendScaling = allowComputeAccess('suspendScaling');
 export const allowReplaceTasks = allowComputeAccess('replaceTasks');

@@ -4,29 +4,29 @@ import { type Grant, grantReadOnAllResources } from './grant.ts';
 
 export type ComputeGrantBuilder = (deployment: DeploymentTarget, sides: readonly Side[]) => readonly Grant[];
 
-/** The grants for all services of one kind. Null: the kind needs none, or none beyond `readCounts` and `setCapacity`. */
+/** The grants for one kind of service, by purpose. Null if a purpose needs nothing beyond `readCounts` and `setCapacity`. */
 export interface ComputeGrants {
-  /** The target groups between which deployments move a service. */
+  /** Reads the target groups between which blue/green deployments move a service. */
   readonly readTargetGroups: ComputeGrantBuilder | null;
   readonly readCounts: ComputeGrantBuilder;
-  /** What was told to stop, and has left the counts before its end. */
+  /** Reads the tasks that are still stopping, and that the running count no longer includes. */
   readonly readStopping: ComputeGrantBuilder | null;
   readonly readBounds: ComputeGrantBuilder | null;
   readonly readActivities: ComputeGrantBuilder | null;
-  /** Null if `readCounts` tells them. */
+  /** Reads why tasks or instances fail to start. Null if the calls of `readCounts` already return that. */
   readonly readStartFailures: ComputeGrantBuilder | null;
   readonly readScheduledActions: ComputeGrantBuilder | null;
-  /** Min, max and desired. */
+  /** Sets the minimum, maximum and desired count. */
   readonly setCapacity: ComputeGrantBuilder;
-  /** What AWS demands of a caller of `setCapacity` that has no `readCounts`. */
+  /** The dependent read permissions that AWS requires for `setCapacity`, for a role without `readCounts`. */
   readonly setCapacityDependencies: ComputeGrantBuilder | null;
   readonly suspendScaling: ComputeGrantBuilder | null;
   readonly replaceTasks: ComputeGrantBuilder | null;
-  /** What the kind's checks read beyond infra/grants/readiness.ts. */
+  /** The reads that this kind's readiness checks need in addition to infra/grants/readiness.ts. */
   readonly check: ComputeGrantBuilder | null;
 }
 
-/** Grants a read that has no resource type, if `listServices` finds a service. */
+/** Grants a read action without resource-level permissions on `*`, if `listServices` returns any service. */
 export const allowOnAllIfAnyService =
   (
     sid: string,

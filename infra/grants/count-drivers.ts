@@ -6,7 +6,10 @@ import { collectFromSides, grantIfAnyResource } from './grant.ts';
 
 type ListFunctionNames = (app: ApplicationConfig, verb: 'observe' | 'set') => readonly string[];
 
-/** IAM cannot see an event. So a role that only reads may invoke only the function that observes. */
+/**
+ * Returns the grants for services that driver functions scale. IAM cannot restrict an invocation's payload, so a driver
+ * has separate `observe` and `set` functions, and read-only roles may invoke only `observe`.
+ */
 export function createCountDriverGrants(
   sidNoun: string,
   listFunctionNames: ListFunctionNames,

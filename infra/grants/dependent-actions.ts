@@ -1,7 +1,7 @@
 /**
- * Rights that AWS checks of the caller beside the action that was called, since the service calls another one first. A
- * role that has the action has these too (test/infra/rights.slow.test.ts), and recorded calls are judged with them
- * (test/infra/call-rights.ts).
+ * The further permissions that AWS requires for an action, because the service calls another one on the caller's
+ * behalf. test/infra/rights.slow.test.ts checks that a role with the action also has them, and
+ * test/infra/call-rights.ts applies them to recorded calls.
  */
 export const DEPENDENT_ACTIONS = [
   {

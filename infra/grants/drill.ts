@@ -1,9 +1,9 @@
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
 
-/** The rights that a rehearsal needs besides those of a promote. `drill` of muster.yaml names each resource. */
+/** The rights that a drill needs besides those of a promote. `drill` of muster.yaml names each resource. */
 
-/** The team's own functions in the standby that are smoke tests, and no other. */
+/** The right to invoke exactly the Lambda functions in the standby that `drill.smokeTests` names. */
 export const allowRunSmokeTests = (deployment: DeploymentTarget): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'RunSmokeTests',

@@ -76,7 +76,7 @@ export const ECS_GRANTS: ComputeGrants = {
 
 const MAX_NAMED_CLUSTERS = 16;
 
-/** Many roles read tasks. With more clusters, they may do so in the whole region, or the template would get too long. */
+/** Replaces a long list of clusters with a regional wildcard. Many roles repeat it, so the template would get too big. */
 const widenIfMany = (arns: readonly string[]): readonly string[] =>
   arns.length <= MAX_NAMED_CLUSTERS ? arns : unique(arns.map((arn) => arn.replace(/\/.*/, '/*')));
 
@@ -105,7 +105,7 @@ function allowReadTasks(deployment: DeploymentTarget, sides: readonly Side[]): r
   ];
 }
 
-/** Replaces tasks that may hold connections to a writer that is gone, where `restartTasks` says so. */
+/** The rights to replace tasks that may still be connected to the old writer, for applications with `restartTasks`. */
 function allowRestartTasks(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
   const collectArns = (
     toArn: (app: ApplicationConfig, service: ServiceOfKind<'ecs'>, side: Side) => string,

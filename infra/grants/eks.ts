@@ -22,7 +22,7 @@ const VPC_ACTIONS = [
   'ec2:UnassignPrivateIpAddresses',
 ];
 
-/** The rights of the role of the stack `muster-eks`. Those inside a cluster come from its access entry. */
+/** The IAM rights of the role in the stack `muster-eks`. Its Kubernetes rights come from each cluster's access entry. */
 export const getEksDriverGrants = (deployment: DeploymentTarget, clusters: readonly EksCluster[]): readonly Grant[] => [
   {
     sid: 'Logs',
@@ -44,8 +44,9 @@ export const getEksDriverGrants = (deployment: DeploymentTarget, clusters: reado
 ];
 
 /**
- * These rights reach the network interfaces of every application. So if one is below `mode: move`, they are denied to the
- * driver's code. Lambda's own calls for the VPC do not carry `lambda:SourceFunctionArn`.
+ * The rights that Lambda needs to attach the driver to a VPC. They cover every network interface, so if any application
+ * is below `mode: move`, they are denied to the driver's code. The Deny does not affect Lambda's own calls, which lack
+ * `lambda:SourceFunctionArn`.
  */
 function allowJoinVpc({ allAccountsConfig }: DeploymentTarget): readonly Grant[] {
   const wildcardReason = 'Lambda demands these on all resources for a function in a VPC';
@@ -55,7 +56,7 @@ function allowJoinVpc({ allAccountsConfig }: DeploymentTarget): readonly Grant[]
   return [grant, { ...grant, sid: 'WithholdVpcFromCode', isDeny: true, conditions }];
 }
 
-/** Returns the `set` function of each cluster in which the modes let Muster scale nothing. */
+/** Returns the ARN of the `set` function of each cluster in which no application's mode allows scaling. */
 export const listWithheldEksFunctionArns = ({ scopedConfig }: DeploymentTarget): readonly string[] =>
   listEksClusters(scopedConfig)
     .filter(({ deployments }) => deployments.every(({ mayScale }) => !mayScale))

@@ -11,13 +11,13 @@ export interface Grant {
   /** Unique within a role; letters and digits (IAM reference, "Sid"). */
   readonly sid: string;
   readonly actions: readonly string[];
-  /** Every mode keeps such a right to an application. Any other counts as a change (mode.ts). */
+  /** True if the grant only reads, so that it applies in every `mode`. mode.ts treats any other grant as a change. */
   readonly isReadOnly?: boolean;
   /** The statement denies its actions, whatever the role's other statements allow. */
   readonly isDeny?: true;
   /**
-   * Each by its own name, if the action has a resource type in the Service Authorization Reference
-   * (https://docs.aws.amazon.com/service-authorization/latest/reference/).
+   * The resource ARNs. Name each resource exactly if the action has a resource type in the Service Authorization
+   * Reference (https://docs.aws.amazon.com/service-authorization/latest/reference/).
    */
   readonly resources: readonly string[];
   readonly conditions?: Readonly<Record<string, Readonly<Record<string, string | readonly string[]>>>>;
@@ -28,20 +28,20 @@ export interface Grant {
 export const hasWildcardResource = (grant: Grant): boolean =>
   grant.resources.some((resource) => resource.includes('*'));
 
-/** A grant that would apply to nothing is none. */
+/** Returns the grant in a list, or an empty list if it has no resources. */
 export const grantIfAnyResource = (grant: Grant): readonly Grant[] => (grant.resources.length === 0 ? [] : [grant]);
 
 export const listApplications = (deployment: DeploymentTarget): readonly ApplicationConfig[] =>
   Object.values(deployment.scopedConfig.applications);
 export const unique = (list: readonly string[]): readonly string[] => [...new Set(list)];
-/** Returns what `listValues` finds on these sides of all applications, each once. */
+/** Calls `listValues` for every application and side, and returns the distinct results. */
 export const collectFromSides = (
   deployment: DeploymentTarget,
   sides: readonly Side[],
   listValues: (app: ApplicationConfig, side: Side) => readonly string[],
 ) => unique(listApplications(deployment).flatMap((app) => sides.flatMap((side) => listValues(app, side))));
 
-/** Returns a right to read `*`, where AWS offers nothing finer. It is none if the configuration has no such thing. */
+/** Returns a read-only grant on `*`, for actions without resource-level permissions. Empty unless `isNeeded`. */
 export const grantReadOnAllResources = (
   sid: string,
   actions: readonly string[],
@@ -52,11 +52,11 @@ export const grantReadOnAllResources = (
 export const markReadOnly = (grants: readonly Grant[]): readonly Grant[] =>
   grants.map((grant) => ({ ...grant, isReadOnly: true }));
 
-/** A statement that changes something may also have the reads that belong to the change. */
+/** Returns the write actions that a grant allows, without the read actions that it may also contain. */
 export const listChangingActions = ({ actions, isReadOnly, isDeny }: Grant): readonly string[] =>
   isReadOnly || isDeny ? [] : actions.filter((action) => !/:(Describe|Get|List|BatchGet)/.test(action));
 
-/** The only statement of a role that the modes leave no right. The role stays, so a new mode changes only policies. */
+/** The sole statement of a role whose rights `mode` withholds entirely. The role is kept, so only its policies change. */
 export const DENY_ALL_GRANT: Grant = {
   sid: 'WithheldByMode',
   actions: ['*'],

@@ -1,13 +1,13 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { type Grant, unique } from './grant.ts';
 
-/** A shorter list keeps its own statement, so the roles of a small deployment read like the source. */
+/** Statements with fewer resources are not joined, so that a small deployment's policies match the source code. */
 const MIN_RESOURCES_TO_JOIN = 16;
 
-/** Returns the same rights in less text. */
+/** Merges statements to shorten a policy, without changing what it allows. */
 export const joinGrants = (grants: readonly Grant[]): readonly Grant[] => joinLongLists(mergeSameStatements(grants));
 
-/** Two rights may bring the same statement, each for its own resources. IAM takes a Sid once. */
+/** Merges the statements that differ only in their resources, because a Sid must be unique within a policy. */
 function mergeSameStatements(grants: readonly Grant[]): readonly Grant[] {
   const merged = new Map<string, Grant>();
   for (const grant of grants) {
@@ -18,7 +18,7 @@ function mergeSameStatements(grants: readonly Grant[]): readonly Grant[] {
   return [...merged.values()];
 }
 
-/** Names a resource of several long lists once for each condition, in a statement like `SeeServicesAndSetServices`. */
+/** Joins long statements with equal conditions, so that a shared resource is listed once: `SeeServicesAndSetServices`. */
 function joinLongLists(grants: readonly Grant[]): readonly Grant[] {
   const longGrants = grants.filter(({ resources }) => resources.length >= MIN_RESOURCES_TO_JOIN);
   return grants.flatMap((grant) => {

@@ -12,7 +12,7 @@ const SIMULATE_GRANT: Grant = {
   wildcardReason: 'CloudFormation names the roles of the state machines',
 };
 
-/** The rights in Muster's own account to check its roles, and to let `switch-traffic` write a spare key. */
+/** The rights to simulate Muster's own roles, and to invoke `switch-traffic` for a test write to the flag bucket. */
 export const allowCheckRights = (deployment: DeploymentTarget, machineKinds: readonly string[]): readonly Grant[] => [
   SIMULATE_GRANT,
   {

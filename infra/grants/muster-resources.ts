@@ -33,7 +33,7 @@ export interface MusterResourceArns {
   readonly experimentTemplateArns?: readonly string[];
 }
 
-/** Names in place of those ARNs, for readers of the grants that have no stack. */
+/** Placeholders for MusterResourceArns, for code that inspects the grants without synthesizing a stack. */
 export const ARN_STAND_INS: MusterResourceArns = {
   secretArns: { signing: '<secret: signing>', botToken: '<secret: bot token>', selfTest: '<secret: self-test key>' },
   macKeyArn: '<key: MAC>',
@@ -43,12 +43,16 @@ export const ARN_STAND_INS: MusterResourceArns = {
   deadLetterQueueArn: '<dropped queue>',
 };
 
-/** The indexes are a part of app#, so that every reader of a lock may read them. Their writer cannot take a lock. */
+/**
+ * A group of ledger streams to grant. Index streams have the prefix `app#`, so that any role that reads `app` can read
+ * them. `index` grants only those streams, so that their writer cannot take an application's lock.
+ */
 type Partition = StreamKind | 'index';
 
 /**
- * Rights to partitions of the ledger. `ForAllValues` alone is true of a request without a key, hence `Null`
- * (DynamoDB developer guide, "Using IAM policy conditions for fine-grained access control").
+ * Returns the IAM conditions that limit access to these ledger streams. `Null` is needed because `ForAllValues` also
+ * matches a request without a key (DynamoDB developer guide, "Using IAM policy conditions for fine-grained access
+ * control").
  */
 const buildPartitionConditions = (
   deployment: DeploymentTarget,
@@ -125,7 +129,7 @@ export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): 
   },
 ];
 
-/** Before a call that nothing brings back: were the votes signed with the ledger's key? */
+/** The right to verify the votes' signatures, which a step does before an irreversible call. */
 export const allowVerifyVotes = (arns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'LedgerVerify',
@@ -151,7 +155,7 @@ export const allowInvoke = (deployment: DeploymentTarget, ...names: readonly str
   },
 ];
 
-/** The call carries only a name. The function that gets it reads every fact from the ledger. */
+/** Grants the invocation only if an application is armed. The payload is only a name: the callee trusts only the ledger. */
 export const allowInvokeIfArmed = (deployment: DeploymentTarget, name: string): readonly Grant[] =>
   hasArmedApplication(deployment.scopedConfig) ? allowInvoke(deployment, name) : [];
 
@@ -162,7 +166,7 @@ export const allowStartExecutions = (deployment: DeploymentTarget): readonly Gra
   { sid: 'Start', actions: ['states:StartExecution'], resources: listMachineArns(deployment) },
 ];
 
-/** The right to list running executions, which a deployment would change while people use them. */
+/** The right to list running executions, so that a deployment during an operation can be detected. */
 export const allowListExecutions = (deployment: DeploymentTarget): readonly Grant[] => [
   {
     sid: 'Running',
@@ -182,7 +186,7 @@ export const allowDescribeExecutions = (deployment: DeploymentTarget): readonly 
   },
 ];
 
-/** The task token names the execution; the right is checked on its state machine. */
+/** The right to resume a waiting execution. It needs `*`, because only the task token identifies the execution. */
 export const allowSendTaskSuccess = (): readonly Grant[] => [
   {
     sid: 'Wake',
@@ -192,7 +196,7 @@ export const allowSendTaskSuccess = (): readonly Grant[] => [
   },
 ];
 
-/** The topic that `muster.yaml` pages people through. */
+/** The right to page people through `paging.topicArn` of `muster.yaml`. */
 export const allowPagePeople = (deployment: DeploymentTarget): readonly Grant[] => {
   const pagingTopicArn = deployment.scopedConfig.paging?.topicArn;
   return grantIfAnyResource({
@@ -209,7 +213,7 @@ export const allowReadTableStream = (arns: MusterResourceArns): readonly Grant[]
     actions: ['dynamodb:DescribeStream', 'dynamodb:GetRecords', 'dynamodb:GetShardIterator'],
     resources: [arns.streamArn],
   },
-  // No condition here: which service's name the stream's own reads carry is not documented.
+  // No `kms:ViaService` condition here, because AWS does not document its value for reads of a stream.
   { sid: 'StreamKey', actions: ['kms:Decrypt'], resources: [arns.dataKeyArn] },
   {
     sid: 'Streams',
@@ -219,12 +223,12 @@ export const allowReadTableStream = (arns: MusterResourceArns): readonly Grant[]
   },
 ];
 
-/** Events that Lambda gave up on are kept by Lambda with the function's role. */
+/** Lambda uses the function's own role to send failed events to the dead-letter queue. */
 export const allowSendToDeadLetterQueue = (arns: MusterResourceArns): readonly Grant[] => [
   { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [arns.deadLetterQueueArn] },
 ];
 
-/** It may not read what it wrote: names and ETags say enough. */
+/** The rights to list and write archive objects. No read is granted, because names and ETags suffice to compare them. */
 export const allowWriteArchive = (arns: MusterResourceArns): readonly Grant[] => [
   { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [arns.archiveBucketArn] },
   {
@@ -235,7 +239,7 @@ export const allowWriteArchive = (arns: MusterResourceArns): readonly Grant[] =>
   },
 ];
 
-/** The runbooks for when Muster is gone; it may not read or remove them. */
+/** The right to upload the runbooks that people use if Muster is unavailable. It allows no reading or deleting. */
 export const allowExportRunbooks = (deployment: DeploymentTarget): readonly Grant[] => [
   {
     sid: 'Runbooks',
@@ -247,7 +251,7 @@ export const allowExportRunbooks = (deployment: DeploymentTarget): readonly Gran
   },
 ];
 
-/** Every function's own log group and no other. */
+/** The right to write to the function's own log group, and to no other. */
 export const allowWriteLogs = (deployment: DeploymentTarget, name: string): readonly Grant[] => [
   {
     sid: 'Logs',
@@ -257,12 +261,12 @@ export const allowWriteLogs = (deployment: DeploymentTarget, name: string): read
   },
 ];
 
-/** The events of home's Aurora go to the stack's own topic. */
+/** The right to republish Aurora's events from a home region to Muster's alarm topic. */
 export const allowRelayAuroraEvents = (deployment: DeploymentTarget): readonly Grant[] => [
   { sid: 'Relay', actions: ['sns:Publish'], resources: [getTopicArn(deployment)] },
 ];
 
-/** A state machine writes its log with this. */
+/** The rights that a state machine needs to deliver its logs to CloudWatch Logs. */
 export const DELIVER_LOGS_GRANT: Grant = {
   sid: 'Logs',
   actions: [
@@ -279,7 +283,10 @@ export const DELIVER_LOGS_GRANT: Grant = {
   wildcardReason: 'log deliveries have no resource-level permissions (Step Functions, "Logging", "IAM policies")',
 };
 
-/** A variable of the receiver tells the deploy check which entrance is deployed. */
+/**
+ * The deploy check's rights: to list running executions, and to read the deployed entrance from the receiver's
+ * variables.
+ */
 export const allowCheckDeployment = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowListExecutions(deployment),
   {

@@ -7,7 +7,7 @@ import { allowPagePeople } from './muster-resources.ts';
 import { allowReadAlarms, allowReadAllAlarms } from './traffic.ts';
 import { allowReadWorkers } from './workers.ts';
 
-/** Lets readiness see that the parts exist which the applications of one account name. */
+/** Lets readiness check that the workers, alarms, smoke tests and build projects in muster.yaml exist. */
 export const allowFindNamedParts = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadWorkers(deployment, SIDES),
   ...allowReadAlarms(deployment),
@@ -30,7 +30,7 @@ export const allowFindNamedParts = (deployment: DeploymentTarget): readonly Gran
   }),
 ];
 
-/** The paging topic and the alarms that offer a promote are in Muster's account, wherever the application is. */
+/** Lets readiness check the paging topic and the applications' `alarms`, which are always in Muster's own account. */
 export function allowFindAlertParts(deployment: DeploymentTarget): readonly Grant[] {
   const apps = listApplications(deployment);
   const mayReadAlarmsAlready = apps.some(({ account, verify }) => account === undefined && verify.alarms.length > 0);

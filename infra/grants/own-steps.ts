@@ -4,7 +4,7 @@ import { listOwnStepRegions } from '../../core/plan/own-steps.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 
-/** Returns the team's function at a point, in each region in which it runs. */
+/** Returns the ARNs of the team's function in `steps.<point>`, one for each region in which it runs. */
 function listOwnStepFunctionArns(app: ApplicationConfig, point: OwnStepPoint): readonly string[] {
   const step = app.steps?.[point];
   if (step?.function === undefined) return [];
@@ -34,7 +34,7 @@ export const allowCheckOwnStepFunctions = (deployment: DeploymentTarget): readon
     ),
   });
 
-/** Each step may call only the functions of its own point. */
+/** Lets the step for one extension point invoke only the team's functions that are configured in `steps.<point>`. */
 export const allowRunOwnStep =
   (point: OwnStepPoint) =>
   (deployment: DeploymentTarget): readonly Grant[] =>

@@ -3,11 +3,11 @@ import { mayMove } from '../../core/base/mode.ts';
 import type { StreamKind } from '../../core/base/streams.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 
-/** Only the watch's records show that people have moved an application by hand. */
+/** Returns the `placement` stream if an application is below `mode: move`. Only that stream shows a move made by hand. */
 export const listStreamsBelowMove = ({ allAccountsConfig }: DeploymentTarget): readonly StreamKind[] =>
   Object.values(allAccountsConfig.applications).every(mayMove) ? [] : ['placement'];
 
-/** The watch's records also show a standby that people have taken out by hand. */
+/** Reminders also read the `placement` stream with `serves: both`, because it shows a standby taken out by hand. */
 export const listStreamsForReminders = (deployment: DeploymentTarget): readonly StreamKind[] =>
   Object.values(deployment.scopedConfig.applications).some(servesBoth)
     ? ['placement']

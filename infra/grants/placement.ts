@@ -17,7 +17,7 @@ const allowReadComputeAndTraffic = (deployment: DeploymentTarget): readonly Gran
   ...allowReadRotation(deployment),
 ];
 
-/** What `observePlacement` reads of one application for a guard, which asks no switch. */
+/** The rights that `observePlacement` needs when a guard calls it. Guards do not read the application's `switches`. */
 export const allowReadPlacement = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadComputeAndTraffic(deployment),
   ...allowReadStopping(deployment, SIDES),
@@ -29,7 +29,7 @@ export const allowReadWholePlacement = (deployment: DeploymentTarget): readonly 
   ...allowReadSwitches(deployment),
 ];
 
-/** What `observePlacement` reads in both regions, apart from the database. */
+/** The rights that `observePlacement` needs in both regions, except those for the database. */
 export const allowReadNonDatabasePlacement = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadComputeAndTraffic(deployment),
   ...allowReadSwitches(deployment),

@@ -25,14 +25,14 @@ const listSnapshotArns = (apps: Apps): readonly string[] =>
     ),
   );
 
-/** Returns the applications whose standby Muster may replace, with that side as `home`. */
+/** Returns the applications with `replaceStandby`, with sides swapped so that the helpers for home address the standby. */
 const listReplacedStandbys = (apps: Apps): Apps =>
   apps.filter(({ database }) => database.replaceStandby === true).map(reverseReplicaApp);
 
 const GROUPS_WILDCARD_REASON = 'muster.yaml does not name the database’s subnet, parameter and option groups';
 const SNAPSHOTS_WILDCARD_REASON = 'the names of Muster’s snapshots end in the operation';
 
-/** An instance names its source and its replicas, so one call tells all. */
+/** The right to describe both instances. That one action also returns each instance's source and replicas. */
 export const allowReadInstances = (apps: Apps): readonly Grant[] => [
   {
     sid: 'SeeReplicas',
@@ -65,7 +65,7 @@ export const allowPromoteReplica = (apps: Apps): readonly Grant[] => [
   },
 ];
 
-/** Also whether home's region has what its instance is made of, which is read before the old one is deleted. */
+/** The reads before a stale instance is deleted: its snapshots, and everything that the region needs to recreate it. */
 const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   {
     sid: 'SeeInstanceSnapshots',
@@ -120,7 +120,10 @@ const allowSnapshotHomeInstance = (apps: Apps): readonly Grant[] => [
   },
 ];
 
-/** A failback tags the standby's instance as stale, so IAM itself protects a replica that follows. */
+/**
+ * The rights to delete a stale instance. The standby's needs the tag that a failback sets, so IAM protects a live
+ * replica.
+ */
 export const allowDeleteStaleInstance = (apps: Apps): readonly Grant[] => [
   {
     sid: 'DeleteHomeInstance',
@@ -135,7 +138,10 @@ export const allowDeleteStaleInstance = (apps: Apps): readonly Grant[] => [
   }),
 ];
 
-/** IAM is asked about the source and the replica (RDS User Guide, "Creating a read replica in a different AWS Region"). */
+/**
+ * The rights to recreate a read replica. IAM checks both the source and the replica (RDS User Guide, "Creating a read
+ * replica in a different AWS Region").
+ */
 export function allowRecreateInstance(apps: Apps): readonly Grant[] {
   const standbys = listReplacedStandbys(apps).filter(({ database }) => database.recreate === 'api');
   const created = [...apps, ...standbys];
@@ -162,13 +168,13 @@ export function allowRecreateInstance(apps: Apps): readonly Grant[] {
       resources: listInstanceArns(standbys, ['home']),
       conditions: { 'ForAllValues:StringNotEqualsIgnoreCase': { 'aws:TagKeys': [SUCCESSOR_TAG] } },
     }),
-    // MySQL takes its parameter group at the creation, and may need a reboot for it.
+    // A MySQL replica gets its parameter group at creation, and may need a reboot to apply it.
     ...grantIfAnyResource({
       sid: 'RebootStandbyReplica',
       actions: ['rds:RebootDBInstance'],
       resources: listInstanceArns(standbys, ['home']),
     }),
-    // Aurora's statement may name other regions in its condition, and IAM takes a Sid once.
+    // Use a separate Sid: Aurora's `UseKeys` may have other regions in its condition, and Sids must be unique.
     ...allowUseDatabaseKmsKeys(created, ['home']).map((grant) => ({ ...grant, sid: 'UseReplicaKeys' })),
   ];
 }

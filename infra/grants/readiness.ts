@@ -2,13 +2,14 @@ import type { READINESS_READ_ACTIONS } from '../../core/checks/actions.ts';
 import { buildArn, buildGlobalArn, type DeploymentTarget, listHomeRegions, PARTITION } from '../deployment-target.ts';
 import { type Grant, listApplications } from './grant.ts';
 
-/** The only action for resources that muster.yaml names (`check` in arc.ts). */
+/** The only readiness action that is granted on exact resources instead of a wildcard (see `check` in arc.ts). */
 type RoutingControlAction = 'route53-recovery-cluster:GetRoutingControlState';
-/** WAF demands these of the caller of GetWebACLForResource (dependent-actions.ts). */
+/** The further permissions that GetWebACLForResource requires (dependent-actions.ts). */
 type WebAclDependency = 'wafv2:GetWebACL' | 'elasticloadbalancing:GetLoadBalancerWebACL';
 type WildcardReadAction = Exclude<(typeof READINESS_READ_ACTIONS)[number], RoutingControlAction> | WebAclDependency;
 
-// Actions with the same list share a statement, which keeps the role's policy inline. Each applies only to its own type.
+// Related actions share one ARN list, and so one statement, which keeps the policy small enough to be inline. This
+// grants nothing extra, because each action applies only to its own resource type.
 const listWebAclArns = (region: string): string[] => [
   buildArn('wafv2', region, 'regional/webacl/*/*'),
   buildArn('elasticloadbalancing', region, 'loadbalancer/app/*/*'),
@@ -28,7 +29,7 @@ const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: strin
     'autoscaling:DescribeAutoScalingGroups': undefined,
     'autoscaling:DescribeScheduledActions': undefined,
     'cloudtrail:DescribeTrails': undefined,
-    // The trail of an organisation belongs to another account, and a multi-Region trail to any region.
+    // Allow any account and region: an organisation's trail and a multi-Region trail can be owned elsewhere.
     'cloudtrail:GetTrailStatus': () => `arn:${PARTITION}:cloudtrail:*:*:trail/*`,
     'cognito-idp:DescribeUserPool': (region) => buildArn('cognito-idp', region, 'userpool/*'),
     'cognito-idp:ListUserPoolReplicas': (region) => buildArn('cognito-idp', region, 'userpool/*'),
@@ -80,9 +81,9 @@ const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: strin
   };
 
 /**
- * What the checks of readiness read, in the regions of the applications: one statement for all actions on the same resources,
- * so that the policy stays small however many applications there are. Nothing here changes anything, and nothing reads what is
- * kept in a secret, a parameter, a bucket or a table.
+ * The read permissions of the readiness checks, in the applications' regions. Actions on the same resources share a
+ * statement, so that the policy does not grow with the number of applications. None of them changes anything, or reads
+ * the contents of a secret, a parameter, a bucket or a table.
  */
 export function allowCheckReadiness(deployment: DeploymentTarget): readonly Grant[] {
   if (listApplications(deployment).length === 0) return [];

@@ -9,7 +9,7 @@ interface RecordNames {
 
 /** Leaves room for the rest of a statement in a managed policy of 6,144 characters. */
 const MAX_NAMES_LENGTH = 5_000;
-/** At most. Each application may have a zone of its own. */
+/** An upper bound for the length of a zone's ARN. It is counted per application, as each may have its own zone. */
 const ZONE_ARN_LENGTH = 80;
 
 /** Returns the right to change exactly these records, in as many statements as their names need. */

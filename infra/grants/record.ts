@@ -4,7 +4,7 @@ import { type Grant, unique } from './grant.ts';
 import { allowChangeRecordNames } from './record-names.ts';
 import { allowReadZones, getZoneArn, type TrafficGrants } from './traffic.ts';
 
-/** The application's own records that lead users, UPSERT only. */
+/** The rights to read the hosted zone, and to UPSERT only the application's user-facing records. */
 function allowChangeRecords(configs: readonly RecordTraffic[]): readonly Grant[] {
   const records = configs.map((traffic) => ({
     zoneArn: getZoneArn(traffic),

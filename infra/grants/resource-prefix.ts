@@ -3,7 +3,7 @@ import { groupBy } from '../../core/base/group-by.ts';
 import { type Grant, unique } from './grant.ts';
 
 interface PatternRule {
-  /** Matches the part of an ARN behind its account. The one group holds the team's names, with `/` between them. */
+  /** Matches the part of an ARN after the account. Its capture group holds the resource names, separated by `/`. */
   readonly resource: RegExp;
   readonly actions: readonly string[];
 }
@@ -39,7 +39,7 @@ const PATTERN_RULES: readonly PatternRule[] = [
   },
   { resource: /^rule\/(.+)$/, actions: ['events:DescribeRule', 'events:EnableRule', 'events:DisableRule'] },
   { resource: /^schedule\/(.+)$/, actions: ['scheduler:GetSchedule', 'scheduler:UpdateSchedule'] },
-  // The fixed end keeps the team's other secrets, such as a database's password, out of the pattern.
+  // The fixed suffix `/muster-headers` keeps other secrets, such as a database's password, out of the pattern.
   { resource: /^secret:(.+)\/muster-headers-\?{6}$/, actions: ['secretsmanager:GetSecretValue'] },
   { resource: /^table\/(.+)$/, actions: ['dynamodb:DescribeTable'] },
   { resource: /^([^/]+)$/, actions: ['s3:GetReplicationConfiguration', 's3:GetEncryptionConfiguration'] },
@@ -51,7 +51,7 @@ const WILDCARD_REASON = 'deployment.resourcePrefix of muster.yaml asks for a pat
 export function applyResourcePrefix(grant: Grant, prefix: string): Grant {
   const rules = PATTERN_RULES.filter(({ actions }) => grant.actions.every((action) => actions.includes(action)));
   const candidates = unique(grant.resources).map((arn) => ({ arn, ...toPattern(arn, rules, prefix) }));
-  // A pattern like `service/prod-*/web` is worth its wider rights only if it stands for several services.
+  // If only the cluster has the prefix, as in `service/prod-*/web`, use the pattern only if it replaces several ARNs.
   const resources = [...groupBy(candidates, ({ pattern }) => pattern)].flatMap(([pattern, matches]) =>
     matches.length > 1 ? pattern : matches.map(({ arn, hasOwnPrefix }) => (hasOwnPrefix ? pattern : arn)),
   );
@@ -60,7 +60,7 @@ export function applyResourcePrefix(grant: Grant, prefix: string): Grant {
 }
 
 interface Pattern {
-  /** The ARN itself if none of its names has the prefix. */
+  /** The ARN with a wildcard for each name that has the prefix. It is unchanged if no name has the prefix. */
   readonly pattern: string;
   /** Whether the resource's own name has the prefix, and not only its cluster, bus or group. */
   readonly hasOwnPrefix: boolean;

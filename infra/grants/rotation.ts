@@ -16,11 +16,11 @@ const allowOnStandbyChecks = (deployment: DeploymentTarget, sid: string, action:
       .map((id) => buildGlobalArn('route53', `healthcheck/${id}`)),
   });
 
-/** The right to see whether the standby of an application with `serves: both` is out. */
+/** The right to see whether the standby of an application with `serves: both` is taken out of rotation. */
 export const allowReadRotation = (deployment: DeploymentTarget): readonly Grant[] =>
   markReadOnly(allowOnStandbyChecks(deployment, 'SeeStandbyChecks', 'route53:GetHealthCheck'));
 
-/** The rights of `set-rotation`. It has none to applications that serve from one region. */
+/** The rights of the step `set-rotation`. They cover only the applications with `serves: both`. */
 export function allowSetRotation(deployment: DeploymentTarget): readonly Grant[] {
   const { scopedConfig } = deployment;
   const applications = Object.fromEntries(

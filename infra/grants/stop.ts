@@ -13,7 +13,7 @@ const allowOnFlags = (configs: StopConfigs, sid: string, actions: readonly strin
     resources: configs.map(({ flag }) => buildGlobalArn('s3', `${flag.bucket}/${flag.key}`)),
   });
 
-/** Without it a flag that is not there answers 403 instead of 404 (S3 API reference, HeadObject). */
+/** Without s3:ListBucket, S3 returns 403 instead of 404 for a missing flag (S3 API reference, HeadObject). */
 const allowListFlagBuckets = (configs: StopConfigs, sid: string): readonly Grant[] =>
   grantIfAnyResource({
     sid,

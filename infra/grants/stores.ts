@@ -10,8 +10,8 @@ import {
 } from './grant.ts';
 
 /**
- * The rights to see whether a side follows the other one in each store. No item or object is read or written. `replicaSides`
- * are those that follow.
+ * This file grants the rights to check the replication of data stores. None of them reads or writes an item or object.
+ * `replicaSides` are the sides that receive the replicated data.
  */
 
 const listTableArns = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly string[] =>
@@ -19,7 +19,7 @@ const listTableArns = (deployment: DeploymentTarget, replicaSides: readonly Side
     listStoresOfKind(app, 'dynamodb-table').map(({ name }) => buildArn('dynamodb', app[side], `table/${name}`)),
   );
 
-/** The table in the region that follows. */
+/** The right to describe each DynamoDB table's replica. */
 export const allowReadTables = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'SeeTables',
@@ -28,7 +28,7 @@ export const allowReadTables = (deployment: DeploymentTarget, replicaSides: read
     resources: listTableArns(deployment, replicaSides),
   });
 
-/** The buckets that are copied are on the other side. */
+/** Returns the ARNs of the replication's source buckets, which are on the side opposite to each replica. */
 const listSourceBucketArns = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, replicaSides, (app, side) =>
     listStoresOfKind(app, 's3-bucket').map((bucket) =>
@@ -36,7 +36,7 @@ const listSourceBucketArns = (deployment: DeploymentTarget, replicaSides: readon
     ),
   );
 
-/** The replication rules and the encryption of the buckets, and the jobs that copy what the rules did not. */
+/** The rights to read the source buckets' replication rules and encryption, and to list S3 Batch Replication jobs. */
 export const allowReadBucketReplication = (
   deployment: DeploymentTarget,
   replicaSides: readonly Side[],
@@ -55,7 +55,7 @@ export const allowReadBucketReplication = (
   ),
 ];
 
-/** The key that the copies get in the buckets that follow. */
+/** The right to read the destination buckets' encryption settings, which name the KMS key for the copies. */
 export const allowReadBucketEncryption = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'SeeBucketKeys',
@@ -66,7 +66,7 @@ export const allowReadBucketEncryption = (deployment: DeploymentTarget, sides: r
     ),
   });
 
-/** How far tables and buckets are behind, for a function that reads nothing of databases. */
+/** The right to read the lag metrics of tables and buckets, for a function without the database's read rights. */
 export const allowReadStoreLags = (deployment: DeploymentTarget): readonly Grant[] =>
   grantReadOnAllResources(
     'SeeStoreLags',
@@ -75,7 +75,7 @@ export const allowReadStoreLags = (deployment: DeploymentTarget): readonly Grant
     'GetMetricData has no resource-level permission',
   );
 
-/** The Global Datastores that `muster.yaml` names; their ARNs have no region. */
+/** The rights to fail over the Global Datastores that `muster.yaml` names. Their ARNs have no region. */
 export const allowPromoteCaches = (deployment: DeploymentTarget): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'PromoteCaches',

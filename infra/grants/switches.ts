@@ -21,7 +21,7 @@ import { getZoneArn } from './traffic.ts';
 
 type HasFunctions = { readonly function: SwitchFunctions };
 
-/** Muster calls a team's switch in its own region. */
+/** The right to invoke a team's switch functions in the standby region, where Muster runs. */
 const allowInvoke =
   (sid: string, verbs: readonly ('observe' | 'set')[]) =>
   (switches: readonly HasFunctions[]): readonly Grant[] =>
@@ -61,7 +61,7 @@ const allowFindFunctions = (sid: string, switches: readonly HasFunctions[]): rea
 const allowObserveTraffic = allowInvoke('SeeTrafficSwitch', ['observe']);
 const allowSetTraffic = allowInvoke('SetTrafficSwitch', ['observe', 'set']);
 
-/** No driver moves users early, so none routes them home outside `switch-traffic`. */
+/** The accesses that driver-based strategies do not need. They never move users early, so no rollback needs `routeHome`. */
 const NO_OTHER_ACCESS = { readPin: null, readStatus: null, checkAhead: null, routeHome: null, pin: null } as const;
 
 export const FUNCTION_TRAFFIC_GRANTS: TrafficGrants<FunctionTraffic> = {
@@ -96,7 +96,7 @@ export const allowTurnDials = allowOnEndpointGroups('TurnDials', [
   READ_DIAL_ACTION,
   'globalaccelerator:UpdateEndpointGroup',
 ]);
-/** To name the target group that makes an endpoint unhealthy. */
+/** The reads with which Muster finds the target group that makes an accelerator's endpoint unhealthy. */
 const allowReadEndpointTargets = (configs: readonly AcceleratorTraffic[]): readonly Grant[] =>
   grantReadOnAllResources(
     'SeeEndpointTargets',
@@ -143,7 +143,7 @@ export function allowReadSwitches(deployment: DeploymentTarget): readonly Grant[
   return [...allowReadNames(apps), ...allowObserveFunctions(listFunctionSwitches(apps))];
 }
 
-/** Readiness may read every hosted zone already. */
+/** Lets readiness check function switches. DNS switches need no grant here, as readiness can read every hosted zone. */
 export function allowCheckSwitches(deployment: DeploymentTarget): readonly Grant[] {
   const switches = listFunctionSwitches(listApplications(deployment));
   return [...allowObserveFunctions(switches), ...allowFindFunctions('FindSwitches', switches)];
@@ -154,7 +154,7 @@ export function allowSetSwitches(deployment: DeploymentTarget): readonly Grant[]
   return [...allowChangeNames(apps), ...allowInvoke('SetSwitches', ['observe', 'set'])(listFunctionSwitches(apps))];
 }
 
-/** The switches of an application with a database stay with its writer. */
+/** The rights to roll switches back, only for applications without a database. Otherwise switches follow the writer. */
 export function allowUndoSwitches(deployment: DeploymentTarget): readonly Grant[] {
   const apps = listApplications(deployment).filter((app) => !hasDatabase(app));
   return [...allowChangeNames(apps), ...allowInvoke('UndoSwitches', ['set'])(listFunctionSwitches(apps))];

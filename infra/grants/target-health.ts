@@ -3,7 +3,10 @@ import type { DeploymentTarget } from '../deployment-target.ts';
 import { allowReadTargets } from './compute-kinds.ts';
 import type { Grant } from './grant.ts';
 
-/** These judge a region's health (lambdas/plan/health-observer.ts). All others that do so read capacity, which includes the right. */
+/**
+ * The functions that evaluate a region's health (lambdas/plan/health-observer.ts) and may lack DescribeTargetHealth.
+ * The other such functions get that permission with the right to read capacity.
+ */
 const HEALTH_JUDGING_FUNCTIONS: readonly string[] = [
   'watch',
   'released',
@@ -16,7 +19,7 @@ const HEALTH_JUDGING_FUNCTIONS: readonly string[] = [
   'step-clean-up',
 ];
 
-/** Target health stands in for a load balancer that is closed to Muster. */
+/** Adds DescribeTargetHealth if needed. Muster falls back to it if a load balancer does not accept Muster's requests. */
 export const withTargetHealthGrant = (
   name: string,
   deployment: DeploymentTarget,

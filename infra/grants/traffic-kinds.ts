@@ -18,18 +18,18 @@ const TRAFFIC_GRANTS: { readonly [Strategy in TrafficConfig['strategy']]: Traffi
   function: FUNCTION_TRAFFIC_GRANTS,
 };
 
-/** Returns the statements of every strategy for these accesses, on the applications that `shouldIncludeApp`. */
+/** Returns each strategy's statements for these accesses, for the applications that `shouldIncludeApp` accepts. */
 export const allowTrafficAccess =
   (accesses: readonly (keyof TrafficGrants<never>)[], shouldIncludeApp = (_: ApplicationConfig): boolean => true) =>
   (deployment: DeploymentTarget): readonly Grant[] => {
     const configs = listApplications(deployment).flatMap((app) => (shouldIncludeApp(app) ? [app.traffic] : []));
     const byStrategy: ReadonlyMap<string, readonly TrafficConfig[]> = groupBy(configs, ({ strategy }) => strategy);
     return Object.entries(TRAFFIC_GRANTS).flatMap(([strategy, strategyGrants]) => {
-      // One function may serve both directions.
+      // Remove duplicates, because `routeAway` and `routeHome` may be the same builder.
       const grantBuilders = new Set(accesses.map((access) => (strategyGrants as TrafficGrants<TrafficConfig>)[access]));
       return [...grantBuilders].flatMap((buildGrants) => buildGrants?.(byStrategy.get(strategy) ?? []) ?? []);
     });
   };
 
-/** Whatever asks where users are also asks the strategy's switch driver. */
+/** The rights to read a traffic driver's state. Every function that observes where users are routed needs them. */
 export const allowObserveTrafficDrivers = allowTrafficAccess(['readSwitch'], ({ traffic }) => !hasZone(traffic));

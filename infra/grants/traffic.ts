@@ -15,27 +15,27 @@ import { allowChangeRecordNames } from './record-names.ts';
 
 type TrafficGrantBuilder<Config> = ((configs: readonly Config[]) => readonly Grant[]) | null;
 
-/** The statements of one strategy, each for all applications that have it. Null if it makes no such call. */
+/** The grant builders of one traffic strategy, by purpose. Null if the strategy makes no call for that purpose. */
 export interface TrafficGrants<Config> {
-  /** `readBack`, `reversal` and `areUsersHeldInStandby` of its client and reader. */
+  /** Reads the traffic switch's state, for the strategy's `readBack`, `reversal` and `areUsersHeldInStandby`. */
   readonly readSwitch: TrafficGrantBuilder<Config>;
   readonly readPin: TrafficGrantBuilder<Config>;
-  /** What only `/dr status` shows. */
+  /** The reads that only `/dr status` needs. */
   readonly readStatus: TrafficGrantBuilder<Config>;
-  /** The calls of its readiness checks on resources that muster.yaml names. */
+  /** The calls of the strategy's readiness checks on resources that muster.yaml names. */
   readonly check: TrafficGrantBuilder<Config>;
-  /** The calls of its `SwitchCheck`. */
+  /** The calls of the strategy's `SwitchCheck`, which `preflight` runs before a move. */
   readonly checkAhead: TrafficGrantBuilder<Config>;
   /** The reads by which a drill sees that the switch would work. */
   readonly checkInDrill?: TrafficGrantBuilder<Config>;
-  /** The harmless calls that try the right to switch. */
+  /** The harmless test writes that prove the permission to switch traffic. */
   readonly tryWrite?: TrafficGrantBuilder<Config>;
   readonly routeAway: TrafficGrantBuilder<Config>;
   readonly routeHome: TrafficGrantBuilder<Config>;
   readonly pin: TrafficGrantBuilder<Config>;
 }
 
-/** The alarms that a verification reads. */
+/** The right to read alarms, if any application has `verify.alarms`. */
 export const allowReadAlarms = (deployment: DeploymentTarget): readonly Grant[] =>
   Object.values(deployment.scopedConfig.applications).some((app) => app.verify.alarms.length > 0)
     ? allowReadAllAlarms(deployment)
@@ -65,7 +65,7 @@ export const allowReadRecords = (deployment: DeploymentTarget): readonly Grant[]
     unique(listApplications(deployment).flatMap(({ traffic }) => (hasZone(traffic) ? getZoneArn(traffic) : []))),
   );
 
-/** Only the zones in which a move writes the users' records. */
+/** The right to list records, only in the hosted zones in which a move rewrites user-facing records. */
 export const allowReadMovedRecords = (deployment: DeploymentTarget): readonly Grant[] =>
   allowReadZones(
     unique(
@@ -85,7 +85,7 @@ export const allowReadZones = (zoneArns: readonly string[]): readonly Grant[] =>
     resources: zoneArns,
   });
 
-/** The names of rehearsals, and no name that users resolve. CREATE replaces nothing, and DELETE takes only what is given exactly. */
+/** Grants changes only to `drill.record`. CREATE cannot overwrite a record, and DELETE needs the record's exact values. */
 const createTestRecordGrantBuilder =
   (sid: string, action: 'CREATE' | 'DELETE') =>
   (deployment: DeploymentTarget): readonly Grant[] => {
@@ -99,7 +99,7 @@ const createTestRecordGrantBuilder =
 export const allowCreateTestRecords = createTestRecordGrantBuilder('MakeTestRecords', 'CREATE');
 export const allowRemoveTestRecords = createTestRecordGrantBuilder('RemoveTestRecords', 'DELETE');
 
-/** Default actions of the configured listeners. */
+/** The rights to change the default action of each configured `listener`, which may serve a maintenance page. */
 export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadListeners(deployment),
   ...allowReadTargetHealth({ ...deployment, scopedConfig: keepListenerServices(deployment.scopedConfig) }, ['standby']),
@@ -108,8 +108,8 @@ export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Gra
     actions: ['elasticloadbalancing:ModifyListener'],
     resources: listListenerArns(deployment),
   }),
-  // A listener keeps its sign-in, and the load balancer reads its client with the caller's rights (dependent-actions.ts).
-  // The answer has the client's secret, so a mode withholds this read together with the change.
+  // To keep a listener's Cognito authentication, ModifyListener needs this read (dependent-actions.ts). It returns the
+  // client's secret, so it is not marked read-only, and a lower `mode` withholds it.
   ...grantIfAnyResource({
     sid: 'SignInClients',
     actions: ['cognito-idp:DescribeUserPoolClient'],
@@ -120,7 +120,7 @@ export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Gra
   }),
 ];
 
-/** Blue/green deployments move the tasks: which target group has them is asked when the listener is switched. */
+/** Keeps only the services behind each `listener`. Muster reads them to find the live blue/green target group. */
 const keepListenerServices = (config: DeploymentTarget['scopedConfig']): DeploymentTarget['scopedConfig'] => ({
   ...config,
   applications: Object.fromEntries(
@@ -146,7 +146,7 @@ export const allowReadListeners = (deployment: DeploymentTarget): readonly Grant
     'the Describe actions of Elastic Load Balancing have no resource-level permissions',
   );
 
-/** Home's listeners that answer 503 when home is left (`fence` in muster.yaml). */
+/** Returns the listeners in home that answer 503 while home is fenced (`fence.listeners` in muster.yaml). */
 const listFenceListenerArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) => (side === 'home' ? (app.fence?.listeners ?? []) : []));
 

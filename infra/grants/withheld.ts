@@ -18,8 +18,9 @@ import { applyResourcePrefix } from './resource-prefix.ts';
 import { allowStopWorkers } from './workers.ts';
 
 /**
- * Applies `deployment.resourcePrefix` to a role's rights, and keeps all their patterns off the resources that `mode` or
- * `database.mayDelete` protects. A right keeps its exact names if these are fewer than the exceptions from its pattern.
+ * Applies `deployment.resourcePrefix` to a role's grants. Adds Deny statements where a wildcard would cover a resource
+ * that `mode` or `database.mayDelete` protects. A grant keeps its exact ARNs unless the pattern plus its exceptions is
+ * shorter.
  */
 export function applyPatterns(grants: readonly Grant[], deployment: DeploymentTarget): readonly Grant[] {
   const { resourcePrefix } = deployment.scopedConfig.deployment;
@@ -27,7 +28,7 @@ export function applyPatterns(grants: readonly Grant[], deployment: DeploymentTa
     const wide = resourcePrefix === undefined ? exact : applyResourcePrefix(exact, resourcePrefix);
     const actions = listChangingActions(exact);
     if (actions.length === 0 || !hasWildcardResource(wide)) return [wide];
-    // A Deny holds for the whole role, so it must spare what any of the role's statements needs.
+    // A Deny applies to the whole role, so it must not cover a resource that any other statement needs.
     const neededArns = grants.flatMap((other) =>
       other.actions.some((action) => actions.includes(action)) ? other.resources : [],
     );
@@ -67,7 +68,7 @@ function listProtectedArns(deployment: DeploymentTarget, actions: readonly strin
   ]);
 }
 
-/** Returns a statement for each action, so that `joinGrants` merges those of a role. */
+/** Returns one Deny per action, so that `joinGrants` can merge a role's Deny statements for the same action. */
 const denyActions = (actions: readonly string[], resources: readonly string[]): readonly Grant[] =>
   (resources.length === 0 ? [] : actions).map((action) => {
     const grant: Grant = { sid: `Withhold${action.split(':')[1]}`, actions: [action], isDeny: true, resources };

@@ -45,8 +45,8 @@ export function allowReadWorkers(deployment: DeploymentTarget, sides: readonly S
 }
 
 /**
- * Rules, schedules and event source mappings that must work in one region only: those of one side are switched off, those
- * of the other on. A rule has an action for each way, the other kinds have one for both.
+ * The rights to enable or disable the rules, schedules and event source mappings that must run in one region only.
+ * EventBridge rules have separate actions for enabling and disabling. The other kinds have one update action for both.
  */
 const allowSwitchWorkers = (
   deployment: DeploymentTarget,
@@ -63,7 +63,8 @@ const allowSwitchWorkers = (
       actions: ['scheduler:UpdateSchedule'],
       resources: listArns('schedule'),
     }),
-    // UpdateSchedule hands the schedule its own role again (EventBridge Scheduler, "Using identity-based policies").
+    // UpdateSchedule resends the schedule's role, so it needs PassRole (EventBridge Scheduler, "Using identity-based
+    // policies").
     ...grantIfAnyResource({
       sid: 'ScheduleRoles',
       actions: ['iam:PassRole'],
@@ -83,13 +84,13 @@ export const allowStopWorkers = (deployment: DeploymentTarget, sides: readonly S
 const keepIfFenceStopsEverything = (app: ApplicationConfig) =>
   getDatabaseRules(app).plannedFenceScope === 'everything' ? app : undefined;
 
-/** The fence stops crons and consumers itself only where the database does not stop its old writer. */
+/** The fence's rights to disable workers. It needs them only if the database does not stop its old writer by itself. */
 export const allowStopWorkersInFence = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   allowStopWorkers(mapApplications(deployment, keepIfFenceStopsEverything), sides);
 
 /**
- * Crons and consumers, and the services marked `worker` that start after the fence (`findServiceStartStep`). Otherwise a
- * promote's `scale-out` starts them, with rights of its own.
+ * The rights to enable workers, and to scale up the services marked `worker` that start after the fence
+ * (`findServiceStartStep`). The other worker services start in a promote's `scale-out`, which has its own rights.
  */
 export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
   const workersDeployment = mapApplications(deployment, (app) => ({
@@ -108,7 +109,7 @@ export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly 
   ];
 }
 
-/** Rules get back what the fence took from them, once it is lifted, or what an operation did that came to nothing. */
+/** The right to enable EventBridge rules again when a fence is lifted, or when a failed operation is rolled back. */
 export const allowEnableWorkerRules = (deployment: DeploymentTarget): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'RulesBack',

@@ -11,7 +11,7 @@ import { MusterBaseStack } from './base-stack.ts';
 
 export interface AccessStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
-  /** The account that it is deployed to. */
+  /** The application account that this stack is deployed to. */
   readonly account: AccountConfig;
 }
 
@@ -40,10 +40,10 @@ export class AccessStack extends MusterBaseStack {
 }
 
 /**
- * One function's role, and who knows the external id. The principal is the account and the role a condition: IAM refuses
- * a trust policy whose principal does not exist (AWS re:Post knowledge center, "Invalid principal in policy"), so that
- * each stack could only be deployed after the other. `aws:PrincipalArn` is the role's ARN, not its session's (IAM user
- * guide, "AWS global condition context keys").
+ * Trusts only one function's role, and only with the external id. The principal is Muster's account, and the role is a
+ * condition, so that the stacks can be deployed in any order: IAM rejects a principal that does not exist yet (AWS
+ * re:Post knowledge center, "Invalid principal in policy"). `aws:PrincipalArn` is the role's ARN, not its session's
+ * (IAM user guide, "AWS global condition context keys").
  */
 function createTrustPrincipal(
   deployment: DeploymentTarget,

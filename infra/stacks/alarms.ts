@@ -7,7 +7,7 @@ import { type Alarms, createLambdaMetric } from '../constructs/alarms.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { TABLE_STREAM_READERS } from '../grants.ts';
 
-/** Functions that people or Lambda itself call, many at once; a throttled step is tried again by its state machine. */
+/** The functions that handle users' requests get a throttle alarm. Steps need none, as the state machine retries them. */
 const THROTTLE_ALARM_FUNCTIONS = ['slack', 'command', 'approve'];
 /** The reconciler runs every minute; metrics arrive a minute or two late. */
 const RECONCILER_SILENCE_MINUTES = 10;
@@ -15,7 +15,7 @@ const MAX_ITERATOR_AGE_MS = 5 * 60_000;
 
 /** Creates the alarms that report a broken Muster before a team needs it. */
 export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQueue }: OperationalAlarmProps): void {
-  // A step that fails is tried again by its state machine, which then asks people: it needs no alarm.
+  // Steps get no error alarm: the state machine retries a failed step, and then asks the approvers what to do.
   for (const { name } of MAIN_FUNCTIONS.filter((spec) => !spec.name.startsWith('step-'))) {
     alarms.add({
       kind: 'errors',

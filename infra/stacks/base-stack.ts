@@ -4,8 +4,8 @@ import type { Construct } from 'constructs';
 import { shortenTemplateIfTooLong } from '../limits.ts';
 
 /**
- * A stack with the same template in every CDK app. A team's own app may have switched on feature flags of CDK, which change
- * policies and logical ids: here each is as it was for every earlier deployment.
+ * A stack that synthesizes the same template in every CDK app. It resets CDK's feature flags to their defaults, because
+ * the flags of a team's own app would change the policies and logical ids of deployed stacks.
  */
 export class MusterBaseStack extends Stack {
   constructor(scope: Construct, id: string, props: StackProps) {

@@ -25,7 +25,7 @@ interface DashboardProps {
   readonly runbookUrl: string;
 }
 
-/** One page that says whether Muster is well and what it does now; what it did is in the ledger and in Slack. */
+/** Adds a CloudWatch dashboard of Muster's health and current activity. The history is in the ledger and in Slack. */
 export function addDashboard(
   scope: Construct,
   { deployment, alarms, machines, deadLetterQueue, runbookUrl }: DashboardProps,

@@ -23,7 +23,7 @@ import { MusterBaseStack } from './base-stack.ts';
 
 interface EksStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
-  /** Those of the stack's region and account. */
+  /** The EKS clusters in this stack's region and account. */
   readonly clusters: readonly EksCluster[];
 }
 
@@ -33,7 +33,7 @@ export class EksStack extends MusterBaseStack {
     super(scope, id, props);
     const { deployment, clusters } = props;
     const grants = getEksDriverGrants(deployment, clusters);
-    // An access entry dies if its role is made anew, so this id must stay.
+    // Never change this construct id: a recreated role invalidates the clusters' access entries.
     const role = createRole(
       this,
       'Role',
@@ -83,18 +83,20 @@ function addDriverFunction(stack: EksStack, { deployment, cluster, verb, role }:
   });
   const { vpc, region, deployments } = cluster;
   if (vpc === undefined) return;
-  // CDK's own property needs the VPC's id, and would add a managed policy to the role.
+  // Set the VPC on the L1 resource. CDK's `vpc` property needs the VPC's id, and would add a managed policy to the
+  // role.
   (lambda.node.defaultChild as CfnFunction).vpcConfig = {
     subnetIds: vpc.subnets,
     securityGroupIds: vpc.securityGroups,
   };
-  // After 14 idle days in a VPC, a function fails its next call. Readiness calls `observe` every hour.
+  // Invoke `set` daily with a read-only event, because a function in a VPC fails its first call after 14 idle days.
+  // `observe` needs no such rule, because readiness calls it every hour.
   const [first] = deployments;
   if (verb !== 'set' || first === undefined) return;
   const { application, service } = first;
   const event: CountObserveEvent = { version: 1, do: 'observe', application, name: service.name, region };
   new Rule(scope, 'KeepActive', {
-    // By this name `muster discover` knows that it is no worker of the team.
+    // `muster discover` recognizes the rule by this name, and does not list it as one of the team's workers.
     ruleName: getFunctionName(deployment, name),
     schedule: Schedule.rate(Duration.days(1)),
     targets: [new LambdaTarget(lambda, { event: RuleTargetInput.fromObject(event) })],

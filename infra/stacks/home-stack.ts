@@ -42,7 +42,7 @@ export class HomeStack extends MusterBaseStack {
   }
 }
 
-/** Muster's other alarms are in its own region, and are lost with it. */
+/** Adds an alarm in home for a missing heartbeat. Muster's other alarms are in its own region, and would fail with it. */
 function addHeartbeatAlarm(scope: Construct, { alarmEmail, deployment, runbookUrl }: HomeStackProps): void {
   const { topic } = new AlarmTopic(scope, 'Heartbeat', getHeartbeatName(deployment.prefix));
   if (alarmEmail !== undefined) topic.addSubscription(new EmailSubscription(alarmEmail));

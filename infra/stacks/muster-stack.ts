@@ -61,7 +61,10 @@ export interface MusterStackProps extends StackProps {
   readonly runbookUrl: string;
   /** Keeps one receiver warm, at about the price of a small machine (docs/reference/costs.md). */
   readonly isReceiverWarm: boolean;
-  /** Operations that are deployed over all the same, or `unchecked`; usually left out (core/features/deploy-check/deploys.ts). */
+  /**
+   * Overrides the deploy check: the running operations to ignore, or `unchecked`
+   * (core/features/deploy-check/deploys.ts).
+   */
   readonly deployDuringOperation?: string;
 }
 
@@ -133,7 +136,8 @@ export class MusterStack extends MusterBaseStack {
       if (spec.schedule !== undefined) addSchedule(this, deployment, spec, lambda, spec.schedule);
       if (spec.onExecutionStatuses !== undefined) addExecutionStatusRule(this, spec, lambda, machines);
     }
-    // Lambda refuses a destination that does not exist, and a name makes no order.
+    // Lambda rejects a destination that does not exist yet, and an ARN built from a name creates no implicit
+    // dependency.
     for (const [invokeConfig, name] of onFailureDependencies) invokeConfig.node.addDependency(getFunction(name));
     for (const name of TABLE_STREAM_READERS) {
       addStreamMapping(this, `${toPascalCase(name)}Stream`, {
@@ -206,7 +210,8 @@ const getCommonVariables = (deployment: DeploymentTarget, { macKey }: LedgerStor
 });
 
 /**
- * Never change one that is deployed: CloudFormation makes the new machine first, and fails because the name is in use.
+ * The construct ids of the state machines. Never change a deployed id: CloudFormation would create the new machine
+ * first, and fail because its name is in use.
  */
 const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
   promote: 'Promote',
@@ -220,9 +225,8 @@ const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
 };
 
 /**
- * The secrets without Slack's values: people put those in, once, and never a deployment (docs/reference/security.md).
- * Until then they are random, so that nothing is accepted; the self-test's key stays random, and no person ever needs
- * it.
+ * Creates the secrets with random values, so that no request is accepted until a person stores Slack's real ones. A
+ * deployment never handles those (docs/reference/security.md). The self-test's key keeps its random value.
  */
 function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly<Record<SecretKind, string>> {
   const createSecret = (kind: SecretKind, description: string, noRotationReason: string): string => {
@@ -246,13 +250,13 @@ function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly
   };
 }
 
-/** A function that informs people, or the queue that an alarm watches. */
+/** Returns the destination for failed events: a function that notifies people, or else the dead-letter queue. */
 const getFailureDestinationArn = (deployment: DeploymentTarget, spec: FunctionSpec, deadLetterQueue: Queue): string =>
   spec.onFailureFunction === undefined
     ? deadLetterQueue.queueArn
     : bindToStack(getFunctionArn(deployment, spec.onFailureFunction));
 
-/** EventBridge Scheduler: a minute that is missed is not made up for. */
+/** Invokes a function through EventBridge Scheduler. A missed invocation is not retried. */
 function addSchedule(
   scope: Construct,
   deployment: DeploymentTarget,
@@ -279,7 +283,7 @@ function addSchedule(
   });
 }
 
-/** Status-change events are best effort; the reconciler does the same a little later. */
+/** Invokes a function when an execution dies. Delivery is best effort, so the reconciler also detects that later. */
 function addExecutionStatusRule(
   scope: Construct,
   spec: FunctionSpec,
@@ -304,7 +308,7 @@ function addExecutionStatusRule(
   });
 }
 
-/** Topics at home may call the relay; their subscriptions are in home's own stack (home-stack.ts). */
+/** Lets the SNS topics in the home regions invoke `relay`. Their subscriptions are in home-stack.ts. */
 function addRelayPermissions(scope: Construct, deployment: DeploymentTarget, relay: LambdaFunction): void {
   for (const region of listHomeRegions(deployment)) {
     const permission = {
@@ -313,7 +317,8 @@ function addRelayPermissions(scope: Construct, deployment: DeploymentTarget, rel
       sourceArn: bindToStack(buildArn('sns', region, getAuroraEventsTopicName(deployment))),
     };
     new CfnPermission(scope, `Relay-${region}`, { ...permission, principal: 'sns.amazonaws.com' });
-    // SNS developer guide, "Prerequisites for integrating Amazon SNS with Lambda functions across regions".
+    // In an opt-in region, SNS uses a regional service principal (SNS developer guide, "Prerequisites for integrating
+    // Amazon SNS with Lambda functions across regions").
     if (isOptInRegion(region)) {
       new CfnPermission(scope, `Relay-${region}-OptIn`, { ...permission, principal: `sns.${region}.amazonaws.com` });
     }
@@ -324,7 +329,7 @@ function addRelayPermissions(scope: Construct, deployment: DeploymentTarget, rel
 const toPascalCase = (name: string): string =>
   name.replace(/(?:^|-)([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
-/** One item for each function that must run one at a time. The ledger cannot hold them, because it keeps every write. */
+/** Adds the lease table, with one item per function that must not run concurrently. The ledger cannot overwrite items. */
 function addLeaseTable(scope: Construct, { prefix }: DeploymentTarget): Table {
   const table = new Table(scope, 'Leases', {
     tableName: getLeaseTableName(prefix),

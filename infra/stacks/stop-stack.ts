@@ -19,7 +19,7 @@ import { MusterBaseStack } from './base-stack.ts';
 export interface StopStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
   readonly runbookUrl: string;
-  /** In another account than Muster's the alarms have a topic there, of the same name. */
+  /** True outside Muster's own account, where the stack creates its own alarm topic with the same name. */
   readonly shouldCreateAlarmTopic: boolean;
 }
 
@@ -77,12 +77,12 @@ export class StopStack extends MusterBaseStack {
 }
 
 /**
- * Returns the count of answers that the health check cannot use.
+ * Returns a metric that counts the flag endpoint's 5xx responses and throttled requests, and is 1 without requests.
  *
- * The endpoint answers 503 if it cannot read the flag, so its function does not fail. Both counts have data points only
- * if they are not 0. Route 53 asks every few seconds, so a period without requests means that it cannot reach the
- * endpoint (Lambda developer guide, "Monitoring Lambda function URLs"; a throttled request reaches no function, and is
- * a 429).
+ * `Errors` is of no use, because the function answers 503 instead of failing if it cannot read the flag. A throttled
+ * request gets a 429 and never reaches the function. Both counts need FILL, as they have no data points for 0. Route 53
+ * polls every few seconds, so a period without requests means that it cannot reach the endpoint (Lambda developer
+ * guide, "Monitoring Lambda function URLs").
  */
 function createEndpointErrorMetric(deployment: DeploymentTarget, functionName: string): MathExpression {
   const createMetric = (metricName: string): Metric => createLambdaMetric(deployment, functionName, metricName);

@@ -13,16 +13,16 @@ import { createZip } from './zip.ts';
 const BUCKET_PARAMETER = 'CodeBucket';
 
 const GENERATED_FOLDERS = ['templates', 'code'];
-/** In the head of main.tf. It must stay, because the packages of earlier versions are known by it. */
+/** The header in main.tf that marks a generated package. Never change it, or older packages are not recognized. */
 const PACKAGE_MARK = '# Written by `npx muster package`';
 
-/** One stack, for whatever deploys it: main.tf, or a script. */
+/** One entry of stacks.json, from which main.tf or a script deploys the stack. */
 export interface PackagedStack {
   readonly name: string;
   readonly region: string;
   /** Null for the account that Muster runs in. */
   readonly account: string | null;
-  /** Relative to the package, as are the files in `code`. */
+  /** The template's path, relative to the package's folder. So are the paths in `code`. */
   readonly template: string;
   readonly code: readonly string[];
   /** Parameters that take the name of the bucket. */
@@ -38,7 +38,7 @@ export function listConflictingPaths(packageFolder: string): readonly string[] {
     .filter((path) => existsSync(path));
 }
 
-/** A deployment as files that need neither Muster nor CDK. Throws TemplateLimitError where CloudFormation would refuse it. */
+/** Writes templates and code that deploy without Muster or CDK. Throws TemplateLimitError if a stack exceeds a limit. */
 export function writeDeploymentPackage(
   config: Config,
   packageFolder: string,
@@ -65,11 +65,11 @@ export function writeDeploymentPackage(
     for (const stack of stacks.filter((candidate) => stacksWithCode.has(candidate)))
       new CfnParameter(stack, BUCKET_PARAMETER, { type: 'String', description: 'Has the archives of the folder code' });
     const assembly = musterApp.app.synth();
-    // Before anything is removed, so that a refusal leaves the last package whole.
+    // Check the limits before deleting any file, so that a failure leaves the previous package intact.
     requireWithinTemplateLimits(assembly.stacks);
     mkdirSync(packageFolder, { recursive: true });
-    // First, so that a package that was interrupted has its mark.
-    // Not copied: an installed file may be read-only, and its copy could then not be replaced next time.
+    // Write main.tf first, so that even an interrupted package contains PACKAGE_MARK. Avoid a file copy, which would
+    // keep the installed file's read-only mode, and block the next overwrite.
     writeFileSync(join(packageFolder, 'main.tf'), readFileSync(resolvePackagePath('infra/terraform/main.tf')));
     for (const folder of GENERATED_FOLDERS) {
       rmSync(join(packageFolder, folder), { recursive: true, force: true });
@@ -107,8 +107,8 @@ function writeStack(
 }
 
 /**
- * Writes the assets that the template names: each function's bundle as an archive, and each state machine's definition. A
- * manifest has assets of other stacks too.
+ * Writes the assets that the template refers to: each function's bundle as a ZIP file, and each state machine's
+ * definition. Skips the manifest's other assets, which belong to other stacks.
  */
 function writeAssets(
   assembly: CloudAssembly,

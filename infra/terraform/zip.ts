@@ -1,15 +1,15 @@
 import { crc32, deflateRawSync } from 'node:zlib';
 
-/** A file as Lambda may read it: -rw-r--r--. */
+/** The mode -rw-r--r--, because Lambda needs the file to be readable by all. */
 const FILE_MODE = 0o100644;
-/** 1 January 1980, the first day that the format knows: the same file always makes the same archive. */
+/** 1 January 1980, the earliest date in the ZIP format. A fixed date makes the archive reproducible. */
 const DOS_EPOCH_DATE = 0x0021;
 
-/** A ZIP archive of one file (PKWARE, "APPNOTE.TXT", 4.3): what a function's code is uploaded as. */
+/** Creates a ZIP archive of one file, for uploading a function's code (PKWARE, "APPNOTE.TXT", 4.3). */
 export function createZip(name: string, contents: Buffer): Buffer {
   const fileNameBytes = Buffer.from(name);
   const compressed = deflateRawSync(contents, { level: 9 });
-  // From "version needed" to "extra field length": the same in both headers.
+  // The fields from "version needed" to "extra field length", which the local and the central header share.
   const commonHeader = Buffer.alloc(26);
   commonHeader.writeUInt16LE(20, 0);
   commonHeader.writeUInt16LE(8, 4);
@@ -21,7 +21,7 @@ export function createZip(name: string, contents: Buffer): Buffer {
   const localEntry = Buffer.concat([Buffer.from('PK\x03\x04'), commonHeader, fileNameBytes, compressed]);
   const centralFields = Buffer.alloc(14);
   centralFields.writeUInt32LE(FILE_MODE * 0x10000, 6);
-  // Made by Unix, whose modes count.
+  // "Version made by" is 3 (Unix), so that extractors apply the file mode.
   const centralHeader = Buffer.concat([
     Buffer.from('PK\x01\x02\x14\x03', 'latin1'),
     commonHeader,
