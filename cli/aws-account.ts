@@ -103,7 +103,7 @@ function toCredentialsError(error: unknown, region: string): NoCredentials | und
     return new NoCredentials(`the AWS credentials have expired (${name}; ${profileNote})`, todo, error);
   }
   if (UNKNOWN_KEY_PATTERN.test(name)) {
-    // An opt-in region that is not enabled gives the same answer to valid credentials.
+    // The advice mentions the region, because a disabled opt-in region returns the same error for valid credentials.
     const todo = `check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, or the profile they come from, and that the account has enabled ${region}`;
     return new NoCredentials(`AWS does not know these credentials (${name}; ${profileNote})`, todo, error);
   }

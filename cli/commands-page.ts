@@ -30,7 +30,7 @@ async function renderLocalCommands(): Promise<string> {
   for (const [name, { description, run }] of Object.entries(LOCAL_COMMANDS)) {
     const help = await renderHelp(() => run(['--help']));
     parts.push(`### muster ${name}\n${toSentence(description)}`, help);
-    // A help text names the subcommands that have a help text of their own.
+    // Also render each subcommand that the help text mentions as `muster <command> <subcommand> --help`.
     for (const [, subcommand = ''] of help.matchAll(new RegExp(`muster ${name} (\\S+) --help`, 'g')))
       parts.push(`#### muster ${name} ${subcommand}`, await renderHelp(() => run([subcommand, '--help'])));
   }

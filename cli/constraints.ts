@@ -85,7 +85,7 @@ function extractConstraints(service: Service, model: Model): Structures {
   };
   const inputShapeNames = Object.keys(operations).flatMap((name) => model.operations[name]?.input?.shape ?? []);
   for (const name of inputShapeNames.sort()) collectRule(name);
-  // The SDK may know operations that these models do not have yet.
+  // Add an empty entry for each operation that the SDK has, but botocore's models do not have yet.
   for (const name of Object.keys(operations)) {
     const input = sdkOperations.get(name)?.input.getName();
     if (model.operations[name] === undefined && input !== undefined) structures[input] = {};

@@ -94,7 +94,7 @@ async function init(args: readonly string[]): Promise<number> {
   }
 }
 
-/** Without a terminal, `init` cannot ask questions. */
+/** Runs `muster init`. If `terminal` is undefined, it asks nothing, and all answers must come from flags. */
 export async function initWithTerminal(args: readonly string[], terminal: Interface | undefined): Promise<number> {
   try {
     return await promptAndWriteConfig(args, terminal);

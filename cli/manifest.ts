@@ -36,7 +36,7 @@ export const SLACK_BOT_SCOPES = [
   'files:write',
 ] as const;
 
-/** The scopes of events. An app without them lacks only the Home tab and the answers to messages. */
+/** The scopes that Slack events need. Without them, only the Home tab and replies to messages stop working. */
 export const SLACK_EVENT_SCOPES = Object.values(SCOPE_BY_BOT_EVENT).filter((scope) => scope !== null);
 
 /** Slack's limits in characters: docs.slack.dev/reference/app-manifest. A command counts with its slash. */

@@ -69,7 +69,7 @@ async function runInput(
   if (response.kind === 'error') console.log(asSimulated(response.text));
   if (response.kind === 'modal') await answerModal(person, await waitForLoadedModal(person, response.view), terminal);
   if (response.kind !== 'nothing') return;
-  // Muster checks a lost home for half a minute before it answers.
+  // Wait up to a minute for a late reply, because Muster probes a lost home for half a minute before it answers.
   console.log('...');
   const delayedModal = await Promise.race([
     person.waitForModal('', { timeout_s: 60 }),

@@ -105,7 +105,7 @@ const formatPromoteFigures = (result: RehearsalResult): readonly string[] => [
 const formatStoreLossLine = (store: NonNullable<RehearsalResult['data']>[number]): string =>
   `  ${formatStoreName(store)}: Muster says ${formatStoreLoss(store)} (${store.how}); missing in truth: ${formatCount(store.missing, 'write')}${prefixIfMeasured(' of ', store.trueLoss_s)}`;
 
-/** The lines of a failback: the downtime for users, the duration, and the location of every row. */
+/** Formats a failback's figures: the downtime, the overhead, and how many rows were kept or lost. */
 function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string[] {
   if (home === undefined) return [];
   const { rows } = home;

@@ -7,7 +7,7 @@ import {
 import { findNearestWord } from '../core/base/nearest.ts';
 import { TemplateLimitError } from '../infra/limits.ts';
 
-/** A problem that the person can fix, in one sentence. `todo` says how, if the command's options do not. */
+/** An error that the user can fix. `todo` gives the fix. Without it, the output points to `--help`. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
   readonly todo: string | undefined;
@@ -66,7 +66,7 @@ export interface RegionPair {
   readonly standby: string;
 }
 
-/** Two regions that Muster can move an application between, by the rules of `muster.yaml`. Throws UsageError. */
+/** Validates `--home` and `--standby` by the same rules as `muster.yaml`. Throws UsageError. */
 export function requireRegionPair(
   home: string | undefined,
   standby: string | undefined,

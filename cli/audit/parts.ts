@@ -40,7 +40,7 @@ export const CHECKS_BY_PART: Readonly<Record<Part['kind'], readonly CheckName[]>
   cache: ['global-datastores'],
 };
 
-/** The keys of an application in muster.yaml that hold its parts, from the users to the data. */
+/** Maps each section of an application in muster.yaml to its kind of part, in display order. */
 const PART_KINDS: Readonly<Record<string, Part['kind']>> = {
   traffic: 'traffic',
   services: 'service',
@@ -59,7 +59,7 @@ const listTexts = (value: unknown, keys: readonly string[]): readonly string[] =
 function toPart(kind: Part['kind'], value: unknown): Part {
   const [name] = listTexts(value, ['name', 'record', 'globalCluster', 'globalDatastore', 'home']);
   const toResource = (side: Side): PartResource => {
-    // A table has one name in both regions.
+    // Fall back to `name`, because a DynamoDB table has no separate `home` and `standby` keys.
     const { [side]: resource = name } = toFields(value);
     const path = listTexts(resource, ['target', 'cluster', 'service', 'deployment', 'group', 'name', 'uuid']).join('/');
     const text = typeof resource === 'string' ? resource : resource && (path || name);
@@ -74,7 +74,7 @@ export const listParts = (written: unknown): readonly Part[] =>
   Object.entries(PART_KINDS).flatMap(([key, kind]) =>
     [toFields(written)[key]]
       .flat()
-      // `database: { kind: none }` names nothing.
+      // Skip `database: { kind: none }`, which has no resource.
       .filter((value) => value !== undefined && Object.keys(toFields(value)).join() !== 'kind')
       .map((value) => toPart(kind, value)),
   );

@@ -20,7 +20,7 @@ import { isIgnoredKey, parseSubjects, type Subject } from './subjects.ts';
 
 type Discovery = Exclude<Awaited<ReturnType<typeof readDiscovery>>, number>;
 
-/** Returns the applications of a muster.yaml or of its draft. Throws UsageError for any other error in it. */
+/** Returns the applications of a muster.yaml. Accepts unfilled keys, and throws UsageError for other errors. */
 export async function readFileSubjects(file: string): Promise<readonly Subject[]> {
   const refuseErrors = (problems: readonly ConfigProblem[]): void => {
     if (problems.length === 0) return;

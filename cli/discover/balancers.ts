@@ -96,7 +96,7 @@ export const suggestAllBalancers = memoize(
     ),
 );
 
-/** Returns port 80, or else the first one, if every listener speaks plain HTTP. */
+/** If all listeners use plain HTTP, returns port 80 or else the first listener's port. Otherwise returns undefined. */
 export function findHttpOnlyPort(
   listeners: readonly { readonly protocol: string; readonly port: number }[],
 ): number | undefined {

@@ -43,7 +43,7 @@ export function findCompute(
   const mayHaveEks = hasEks || home.eksClusters?.isComplete === false;
   const unexplainedCount = countUnexplainedGroups(app, home);
   if (ecsServices.length + scalingGroups.length > 0) {
-    // CodeDeploy leaves one target group of each service empty.
+    // Allow one unexplained target group per blue/green service, because CodeDeploy keeps a second, empty group.
     const spareCount = ecsServices.filter((each) => each.isBlueGreen && each.targetGroupArns.length === 1).length;
     return { ...partial, isComplete: !mayHaveEks || unexplainedCount <= spareCount };
   }
@@ -57,7 +57,7 @@ export function findCompute(
 
 const isUntied = ({ targetGroupArns }: EcsService | ScalingGroup): boolean => targetGroupArns.length === 0;
 
-/** Counts the target groups whose targets no listing shows, such as pods and single instances. */
+/** Counts the target groups with no known ECS service, Auto Scaling group or Lambda. They may hold pods or instances. */
 const countUnexplainedGroups = ({ targetGroupArns }: DiscoveredApp, home: RegionInventory): number =>
   findTargetGroupsByArn(home.targetGroups.items, targetGroupArns).filter(
     ({ arn, isLambda }) =>

@@ -200,7 +200,7 @@ const listNonGlobalClusterIds = memoize(
   (regionInventory) => regionInventory,
 );
 
-/** `arn:aws:rds:us-east-1:111122223333:cluster:shop-use1` */
+/** Returns the region of an ARN such as `arn:aws:rds:us-east-1:111122223333:cluster:shop-use1`. */
 const getArnRegion = (arn: string): string | undefined => arn.split(':')[3];
 const getArnResourceId = (arn: string): string => (arn.split(':')[6] ?? '').toLowerCase();
 

@@ -148,7 +148,7 @@ function isApplicationName(host: string, balancerHost: string, inventory: Invent
   return balancerHost.startsWith(`${label}-`) || findDatabasesNamedAfter([label], inventory).length > 0;
 }
 
-/** Returns a host that the wildcard answers for, because it has no record of its own. */
+/** Returns a concrete host name for probing a wildcard record. The host must have no record of its own. */
 const findHostUnderWildcard = (wildcard: string, inventory: Inventory): string | undefined =>
   ['www', 'app', 'muster-check']
     .map((label) => `${label}${wildcard.slice(1)}`)

@@ -34,7 +34,7 @@ export interface DnsTarget {
   readonly zoneId: string;
 }
 
-/** The features that identify an application. */
+/** An application as first found by its DNS record or load balancer, before services and a database are assigned. */
 export interface DiscoveredApp {
   readonly title: string;
   readonly traffic: TrafficDraft;

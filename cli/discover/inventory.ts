@@ -23,11 +23,11 @@ export interface Inventory {
   readonly caches: Listing<CacheConfig>;
   /** The CloudFront distributions and accelerators that were read. `listEdges` infers further ones from DNS records. */
   readonly edges?: readonly EdgeService[];
-  /** The host names of databases and proxies in any region. */
+  /** The endpoint host names of the DB clusters and instances, in any region. */
   readonly databaseHosts?: readonly string[];
   /** The resources that Muster cannot move, and that are global or in an unknown region. */
   readonly unmovedResources?: readonly UnmovedResource[];
-  /** Notes about the sources themselves. */
+  /** Notes on the limits of the data sources, such as a tainted resource in Terraform state. */
   readonly notes: readonly string[];
 }
 

@@ -11,7 +11,7 @@ export const readEksClusters = (region: string, reader: AccountReader): Promise<
     ),
   );
 
-/** Elastic Load Balancing API reference, DescribeTags. */
+/** DescribeTags accepts at most 20 ARNs per call (Elastic Load Balancing API reference). */
 const MAX_ARNS_PER_CALL = 20;
 /** The tags of the AWS Load Balancer Controller, and those of EKS Auto Mode. */
 const CLUSTER_TAG = /^(elbv2\.k8s\.aws\/cluster|eks:eks-cluster-name)$/;

@@ -7,7 +7,7 @@ import { type AccountReader, splitIntoBatches } from './reader.ts';
 import type { Listing } from './search-result.ts';
 import { pairBuckets } from './terraform-stores.ts';
 
-/** A large account has hundreds of tables and buckets, and each is one call. */
+/** Tables and buckets are read in parallel batches, because each needs a call and an account can have hundreds. */
 const MAX_PARALLEL_READS = 10;
 
 /** Returns the global tables of both regions, and the pairs of buckets that S3 replicates. */

@@ -44,7 +44,7 @@ const STRATEGY_DESCRIBERS: HandlersByKind<
   arc: ({ controlArns }) => ({ key: `arc ${JSON.stringify(controlArns)}`, notes: [] }),
 };
 
-/** `records` are the sets of one name in one zone. */
+/** Builds a RoutedName from the record sets of one name in one zone. Returns undefined if Muster should not move it. */
 export function findRoutedName(records: readonly AliasOrCname[], inventory: Inventory): RoutedName | undefined {
   const getRank = ({ failoverRole, weight = 0 }: AliasOrCname): number => (failoverRole === 'SECONDARY' ? -1 : weight);
   const listSetsLeadingTo = (side: Side): readonly AliasOrCname[] =>

@@ -1,4 +1,4 @@
-/** The resources of one kind that discover has read. Only a complete list proves that one is missing. */
+/** The resources of one kind that discover has read. A resource is known to be absent only if `isComplete` is true. */
 export interface Listing<T> {
   readonly items: readonly T[];
   readonly isComplete: boolean;

@@ -34,7 +34,7 @@ interface ResourcePair<T> {
   readonly home: T;
   readonly standby: SearchResult<T>;
 }
-/** Capacity is taken from where the service runs now, which need not be home. */
+/** A service's capacities. `active` comes from the region that serves now, which may be the standby. */
 interface Capacities {
   readonly active: SearchResult<Capacity>;
   readonly idle: SearchResult<Capacity>;
@@ -53,7 +53,7 @@ export interface ServicesDraft {
   readonly notes: readonly string[];
 }
 
-/** The application's ECS services and, behind its load balancer, EC2 groups, each with its counterpart in the standby. */
+/** Drafts `services`: pairs each ECS service and Auto Scaling group in home with its counterpart in the standby. */
 export function draftServices(
   app: DiscoveredApp,
   { ecsServices, scalingGroups, isComplete }: Compute,
@@ -228,7 +228,7 @@ function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventor
   const { desired } = service;
   const [target] = findScalingTargets(scalingTargets.items, getQualifiedName(service));
   const fixedCapacity = { min: desired, desired, max: desired, isFixed: true };
-  // A count that was set by hand may lie outside the bounds.
+  // Widen the bounds to include the desired count, which may have been set by hand outside them.
   const scaledCapacity = target && {
     min: Math.min(target.min, desired),
     desired,

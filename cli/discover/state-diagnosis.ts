@@ -63,7 +63,7 @@ export function diagnoseNonJsonText(text: string, error: unknown): readonly [wha
   if (!text.trimStart().startsWith('{')) return ['is no Terraform state: it is not JSON', EXPORT_HINT];
   const reason = error instanceof Error ? error.message : '';
   if (/end of JSON|Unterminated/.test(reason)) return ['is cut off: its JSON has no end', EXPORT_HINT];
-  // Node 20 names only the offset, and later versions add the line.
+  // Compute line and column from the offset, because the JSON error of Node 20 has only the offset.
   const [, offset] = /at position (\d+)/.exec(reason) ?? [];
   const lines = text.slice(0, Number(offset)).split('\n');
   const place = offset === undefined ? '' : ` in line ${lines.length} column ${(lines.at(-1)?.length ?? 0) + 1}`;

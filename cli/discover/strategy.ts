@@ -56,7 +56,7 @@ export const findUnreadHealthCheckId = (
   { items }: Listing<HealthCheck>,
 ): string | undefined => (findChecks(items, healthCheckId ?? []).length > 0 ? undefined : healthCheckId);
 
-/** Returns the five endpoints of the cluster that has a routing control. Route 53 itself does not know them. */
+/** Returns the five endpoints of a routing control's ARC cluster. Route 53's health check does not contain them. */
 export function findControlEndpoints(
   control: SearchResult<string>,
   { items }: Listing<ArcCluster>,
@@ -68,7 +68,7 @@ export function findControlEndpoints(
     : toNotSeenResult(items.flatMap(({ endpoints }) => endpoints));
 }
 
-/** The checks that must all be healthy for a record set. Of a CALCULATED check, these are its children. */
+/** Returns the checks that must all be healthy for a record set: its own check, or the children of a CALCULATED one. */
 function findRequiredChecks(
   { healthCheckId }: AliasOrCname,
   { items }: Listing<HealthCheck>,
@@ -93,7 +93,7 @@ function findRoutingControlArn(record: AliasOrCname, checks: Listing<HealthCheck
   return others.length === 0 ? control : undefined;
 }
 
-/** The standby's record set may have no check. Then the other controls of home's panel are the candidates. */
+/** Returns the standby's routing control. If its record has none, offers the other controls of home's control panel. */
 function findStandbyControlArn(
   standbyControl: string | undefined,
   homeControl: string,

@@ -13,7 +13,7 @@ const ShowModuleSchema = v.object({
   resources: v.optional(v.array(ShowResourceSchema), []),
   child_modules: v.optional(v.array(v.unknown()), []),
 });
-/** A state without resources has no `values`. A plan has none either, and has `planned_values`. */
+/** The output of `terraform show -json`. An empty state has no `values`. A plan is rejected by its `planned_values`. */
 const ShowOutputSchema = v.object({
   format_version: v.pipe(v.string(), v.regex(/^[01]\./)),
   values: v.optional(v.object({ root_module: v.optional(v.unknown(), {}) }), {}),
@@ -22,8 +22,8 @@ const ShowOutputSchema = v.object({
 });
 
 /**
- * Returns the output of `terraform show -json` in the format of a state file, and any other JSON as it is (Terraform,
- * "JSON Output Format"). That output names no alias of a provider, so the module stands in for it.
+ * Converts the output of `terraform show -json` to the state file format (Terraform, "JSON Output Format"). Returns
+ * other JSON unchanged. That output has no provider aliases, so the module's address is used as the provider.
  */
 export function convertTerraformShowOutput(json: unknown): unknown {
   const parsed = v.safeParse(ShowOutputSchema, json);

@@ -141,7 +141,7 @@ function toGlobalCluster(attributes: TerraformAttributes): Inventory['globalClus
   };
 }
 
-/** Routing controls and control panels name their cluster, and only the cluster has the endpoints. */
+/** Returns the ARC clusters with their endpoints and control panels, so that a control's endpoints can be looked up. */
 function listArcClusters(listByType: ListAttributesOfType): readonly ArcCluster[] {
   const panelsAndControls = [
     ...listByType('aws_route53recoverycontrolconfig_control_panel'),

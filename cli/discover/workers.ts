@@ -14,9 +14,9 @@ export interface WorkerPair {
   readonly standby: Worker;
 }
 
-/** Muster's schedules and mappings have the names of its functions. */
+/** Identifies Muster's own schedules and event source mappings, which are named after its functions. */
 const MUSTER_FUNCTION_NAMES = new Set(ALL_FUNCTIONS.map(({ name }) => getDeployedFunctionName(DEFAULT_PREFIX, name)));
-/** CloudFormation names Muster's rules: stack, logical id, and a random part. */
+/** Matches the names that CloudFormation generates for Muster's own rules: stack, logical id and a random suffix. */
 const MUSTER_RULE_PATTERN = new RegExp(`^${DEFAULT_PREFIX}-[A-Z]\\w*Rule-\\w+$`);
 
 const isMustersOwn = ({ kind, name }: Worker): boolean =>

@@ -15,7 +15,7 @@ import {
   toYamlScalar,
 } from './yaml.ts';
 
-/** Returns the lines for an application whose load balancers are in another account than Muster's. */
+/** Renders the key `account` if the application's target groups are in a different account from Muster. */
 export function renderApplicationAccount({ services }: ApplicationDraft, musterAccount: string | undefined): string[] {
   const [arn = ''] = services.items.flatMap((item) => item.resources.home.targetGroupArns);
   const account = arn.split(':')[4];

@@ -93,7 +93,7 @@ function listUnclaimedNamesByLabel(
   ];
 }
 
-/** Returns notes on further resources. `muster.yaml` has no key for them, but a standby without them may not work. */
+/** Renders the draft's footer: the resources that are unassigned or not replicated, and that the standby may need. */
 export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
   const { home, standby, buckets } = inventory;
   const replicatedNames = new Set(inventory.stores.items.map(getStoreName));

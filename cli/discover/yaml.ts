@@ -34,7 +34,7 @@ export function renderSearchResult<T>(
   );
 }
 
-/** A scalar as YAML needs it in a flow mapping, quoted only where it must be. */
+/** Formats text as a YAML scalar that is also valid inside `{ ... }`. Adds quotes only if necessary. */
 export const toYamlScalar = (text: string): string => {
   if (/[\r\n]/.test(text)) return JSON.stringify(text);
   const yamlText = stringify(text, { lineWidth: 0 }).trim();

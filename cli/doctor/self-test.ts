@@ -21,7 +21,7 @@ export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly Do
     read: () => loadRecentSelfTests(region, table),
     evaluate: (selfTests) => [evaluateSelfTests(selfTests, Date.now(), formatRunHint(deployment))],
     adviceIfAbsent: NOT_DEPLOYED_ADVICE,
-    // Reading the ledger also needs kms:Decrypt on its key.
+    // Skip the check if it is denied: reading the ledger needs kms:Decrypt, which a read-only role lacks.
     adviceIfDenied: { means: 'the result of the self-test is not known', todo: 'nothing: an alarm rings if it fails' },
   });
 }

@@ -5,8 +5,8 @@ type Settings = Readonly<Record<string, string | undefined>>;
 const AREA = 'signing in';
 
 /**
- * Returns findings about the regions that the sign-in needs, by the environment and ~/.aws/config (AWS SDKs and tools
- * reference guide, "Shared config and credentials files"). `homeRegions` are the regions that may be lost. Pure.
+ * Warns if the user's AWS sign-in depends on one of `homeRegions`, which may be down when it is needed. Inspects only
+ * the given environment and profiles (AWS SDKs and tools reference guide, "Shared config and credentials files").
  */
 export function checkSignInRegions(
   profiles: Readonly<Record<string, Settings>>,

@@ -15,7 +15,7 @@ export interface CodeFile {
 /** Folders whose files come from tools, not from the team. */
 const SKIPPED_FOLDERS = ['node_modules', 'cdk.out'];
 
-/** Every file of a checkout that may give a variable its value. Throws UsageError where there is no such folder. */
+/** Reads all Terraform and CDK files in a checkout that can set a variable. Throws UsageError if the folder is missing. */
 export async function readCodeFiles(folder: string): Promise<readonly CodeFile[]> {
   const stats = await stat(folder).catch(() => undefined);
   if (stats?.isDirectory() !== true)

@@ -77,7 +77,7 @@ async function auditStream(reader: LedgerReader, name: string): Promise<AuditRes
   return { streams: [{ name, records }], faults };
 }
 
-/** Returns the streams of an operation, with the faults in them and the gaps that other events reveal. */
+/** Reads and checks an operation's streams. Also reports missing events that another stream refers to. */
 async function auditOperation(reader: LedgerReader, region: string, id: string): Promise<AuditResult> {
   const streamNames = createStreamNames(region);
   const auditsByKind = new Map<StreamKind, StreamAudit>();

@@ -4,7 +4,7 @@ import type { ClientConfig } from 'pg';
 import { UsageError } from '../usage.ts';
 
 export interface Address {
-  /** The option that gave the URL. Messages name it, because the URL may hold a password. */
+  /** The option that gave the URL, such as `--old`. Messages show it instead of the URL, which may hold a password. */
   readonly flag: string;
   readonly config: ClientConfig;
   readonly password: string | undefined;

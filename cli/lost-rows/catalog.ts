@@ -49,7 +49,10 @@ const renderBaseType = (oid: string): string => `(
     union all select t.oid, t.typbasetype from chain join pg_type t on t.oid = chain.typbasetype)
   select format_type(oid, -1) from chain where typbasetype = 0)`;
 
-/** The operator needs its schema: otherwise an extension's type, such as citext, is compared as text and without its index. */
+/**
+ * Renders SQL for a KeyColumn. The operator is schema-qualified, because otherwise an extension's type, such as citext,
+ * would be compared as text, and its index would not be used.
+ */
 const renderKeyColumn = (operator: string, collation: string): string => `
   'name', a.attname, 'type', ${renderBaseType('a.atttypid')},
   'operator', (select format('operator(%s.%s)', oprnamespace::regnamespace, oprname) from pg_operator where oid = ${operator}),
@@ -97,7 +100,7 @@ const TABLES_SQL = `
     and ($1::text[] is null or n.nspname || '.' || c.relname = any($1))
   order by n.nspname, c.relname`;
 
-/** Returns the tables of these names, or all, by their `id`. It locks none of them. */
+/** Reads the named tables, or all tables, from the catalog without locking them. The result is keyed by `id`. */
 export async function readTables(session: Session, names?: readonly string[]): Promise<Tables> {
   const rows = await session.read((query) => query<[Table]>(TABLES_SQL, [names]));
   return new Map(rows.map(([table]) => [table.id, table]));

@@ -48,7 +48,7 @@ export async function findChanges(
   return changes.length > maxRows ? undefined : changes;
 }
 
-/** Returns the versions in the order of their transactions. */
+/** Reads the transaction id and size of the row at each location. The result is sorted by transaction id. */
 async function readVersions(copy: Copy | undefined, locations: readonly Location[]): Promise<readonly Version[]> {
   if (copy === undefined) return [];
   const texts = listColumnNames(copy.table).map(renderText);

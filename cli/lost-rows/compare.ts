@@ -70,7 +70,8 @@ async function openDistinct(
   }
   const [old, base] = [await open(sessions.old), await open(sessions.base)];
   await open(sessions.live);
-  // Aurora rebuilds the old writer as a replica of production, under its old endpoint.
+  // A likely mistake: after a failover, Aurora rebuilds the old writer as a replica of production, at the same
+  // endpoint.
   if (old.isReplica)
     warn(
       "--old is a replica. If it follows production, this list is wrong: restore the old writer's snapshot, and name that.",

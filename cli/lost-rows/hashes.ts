@@ -3,7 +3,7 @@ import { listKeyNames, type Table } from './catalog.ts';
 import { type Location, renderSource, renderText } from './rows.ts';
 import { awaitBoth, type Query } from './session.ts';
 
-/** A table in one copy. If `base` lacks the table, it has no `Copy`, and counts as empty. */
+/** A table in the database `old` or `base`. A table that is missing in `base` has no `Copy`, and counts as empty. */
 export interface Copy {
   readonly table: Table;
   readonly query: Query;
@@ -18,7 +18,7 @@ interface Hashing {
 
 const MAX_BUCKETS = 65_536;
 const MIN_BUCKETS = 8;
-/** A small table gets fewer buckets, so that their sums stay near a hundredth of its size. */
+/** One hash bucket per this many bytes of table, so that the transferred sums are about 1% of a small table's size. */
 const TABLE_BYTES_PER_BUCKET = 1024;
 /** The size of one packed result: 2 bytes for the bucket's number, and 8 for the sum of its row hashes. */
 const SUM_BYTES = 10;

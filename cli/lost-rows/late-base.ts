@@ -6,8 +6,9 @@ import { getTableOid } from './rows.ts';
 const FIRST_TRANSACTION = 3;
 
 /**
- * Returns the name of a table in which `base` has a write that `old` never had, or undefined. After the promote, both sides
- * gave the same transaction ids to different writes. `next` has the first id that each copy has not reached.
+ * Detects a `base` that was restored to a time after the promote. Returns a table in which `base` has a write that
+ * `old` never had, or undefined. This relies on both sides having reused the same transaction ids for different writes
+ * after the promote. `next` holds each copy's next transaction id.
  */
 export function findLateTable(
   tables: readonly TableChanges[],

@@ -9,7 +9,7 @@ export async function markReusedParents(old: Session, tables: readonly TableChan
   const reused = tables.flatMap(({ changes }) => changes.filter(({ state }) => state === 'key-reused'));
   if (reused.length === 0) return;
   const children = await readChildren(old, tables);
-  // The list grows during the loop. A row joins it only once, so a cycle ends.
+  // Breadth-first search: `reused` grows during the loop. Each row is added only once, so cyclic references end.
   for (const parent of reused)
     for (const child of children.get(parent) ?? []) {
       if (!['missing', 'same', 'unchecked'].includes(child.state)) continue;
@@ -18,7 +18,7 @@ export async function markReusedParents(old: Session, tables: readonly TableChan
     }
 }
 
-/** Returns the changes that refer to each lost insert. The server joins them, because equal keys can differ as text. */
+/** Maps each lost insert to the lost rows that reference it. Joins in SQL, because equal keys can differ as text. */
 async function readChildren(old: Session, tables: readonly TableChanges[]): Promise<ReadonlyMap<Change, Change[]>> {
   const isInsert = ({ before }: Change): boolean => before === undefined;
   const parents = new Map(

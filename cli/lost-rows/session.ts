@@ -123,7 +123,7 @@ export function createSession(address: Address, use: 'copy' | 'production'): Ses
   };
 }
 
-/** Waits for both, even if one fails: a session takes one query at a time. */
+/** Like `Promise.all`, but waits for both promises even if one rejects, so that no session still has a running query. */
 export async function awaitBoth<Result>(first: Promise<Result>, second: Promise<Result>): Promise<[Result, Result]> {
   await Promise.allSettled([first, second]);
   return [await first, await second];

@@ -83,7 +83,7 @@ async function runCdk(args: readonly string[], cwd: string, region: string): Pro
   const secretNames: readonly string[] = Object.values(SECRET_ENV_VARIABLES);
   const safeEnv = Object.fromEntries(Object.entries(process.env).filter(([name]) => !secretNames.includes(name)));
   const PATH = [...listBinFolders(cwd), process.env['PATH']].join(delimiter);
-  // Without a region, CDK asks STS in us-east-1.
+  // Set AWS_REGION, because CDK would otherwise call STS in us-east-1, which may be the lost region.
   const child = spawn('cdk', args, { cwd, env: { ...safeEnv, PATH, AWS_REGION: region }, stdio: 'inherit' });
   const [status] = await once(child, 'exit').catch((error: Error) => {
     throw new SetupError(

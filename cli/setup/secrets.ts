@@ -89,7 +89,7 @@ async function readNewSecret(
   return promptUntilValid(promptForSecret, (text) => requireSecretFormat(secret, text, 'this'));
 }
 
-/** Returns the text, or throws UsageError. `source` says where it came from. */
+/** Throws UsageError unless `text` has the format of the secret. `source` names its origin in the error message. */
 function requireSecretFormat(secret: SlackSecretKind, text: string, source: string): string {
   const detectedSecret = SLACK_SECRET_KINDS.find(
     (slackSecret) => findSecretProblem(slackSecret, text, '') === undefined,

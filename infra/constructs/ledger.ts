@@ -83,10 +83,10 @@ const REPLICATION_ROLE_ARN = bindToStack(
 );
 
 /**
- * No principal can change or remove an event through the table's API, whatever its own policies allow.
+ * Denies every principal the actions that update or delete ledger items, regardless of its own policies.
  *
- * DynamoDB's replication is exempt: a replica that is denied for 20 hours becomes a table of its own for good. It
- * copies whole events, and the chain of MACs reveals a changed one.
+ * DynamoDB's replication role is exempt, because a replica that is denied for 20 hours permanently becomes a separate
+ * table. That is safe: replication copies whole events, and the chain of MACs reveals any changed event.
  */
 function createAppendOnlyPolicy(deployment: DeploymentTarget): PolicyDocument {
   return new PolicyDocument({

@@ -33,7 +33,7 @@ export function createFlagBucket(scope: Construct, id: string, bucketName: strin
     encryption: BucketEncryption.S3_MANAGED,
     blockPublicAccess: BlockPublicAccess.BLOCK_ALL,
     enforceSSL: true,
-    // A flag that is set routes users, so deleting the stack must not remove it.
+    // An existing flag keeps users in the standby, so deleting the stack must not delete the bucket.
     removalPolicy: RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE,
     lifecycleRules: [{ noncurrentVersionExpiration: Duration.days(400) }],
   });

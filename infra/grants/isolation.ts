@@ -51,8 +51,9 @@ export function allowCheckIsolation(deployment: DeploymentTarget): readonly Gran
 }
 
 /**
- * The rights of FIS itself: the statements on route tables in the FIS user guide's "Cross-Region: Connectivity", for
- * the standby region and the configured subnets only. FIS tags what it creates.
+ * The rights of the role that FIS assumes. They are the route table statements of the FIS user guide's "Cross-Region:
+ * Connectivity", limited to the standby region and the configured subnets. The tag `managedByFIS` identifies the
+ * resources that FIS creates.
  */
 export function getExperimentGrants(deployment: DeploymentTarget): readonly Grant[] {
   const allow = (

@@ -79,7 +79,7 @@ export function allowLedger(
   arns: MusterResourceArns,
   readableStreams: readonly StreamKind[],
   appendableStreams: readonly Partition[],
-  /** With `canReadByKey` the function may read the later events of a stream by their keys. */
+  /** `canReadByKey` also grants BatchGetItem, with which a function fetches a stream's newer events by their keys. */
   { canReadByKey = true }: { readonly canReadByKey?: boolean } = {},
 ): readonly Grant[] {
   const tableResources = [getTableArn(deployment)];

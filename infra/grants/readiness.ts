@@ -16,7 +16,7 @@ const listWebAclArns = (region: string): string[] => [
 ];
 const listParameterGroupArns = (region: string): string[] =>
   ['cluster-pg:*', 'pg:*'].map((groups) => buildArn('rds', region, groups));
-/** IAM checks a proxy as well as its endpoint or its target group. */
+/** Returns the ARN patterns for RDS Proxy reads. IAM checks the proxy's ARN as well as its endpoint's or target group's. */
 const listProxyArns = (region: string): string[] =>
   ['db-proxy*:*', 'target-group:*'].map((parts) => buildArn('rds', region, parts));
 

@@ -26,7 +26,7 @@ export interface TrafficGrants<Config> {
   readonly check: TrafficGrantBuilder<Config>;
   /** The calls of the strategy's `SwitchCheck`, which `preflight` runs before a move. */
   readonly checkAhead: TrafficGrantBuilder<Config>;
-  /** The reads by which a drill sees that the switch would work. */
+  /** The reads with which a drill checks that the traffic switch would work. */
   readonly checkInDrill?: TrafficGrantBuilder<Config>;
   /** The harmless test writes that prove the permission to switch traffic. */
   readonly tryWrite?: TrafficGrantBuilder<Config>;

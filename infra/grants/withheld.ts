@@ -48,7 +48,7 @@ function listCoveredArns({ resources }: Grant, arns: readonly string[]): readonl
   return arns.filter((arn) => matchers.some((matches) => matches(arn)));
 }
 
-/** Returns the protected resources of every type that a pattern can cover. */
+/** Returns the ARNs that `mode` or `database.mayDelete` protects, for each resource type that a wildcard can cover. */
 function listProtectedArns(deployment: DeploymentTarget, actions: readonly string[]): readonly string[] {
   const belowMove = withFullRights(scopeToModes(deployment, 'observe', 'drill'));
   const undeletable = withFullRights(mapApplications(deployment, (app) => (mayDeleteDatabase(app) ? undefined : app)));

@@ -9,7 +9,7 @@ import { shortenTemplateIfTooLong } from '../limits.ts';
  */
 export class MusterBaseStack extends Stack {
   constructor(scope: Construct, id: string, props: StackProps) {
-    // CloudFormation takes 1 MB, and a template is a third smaller without its white space.
+    // Omit indentation, which makes a template a third smaller. CloudFormation's limit is 1 MB.
     super(scope, id, { suppressTemplateIndentation: true, analyticsReporting: false, ...props });
     for (const [flag, value] of Object.entries(this.node.getAllContext())) {
       if (flag.startsWith('@aws-cdk/') && typeof value === 'boolean')

@@ -68,7 +68,7 @@ export interface MusterStackProps extends StackProps {
   readonly deployDuringOperation?: string;
 }
 
-/** Muster, in the standby region: everything but what has a stack of its own (stop-stack.ts, home-stack.ts). */
+/** Muster's main stack, in the standby region. See stop-stack.ts and home-stack.ts for the optional parts. */
 export class MusterStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: MusterStackProps) {
     super(scope, id, props);

@@ -25,7 +25,7 @@ export interface PackagedStack {
   /** The template's path, relative to the package's folder. So are the paths in `code`. */
   readonly template: string;
   readonly code: readonly string[];
-  /** Parameters that take the name of the bucket. */
+  /** The template parameters that must be set to the name of the bucket with the uploaded code. */
   readonly bucketParameters: readonly string[];
 }
 

@@ -47,7 +47,7 @@ function formatHeadline({ applications, verdict }: Audit): string {
 const renderVerdict = (verdict: Audit['verdict']): Markup =>
   html`<b class="tag ${verdict}">${VERDICT_WORDS[verdict]}</b>`;
 
-/** Anchors are numbers, so that no name from the account becomes part of an address. */
+/** Links to an application's section. The anchor is a number, so that no untrusted name ends up in a URL. */
 const renderLink = ({ name }: ApplicationAudit, index: number): Markup =>
   html`<a href="#application-${index + 1}">${name}</a>`;
 
