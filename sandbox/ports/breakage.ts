@@ -58,9 +58,9 @@ const Breakage = v.strictObject({
   /** A share of calls fails, while everything behind the APIs is well. */
   fail: v.optional(v.nullable(v.strictObject({ ...Calls.entries, share: Share, how: v.picklist(API_FAILURES) }))),
   /** The names of a region's API endpoints do not resolve. */
-  names: v.optional(v.strictObject({ region: v.string(), as: v.nullable(v.picklist(['not-found', 'servfail'])) })),
+  names: v.nullish(v.strictObject({ region: v.string(), as: v.nullable(v.picklist(['not-found', 'servfail'])) })),
   /** The application answers so by itself. */
-  application: v.optional(
+  application: v.nullish(
     v.strictObject({
       name: v.string(),
       region: v.string(),
@@ -68,10 +68,10 @@ const Breakage = v.strictObject({
       share: v.optional(Share),
     }),
   ),
-  flag: v.optional(v.picklist(['lose', 'wake'])),
-  durations_s: v.optional(v.record(v.picklist(DURATIONS), Duration)),
+  flag: v.nullish(v.picklist(['lose', 'wake'])),
+  durations_s: v.nullish(v.record(v.picklist(DURATIONS), Duration)),
   /** Reads of a service go on showing the state before a write for so long. */
-  stale_reads: v.optional(
+  stale_reads: v.nullish(
     v.strictObject({
       service: v.string(),
       seconds: v.nullable(v.pipe(v.number(), v.minValue(0), v.maxValue(3_600))),
@@ -148,15 +148,29 @@ export function createBreaker(world: World): Breaker {
         broken.fail = wanted.fail ?? undefined;
         fault('fail', wanted.fail);
       }
-      if (wanted.names !== undefined) setNames(world, broken, wanted.names);
-      if (wanted.application !== undefined) setApplication(world, broken, wanted.application);
-      if (wanted.flag !== undefined) setFlag(world, broken, wanted.flag);
+      clearFaults(world, broken, wanted);
+      if (wanted.names) setNames(world, broken, wanted.names);
+      if (wanted.application) setApplication(world, broken, wanted.application);
+      if (wanted.flag !== undefined) setFlag(world, broken, wanted.flag ?? 'wake');
       for (const [name, value] of Object.entries(wanted.durations_s ?? {})) setDuration(world, broken, name, value);
       const stale = wanted.stale_reads;
-      if (stale !== undefined) world.staleReads.set(stale.service, stale.seconds ?? undefined);
+      if (stale) world.staleReads.set(stale.service, stale.seconds ?? undefined);
       breakDatabase(world, wanted);
     },
   };
+}
+
+/** Ends all faults of each kind whose value is `null`, for the kinds that can have several at once. */
+function clearFaults(world: World, broken: Broken, wanted: Wanted): void {
+  if (wanted.names === null)
+    for (const region of Object.keys(broken.names)) setNames(world, broken, { region, as: null });
+  if (wanted.application === null)
+    for (const [name, { home, standby }] of Object.entries(world.config.applications))
+      for (const region of [home, standby]) setApplication(world, broken, { name, region, status: null });
+  if (wanted.durations_s === null)
+    for (const name of Object.keys(broken.durations_s)) setDuration(world, broken, name, null);
+  if (wanted.stale_reads === null)
+    for (const service of Object.keys(world.staleReads.on)) world.staleReads.set(service, undefined);
 }
 
 function setFlag(world: World, broken: Broken, flag: 'lose' | 'wake'): void {
@@ -211,7 +225,7 @@ function checked(body: unknown, world: World): Wanted {
       throw new Refused(400, `there is no service ${service} here, only ${services.join(', ')}`);
   }
   const known = world.applications.map(({ name }) => name);
-  if (application !== undefined && !known.includes(application.name))
+  if (application && !known.includes(application.name))
     throw new Refused(400, `there is no application ${application.name} here, only ${known.join(', ')}`);
   const stale = wanted.stale_reads?.service;
   if (stale !== undefined && !canBeStale(stale)) throw new Refused(400, `reads of ${stale} are never stale`);

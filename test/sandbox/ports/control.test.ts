@@ -139,6 +139,25 @@ describe('faults by hand', () => {
     expect(after.body).toMatchObject({ broken: { names: {} } });
   });
 
+  test('null ends all faults of its kind', async () => {
+    const faults = {
+      application: { name: 'shop', region: HOME, status: 503 },
+      names: { region: HOME, as: 'servfail' },
+      durations_s: { 'rds.failover': 600 },
+      stale_reads: { service: 'ecs', seconds: 20 },
+      flag: 'lose',
+    };
+    expect((await sandbox.control('/faults', faults)).status).toBe(200);
+    const { body } = await sandbox.control(
+      '/faults',
+      Object.fromEntries(Object.keys(faults).map((kind) => [kind, null])),
+    );
+    for (const kind of ['applications', 'names', 'durations_s', 'stale_reads'])
+      expect(body).toHaveProperty(['broken', kind], {});
+    expect(body).not.toHaveProperty('broken.flag');
+    expect((await fetch(`http://127.0.0.1:${sandbox.ports.applications['shop']?.home}/healthz`)).status).toBe(200);
+  });
+
   test('all of a request is done or nothing of it', async () => {
     const answer = await sandbox.control('/faults', { lose: HOME, throttle: { service: 'rdz' } });
     expect(answer).toMatchObject({ status: 400, body: { error: expect.stringContaining('no service rdz') } });
