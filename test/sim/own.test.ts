@@ -84,4 +84,16 @@ describe('a team rehearses its own applications', () => {
     ]);
     vi.restoreAllMocks();
   });
+
+  test.each(['other-team-approves', 'eks-forbidden'])(
+    'prints the command that plays %s on the example',
+    async (name) => {
+      const refused = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+      expect(await rehearseCommand(['--scenario', name, '--config', file])).toBe(2);
+      expect(refused.mock.calls.join()).toContain(
+        `npx muster rehearse promote --scenario ${name} --config muster.yaml`,
+      );
+      refused.mockRestore();
+    },
+  );
 });
