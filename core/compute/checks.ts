@@ -26,17 +26,17 @@ export const SERVICES_CHECK = {
 export const IMAGES_CHECK = {
   id: 'images',
   title: 'Images of the standby’s tasks, pods and instances',
-  why: 'Nothing starts without its image; with another one than home’s, users get another version on the worst day.',
+  why: 'Nothing starts without its image. If the image differs from home’s, users get another version after a promote.',
 } as const;
 export const QUOTAS_CHECK = {
   id: 'quotas',
   title: 'Quotas of the standby against production’s size',
-  why: 'A region that only stands by often has the quotas of a new account: the scale-out stops there, and a quota takes days to raise.',
+  why: 'A standby region often has the quotas of a new account. The scale-out stops at the quota, which takes days to raise.',
 } as const;
 export const SCALING_CHECK = {
   id: 'scaling',
   title: 'Scaling of the standby: suspended, or undone by schedules',
-  why: 'Scheduled actions go on after a promote: one that sets less than users need takes away what was scaled out.',
+  why: 'Scheduled actions still run after a promote. One with a low count removes capacity that users need.',
 } as const;
 
 export const formatMissingServiceFix = ({ name }: ServiceConfig, side: Side): string =>

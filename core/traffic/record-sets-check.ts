@@ -16,7 +16,7 @@ import type { RecordSetProblem } from './record-set-problems.ts';
 export const RECORD_SETS_CHECK = {
   id: 'record-sets',
   title: 'Record sets that lead users',
-  why: 'A promote that cannot move the traffic is refused; one that could would leave users behind.',
+  why: 'With wrong record sets, a promote is refused or leaves some users in the old region.',
 } as const;
 
 interface StrategyHooks {

@@ -4,7 +4,7 @@ export const IN_EACH_REGION = 'in each region';
 export const COMPUTE_DESCRIPTIONS = {
   'applications.<name>.services[]': {
     description:
-      'What serves users, on ECS, EC2 Auto Scaling, EKS, or with a driver of your own. At most 50. Leave it out for Lambda: Muster then starts and stops nothing that serves users.',
+      'The services that serve users, on ECS, EC2 Auto Scaling, EKS, or with a driver of your own. At most 50. Leave it out for Lambda: Muster then starts and stops nothing that serves users.',
     keys: {
       kind: '`ecs`, `ec2`, `eks` or `function` (your own driver).',
       name: 'Its name in messages and in the ledger. Unique in the application.',
@@ -34,7 +34,7 @@ export const COMPUTE_DESCRIPTIONS = {
     },
   },
   'applications.<name>.workers[]': {
-    description: 'What must be enabled in one region only and is no service. At most 50.',
+    description: 'Rules, schedules and event source mappings that must be enabled in one region only. At most 50.',
     keys: {
       kind: '`eventbridge-rule`, `schedule` (EventBridge Scheduler) or `event-source-mapping` (Lambda).',
       name: 'Its name in messages and in the ledger. Unique in the application.',
@@ -51,15 +51,16 @@ export const COMPUTE_DESCRIPTIONS = {
   },
   'applications.<name>.switches[]': {
     description:
-      'What must follow the writer, such as your own DNS name for the database. Without a database, they move just before the users. At most 10 (docs/guides/drivers.md#switches).',
+      'Settings that must follow the writer, such as your own DNS name for the database. Without a database, they move just before the users. At most 10 (docs/guides/drivers.md#switches).',
     keys: {
       kind: '`route53-name` (one CNAME in a public or private zone) or `function` (your own switch driver).',
       name: 'Its name in messages, and in the events of a driver.',
       record: 'The name that the application uses in both regions.',
       hostedZoneId: 'The hosted zone of that name.',
       '{home,standby}': 'The value of the CNAME while the writer is in that region.',
-      'function.observe': 'The Lambda function that says to which regions it leads. It must change nothing.',
-      'function.set': 'The Lambda function that leads it to a region.',
+      'function.observe':
+        'The Lambda function that reports the regions that the switch points to. It must change nothing.',
+      'function.set': 'The Lambda function that points the switch to a region.',
     },
     containerKeys: { function: 'Your switch driver. Deploy both functions in both regions.' },
   },

@@ -4,7 +4,7 @@ export const VERIFY_DESCRIPTIONS = {
   keys: {
     healthUrl: 'Answers 2xx when the application is healthy.',
     needsWriter:
-      '`true` if `healthUrl` fails in a region without the writer. Its failures in the standby then stop no move. With `false` they do. Without the key they count once the watch has seen the health endpoint pass in the standby.',
+      'Whether `healthUrl` fails in a region that lacks the writer. With `true`, Muster ignores its failures in the standby before a move. With `false`, they hold the move back. If you leave the key out, Muster assumes `false` once it has seen the endpoint pass in the standby (docs/reference/assessment.md#when-the-standby-is-not-checked).',
     writeUrl:
       'A POST that makes a real, harmless write to the database. Muster sends it after a move, and whenever it doubts that users can write. Without it the recovery time is "not measured".',
     headers: 'Headers that let Muster through a closed load balancer, or that `writeUrl` demands.',

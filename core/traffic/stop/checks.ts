@@ -17,7 +17,7 @@ const HealthCheckConfig = v.object({
 const invertedFlagCheck: ReadinessCheck = {
   id: 'health-check',
   title: 'The inverted health check of the strategy `stop`',
-  why: 'It is what moves the users once the flag is written: not inverted or switched off, it leaves them in the lost region.',
+  why: 'This check moves users when the flag is set. If it is disabled or not inverted, users stay in the lost region.',
   run: async ({ app: { traffic }, read, isIntendedInStandby }) => {
     if (traffic.strategy !== 'stop') return [];
     const checkConfig = await readHealthCheck(read, traffic.healthCheckId, HealthCheckConfig);

@@ -17,7 +17,7 @@ type Vpc = v.InferOutput<typeof Vpc>;
 export const addressRangesCheck: ReadinessCheck = {
   id: 'address-ranges',
   title: 'Address ranges of the two regions’ networks',
-  why: 'A transit gateway leads to one of two networks that overlap, never to both: what must reach the other region does not. Networks that no gateway joins may overlap, and pass.',
+  why: 'A transit gateway cannot route between overlapping networks, so calls to the other region fail. Networks that no gateway joins may overlap.',
   run: async ({ app, read }) => {
     const readVpcs = async (side: Side): Promise<readonly Vpc[]> => {
       const subnets = await Promise.all(listEcsServices(app, [side]).map((service) => readSubnets(read, service)));

@@ -4,7 +4,7 @@ import { listEcsServices, readEcsService } from './services.ts';
 export const capacityProvidersCheck: ReadinessCheck = {
   id: 'capacity-providers',
   title: 'Capacity providers of the standby’s services',
-  why: 'On the day of an outage everybody wants spare capacity: tasks that run on Spot alone may find none.',
+  why: 'Spare capacity is scarce during a regional outage, so tasks that run only on Spot may not start.',
   run: ({ app, read }) =>
     checkEach(listEcsServices(app, ['standby']), async (regional) => {
       const { capacityProviderStrategy: strategy } = await readEcsService(read, regional);

@@ -34,7 +34,7 @@ const MAX_SYNC_DELAY_MS = 3600_000;
 export const parametersCheck: ReadinessCheck = {
   id: 'parameters',
   title: 'Parameters of the standby’s tasks',
-  why: 'Parameter Store replicates nothing: a task whose parameter is missing does not start, and one with an old value works wrongly.',
+  why: 'Parameter Store does not replicate. A task cannot start without its parameter, and may misbehave with an old value.',
   run: ({ app, read }) =>
     checkEach(listEcsServices(app, ['standby']), async (service) => {
       const names = (await readContainers(read, service)).flatMap(({ secrets }) =>

@@ -8,7 +8,7 @@ const RoleResponseSchema = v.object({ Role: v.object({ RoleName: v.string() }) }
 export const taskRolesCheck: ReadinessCheck = {
   id: 'roles',
   title: 'Roles of the standby’s tasks',
-  why: 'No task starts without its roles. One that is made for home goes with home’s stack, and often may use only what is there.',
+  why: 'No task starts without its roles. A role made for home is deleted with home’s stack, and often allows only home’s resources.',
   run: ({ app, read }) =>
     checkEach(listEcsServices(app, ['standby']), async (service) => {
       const taskDefinition = await readTaskDefinition(read, service);

@@ -6,7 +6,7 @@ import { listEcsServicePairs, type RegionalEcsService } from './services.ts';
 export const subnetZonesCheck: ReadinessCheck = {
   id: 'zones',
   title: 'Subnets of the standby: their zones and free addresses',
-  why: 'Each task needs an address of its own: without a free one it does not start, and in a single zone all of them fall together.',
+  why: 'A task cannot start without a free IP address. Tasks in a single zone all fail with that zone.',
   run: ({ app, read }) =>
     checkEach(listEcsServicePairs(app), async ({ home, standby }) => {
       const standbySubnets = await readSubnets(read, standby);

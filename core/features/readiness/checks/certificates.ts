@@ -164,7 +164,7 @@ const checkCoveredNames = (context: CheckContext): Promise<readonly CheckOutcome
 export const certificatesCheck: ReadinessCheck = {
   id: 'certificates',
   title: 'Certificates of the standby’s load balancers, for every name',
-  why: 'With a certificate that is not valid every browser turns the users away who were just moved.',
+  why: 'Browsers refuse an invalid certificate, so users cannot reach the standby after a move.',
   run: (context) =>
     checkEach([checkTargetGroupsInUse, checkServedCertificates, checkCoveredNames, checkAddressesUseTls], (check) =>
       check(context),

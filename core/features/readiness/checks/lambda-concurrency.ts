@@ -22,7 +22,7 @@ const UNRESERVED_FUNCTION_COUNT = MAIN_FUNCTIONS.filter(
 export const lambdaConcurrencyCheck: ReadinessCheck = {
   id: 'lambda-concurrency',
   title: 'How many functions the standby may run at once',
-  why: 'New accounts may run ten. What is over the limit is refused: consumers fall behind, and Muster’s own steps wait.',
+  why: 'New accounts may run ten. Lambda throttles further calls, so consumers fall behind and Muster’s own steps wait.',
   run: async ({ app, deployment, read }) => {
     // The limit matters only if Muster runs in this account, or if the application has Lambda workers.
     const isMusterAccount = app.account === undefined;

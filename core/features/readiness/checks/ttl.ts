@@ -11,7 +11,7 @@ const MAX_TTL_S = 60;
 export const ttlCheck: ReadinessCheck = {
   id: 'ttl',
   title: 'How long resolvers keep the old address',
-  why: 'The TTL is part of the downtime: for so long after the traffic has moved users still reach the region that was left.',
+  why: 'The TTL is part of the downtime: users still reach the old region until it has passed.',
   run: async ({ app, read }) => {
     const { traffic } = app;
     if (!hasZone(traffic)) return [];

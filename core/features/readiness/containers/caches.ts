@@ -49,7 +49,7 @@ async function readFirstExistingGroup(
 export const cachesCheck: ReadinessCheck = {
   id: 'caches',
   title: 'Caches and their Global Datastores',
-  why: 'A cache that is not replicated begins empty: sessions are lost, and every question goes to a database that was just promoted.',
+  why: 'A cache that is not replicated starts empty. Sessions are lost, and every query hits the newly promoted database.',
   run: (context) =>
     checkEachEnvReference(context, CACHE_ENDPOINT_PATTERN, async ({ match: [, endpoint = ''] }) => {
       const { app, read } = context;

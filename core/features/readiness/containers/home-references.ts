@@ -6,7 +6,7 @@ import { checkEachService } from './read.ts';
 export const homeReferencesCheck: ReadinessCheck = {
   id: 'home-references',
   title: 'What the standby’s tasks and pods name in home',
-  why: 'When home is lost its images and secrets are too, and no task starts without them; an address there leads nowhere.',
+  why: 'Home’s images, secrets and endpoints are lost with home. A standby that needs them cannot start or serve.',
   run: (context) =>
     checkEachService(context, 'standby', async ({ label, changeAction, containers, notChecked }, { name }) => {
       const { home, standby } = context.app;

@@ -27,7 +27,7 @@ const OUT_OF_REACH = markNotChecked('queues in other accounts or regions');
 export const queuesCheck: ReadinessCheck = {
   id: 'queues',
   title: 'Queues that home’s tasks and pods use',
-  why: 'SQS replicates nothing: without a queue in the standby requests fail, and what still waits at home waits there until home is back.',
+  why: 'SQS does not replicate. Requests fail without a queue in the standby, and home’s messages wait until home is back.',
   run: (context) =>
     checkEachEnvReference(context, QUEUE_URL_PATTERN, async (reference) => [
       ...(reference.isStandbyUnread ? [] : [await checkStandbyQueue(context, reference)]),
