@@ -141,7 +141,7 @@ export class VirtualClock implements Clock {
 
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 
-/** Runs against the wall, `speed` times as fast. */
+/** A clock that follows real time, sped up by the factor `speed`. */
 export class WallClock implements Clock {
   readonly #speed: number;
   readonly #start_ms = Date.now();
@@ -191,7 +191,7 @@ export class WallClock implements Clock {
     return () => undefined;
   }
 
-  /** Calls nothing back from now on. A world's timers renew themselves, so it would run for as long as its process. */
+  /** Cancels all timers permanently. A world's timers reschedule themselves, so it would otherwise never stop. */
   stop(): void {
     this.#isStopped = true;
     for (const timer of this.#pending) timer.cancel();

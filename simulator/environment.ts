@@ -2,26 +2,26 @@ import type { Random } from './random.ts';
 
 /** The environment of a service: which regions serve, and how long operations take. Only scenarios change it. */
 export interface Environment {
-  /** False while the region's machines do not run or cannot be reached: nothing in it serves, nothing in it makes progress. */
+  /** Returns false while the region is down or unreachable. Its services then neither respond nor make progress. */
   regionServes(region: string): boolean;
-  /** A duration of this world, drawn from the sequence of its name: `rds.failover`, `ecs.task-start`. Milliseconds. */
+  /** Returns a random duration. Each name, such as `rds.failover` or `ecs.task-start`, has its own random sequence. */
   duration_ms(name: string, low_ms: number, high_ms: number): number;
 }
 
 /**
- * Also tells when a region stops or begins to serve, so that services pause and resume what is under way at that very
- * instant instead of asking again and again.
+ * An environment that notifies services when a region goes down or comes back, so that they can pause and resume their
+ * work without polling.
  */
 export interface WatchableEnvironment extends Environment {
   /** Calls `listener` after `regionServes(region)` changed. */
   onRegionChange(listener: (region: string) => void): void;
 }
 
-/** Which regions serve and how long things take: drawn by a seed, changed by a scenario. */
+/** An environment that a scenario controls: it can take regions down and override the seeded random durations. */
 export interface WorldEnvironment extends WatchableEnvironment {
-  /** The region's machines stop, or start, at this very instant. */
+  /** Takes the region down or brings it back, with immediate effect. */
   setServes(region: string, serves: boolean): void;
-  /** From now on every duration with this name has this value; Infinity: it never ends. */
+  /** Fixes all future durations of this name at one value. With Infinity, the operation never ends. */
   fix(name: string, duration_ms: number): void;
   unfix(name: string): void;
   /** Returns the duration that `fix` set, or undefined if it is drawn. */

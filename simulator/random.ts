@@ -10,13 +10,13 @@ export interface Random {
   bytes(count: number): Uint8Array;
   hex(digits: number): string;
   uuid(): string;
-  /** Draws and discards, in place of a value that the caller does not need. */
+  /** Advances the generator by `draws` numbers, in place of generating a value that the caller does not need. */
   skip(draws: number): void;
   /** An independent generator; the same name gives the same one. */
   split(name: string): Random;
 }
 
-/** As many draws as a `uuid` takes. */
+/** The count of random numbers that one `uuid` call consumes. */
 export const UUID_DRAWS = 30;
 
 const HEX = '0123456789abcdef';

@@ -1,22 +1,22 @@
-/** A request as every client in the world sends it: Lambdas by virtual `node:https` and `fetch`, people, checkers. */
+/** An HTTP request from any simulated client: a Lambda function (`node:https`, `fetch`), a person or a health checker. */
 export interface WireRequest {
   readonly method: string;
   readonly url: URL;
-  /** Names in lower case. */
+  /** The HTTP headers, with names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
-  /** Aborts when the client gave up waiting or died; what was already done stays done. */
+  /** Aborts when the client stops waiting or dies. Effects that the request has already had are not undone. */
   readonly signal?: AbortSignal;
 }
 
 export interface WireResponse {
   readonly status: number;
-  /** Names in lower case. */
+  /** The HTTP headers, with names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
 }
 
-/** A role whose session's credentials a request is signed with. */
+/** The assumed role and session whose credentials signed a request. */
 export interface AssumedRole {
   readonly accountId: string;
   readonly name: string;
@@ -34,11 +34,14 @@ export interface Caller {
   readonly region: string | undefined;
   /** Lambda request id, where there is one. */
   readonly requestId?: string;
-  /** Set by the endpoint from the access key. Absent for the sender's own credentials, those of the first account. */
+  /**
+   * The assumed role, which the endpoint derives from the access key. Absent if the sender uses its own credentials in
+   * the world's first account.
+   */
   readonly role?: AssumedRole;
 }
 
-/** Codes as node reports them: ECONNREFUSED, ECONNRESET, ENOTFOUND, ETIMEDOUT. */
+/** A network error with one of Node's codes: ECONNREFUSED, ECONNRESET, ENOTFOUND or ETIMEDOUT. */
 export class NetworkFailure extends Error {
   readonly code: string;
   constructor(code: string, message: string) {
@@ -57,18 +60,18 @@ export interface DnsAnswer {
   readonly ttl_s: number;
 }
 
-/** An AWS call as the code of a function makes it, before any SDK has made an HTTP request of it. */
+/** An AWS call from a function's code, before the SDK has serialised it into an HTTP request. */
 export interface DirectCall {
-  /** As in the SDK's package: `rds`, `route-53`. */
+  /** The service's name, as in the SDK's package: `rds`, `route-53`. */
   readonly service: string;
   readonly operation: string;
   readonly input: Readonly<Record<string, unknown>>;
-  /** The client's; a global service has an endpoint in one region whatever this says. */
+  /** The client's region. A global service ignores it, because its endpoint is in one fixed region. */
   readonly region: string;
   /** The credentials that sign the request. If left out, they are the sender's own. */
   readonly credentials?: { readonly accessKeyId: string; readonly sessionToken?: string };
   readonly userAgent: string;
-  /** As in WireRequest. */
+  /** Aborts when the client stops waiting or dies, like `WireRequest.signal`. */
   readonly signal?: AbortSignal;
 }
 

@@ -45,16 +45,18 @@ interface EndpointOptions {
 
 export interface Endpoint {
   /**
-   * The wire. Rejects with NetworkFailure when the connection is refused, and never settles when the server does not
-   * answer.
-   * A request that was sent has its effect, even if the client gives up before the instant of the effect.
+   * Serves an HTTP request. Rejects with NetworkFailure when the connection is refused, and never settles when the
+   * server does not answer. A request that was sent takes effect even if the client gives up first.
    */
   handle(request: WireRequest, caller: Caller): Promise<WireResponse>;
-  /** As `handle`, for a call that the SDK has not made an HTTP request of. */
+  /** Like `handle`, but for an SDK call that was not serialised into an HTTP request. */
   call(call: DirectCall, caller: Caller): Promise<DirectAnswer>;
-  /** The host name that the SDK would send it to. Throws for a service that no account has. */
+  /** Returns the host name that the SDK would send the call to. Throws for a service that no account has. */
   hostOf(call: DirectCall): string;
-  /** The in-process entrance: same operations, faults and records, no serialisation. Rejects with AwsError, NetworkFailure. */
+  /**
+   * Calls an operation in process, without serialisation. Faults and call records apply as for `handle`. Rejects with
+   * AwsError or NetworkFailure.
+   */
   invoke(
     region: string,
     serviceId: string,

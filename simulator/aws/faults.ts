@@ -1,24 +1,24 @@
 import type { Caller } from '../wire.ts';
 
-/** The request that is about to be served. A scenario's rules decide by it. */
+/** The request that is about to be served, as passed to a scenario's fault rules. */
 export interface FaultPoint {
   readonly region: string;
   readonly service: string;
   readonly action: string;
-  /** As decoded; empty when the request could not be decoded. */
+  /** The decoded input. Empty when the request could not be decoded. */
   readonly input: Readonly<Record<string, unknown>>;
   readonly caller: Caller;
 }
 
-/** How a request fares. Half of the latency passes before the effect, half after it. */
+/** The simulated outcome of a request. Half of the latency passes before the call takes effect, half after. */
 export type Fault =
   | { readonly kind: 'answer'; readonly latency_ms: number }
-  /** No effect, no answer: the client's time limit is all there is. */
+  /** The call has no effect and gets no response, so the client waits until its timeout. */
   | { readonly kind: 'hang'; readonly latency_ms: number }
   | { readonly kind: 'refuse-connection'; readonly latency_ms: number }
-  /** No effect, and the answer says so. */
+  /** The call has no effect, and the client gets an error. */
   | ({ readonly kind: 'error'; readonly latency_ms: number } & FaultError)
-  /** The effect happens, the client never learns. */
+  /** The call has its effect, but the client gets no response. */
   | { readonly kind: 'effect-then-hang'; readonly latency_ms: number }
   /** The call has its effect, but the client gets an error. */
   | ({ readonly kind: 'effect-then-error'; readonly latency_ms: number } & FaultError);

@@ -11,7 +11,7 @@ export interface RoleSpec {
   readonly name: string;
   /** The ARN of the only principal that it trusts. If left out, it trusts every principal. */
   readonly trusts?: string;
-  /** Required in AssumeRole. */
+  /** The external ID that an AssumeRole call must pass. */
   readonly externalId?: string;
 }
 
@@ -36,7 +36,7 @@ export class Identities {
   readonly #sessions = new Map<string, Session>();
   readonly #users = new Map<string, User>();
   readonly #functionRole: FunctionRole;
-  /** Of every role that is created here, and of every function's role. */
+  /** The IAM path of every role that this class creates, and of every function's role. */
   readonly rolePath: string;
 
   constructor(functionRole: FunctionRole = (name, region) => `${name}-${region}`, rolePath = '/') {
@@ -75,7 +75,7 @@ export class Identities {
     return this.#users.get(accessKeyId);
   }
 
-  /** Known only of those whose signatures are checked. */
+  /** Returns the secret access key. It is stored only for users and sessions whose signatures are verified. */
   secretOf(accessKeyId: string): string | undefined {
     return (this.#users.get(accessKeyId) ?? this.#sessions.get(accessKeyId))?.secretAccessKey;
   }

@@ -1,7 +1,7 @@
 /**
- * Decides as IAM decides for one identity: an explicit Deny wins, then an Allow is needed
- * (IAM user guide, "Policy evaluation logic"). It knows what our roles use and throws at everything else, so that no
- * condition is passed over in silence.
+ * A statement of an identity policy. As in IAM, an explicit Deny wins, and otherwise an Allow is needed (IAM user
+ * guide, "Policy evaluation logic"). The evaluator supports only the features that Muster's roles use. It throws on any
+ * other, so that no condition is silently ignored.
  */
 export interface Statement {
   readonly Sid?: string;
@@ -11,7 +11,7 @@ export interface Statement {
   readonly Condition?: Readonly<Record<string, Readonly<Record<string, string | readonly string[]>>>>;
 }
 
-/** One right that a call needs. A call may need several, all of them. */
+/** One permission that a call needs. If a call needs several, all must be allowed. */
 export interface Asked {
   readonly action: string;
   readonly resource: string;
@@ -58,7 +58,7 @@ const applies = (statement: Statement, asked: Asked): boolean =>
     Object.entries(keys).every(([key, wanted]) => holds(operator, list(wanted), asked.context[key])),
   );
 
-/** `*`: any characters, `?`: one. */
+/** Returns whether the value matches an IAM wildcard pattern: `*` matches any characters, `?` exactly one. */
 export function like(pattern: string, value: string): boolean {
   if (!/[*?]/.test(pattern)) return pattern === value;
   const expression = compiledPatterns.get(pattern) ?? compilePattern(pattern);

@@ -2,8 +2,8 @@ import type { Clock } from '../clock.ts';
 import { AwsError } from './service.ts';
 
 /**
- * The rates that AWS gives an account by default, each a bucket of tokens: `burst` at once, then `perS` a second. Rates are
- * guesses unless a comment says that AWS documents them. Services that are left out have no limit here.
+ * An account's default API rate limit, as a token bucket that holds `burst` tokens and refills at `perS` a second.
+ * Rates are guesses unless a comment says that AWS documents them. Unlisted services are not throttled.
  */
 export interface Rate {
   readonly burst: number;
@@ -107,8 +107,8 @@ function changesIn(input: Readonly<Record<string, unknown>>): number {
 }
 
 /**
- * The token buckets of every account and region. A bucket keeps the tokens of a call that another bucket then refused. This is
- * a guess.
+ * The token buckets of every account and region. If one bucket throttles a call, the tokens already taken from other
+ * buckets are not refunded. This is a guess.
  */
 export class Rates {
   readonly #clock: Clock;
@@ -120,7 +120,7 @@ export class Rates {
     this.#rates = rates;
   }
 
-  /** Throws the service's own error when there are too many calls. */
+  /** Takes the tokens for a call. Throws the service's throttling error if a bucket has too few. */
   take(
     place: { readonly account: string; readonly region: string; readonly service: string },
     action: string,

@@ -15,7 +15,7 @@ export class Recorder {
     this.#onCall = onCall;
   }
 
-  /** Returns the function to be called with the outcome; after the first outcome it does nothing. */
+  /** Starts recording a call. Returns a callback for its outcome, which ignores all outcomes but the first. */
   begin(begun: Begun, signal: AbortSignal | undefined): (outcome: string) => void {
     const at_ms = this.#clock.now_ms();
     const giveUp = (): void => end('NoAnswer');

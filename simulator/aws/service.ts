@@ -34,7 +34,7 @@ export type Operation = (input: any, call: Call) => object | Promise<object>;
  * an operation that the SDK knows and `operations` lacks answers NotImplemented.
  */
 export interface Service {
-  /** As in the SDK's package and in call records: `rds`, `route-53`, `application-auto-scaling`. */
+  /** The service's name, as in the SDK's package and in call records: `rds`, `route-53`, `application-auto-scaling`. */
   readonly id: string;
   readonly schemas: Readonly<Record<string, unknown>>;
   readonly operations: Readonly<Record<string, Operation>>;

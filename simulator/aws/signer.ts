@@ -6,9 +6,9 @@ import { isSignedWith } from './wire/signature.ts';
 
 export interface KnownIdentities {
   readonly known: Identities;
-  /** Temporary keys that do not come from AssumeRole: a function's own. */
+  /** Returns whether an access key is a Lambda function's own temporary key, rather than one from AssumeRole. */
   readonly isFunction: (accessKeyId: string) => boolean;
-  /** Returns the role of a function that is deployed in another account than the first. */
+  /** Returns a function's role if the function is deployed outside the world's first account. */
   readonly findFunctionRole?: (accessKeyId: string) => AssumedRole | undefined;
 }
 
@@ -58,7 +58,7 @@ export function identify(
 /** These services prove the caller's identity by the signature. The simulator verifies it for every key that it knows. */
 const PROVES = ['sts', 'lambda'];
 
-/** The same, of a request as it came over the wire. */
+/** Like `identify`, but takes the credentials from an HTTP request. */
 export function signerOf(world: World, request: WireRequest, from: Caller): Signer {
   const { accessKeyId, signingName = '' } = scopeOf(request) ?? {};
   const token = request.headers['x-amz-security-token'] ?? request.url.searchParams.get('X-Amz-Security-Token');

@@ -54,7 +54,7 @@ export class StaleReads {
     else this.#seconds.set(serviceId, seconds);
   }
 
-  /** Seconds by service, where the fault is on. */
+  /** The read lag in seconds of each service for which the fault is on. */
   get on(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#seconds);
   }

@@ -28,7 +28,7 @@ interface AsyncQueueOptions {
   readonly toFunction: (name: string, record: FailureRecord) => void;
 }
 
-/** A function's queue of asynchronous events: at least once, retried within bounds, reported when given up. */
+/** A function's queue of asynchronous events. Delivers at least once, with limited retries, and reports dropped events. */
 export class AsyncQueue {
   readonly #options: AsyncQueueOptions;
   #duplicates: number[] = [];

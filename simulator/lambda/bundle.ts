@@ -9,13 +9,13 @@ export interface Bundle {
   readonly path: string;
   readonly text: string;
   readonly size: number;
-  /** Base64 SHA-256, as `CodeSha256`; of the text and its constants, since there is no archive. */
+  /** The `CodeSha256`, in base64. It hashes the source text and its constants, since there is no zip archive. */
   readonly sha256: string;
   /** The export that Lambda calls. */
   readonly handler: string;
-  /** Values of what the text leaves open, as JSON. */
+  /** The JSON values of the constants that the source text uses without defining them. */
   readonly constants: readonly string[];
-  /** Throws a SyntaxError. */
+  /** Compiles the source text. Throws a SyntaxError if it is invalid. */
   readonly compile: () => Code;
 }
 

@@ -1,4 +1,4 @@
-/** How the machines below the functions behave. A scenario may change it at any time. */
+/** The network and CPU conditions of Lambda's hosts. A scenario may change them at any time. */
 export interface Conditions {
   /**
    * A connection is dead if it was idle for so long, and its function was frozen meanwhile. The function learns that from its

@@ -1,6 +1,6 @@
 import vm from 'node:vm';
 
-/** A JavaScript context of its own: the built-in objects that a bundle sees. */
+/** An isolated JavaScript context, with its own built-in objects, in which a bundle runs. */
 export interface Context {
   /** The context's global object. */
   readonly global: Record<string, unknown>;
@@ -87,7 +87,7 @@ function traceWithoutHost(error: Error, frames: readonly NodeJS.CallSite[]): str
   return [Error.prototype.toString.call(error), ...shown.map((frame) => `    at ${frame}`)].join('\n');
 }
 
-/** Globals are writable and not enumerable, as Node's are. */
+/** Defines a global that is writable and not enumerable, like Node's own. */
 export function define(target: object, name: string, value: unknown): void {
   Object.defineProperty(target, name, { value, writable: true, enumerable: false, configurable: true });
 }

@@ -112,7 +112,7 @@ export class ExecutionEnvironment implements Owner {
     return this.#gate.dead;
   }
 
-  /** Runs the bundle's top level. A failure here is the answer of the invocation that caused the start. */
+  /** Runs the bundle's top-level code. If it fails, the invocation that caused the cold start returns the failure. */
   init(): void {
     this.#enter(() => {
       try {
@@ -190,7 +190,7 @@ export class ExecutionEnvironment implements Owner {
     end(result);
   }
 
-  /** The process ends at once: nothing of it runs after this instant, nothing is answered. */
+  /** Kills the process at once. No more of its code runs, and the running invocation gets no response. */
   kill(): void {
     this.#gate.kill();
     this.#running?.end({ kind: 'lost' });
@@ -217,7 +217,7 @@ export class ExecutionEnvironment implements Owner {
     this.#running?.end(this.#options.regionServes() ? { kind: 'failure', failure } : { kind: 'lost' });
   }
 
-  /** Kills the process of the invocation that runs, which answers that. */
+  /** Kills the process, and fails the running invocation with `signal: killed`. */
   crash(): void {
     this.#die(exited(this.#requestId(), 'signal: killed'));
   }

@@ -9,7 +9,7 @@ import type { KillPlan } from './execution-environment.ts';
 import { type LogLine, Pool, type PoolOptions } from './pool.ts';
 import type { FailureRecord, FunctionOptions, InvokeAnswer } from './spec.ts';
 
-/** docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html */
+/** The payload limit of a synchronous invocation: docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html */
 export const SYNC_PAYLOAD_BYTES = 6_291_456;
 export const ASYNC_PAYLOAD_BYTES = 1_048_576;
 /** A response may be a little larger than a request: 6 MB and the envelope. */
@@ -24,7 +24,7 @@ export interface FunctionWorld {
   readonly accountId: string;
   readonly region: string;
   readonly log: (line: LogLine) => void;
-  /** Whether the region's unreserved concurrency has room for one more. */
+  /** Returns whether the region's unreserved concurrency allows one more invocation. */
   readonly regionHasRoom: () => boolean;
   readonly toFunction: (name: string, record: FailureRecord) => void;
 }
@@ -73,7 +73,7 @@ export class LambdaFunction {
     });
   }
 
-  /** A fault that lasts: the account has no concurrency left for it, or it was deleted. */
+  /** A persistent fault: invocations fail as if the account had no concurrency left, or the function was deleted. */
   refused: LambdaFault | undefined;
   #inactivity: { readonly waking_ms: number; readyAt_ms?: number } | undefined;
 
@@ -112,7 +112,7 @@ export class LambdaFunction {
     });
   }
 
-  /** New code or settings: environments that run finish, idle ones are gone. */
+  /** Deploys new code or settings. Running invocations finish, and idle environments are discarded. */
   update(spec: FunctionOptions): void {
     this.#pool.drop(true);
     this.#spec = spec;
@@ -125,7 +125,10 @@ export class LambdaFunction {
     this.#pool.drop(false);
   }
 
-  /** As after weeks without a call: the next one wakes it, and all fail until it is ready (Developer Guide, "Lambda function states"). */
+  /**
+   * Makes the function inactive, as after weeks without a call. The next invocation reactivates it, and invocations
+   * fail until it is ready (Developer Guide, "Lambda function states").
+   */
   deactivate(waking_ms: number): void {
     this.#inactivity = { waking_ms };
   }
@@ -134,7 +137,7 @@ export class LambdaFunction {
     this.#kills.push(plan);
   }
 
-  /** Every invocation that runs dies now. */
+  /** Crashes every running invocation. */
   crash(): void {
     this.#pool.crash();
   }
@@ -143,13 +146,13 @@ export class LambdaFunction {
     return this.#requests.uuid();
   }
 
-  /** Throws TooManyRequestsException before anything runs; never settles when the region is lost. */
+  /** Invokes the function. Throws TooManyRequestsException if throttled, and never settles if the region is down. */
   async invoke(requestId: string, payload: string): Promise<InvokeAnswer> {
     const answer = await this.attempt(requestId, payload);
     return answer === 'lost' ? new Promise(() => undefined) : answer;
   }
 
-  /** For Lambda's own queues and pollers: answers `lost` in a lost region, so that they try again when it is back. */
+  /** Like `invoke`, but returns `lost` if the region is down, so that Lambda's queues and pollers can retry later. */
   async attempt(requestId: string, payload: string): Promise<InvokeAnswer | 'lost'> {
     if (!this.#serves()) return 'lost';
     this.#requireActive();

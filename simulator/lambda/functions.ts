@@ -27,7 +27,7 @@ interface LambdaOptions {
 }
 
 export interface Lambda {
-  /** The API: `Invoke` and what reads and changes configuration. */
+  /** The Lambda API: `Invoke`, and the operations that read or change configuration. */
   readonly service: Service;
   /** Deploys a function, or a new version of it. */
   define(region: string, options: FunctionOptions): LambdaFunction;
@@ -36,7 +36,7 @@ export interface Lambda {
   invoke(region: string, name: string, payload: unknown): Promise<InvokeAnswer>;
   /** Queues an event; returns its request id. */
   invokeAsync(region: string, name: string, payload: unknown): string;
-  /** An event from another service, which drops it when the function is not there. */
+  /** Delivers an event from another service. The event is dropped if the function does not exist. */
   deliver(region: string, name: string, event: unknown): void;
   /** A fault: the function's next invocation dies half way and answers Runtime.ExitError. */
   killNext(region: string, name: string, plan?: KillPlan): void;
@@ -46,24 +46,25 @@ export interface Lambda {
   limitConcurrency(region: string, limit: number): void;
   /** A fault: the function's next asynchronous event is delivered twice. */
   duplicateNext(region: string, name: string, delay_ms?: number): void;
-  /** A DynamoDB stream (or a part of it) that a function reads. */
+  /** Creates an event source mapping from a DynamoDB stream, or a part of one, to a function. */
   mapStream(region: string, options: StreamMappingOptions): StreamMapping;
   mappings(region: string): readonly StreamMapping[];
   /** The host name of a function's URL. */
   urlHost(region: string, name: string): string;
   /**
-   * Serves a request to such a host; undefined when no function has it. Permissions are not checked. `signer`: who signed it,
-   * or why AWS does not take the signature; a URL with `AWS_IAM` asks for it.
+   * Serves a request to a function URL, or returns undefined if no function has the host. Permissions are not checked.
+   * A URL with `AWS_IAM` calls `signer`, which returns the signer's identity or the reason why the signature is
+   * rejected.
    */
   serveUrl(request: WireRequest, signer?: () => IamIdentity | string): Promise<WireResponse> | undefined;
   /** The function whose role has these credentials. */
   functionOf(accessKeyId: string): { readonly region: string; readonly name: string } | undefined;
   readonly logs: readonly LogLine[];
-  /** Faults of the machines: connections that die sooner, and a slow CPU. */
+  /** Injectable faults of Lambda's hosts: a shorter idle timeout for connections, and a slow CPU. */
   readonly conditions: Conditions;
 }
 
-/** Every function of the world, by region. */
+/** Creates the simulated Lambda service, which holds the functions of all regions. */
 export function createLambda(options: LambdaOptions): Lambda {
   return new Functions(options);
 }

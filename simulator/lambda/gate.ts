@@ -42,14 +42,14 @@ export class Gate {
     return Math.max(0, this.#busyUntil_ms - this.#clock.now_ms());
   }
 
-  /** Takes the CPU for so long, after the work that it has already. */
+  /** Occupies the CPU for `cpu_ms`, after any work that is already queued. */
   work(cpu_ms: number): void {
     if (cpu_ms <= 0) return;
     this.#busyUntil_ms = this.#clock.now_ms() + this.#workLeft_ms() + cpu_ms;
     this.#worked_ms += cpu_ms;
   }
 
-  /** Runs `fn` inside: now, when the CPU is free, at the next thaw, or never. */
+  /** Runs `fn` in the environment as soon as it is thawed and its CPU is free. A dead environment never runs it. */
   deliver(fn: () => void): void {
     if (this.#state === 'frozen') this.#waiting.push(fn);
     else if (this.#state === 'dead') return;
@@ -78,7 +78,7 @@ export class Gate {
     return { due_ms: timer.due_ms, cancel };
   }
 
-  /** Returns the function that cancels. */
+  /** Calls `fn` when the environment dies. Returns a function that unsubscribes. */
   onDeath(fn: () => void): () => void {
     if (this.dead) return () => undefined;
     this.#onDeath.add(fn);

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-/** Takes what was thrown or rejected inside and never caught there. */
+/** Receives the uncaught exceptions and unhandled rejections of an execution environment's code. */
 export interface Owner {
   uncaught(kind: 'uncaughtException' | 'unhandledRejection', reason: unknown): void;
 }
@@ -8,7 +8,7 @@ export interface Owner {
 const owners = new AsyncLocalStorage<Owner | undefined>();
 let installed = false;
 
-/** Runs code of an environment; what it starts (promises, ticks, stream events) stays known as its own. */
+/** Runs an environment's code, and attributes the async work it starts (promises, ticks, stream events) to `owner`. */
 export function runAs(owner: Owner, fn: () => void): void {
   install();
   owners.run(owner, fn);

@@ -38,13 +38,13 @@ export function timedOut(requestId: string, timeout_s: number): Failure {
   return { errorType: 'Sandbox.Timedout', errorMessage };
 }
 
-/** `how`: `exit status 1`, `signal: killed`; undefined for an exit that gave no reason. */
+/** Returns a Runtime.ExitError. `how` is the reason, if any, such as `exit status 1` or `signal: killed`. */
 export function exited(requestId: string, how: string | undefined): Failure {
   const text = how === undefined ? 'Runtime exited without providing a reason' : `Runtime exited with error: ${how}`;
   return { errorType: 'Runtime.ExitError', errorMessage: `RequestId: ${requestId} Error: ${text}` };
 }
 
-/** Why the runtime refuses an export as a handler; undefined when it does not. */
+/** Returns the runtime's error if an export is not a valid handler, otherwise undefined. */
 export function invalidHandler(handler: unknown, bundle: Bundle): Failure | undefined {
   if (typeof handler !== 'function') {
     const what = handler === undefined ? 'is undefined or not exported' : 'is not a function';
@@ -60,7 +60,7 @@ export function runtimeFailure(failure: Failure): Error {
   return Object.assign(new Error(failure.errorMessage), { name: failure.errorType });
 }
 
-/** Node wraps what an `error` event without listeners carries when it is not an Error of its own context. */
+/** Unwraps the error of an unhandled `error` event. Node wraps errors from other VM contexts in ERR_UNHANDLED_ERROR. */
 export function unhandledEvent(thrown: unknown): unknown {
   const { code, context } = (thrown ?? {}) as { code?: unknown; context?: unknown };
   return code === 'ERR_UNHANDLED_ERROR' && types.isNativeError(context) ? context : thrown;

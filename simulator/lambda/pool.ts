@@ -43,7 +43,10 @@ interface Idle {
   readonly expires_ms: number;
 }
 
-/** The execution environments of one version of a function: as many as run at once, the last used first. */
+/**
+ * The execution environments of one function version. The pool grows with concurrency, and reuses the most recently
+ * used environment first.
+ */
 export class Pool {
   readonly bundle: Bundle;
   readonly #options: PoolOptions;
@@ -63,12 +66,15 @@ export class Pool {
     return this.#running;
   }
 
-  /** Environments that were ever started. */
+  /** The total number of environments started so far. */
   get started(): number {
     return this.#started;
   }
 
-  /** Ends idle environments now, busy ones once they are idle: for a new version, or a test that wants a cold start. */
+  /**
+   * Discards idle environments, to force a cold start. With `forGood`, used for a new version, busy environments are
+   * also discarded when they finish.
+   */
   drop(forGood: boolean): void {
     for (const { environment } of this.#idle) environment.kill();
     this.#idle = [];

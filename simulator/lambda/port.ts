@@ -58,7 +58,7 @@ export class Port {
     return this.#network.timesOutInHandshake?.(url) ?? false;
   }
 
-  /** Returns the function that gives up: what was already done stays done. */
+  /** Sends a request. Returns a function that aborts it, without undoing any effect that it has had. */
   send(request: Omit<WireRequest, 'signal'>, connection: Connection, reply: Reply<WireResponse>): () => void {
     return this.#carry((signal) => this.#network.send({ ...request, signal }, this.#caller()), connection, reply);
   }
@@ -111,8 +111,8 @@ export class Port {
 
 /** The connection of one request. */
 export interface Connection {
-  /** It died during a freeze: the request has no effect, and fails with ECONNRESET. */
+  /** True if the connection died while the function was frozen. The request fails with ECONNRESET and has no effect. */
   readonly isDead: boolean;
-  /** Gives it back to its pool, after the answer. */
+  /** Returns the connection to its pool after the response. */
   readonly keep: () => void;
 }

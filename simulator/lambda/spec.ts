@@ -3,25 +3,25 @@ export interface FunctionOptions {
   readonly name: string;
   /** The CommonJS bundle's text. */
   readonly source: string;
-  /** Names that the text leaves open, with their values as JSON: functions of every configuration share their code. */
+  /** The JSON values of constants that `source` leaves undefined, so that every configuration can share one bundle. */
   readonly constants?: Readonly<Record<string, string>>;
-  /** `index.handler`: file and export. */
+  /** The handler as `<file>.<export>`, such as `index.handler`. */
   readonly handler: string;
   readonly timeout_s: number;
   readonly memory_mb: number;
   readonly rolePath?: string | undefined;
   readonly environment: Readonly<Record<string, string>>;
-  /** For asynchronous invocations. */
+  /** The maximum number of retries of an asynchronous invocation. */
   readonly retries: 0 | 1 | 2;
   readonly maximumAge_s: number;
   readonly reservedConcurrency?: number;
-  /** The name of a function in the same region, or a hook. Gets events that were given up. */
+  /** The on-failure destination for discarded events: the name of a function in the same region, or a callback. */
   readonly onFailure?: string | ((record: FailureRecord) => void);
   /** The resource policy, as `GetPolicy` shows it. */
   readonly policy?: object;
-  /** The callers that its URL allows, as `GetFunctionUrlConfig` shows it, or undefined if it has no URL. */
+  /** The auth type of the function's URL, as `GetFunctionUrlConfig` shows it, or undefined if it has no URL. */
   readonly url?: 'NONE' | 'AWS_IAM';
-  /** The host of an HTTP API whose default route leads to it. */
+  /** The host name of an HTTP API whose default route invokes this function. */
   readonly gatewayHost?: string;
 }
 

@@ -4,23 +4,23 @@ import type { StreamChange } from './stream-record.ts';
 import { type DiscardedBatch, type MappingSettings, type MappingWorld, Shard } from './stream-shard.ts';
 
 export interface StreamMappingOptions {
-  /** Drawn when left out. */
+  /** The ID of the event source mapping. Random by default. */
   readonly uuid?: string;
   readonly functionName: string;
   readonly eventSourceArn: string;
   /** The name of the table's partition key: its value decides the shard. */
   readonly partitionKey: string;
-  /** A new on-demand table has four partitions, each a shard; order holds within one only. */
+  /** The number of shards. A new on-demand table has four, one per partition. Records are ordered only within a shard. */
   readonly shards?: number;
   readonly batchSize?: number;
   readonly batchingWindow_s?: number;
-  /** -1: for ever, which is Lambda's default. */
+  /** The retry limit for a failed batch. -1, Lambda's default, means no limit. */
   readonly maximumRetryAttempts?: number;
   readonly maximumRecordAge_s?: number;
   readonly bisectBatchOnFunctionError?: boolean;
   readonly reportBatchItemFailures?: boolean;
   readonly enabled?: boolean;
-  /** Gets batches that were given up. AWS would send their position in the stream to a queue, topic or bucket. */
+  /** Called with each discarded batch. AWS would send its position in the stream to a queue, topic or bucket. */
   readonly onFailure?: (discarded: DiscardedBatch) => void;
 }
 
@@ -41,7 +41,7 @@ const CHANGEABLE = [
 export class StreamMapping {
   readonly uuid: string;
   readonly options: StreamMappingOptions;
-  /** When it was `Enabling` or `Disabling`. */
+  /** The intervals in which the mapping's state was `Enabling` or `Disabling`. */
   readonly transitions: { readonly from_ms: number; readonly to_ms: number }[] = [];
   readonly #world: MappingWorld;
   readonly #settings: MappingSettings;

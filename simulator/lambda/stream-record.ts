@@ -2,7 +2,7 @@ import type { AttributeValue } from '@aws-sdk/client-dynamodb';
 
 type Image = Readonly<Record<string, AttributeValue>>;
 
-/** A change of a table, as its service tells it. */
+/** A change to a table's item, as the simulated DynamoDB reports it. */
 export interface StreamChange {
   readonly eventName: 'INSERT' | 'MODIFY' | 'REMOVE';
   readonly keys: Image;

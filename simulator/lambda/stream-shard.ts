@@ -49,7 +49,7 @@ interface ShardOptions extends MappingWorld {
   readonly onResult: (result: string) => void;
 }
 
-/** One shard: its records in order, one batch at a time; a batch that fails blocks what is behind it. */
+/** Delivers one shard's records in order, one batch at a time. A failing batch blocks all later records. */
 export class Shard {
   readonly #options: ShardOptions;
   /** Batches that failed or were split: they go first. */
@@ -71,7 +71,7 @@ export class Shard {
     this.resume();
   }
 
-  /** Starts to read unless it reads already. */
+  /** Starts polling the shard, unless it is already being polled, is empty or the mapping is disabled. */
   resume(): void {
     if (this.#busy || !this.#options.settings.enabled || this.pending === 0) return;
     this.#busy = true;

@@ -22,7 +22,10 @@ interface UrlContext {
   readonly now_ms: number;
 }
 
-/** Payload format 2.0 (docs.aws.amazon.com/lambda/latest/dg/urls-invocation.html). Undefined when the request is too large. */
+/**
+ * Converts a request to an event in payload format 2.0 (docs.aws.amazon.com/lambda/latest/dg/urls-invocation.html).
+ * Returns undefined if the request is too large.
+ */
 export function eventOf(request: WireRequest, context: UrlContext): object | undefined {
   const { url, method, headers } = request;
   const bytes = Buffer.from(request.body);
@@ -79,7 +82,10 @@ interface Structured {
   readonly isBase64Encoded?: boolean;
 }
 
-/** The same page: a result without `statusCode` is a body of JSON with status 200; a failed function is a 502. */
+/**
+ * Converts a function's result to an HTTP response. A result without `statusCode` becomes a JSON body with status 200,
+ * and a failure becomes a 502 (docs.aws.amazon.com/lambda/latest/dg/urls-invocation.html).
+ */
 export function answerOf(answer: InvokeAnswer): WireResponse {
   if (answer.functionError !== undefined) return failed(502, { Message: 'Internal Server Error' });
   const result = JSON.parse(answer.payload) as Structured | string | null;

@@ -21,7 +21,7 @@ interface Asked {
 }
 
 export interface Dns {
-  /** The answer of `server`; `no-server`: there is none at that address. Caches names that were not found. */
+  /** Queries `server`, with negative caching. Returns `no-server` if no DNS server has that address. */
   ask(name: string, type: DnsType, server: string | undefined, caller: Caller): DnsAnswer | 'not-found' | 'no-server';
   /** Resolves without a cache, as a health checker does for each probe. */
   lookup(name: string): string | undefined;

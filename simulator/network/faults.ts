@@ -21,7 +21,7 @@ export class NetworkFaults {
   readonly #regions = new Map<string, RegionNames>();
   readonly #brokenPaths = new Set<string>();
 
-  /** Sets the fault of a host name, an address, or everything below `*.example.com`. With undefined it is fixed. */
+  /** Sets the fault of a host name, an address or a wildcard such as `*.example.com`. Pass undefined to clear it. */
   setHost(pattern: string, fault: HostFault | undefined): void {
     if (fault === undefined) this.#hosts.delete(pattern);
     else this.#hosts.set(pattern, fault);
@@ -49,7 +49,7 @@ export class NetworkFaults {
     return this.#brokenPaths.has(name) ? 'hang' : this.hostForAll(name);
   }
 
-  /** Returns the fault that Route 53's checkers meet too. */
+  /** Returns the host's fault that affects every client, including Route 53's health checkers. */
   hostForAll(name: string): HostFault | undefined {
     const exact = this.#hosts.get(name);
     if (exact !== undefined) return exact;

@@ -1,21 +1,24 @@
 import type { Caller, DirectAnswer, DirectCall, WireRequest, WireResponse } from '../wire.ts';
 
-/** Something that answers at once, whose answer is a pure function of the world: an application, a flag endpoint. */
+/** A server that responds instantly, based only on the world's state, such as an application or a flag endpoint. */
 export interface Host {
-  /** The host's region. The host is lost with it. */
+  /** The host's region. The host is down whenever the region is. */
   readonly region: string;
-  /** It answers on every connection that it accepts, as a load balancer does. So its silence is an unanswered TCP handshake. */
+  /**
+   * True if the host responds on every connection that it accepts, as a load balancer does. A missing response then
+   * means that the TCP handshake went unanswered.
+   */
   readonly neverHangs?: boolean;
   /** Returns undefined if the host does not answer, whether it accepts the connection or not. */
   respond(request: WireRequest): WireResponse | undefined;
 }
 
-/** Something whose answer takes time and depends on the caller: the AWS endpoint, Slack, a function URL. */
+/** A server whose response takes time and depends on the caller: the AWS endpoint, Slack or a function URL. */
 export interface Handler {
   handle(request: WireRequest, caller: Caller): Promise<WireResponse>;
 }
 
-/** The AWS endpoint, with its entrance for calls that are not made over HTTP. */
+/** The AWS endpoint, which also accepts direct calls that bypass HTTP. */
 export interface AwsHandler extends Handler {
   /** The host name that the SDK would send this call to. */
   hostOf(call: DirectCall): string;

@@ -68,7 +68,7 @@ function isSlackHost(name: string): boolean {
   return name === 'slack.com' || name.endsWith('.slack.com');
 }
 
-/** Names that every resolver knows although no hosted zone has them. */
+/** Returns whether a name belongs to an AWS API, Slack or a function URL. Such names resolve without a hosted zone. */
 export function isServiceHost(name: string): boolean {
   return isAwsHost(name) || isSlackHost(name) || FUNCTION_URL.test(name);
 }

@@ -72,7 +72,7 @@ const notSimulated: Rule = (value, at, report) => {
   report(`NotImplemented: the sandbox does not simulate the block type ${what}`, `${at}/type`);
 };
 
-/** Complaints about the blocks of a message or a view; empty when Slack would take them. */
+/** Returns the validation errors for the blocks of a message or view. Empty if Slack would accept them. */
 export function complaintsOfBlocks(blocks: unknown, surface: Surface, at: string): string[] {
   const refused = Object.fromEntries(UNKNOWN_HERE.map((name) => [name, notSimulated]));
   const max = surface === 'message' || surface === 'update' ? 50 : 100;
@@ -135,7 +135,7 @@ const modal = shape(
 );
 const home = shape({ type, blocks: anything }, viewCommon);
 
-/** Complaints about a modal or a Home tab: https://docs.slack.dev/reference/views */
+/** Returns the validation errors for a modal or a Home tab: https://docs.slack.dev/reference/views */
 export function complaintsOfView(view: unknown, kind: 'modal' | 'home'): string[] {
   const complaints = complaintsOf(tagged({ [kind]: kind === 'modal' ? modal : home }), view, '/view');
   if (!isObject(view)) return complaints;

@@ -13,7 +13,7 @@ export class SlackApiError extends Error {
   }
 }
 
-/** With the complaints where Slack puts them. */
+/** Creates an API error that lists validation errors in `errors` and `response_metadata.messages`, as Slack does. */
 export function refused(code: string, complaints: readonly string[]): SlackApiError {
   return new SlackApiError(code, {
     errors: complaints,
@@ -45,7 +45,7 @@ function jsonOf(body: string): Json {
   return value;
 }
 
-/** Undefined when it is no JSON. */
+/** Parses a body as JSON. Returns undefined if it is invalid. */
 export function parsed(body: string): unknown {
   try {
     return JSON.parse(body);
@@ -83,7 +83,7 @@ export class Args {
     return typeof value === 'number' || typeof value === 'boolean' ? String(value) : undefined;
   }
 
-  /** Keeps an empty text apart from a missing one: chat.update treats them differently. */
+  /** Returns a string argument even if it is empty, because chat.update treats empty and missing text differently. */
   given(key: string): string | undefined {
     const value = this.#from[key];
     return typeof value === 'string' ? value : undefined;
@@ -100,7 +100,7 @@ export class Args {
     return value === 'true' || value === '1';
   }
 
-  /** An object or array, whether it came as such or as JSON in a form field; `code` when it is neither. */
+  /** Returns an object or array argument, parsing it if it is a JSON string. Throws the error `code` for invalid JSON. */
   json(key: string, code: string): unknown {
     const value = this.#from[key];
     if (value === undefined || value === '') return undefined;

@@ -40,7 +40,7 @@ const DELIVERED: Outcome = { kind: 'delivered' };
 
 type Answer = { readonly response: WireResponse } | { readonly failure: 'timeout' | 'unreachable' };
 
-/** Slack towards the app: what people do becomes signed requests, and the app's answers become what they see. */
+/** Sends users' actions to the app as signed Slack requests, and shows the app's responses to those users. */
 export class SlackClient {
   /** The last request sent, to be replayed or tampered with. */
   lastRequest: WireRequest | undefined;
@@ -64,7 +64,7 @@ export class SlackClient {
     });
   }
 
-  /** A line typed into a conversation: `/dr promote shop`, or words for everyone in it. */
+  /** Handles a line that a user types: a slash command such as `/dr promote shop`, or an ordinary message. */
   async command(user: string, channel: string, line: string, inThread = false): Promise<Outcome> {
     const { spec } = this.#workspace;
     const [command = '', ...rest] = line.trim().split(' ');
@@ -83,7 +83,7 @@ export class SlackClient {
     return this.#commandAnswered(user, channel, command, answer.response);
   }
 
-  /** Words for everyone in a conversation, or in one of its threads. The app hears those that are meant for it. */
+  /** Posts a user's message to a conversation or thread. The app gets an event for a mention or a direct message. */
   post(user: string, channel: string, line: string, thread_ts?: string): Outcome {
     if (!this.#reachable()) return this.#offline(user);
     const workspace = this.#workspace;
@@ -123,7 +123,7 @@ export class SlackClient {
     }
   }
 
-  /** A click or a choice in a message, as it is on the screen of `user` (who may see an older one). */
+  /** Sends a click or selection to the app. `surface` is the message or view that the user sees, which may be stale. */
   async act(acted: Acted, surface: Message | View): Promise<Outcome> {
     if (!this.#reachable()) return this.#offline(acted.user);
     const inView = 'rootViewId' in surface;

@@ -9,7 +9,7 @@ import type { Workspace } from './state.ts';
 /** Slack sends an event again if the app fails or is late: at once, after a minute, and after five. */
 export const RETRY_DELAYS_MS = [0, 60_000, 300_000] as const;
 
-/** https://docs.slack.dev/reference/events, "Required Scopes". */
+/** The OAuth scopes that each event needs: https://docs.slack.dev/reference/events, "Required Scopes". */
 export const SCOPES_BY_EVENT: Readonly<Record<BotEvent, readonly string[]>> = {
   app_home_opened: [],
   app_mention: ['app_mentions:read'],
@@ -33,7 +33,7 @@ export function findMessageEvent(message: Message, workspace: Workspace): Json |
   return isMention && isSubscribed(workspace, 'app_mention') ? { type: 'app_mention', ...fields } : undefined;
 }
 
-/** Returns the event of a person who enters a tab of the app. It has the Home tab, if that was published before. */
+/** Returns the `app_home_opened` event, if the app subscribes to it. For the Home tab it includes any published view. */
 export function findHomeOpenedEvent(user: string, tab: 'home' | 'messages', workspace: Workspace): Json | undefined {
   if (!isSubscribed(workspace, 'app_home_opened')) return undefined;
   const view = tab === 'home' ? workspace.views.home(user) : undefined;

@@ -35,12 +35,12 @@ export class SlackFaults {
     this.#outages.push({ from_ms, to_ms, mode });
   }
 
-  /** The `nth` call of one method from now on, `chat.update` for example, meets `mode`. */
+  /** Injects the fault `mode` into the `nth` call from now of one method, such as `chat.update`. */
   onCall(method: string, nth: number, mode: FaultMode): void {
     this.#callFaults.push({ method, nth, mode, seen: 0 });
   }
 
-  /** Asked once for every call. */
+  /** Returns the fault for an API call, if any. It counts calls, so call it exactly once for each. */
   forCall(method: string, now_ms: number): FaultMode | undefined {
     const of = this.#callFaults.filter((fault) => fault.method === method);
     for (const fault of of) fault.seen += 1;

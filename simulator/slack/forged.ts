@@ -19,7 +19,7 @@ function again(request: WireRequest, changes: Partial<WireRequest>): WireRequest
   return { ...rest, ...changes };
 }
 
-/** The same bytes once more: within five minutes its signature is still good. */
+/** Returns an exact copy of the request, whose signature stays valid for five minutes. */
 export function replayed(request: WireRequest): WireRequest {
   return again(request, {});
 }
@@ -28,22 +28,22 @@ export function unsigned(request: WireRequest): WireRequest {
   return again(request, { headers: without(request, 'x-slack-signature', 'x-slack-request-timestamp') });
 }
 
-/** Signed with another secret. */
+/** Returns the request signed with the wrong secret. */
 export function wrongSecret(request: WireRequest): WireRequest {
   return resigned(request, bodyOf(request), timestampOf(request), 'not-the-signing-secret');
 }
 
-/** The body changed after signing. */
+/** Returns the request with a changed body and the original signature. */
 export function altered(request: WireRequest, change: (body: string) => string): WireRequest {
   return again(request, { body: bytes(change(bodyOf(request))) });
 }
 
-/** Correctly signed, but for another time: negative seconds lie in the past, positive in the future. */
+/** Returns the request correctly signed with a timestamp shifted by `shift_s`. Negative values lie in the past. */
 export function dated(request: WireRequest, shift_s: number, secret: string): WireRequest {
   return resigned(request, bodyOf(request), timestampOf(request) + shift_s, secret);
 }
 
-/** Any body, correctly signed: malformed JSON, an empty one, another user's id, too large a one. */
+/** Returns the request with another body, correctly signed: for example a malformed, empty or oversized one. */
 export function withBody(request: WireRequest, body: string, secret: string): WireRequest {
   return resigned(request, body, timestampOf(request), secret);
 }
@@ -60,24 +60,24 @@ export function oversized(request: WireRequest, size_bytes: number, secret: stri
   return withBody(request, `${bodyOf(request)}&padding=${'x'.repeat(size_bytes)}`, secret);
 }
 
-/** `application/x-www-form-urlencoded; charset=utf-8`, which a strict comparison does not recognise. */
+/** Returns the request with `; charset=utf-8` added to its content type, which a strict comparison does not recognise. */
 export function withCharset(request: WireRequest): WireRequest {
   return again(request, {
     headers: { ...request.headers, 'content-type': 'application/x-www-form-urlencoded; charset=utf-8' },
   });
 }
 
-/** A content type that Lambda's function URLs take for binary, and hand over in base64. */
+/** Returns the request with a content type that Lambda function URLs treat as binary and encode in base64. */
 export function asBinary(request: WireRequest): WireRequest {
   return again(request, { headers: { ...request.headers, 'content-type': 'application/octet-stream' } });
 }
 
-/** Letters beyond ASCII as bare UTF-8 instead of percent encoded, correctly signed. */
+/** Returns the request, correctly signed, with non-ASCII letters added as raw UTF-8 instead of percent-encoded. */
 export function rawUtf8(request: WireRequest, secret: string): WireRequest {
   return withBody(request, `${bodyOf(request)}&note=größer`, secret);
 }
 
-/** A check that needs no signature, with a command smuggled along. */
+/** Returns the request disguised as Slack's unsigned `ssl_check`, with the command still in its body. */
 export function sslCheck(request: WireRequest, value: string): WireRequest {
   const headers = without(request, 'x-slack-signature', 'x-slack-request-timestamp');
   return again(request, { headers, body: bytes(`${bodyOf(request)}&ssl_check=${value}`) });

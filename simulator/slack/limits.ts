@@ -1,6 +1,6 @@
 /**
- * Rate limits: https://docs.slack.dev/apis/web-api/rate-limits. Slack names calls a minute for each tier and tolerates
- * bursts without saying which; here a tier is a window of a minute, with no burst beyond it.
+ * A method's rate limit tier: https://docs.slack.dev/apis/web-api/rate-limits. Slack documents calls per minute and
+ * tolerates bursts of unspecified size. The simulator enforces a one-minute window with no extra burst.
  */
 export type Limit = 'tier1' | 'tier2' | 'tier3' | 'tier4' | 'special' | 'post';
 
@@ -27,7 +27,7 @@ export class RateLimits {
   readonly #windows = new Map<string, number[]>();
   readonly #buckets = new Map<string, Bucket>();
 
-  /** Counts a call; undefined when it may go on, else the seconds to wait (`Retry-After`). */
+  /** Counts a call. Returns the seconds to wait (`Retry-After`) if it is rate limited, otherwise undefined. */
   take(method: string, limit: Limit, channel: string, now_ms: number): number | undefined {
     return limit === 'post' ? this.#takeToken(channel, now_ms) : this.#takeSlot(method, PER_MINUTE[limit], now_ms);
   }

@@ -76,7 +76,7 @@ export class Messages {
     return this.ever(channel).filter((message) => !message.deleted);
   }
 
-  /** Deleted messages as well. */
+  /** Returns every message ever posted in a channel, including deleted ones. */
   ever(channel: string): readonly Message[] {
     return [...this.#all.values()].filter((message) => message.channel === channel);
   }
@@ -88,7 +88,7 @@ export class Messages {
   }
 }
 
-/** Blocks as Slack keeps them: a block_id and an action_id wherever the app gave none. */
+/** Returns the blocks with a generated block_id and action_id wherever the app gave none, as Slack stores them. */
 export function withIds(blocks: readonly Json[], random: Random): readonly Json[] {
   return blocks.map((block) => {
     const block_id = block['block_id'] ?? random.hex(5);

@@ -5,9 +5,9 @@ export interface SlackUser {
   readonly name: string;
   readonly realName?: string;
   readonly email?: string;
-  /** IANA name, `Europe/Berlin`. */
+  /** The user's IANA time zone, such as `Europe/Berlin`. */
   readonly tz?: string;
-  /** The user's own team; another team than the workspace's for people of Slack Connect or of the same organisation. */
+  /** The user's home team. It differs from the workspace's for users from Slack Connect or a sibling workspace. */
   readonly teamId?: string;
   readonly deleted?: boolean;
   readonly isBot?: boolean;
@@ -23,7 +23,7 @@ export interface SlackChannel {
   /** User ids, the bot's among them when it was invited. */
   readonly members: readonly string[];
   readonly isArchived?: boolean;
-  /** What administrators forbid here, as the error of a message that breaks the rule. */
+  /** A posting restriction that administrators have set, given as the error code that a forbidden message gets. */
   readonly restriction?: Restriction;
 }
 
@@ -57,7 +57,7 @@ export type BotEvent = 'app_home_opened' | 'app_mention' | 'message.im';
 export interface WorkspaceSpec {
   readonly teamId: string;
   readonly teamDomain: string;
-  /** The one that the workspace belongs to. */
+  /** The Enterprise Grid organisation that the workspace belongs to. */
   readonly organisation?: Organisation;
   readonly plan: 'free' | 'paid';
   readonly appId: string;
@@ -66,13 +66,13 @@ export interface WorkspaceSpec {
   readonly botToken: string;
   readonly scopes: readonly string[];
   readonly signingSecret: string;
-  /** With their slash: `/dr`. */
+  /** The app's slash commands, including the slash: `/dr`. */
   readonly commands: readonly string[];
   /** The manifest's `should_escape` of the slash commands. */
   readonly shouldEscape: boolean;
-  /** The manifest's `bot_events`. Left out: none. */
+  /** The manifest's `bot_events`. Defaults to none. */
   readonly botEvents?: readonly BotEvent[];
-  /** The manifest's `home_tab_enabled`. Left out: true. */
+  /** The manifest's `home_tab_enabled`. Defaults to true. */
   readonly hasHomeTab?: boolean;
   readonly users: readonly SlackUser[];
   readonly channels: readonly SlackChannel[];
@@ -100,15 +100,15 @@ export interface Message {
   readonly fromApp: boolean;
   readonly text: string;
   readonly blocks: readonly Json[];
-  /** The only user who sees it; undefined for an ordinary message. */
+  /** The only user who sees this ephemeral message. Undefined for an ordinary message. */
   readonly ephemeralFor?: string;
-  /** The app's own id of the message: one that has it is posted once. */
+  /** The idempotency key that the app gave the message. A repeated post with the same key creates no duplicate. */
   readonly clientId?: string;
-  /** A reply that the channel shows as well. */
+  /** True for a thread reply that is also shown in the channel. */
   readonly broadcast: boolean;
   readonly files: readonly StoredFile[];
   readonly deleted: boolean;
-  /** Oldest first; the last is what is shown. */
+  /** The message's versions, oldest first. Slack shows the last one. */
   readonly revisions: readonly Revision[];
 }
 
@@ -124,10 +124,10 @@ export type Draft = Readonly<Record<string, Readonly<Record<string, Json>>>>;
 
 export interface View {
   readonly id: string;
-  /** The person who has it on the screen. */
+  /** The ID of the user who has the view open. */
   readonly user: string;
   readonly type: 'modal' | 'home';
-  /** As the app gave it, with the ids filled in that it left out. */
+  /** The view as the app sent it, with any missing block and action IDs filled in. */
   readonly content: Json;
   readonly hash: string;
   readonly rootViewId: string;

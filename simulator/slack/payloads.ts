@@ -131,7 +131,7 @@ export function viewSubmission(view: View, workspace: Workspace): Json {
   };
 }
 
-/** Sent only where the view asked for it with `notify_on_close`. */
+/** Builds the `view_closed` payload, which Slack sends only for a view with `notify_on_close`. */
 export function viewClosed(view: View, isCleared: boolean, workspace: Workspace): Json {
   return {
     type: 'view_closed',

@@ -84,7 +84,7 @@ export class Person {
     await this.#options.client.command(this.user, this.#workspace.directChannel(this.user).id, line);
   }
 
-  /** The open dialog, once it matches: as a whole, or in its rendering. */
+  /** Waits for an open dialog that matches. A function tests the view, and a string or RegExp tests its rendered text. */
   waitForModal(matcher: string | RegExp | ((view: View) => boolean) = '', options: WaitOptions = {}): Promise<View> {
     const find = (): View | undefined => {
       const view = this.#workspace.views.top(this.user);

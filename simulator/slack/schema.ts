@@ -1,7 +1,7 @@
 import { isObject } from './json.ts';
 
 /**
- * Rules for what a JSON document must look like. The errors read like those that Slack puts into
+ * Reports a validation error at a JSON pointer. The errors read like those that Slack puts into
  * `response_metadata.messages`: `must be less than 3001 characters [json-pointer:/blocks/0/text/text]`.
  */
 export type Report = (complaint: string, pointer: string) => void;
@@ -94,14 +94,14 @@ export function tagged(kinds: Readonly<Record<string, Rule>>): Rule {
   };
 }
 
-/** All of the rules. */
+/** Returns a rule that applies all of the given rules. */
 export function both(...rules: readonly Rule[]): Rule {
   return (value, at, report) => {
     for (const rule of rules) rule(value, at, report);
   };
 }
 
-/** A complaint when `wrong` says so, asked only of objects. */
+/** Returns a rule that reports `complaint` for an object that fails `ok`. Other values are ignored. */
 export function unless(ok: (value: Readonly<Record<string, unknown>>) => boolean, complaint: string): Rule {
   return (value, at, report) => {
     if (isObject(value) && !ok(value)) report(complaint, at);

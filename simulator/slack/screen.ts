@@ -21,12 +21,12 @@ export interface Target {
   readonly element: Json;
 }
 
-/** Fields outside of input blocks notify the app at once, those inside only when the block says so. */
+/** Returns whether changing a field notifies the app at once. In an input block, that needs `dispatch_action`. */
 export function dispatches(field: Field): boolean {
   return field.block['type'] !== 'input' || field.block['dispatch_action'] === true;
 }
 
-/** `nth`: of the buttons with that label or action id; several blocks may have the same. */
+/** Finds a button by label or action ID. If several match, `nth` selects one, counting from 0. */
 export function buttonIn(surface: Message | View, blocks: readonly Json[], label: string, nth = 0): Target | undefined {
   let before = 0;
   for (const block of blocks) {

@@ -104,7 +104,7 @@ export class Workspace {
     return id;
   }
 
-  /** The person behind a trigger, once; otherwise why the trigger is not valid. */
+  /** Consumes a single-use trigger ID. Returns its user, or Slack's error code if the trigger is not valid. */
   exchangeTrigger(id: string): { readonly user: string } | { readonly error: string } {
     const trigger = this.#triggers.get(id);
     if (trigger === undefined) return { error: 'invalid_trigger_id' };
@@ -122,7 +122,7 @@ export class Workspace {
     return `https://hooks.slack.com${path}`;
   }
 
-  /** Uses a response URL once; otherwise why it is not valid. */
+  /** Consumes one use of a response URL. Returns Slack's error code if the URL is unknown, expired or used up. */
   useResponseUrl(path: string): ResponseUrl | { readonly error: string } {
     const found = this.#responseUrls.get(path);
     if (found === undefined) return { error: 'invalid_url' };

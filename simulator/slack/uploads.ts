@@ -11,7 +11,7 @@ interface Upload {
   content?: Uint8Array;
 }
 
-/** Files between the request for a URL and their completion: https://docs.slack.dev/messaging/working-with-files */
+/** Tracks file uploads from the request for a URL until completion: https://docs.slack.dev/messaging/working-with-files */
 export class Uploads {
   readonly #all: Upload[] = [];
 
@@ -22,7 +22,7 @@ export class Uploads {
     return { upload_url: `https://files.slack.com${path}`, file_id: id };
   }
 
-  /** POST of the bytes, bare or as the one file of a multipart form. */
+  /** Handles the POST of a file's content, as a raw body or as the only file of a multipart form. */
   receive(request: WireRequest): WireResponse {
     const upload = this.#all.find((one) => one.path === request.url.pathname);
     if (upload === undefined) return textResponse(404, 'not found');

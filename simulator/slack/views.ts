@@ -40,14 +40,14 @@ export class Views {
     );
   }
 
-  /** Replaces a dialog that is still open: a person has one stack. */
+  /** Opens a modal. It replaces any that the user has open, because each user has only one view stack. */
   open(user: string, content: Json): View {
     const view = this.#made(user, 'modal', content, undefined);
     this.#show(user, [view], view.id);
     return view;
   }
 
-  /** Undefined when the stack is full. */
+  /** Pushes a modal onto the user's view stack. Returns undefined if the stack is full. */
   push(user: string, content: Json): View | undefined {
     const stack = this.stack(user);
     if (stack.length >= STACK_MAX) return undefined;

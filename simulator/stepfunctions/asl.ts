@@ -129,7 +129,7 @@ export type StateType = State['Type'];
 export class StateError extends Error {
   readonly error: string | undefined;
   readonly errorCause: string | undefined;
-  /** States.Runtime and its like always end the execution: no Retry, no Catch. */
+  /** True for errors such as States.Runtime, which end the execution regardless of Retry and Catch. */
   readonly terminal: boolean;
   /** Further names that Retry and Catch know this error by. */
   readonly aliases: readonly string[];
@@ -149,8 +149,9 @@ export class StateError extends Error {
 }
 
 /**
- * States.TaskFailed is everything but a timeout: https://docs.aws.amazon.com/step-functions/latest/dg/concepts-error-handling.html
- * That page says that States.ALL leaves out States.DataLimitExceeded; executions recorded on AWS show it caught (localstack/localstack,
+ * Returns whether an error matches the `ErrorEquals` of a Retry or Catch. States.TaskFailed is everything but a
+ * timeout: https://docs.aws.amazon.com/step-functions/latest/dg/concepts-error-handling.html That page says that
+ * States.ALL leaves out States.DataLimitExceeded; executions recorded on AWS show it caught (localstack/localstack,
  * test_base_scenarios.snapshot.json, test_task_lambda_catch_state_all_data_limit_exceeded_on_large_utf8_response).
  */
 export function errorMatches(patterns: readonly string[], error: StateError): boolean {

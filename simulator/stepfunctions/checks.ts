@@ -5,7 +5,10 @@ import { MAX_PAYLOAD_BYTES, parseJson } from './json.ts';
 
 const BAD_NAME = /[\s<>{}[\]?*"#%\\^|~`$&,;:/\p{Cc}\u{FFFE}\u{FFFF}]/u;
 
-/** https://docs.aws.amazon.com/step-functions/latest/apireference/API_StartExecution.html, parameter `name`. */
+/**
+ * Throws if a name breaks the rules in
+ * https://docs.aws.amazon.com/step-functions/latest/apireference/API_StartExecution.html, parameter `name`.
+ */
 export function checkName(name: string): void {
   if (name.length < 1 || name.length > 80) {
     const bound = name.length < 1 ? 'greater than or equal to 1' : 'less than or equal to 80';

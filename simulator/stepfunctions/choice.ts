@@ -39,8 +39,8 @@ function holds(rule: ChoiceRule, sight: Sight): boolean {
 const NO_OPERATORS = ['Variable', 'Next', 'Comment'];
 
 /**
- * Returns a rule's problem in words, or undefined if it has none: exactly one operator that is simulated, paths where
- * paths belong, Next where Next belongs.
+ * Returns why a Choice rule is invalid, or undefined. A valid rule has exactly one supported operator, valid paths, and
+ * Next only at the top level.
  */
 export function ruleProblem(rule: ChoiceRule, top: boolean): string | undefined {
   const [operator, ...others] = Object.keys(rule).filter((name) => !NO_OPERATORS.includes(name));

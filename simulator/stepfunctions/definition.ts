@@ -36,7 +36,7 @@ export function parseDefinition(text: string, region: string): Definition {
   return definition;
 }
 
-/** Reads a definition that AWS accepted before the world began, so that it is not validated again. */
+/** Parses a definition without validating it. Used for state machines deployed before the simulation starts. */
 export const readDefinition = (text: string, region: string): Definition =>
   accepted.get(`${region} ${text}`) ?? (parseRaw(text) as unknown as Definition);
 

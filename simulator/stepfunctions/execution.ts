@@ -48,7 +48,7 @@ export class Execution {
   output: string | undefined;
   error: string | undefined;
   cause: string | undefined;
-  /** Reads of status are eventually consistent: how much later than it happens they see the end. */
+  /** The delay until status reads show that the execution has ended. These reads are eventually consistent. */
   readonly lag_ms: number;
   readonly #around: Surroundings;
   readonly #root: Line;

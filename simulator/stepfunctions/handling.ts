@@ -15,7 +15,7 @@ import { fill, select } from './template.ts';
 /** The result of a state. */
 export interface Step {
   readonly output: Json;
-  /** Undefined after the line's last state. */
+  /** The name of the next state, or undefined after the last state of the execution or branch. */
   readonly next: string | undefined;
 }
 
@@ -90,7 +90,7 @@ function caught(line: Line, catcher: Catcher, raw: Json, error: StateError): Jso
   return value;
 }
 
-/** ResultPath: into the state's raw input. */
+/** Applies ResultPath: inserts a state's result into its raw input. */
 export function place(line: Line, path: string | null | undefined, raw: Json, result: Json): Json {
   if (path === null) return raw;
   if (path === undefined || path === '$') return result;
@@ -103,7 +103,7 @@ export function place(line: Line, path: string | null | undefined, raw: Json, re
   }
 }
 
-/** OutputPath, and the limit on what a state may hand on. */
+/** Applies OutputPath, and enforces the size limit on a state's output. */
 export function output(line: Line, value: Json, path: string | null | undefined): Json {
   const selected = inState(line, () => select(path, sight(line, value)));
   limited(visitOf(line).name, selected);

@@ -15,7 +15,7 @@ export class History {
     this.#now_ms = now_ms;
   }
 
-  /** Appends an event and answers its id; throws the error that ends the execution when only one place is left. */
+  /** Appends an event and returns its ID. Throws a terminal error if the history has room only for the final event. */
   add(type: HistoryEventType, previousEventId: number, details: EventDetails = {}): number {
     if (this.events.length >= MAX_EVENTS - 1) {
       const cause = `The execution reached the maximum number of history events (${MAX_EVENTS}).`;
@@ -24,7 +24,7 @@ export class History {
     return this.close(type, previousEventId, details);
   }
 
-  /** The execution's last event: it may take the last place. */
+  /** Appends the execution's final event, for which the history always reserves room. */
   close(type: HistoryEventType, previousEventId: number, details: EventDetails = {}): number {
     const id = this.events.length + 1;
     this.events.push({ timestamp: new Date(this.#now_ms()), type, id, previousEventId, ...details });

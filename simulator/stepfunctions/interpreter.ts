@@ -10,7 +10,7 @@ import { attemptTask } from './task.ts';
 import { evaluateText, fill, select } from './template.ts';
 import { timestamp_ms } from './timestamp.ts';
 
-/** Walks a machine from StartAt to its end and answers the output; throws StateError. */
+/** Runs a machine from StartAt to its end and returns the output. Throws StateError. */
 export async function walk(line: Line, machine: Machine, input: Json): Promise<Json> {
   let name = machine.StartAt;
   let value = input;

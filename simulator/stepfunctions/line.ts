@@ -11,8 +11,8 @@ import type { Sight } from './template.ts';
 import type { Tokens } from './tokens.ts';
 
 /**
- * `error` is the function's `errorType`, whatever it is called; or, when the Lambda API refused the call, the name of the
- * API's error (`TooManyRequestsException`).
+ * The result of a task's Lambda invocation. `error` is the function's `errorType` or, if the Lambda API rejected the
+ * call, the API's error name, such as `TooManyRequestsException`.
  */
 export type LambdaOutcome =
   | { readonly ok: true; readonly payload: unknown }
@@ -62,7 +62,7 @@ export function branchOf(parent: Line, map: JsonObject | undefined = parent.map)
   return { run: parent.run, scope, map, previous: parent.previous, visit: undefined, branches: [] };
 }
 
-/** Appends to the history, after what this line did last. */
+/** Appends a history event, linked to the previous event of the same line of control. Returns its ID. */
 export function record(line: Line, type: HistoryEventType, details: EventDetails = {}): number {
   line.previous = line.run.history.add(type, line.previous, details);
   return line.previous;
@@ -121,7 +121,7 @@ export function causeIn(line: Line, sentence: string): string {
   return `An error occurred while executing the state '${visit.name}' (entered at the event id #${visit.enteredId}). ${sentence}`;
 }
 
-/** The value as text; States.DataLimitExceeded over 256 KiB. `what` is the state's name or the resource type. */
+/** Serialises a value, or throws States.DataLimitExceeded over 256 KiB. `what` is the state's name or resource type. */
 export function limited(what: string, value: Json): string {
   const text = JSON.stringify(value);
   if (exceedsPayloadLimit(text)) throw dataLimitExceeded(what);

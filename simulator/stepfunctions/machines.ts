@@ -110,7 +110,7 @@ function notImplemented(what: string): AwsError {
   return new AwsError('NotImplemented', `${what}: not simulated`);
 }
 
-/** Members that would change what happens and are not simulated. */
+/** Throws NotImplemented if the input sets any of `members`, whose effects are not simulated. */
 export function refuse(input: object, members: readonly string[]): void {
   const given = members.find((member) => Reflect.get(input, member) !== undefined);
   if (given !== undefined) throw notImplemented(`The member ${given}`);

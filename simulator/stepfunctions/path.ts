@@ -17,7 +17,7 @@ type Segment =
 
 export interface Path {
   readonly text: string;
-  /** `$$`: into the context object instead of the input. */
+  /** True if the path starts with `$$`, and so reads the context object instead of the input. */
   readonly context: boolean;
   readonly segments: readonly Segment[];
   /** True if the path matches at most one value. Other paths return an array, which is empty if nothing matches. */
@@ -139,7 +139,7 @@ export function isReference(path: Path): boolean {
   return path.definite && !path.context;
 }
 
-/** A copy of `root` with `value` at the reference path; missing objects on the way are made, nothing else is. */
+/** Returns a copy of `root` with `value` at the reference path. Creates missing parent objects, but not arrays. */
 export function assign(path: Path, root: Json, value: Json): Json {
   const place = (segments: readonly Segment[], at: Json | undefined): Json => {
     const [segment, ...rest] = segments;

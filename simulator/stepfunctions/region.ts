@@ -15,7 +15,7 @@ export interface MachineSeed {
   readonly name: string;
   readonly definition: string;
   readonly roleArn: string;
-  /** AWS took this definition before the world began. Its validation takes longer than much of a rehearsal. */
+  /** Treats the definition as already deployed, and skips its validation, which would slow down a rehearsal. */
   readonly isAccepted?: boolean;
 }
 
@@ -38,7 +38,7 @@ export class Region {
     return this.#around.region;
   }
 
-  /** CreateStateMachine answers the same definition again with the same machine, whatever its role. */
+  /** Creates a state machine. Repeating a name and definition returns the existing machine, even with another role. */
   create(seed: MachineSeed): StateMachine {
     checkName(seed.name);
     const arn = `arn:aws:states:${this.name}:${this.#around.accountId}:stateMachine:${seed.name}`;
@@ -91,8 +91,9 @@ export class Region {
   }
 
   /**
-   * StartExecution's idempotency: same name and input while it runs is the same execution; anything else under a
-   * name that was ever used is ExecutionAlreadyExists. https://docs.aws.amazon.com/step-functions/latest/apireference/API_StartExecution.html
+   * Starts an execution. Repeating the name and input of a running execution returns that execution. Any other reuse of
+   * a name throws ExecutionAlreadyExists.
+   * https://docs.aws.amazon.com/step-functions/latest/apireference/API_StartExecution.html
    */
   start(machine: StateMachine, name: string | undefined, input: string): Execution {
     const used = name ?? this.#around.random.uuid();

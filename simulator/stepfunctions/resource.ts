@@ -29,7 +29,7 @@ export function functionReference(text: string): FunctionReference | undefined {
 
 const INVOKE_FIELDS = new Set(['FunctionName', 'Payload', 'InvocationType']);
 
-/** Why a Task cannot be created; some checks are possible only while it runs. */
+/** Returns why a Task state's definition is rejected, or undefined. Some problems can be detected only at run time. */
 export function resourceProblem(state: TaskState, region: string): string | undefined {
   const kind = integration(state.Resource);
   if (kind === undefined) return `the resource ${state.Resource} is not simulated`;

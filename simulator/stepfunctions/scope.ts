@@ -28,7 +28,7 @@ export class Scope {
     this.#cleanups.clear();
   }
 
-  /** Calls `fn` when this is stopped, unless the returned function is called first. */
+  /** Calls `fn` when the scope is stopped. Returns a function that unsubscribes. */
   onStop(fn: () => void): () => void {
     this.#cleanups.add(fn);
     return () => {

@@ -29,7 +29,7 @@ export interface ExecutionReport {
   readonly status: ExecutionStatus;
   readonly started_ms: number;
   readonly stopped_ms: number | undefined;
-  /** The states it is in, outermost first. */
+  /** The names of the states that the execution is in, outermost first. */
   readonly states: readonly string[];
   readonly input: string;
   readonly output: string | undefined;
@@ -40,12 +40,12 @@ export interface ExecutionReport {
 
 export interface StepFunctions {
   readonly service: Service;
-  /** Creates a state machine as CreateStateMachine does, with the same refusals unless `isAccepted`, and answers its ARN. */
+  /** Creates a state machine and returns its ARN. Validates as CreateStateMachine does, unless `isAccepted` is set. */
   readonly seed: (region: string, seed: MachineSeed) => string;
   readonly executions: (region: string) => readonly ExecutionReport[];
 }
 
-/** Standard workflows, a state machine interpreter against the virtual clock. */
+/** Simulates Step Functions standard workflows, with an interpreter that runs on the virtual clock. */
 export function createStepFunctions(options: StepFunctionsOptions): StepFunctions {
   const regions = new Map<string, Region>();
   const random = options.random.split('stepfunctions');

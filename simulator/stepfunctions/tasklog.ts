@@ -3,7 +3,7 @@ import type { Json } from './json.ts';
 import { type Line, record } from './line.ts';
 import type { Integration } from './resource.ts';
 
-/** The history events of a task: a function's own ARN and `lambda:invoke` write different ones. */
+/** Writes a task's history events. Their types depend on whether Resource is a function ARN or `lambda:invoke`. */
 export interface TaskLog {
   scheduled(parameters: Json, timeout_s: number | undefined, heartbeat_s: number | undefined): void;
   started(): void;
@@ -78,7 +78,7 @@ function functionLog(line: Line, resource: string): TaskLog {
   };
 }
 
-/** Absent members rather than undefined ones. */
+/** Returns `{ error, cause }`, omitting whichever is undefined. */
 export function named(error: string | undefined, cause: string | undefined): { error?: string; cause?: string } {
   return { ...(error === undefined ? {} : { error }), ...(cause === undefined ? {} : { cause }) };
 }

@@ -7,7 +7,10 @@ export interface Sight {
   readonly context: JsonObject;
 }
 
-/** The path that a field `x.$` holds. Throws PathProblem, also for an intrinsic function: no machine here needs one. */
+/**
+ * Parses the path in a field `x.$`. Throws PathProblem if it is invalid or an intrinsic function, which Muster's state
+ * machines do not use.
+ */
 export function pathIn(text: string): Path {
   const name = /^States\.\w+/.exec(text)?.[0];
   if (name !== undefined) throw new PathProblem(`the intrinsic function ${name} is not simulated`);
@@ -25,7 +28,7 @@ export function evaluateText(text: string, field: string, sight: Sight): Json {
   );
 }
 
-/** InputPath, OutputPath, ItemsPath: a path, or null for the empty object. */
+/** Applies InputPath, OutputPath or ItemsPath. A null path gives the empty object. */
 export function select(path: string | null | undefined, sight: Sight): Json {
   if (path === undefined) return sight.input;
   if (path === null) return {};

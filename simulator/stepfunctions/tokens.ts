@@ -15,8 +15,9 @@ interface TokenHolder {
 const MARK = 'muster-sandbox-task:';
 
 /**
- * The task tokens of one region. A token works once. An answer after the first one, a timeout, a stop or a failed
- * sibling gets TaskTimedOut. https://docs.aws.amazon.com/step-functions/latest/apireference/API_SendTaskSuccess.html
+ * The task tokens of one region. A callback gets TaskTimedOut if its token was already used, the task timed out, the
+ * execution was stopped or a sibling branch failed.
+ * https://docs.aws.amazon.com/step-functions/latest/apireference/API_SendTaskSuccess.html
  */
 export class Tokens {
   readonly #open = new Map<string, TokenHolder>();
@@ -35,7 +36,7 @@ export class Tokens {
     this.#closed.add(token);
   }
 
-  /** The waiting task, or the error that AWS answers. */
+  /** Returns the task that waits for this token, or throws the error that AWS would return. */
   holder(token: string | undefined): TokenHolder {
     if (!token || !Buffer.from(token, 'base64').toString().startsWith(MARK)) {
       throw new AwsError('InvalidToken', "Invalid Token: 'Invalid token'");

@@ -15,7 +15,7 @@ interface Acm {
   seedCertificate(certificate: CertificateSpec): void;
 }
 
-/** Certificates are seeded. API reference, DescribeCertificate. */
+/** Simulates ACM, read-only, with seeded certificates. API reference, DescribeCertificate. */
 export function createAcm(): Acm {
   const certificates = new Map<string, CertificateSpec>();
   const DescribeCertificate = ({ CertificateArn = '' }: schemas.DescribeCertificateCommandInput): object => {

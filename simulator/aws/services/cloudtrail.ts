@@ -18,8 +18,8 @@ interface CloudTrail {
 }
 
 /**
- * Trails are seeded, and record nothing. Every region lists a multi-Region trail, and only its own region knows it by its
- * name (API reference, DescribeTrails and GetTrailStatus).
+ * Simulates CloudTrail with seeded trails, which record nothing. Every region lists a multi-Region trail, but only the
+ * trail's own region finds it by name (API reference, DescribeTrails and GetTrailStatus).
  */
 export function createCloudTrail(): CloudTrail {
   const trails = new Map<string, TrailSeed>();

@@ -4,7 +4,7 @@ import { refuseUnsimulated, required } from './regional/input.ts';
 import type { ServiceOptions } from './regional/options.ts';
 
 export interface LogSink {
-  /** One event a line, at this instant; the group and the stream come into being with their first line. */
+  /** Appends one log event per line at the current time. Creates the log group and stream if they are missing. */
   append(region: string, group: string, stream: string, lines: readonly string[]): void;
 }
 
@@ -36,7 +36,7 @@ const MEMBERS = [
   'startFromHead',
 ];
 
-/** Streams that only services write to. Clients read them with GetLogEvents. */
+/** Simulates CloudWatch Logs. Only simulated services write logs, and clients read them with GetLogEvents. */
 export function createCloudWatchLogs(options: Omit<ServiceOptions, 'random' | 'accountId'>): CloudWatchLogs {
   const groups = new Map<string, Map<string, Line[]>>();
 

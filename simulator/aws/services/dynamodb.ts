@@ -14,13 +14,13 @@ import { Copies } from './regional/copies.ts';
 export interface DynamoDbOptions {
   readonly clock: Clock;
   readonly accountId: string;
-  /** While a region does not serve, what was written in it is not replicated out of it, nor anything into it. */
+  /** Tells which regions are up. Replication into and out of a region pauses while the region is down. */
   readonly environment?: WatchableEnvironment;
-  /** Gets the metrics of global tables. */
+  /** Receives the CloudWatch metrics of global tables. */
   readonly metrics?: MetricSink;
   /** Called at the instant of each change of a table that has a stream. */
   readonly onChange?: (tableArn: string, change: TableChange) => void;
-  /** Returns the age of a read without `ConsistentRead` at this moment. Defaults to 0, at most a minute. */
+  /** Returns how stale a read without `ConsistentRead` is at this moment. Defaults to 0, at most a minute. */
   readonly readLag_ms?: () => number;
 }
 

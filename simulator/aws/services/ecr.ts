@@ -8,7 +8,7 @@ interface Ecr {
   archiveImage(region: string, digest: string): void;
 }
 
-/** Images are seeded. API reference, DescribeImages. */
+/** Simulates ECR, read-only, with seeded images. API reference, DescribeImages. */
 export function createEcr(): Ecr {
   /** `us-west-2/shop/web` -> tag -> digest. */
   const repositories = new Map<string, Map<string, string>>();

@@ -7,7 +7,10 @@ interface GlobalDatastore {
   readonly members: Readonly<Record<string, string>>;
 }
 
-/** "RTO: 1 minute" (AWS, disaster recovery workshop, "ElastiCache - Global Datastore"). */
+/**
+ * The time to promote a Global Datastore's secondary. Based on "RTO: 1 minute" (AWS, disaster recovery workshop,
+ * "ElastiCache - Global Datastore").
+ */
 export const CACHE_PROMOTION_MS = 40_000;
 
 interface ElastiCache {
@@ -18,7 +21,10 @@ interface ElastiCache {
   primaryOf(globalDatastore: string): string | undefined;
 }
 
-/** Caches are seeded; the primary of a Global Datastore can be changed. API reference, FailoverGlobalReplicationGroup. */
+/**
+ * Simulates ElastiCache with seeded caches. A Global Datastore can fail over (API reference,
+ * FailoverGlobalReplicationGroup).
+ */
 export function createElastiCache(): ElastiCache {
   const caches = new Map<string, GlobalDatastore | undefined>();
   const primaries = new Map<string, string>();

@@ -36,7 +36,10 @@ interface Fis {
 const ALARM_INTERVAL_MS = 10_000;
 const isActive = ({ status }: Experiment): boolean => status === 'initiating' || status === 'running';
 
-/** The states are those of the API reference, ExperimentState. The durations and the reasons' words are guesses. */
+/**
+ * Simulates AWS Fault Injection Service. The states follow the API reference, ExperimentState. The durations and the
+ * wording of the reasons are guesses.
+ */
 export function createFis(
   { clock, environment }: ServiceOptions,
   alarmState: (region: string, name: string) => string | undefined,

@@ -2,10 +2,10 @@ import * as schemas from '@aws-sdk/client-global-accelerator';
 import { AwsError, type Call, type Service } from '../service.ts';
 import { page } from './regional/input.ts';
 
-/** The endpoint groups of standard accelerators. Where their users go is up to the world. */
+/** Simulates the endpoint groups of standard accelerators. The sandbox's world routes the users' traffic. */
 export interface GlobalAccelerator {
   readonly service: Service;
-  /** Its listeners are those in the ARNs of its groups. */
+  /** Seeds an accelerator. Its listeners are derived from the ARNs of its endpoint groups. */
   seedAccelerator(accelerator: schemas.Accelerator): void;
   seedGroup(group: {
     readonly arn: string;

@@ -13,7 +13,10 @@ interface Iam {
   readonly boundary: Set<Statement>;
 }
 
-/** Roles of an application's tasks are seeded, for reads only. API reference, GetRole, GetAccountSummary, SimulatePrincipalPolicy. */
+/**
+ * Simulates IAM, read-only, with the seeded roles of an application's tasks. API reference, GetRole, GetAccountSummary,
+ * SimulatePrincipalPolicy.
+ */
 export function createIam(rolePath = '/'): Iam {
   const roles = new Set<string>();
   const denials = new Set<Statement>();

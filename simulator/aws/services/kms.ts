@@ -51,7 +51,10 @@ interface Key {
 
 const MAX_MESSAGE_BYTES = 4096;
 
-/** HMAC keys as https://docs.aws.amazon.com/kms/latest/developerguide/hmac.html has them; nothing is encrypted here. */
+/**
+ * Simulates KMS with HMAC keys (https://docs.aws.amazon.com/kms/latest/developerguide/hmac.html). Encryption is not
+ * simulated.
+ */
 export function createKms(options: KmsOptions): Kms {
   const keys = new Map<string, Key>();
   const aliases = new Map<string, string>();

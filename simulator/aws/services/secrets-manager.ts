@@ -24,7 +24,7 @@ interface SecretSpec {
 
 export interface SecretsManager {
   readonly service: Service;
-  /** The replicas hold the value at once. */
+  /** Creates a secret whose replicas have its value immediately. */
   createSecret(spec: SecretSpec): { readonly arn: string };
   /** Sets the status of a replica in DescribeSecret. `Failed` and `InProgress` also stop its replication. */
   setReplicaStatus(name: string, region: string, status: schemas.StatusType, message?: string): void;

@@ -16,7 +16,7 @@ const DEFAULTS: Readonly<Record<string, number>> = {
   'vpc/L-93826ACB': 500,
 };
 
-/** Quotas are seeded, and enforced by nothing. API reference, GetServiceQuota. */
+/** Simulates Service Quotas with seeded values, which are not enforced. API reference, GetServiceQuota. */
 export function createServiceQuotas(): ServiceQuotas {
   const applied = new Map<string, number>();
   const answer = (ServiceCode = '', QuotaCode = '', Value: number | undefined): object => {

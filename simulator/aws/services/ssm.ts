@@ -6,7 +6,7 @@ interface Ssm {
   seedParameter(region: string, name: string, changed: Date): void;
 }
 
-/** Parameters are seeded, without a value: nothing here reads one. API reference, DescribeParameters. */
+/** Simulates Parameter Store with seeded metadata only, as no caller reads values. API reference, DescribeParameters. */
 export function createSsm(): Ssm {
   const parameters = new Map<string, { readonly name: string; readonly region: string; readonly changed: Date }>();
   return {

@@ -5,7 +5,7 @@ import { AwsError, type Call, type Service } from '../service.ts';
 
 export interface Sts {
   readonly service: Service;
-  /** In this account. */
+  /** Creates a role in this service's account. */
   createRole(role: Omit<RoleSpec, 'accountId'>): { readonly arn: string };
 }
 
@@ -14,8 +14,8 @@ const DEFAULT_DURATION_S = 3_600;
 const PATTERNS = { RoleSessionName: /^[\w+=,.@-]{2,64}$/, ExternalId: /^[\w+=,.@:/-]{2,1224}$/ } as const;
 
 /**
- * It checks the principal and the external id of a trust policy, and not the caller's own policy. The accounts of a world
- * share `identities`. Without it the account has its own.
+ * Simulates STS. AssumeRole checks the trust policy's principal and external ID, but not the caller's own policy. Pass
+ * `identities` to share roles and sessions between accounts.
  */
 export function createSts(options: { readonly accountId: string; readonly identities?: Identities }): Sts {
   const { accountId, identities = new Identities() } = options;
@@ -76,7 +76,10 @@ const isTrusted = (
 const sessionArn = (accountId: string, role: string, session: string): string =>
   `arn:aws:sts::${accountId}:assumed-role/${role}/${session}`;
 
-/** A person is an IAM user, a function the session of its role, unless they have assumed another. */
+/**
+ * Returns the caller's identity: the assumed role's session if there is one, otherwise a person's IAM user or a session
+ * of a function's role.
+ */
 export function identityOf(
   identities: Identities,
   caller: Caller,

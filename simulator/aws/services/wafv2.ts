@@ -7,7 +7,10 @@ interface Waf {
   setWebAcl(resourceArn: string, webAcl: schemas.WebACL | undefined): void;
 }
 
-/** Web ACLs are seeded, and filter no request. Without one, the answer is empty (API reference, GetWebACLForResource). */
+/**
+ * Simulates WAF with seeded web ACLs, which filter no requests. The response is empty for a resource without a web ACL
+ * (API reference, GetWebACLForResource).
+ */
 export function createWaf(): Waf {
   const webAcls = new Map<string | undefined, schemas.WebACL | undefined>();
   const GetWebACLForResource = ({ ResourceArn }: schemas.GetWebACLForResourceRequest): object => ({

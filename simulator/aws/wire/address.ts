@@ -82,7 +82,7 @@ export function scopeOf(request: WireRequest): Scope | undefined {
   return { accessKeyId, region, signingName };
 }
 
-/** The host name where it says something, else (a loopback port) the credential scope. */
+/** Returns a request's service and region from its host name or, on a loopback port, from its credential scope. */
 export function addressOf(request: WireRequest): Address | undefined {
   const host = request.url.hostname;
   const address = addressOfHost(host);

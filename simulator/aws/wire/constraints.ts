@@ -9,9 +9,9 @@ export interface Rule {
   /** Limits of a number, or of the length of a text, blob, list or map. */
   readonly min?: number;
   readonly max?: number;
-  /** For the whole text. */
+  /** A regular expression that the whole string must match. */
   readonly pattern?: string;
-  /** A whole number, of so many bits. */
+  /** Requires an integer that fits in this many bits. */
   readonly whole?: 32 | 64;
   /** The rule for each value in a list or map. */
   readonly item?: Rule;
@@ -19,13 +19,10 @@ export interface Rule {
   readonly key?: Rule;
 }
 
-/** By structure and member. */
+/** The constraint rules, by structure name and then by member name. */
 export type Structures = Readonly<Record<string, Readonly<Record<string, Rule>>>>;
 
-/**
- * Returns the fault of a value, in the words of AWS's service framework: `Member must have length less than or equal to
- * 80`.
- */
+/** Returns the constraint that a value violates, in AWS's wording: `Member must have length less than or equal to 80`. */
 export type Check = (value: unknown) => string | undefined;
 
 /** The checks of a structure's members; `npm run constraints` writes the list. */

@@ -70,7 +70,7 @@ const STATUS: Readonly<Record<string, number>> = {
   Unavailable: 503,
 };
 
-/** Codes that a whole protocol family answers with another status than the table's. */
+/** Returns the HTTP status for an error code. For a few codes, the status depends on the protocol. */
 export function statusOf(code: string, protocol: Protocol, fault: 'client' | 'server' = 'client'): number {
   if (code === 'AccessDeniedException') return protocol === 'restJson1' ? 403 : 400;
   if (code === 'ThrottlingException' && protocol === 'restJson1') return 429;
@@ -78,7 +78,7 @@ export function statusOf(code: string, protocol: Protocol, fault: 'client' | 'se
   return STATUS[code] ?? (fault === 'client' ? 400 : 500);
 }
 
-/** `status` overrides what the schema or the table says: a fault of the scenario has its own. */
+/** Encodes an error response. An injected fault passes `status` to override the error's usual HTTP status. */
 export function writeError(model: ServiceModel, error: AwsError, requestId: string, status?: number): WireResponse {
   const declared = model.errors.get(error.code);
   const actual = status ?? declared?.status ?? statusOf(error.code, model.protocol, declared?.fault);
@@ -186,7 +186,7 @@ function bound(shape: Shape | undefined): Iterable<[string, Shape]> {
   return shape === undefined ? [] : Array.from(shape.structIterator()).filter(([, member]) => !isInBody(member));
 }
 
-/** The answer of a host behind which there is no service that could choose the protocol. */
+/** Encodes an error for a host that has no simulated service, and therefore no known protocol. */
 export function foreignError(error: AwsError, request: WireRequest, requestId: string): WireResponse {
   const status = statusOf(error.code, 'restJson1');
   const wire: WireError = {

@@ -16,29 +16,29 @@ export interface OperationModel {
 
 export interface ErrorModel {
   readonly name: string;
-  /** The code on the wire: the query protocols (and the services that were born in them) have codes of their own. */
+  /** The error code in the HTTP response. Services that use or once used a query protocol have separate wire codes. */
   readonly code: string;
-  /** Undefined if the schema gives none. */
+  /** The error's HTTP status, or undefined if the schema gives none. */
   readonly status: number | undefined;
   readonly fault: 'client' | 'server';
   readonly shape: Shape;
-  /** As the SDK's exception class has it: undefined, or that it may be retried, and whether as a throttle. */
+  /** The `$retryable` of the SDK's exception class. Set if the error is retryable, and tells whether it is throttling. */
   readonly retryable: object | undefined;
 }
 
 /** The model of a service in the SDK's client package. It does not depend on the simulation. */
 export interface ServiceModel {
   readonly id: string;
-  /** All that the package exports. */
+  /** All exports of the SDK's client package. */
   readonly schemas: Service['schemas'];
   readonly protocol: Protocol;
-  /** First label of the host name and service of the credential scope alike. */
+  /** The service's name in the credential scope, which is also the first label of its host name. */
   readonly signingName: string;
   readonly version: string;
   /** The part before the dot in `X-Amz-Target`. */
   readonly target: string;
   readonly xmlNamespace: string | undefined;
-  /** JSON now, the query protocol before: errors carry the old code in `x-amzn-query-error`. */
+  /** True for a JSON service that once used the query protocol. Its errors carry the old code in `x-amzn-query-error`. */
   readonly queryCompatible: boolean;
   readonly operations: ReadonlyMap<string, OperationModel>;
   readonly errors: ReadonlyMap<string, ErrorModel>;
@@ -66,7 +66,7 @@ type ClientClass = new (options: object) => { readonly config: ClientConfig };
 const clients = new WeakMap<Service['schemas'], ClientClass>();
 const models = new WeakMap<ClientClass, ServiceModel>();
 
-/** Reads the model once for each client package, however many worlds are made of it. */
+/** Returns a service's model. It is cached per client package and shared by all simulated worlds. */
 export function modelOf(service: Service): ServiceModel {
   const client = clients.get(service.schemas) ?? clientOf(service);
   clients.set(service.schemas, client);

@@ -9,7 +9,7 @@ export interface WirePayload {
   readonly body: Uint8Array;
 }
 
-/** The decoded body: without aws-chunked and gzip, its checksums compared. */
+/** Returns the request body after decoding aws-chunked and gzip and verifying its checksums. */
 export function payloadOf(request: WireRequest): WirePayload {
   const codings = (request.headers['content-encoding'] ?? '')
     .split(',')

@@ -1,7 +1,7 @@
 import type { Shape } from './model.ts';
 import { DATE_TIME, malformed, parseScalar } from './scalars.ts';
 
-/** `Filters.Filter.1.Name=x` as a tree: every dot a level. */
+/** A node in the tree of query parameters. Each dot in `Filters.Filter.1.Name=x` starts a new level. */
 export interface Parameter {
   value: string | undefined;
   readonly children: Map<string, Parameter>;

@@ -21,7 +21,7 @@ interface RestRequest extends WirePayload {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** HTTP bindings of the REST protocols: https://smithy.io/2.0/spec/http-bindings.html. */
+/** Decodes a request's input by the HTTP bindings of the REST protocols: https://smithy.io/2.0/spec/http-bindings.html. */
 export function readRest(
   model: ServiceModel,
   operation: OperationModel,
@@ -114,7 +114,7 @@ export function writeRest(
   return { status, headers, body };
 }
 
-/** Headers of an error's members (S3, Lambda) are bound as an output's are. */
+/** Writes a member to the HTTP headers that it is bound to. Used for outputs and for errors (S3, Lambda). */
 export function writeHeader(headers: Record<string, string>, member: Shape, value: unknown): void {
   const { httpHeader, httpPrefixHeaders } = member.getMergedTraits();
   if (httpHeader !== undefined) {

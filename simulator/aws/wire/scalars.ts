@@ -25,7 +25,7 @@ export function parseTimestamp(text: string, format: TimestampFormat): Date {
   return date;
 }
 
-/** Reads what a query string, a header, a path or an XML element says of a simple value. */
+/** Parses a scalar from its text in a query string, header, path or XML element. */
 export function parseScalar(shape: Shape, text: string, fallback: TimestampFormat): unknown {
   if (shape.isTimestampSchema()) return parseTimestamp(text, timestampFormat(shape, fallback));
   if (shape.isBlobSchema()) return parseBase64(text);
@@ -52,7 +52,7 @@ export function isNumeric(shape: Shape): boolean {
   return shape.isNumericSchema() || shape.isBigDecimalSchema() || shape.isBigIntegerSchema();
 }
 
-/** Not `instanceof`: a Lambda's values come from another context. */
+/** Checks for a Date without `instanceof`, which fails for values from a simulated Lambda's VM context. */
 export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }
@@ -65,7 +65,7 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !isDate(value) && !isBytes(value);
 }
 
-/** A service may answer a blob as text, which is then UTF-8. */
+/** Returns a blob output as bytes. A service may return a string instead, which is encoded as UTF-8. */
 export function asBytes(shape: Shape, value: unknown): Uint8Array {
   if (isBytes(value)) return value;
   if (typeof value === 'string') return Buffer.from(value, 'utf8');

@@ -5,8 +5,8 @@ const sha256 = (data: string | Uint8Array): string => createHash('sha256').updat
 const hmac = (key: string | Buffer, data: string): Buffer => createHmac('sha256', key).update(data).digest();
 
 /**
- * Was a request signed with this key, as it stands? SigV4 in the `authorization` header, for paths that need no escapes
- * (IAM user guide, "Create a signed AWS API request").
+ * Verifies the SigV4 signature in a request's `authorization` header against a secret key. Supports only paths that
+ * need no escaping (IAM user guide, "Create a signed AWS API request").
  */
 export function isSignedWith(secretAccessKey: string, { method, url, headers, body }: WireRequest): boolean {
   const given = headers['authorization'] ?? '';

@@ -82,7 +82,7 @@ export function escapeXml(text: string): string {
   return text.replace(/[<>&"\r]/g, (character) => ESCAPES[character] ?? character);
 }
 
-/** An element with content that is XML already. */
+/** Builds an XML element. `content` must already be XML, and is not escaped. */
 export function element(name: string, content: string, attributes: Readonly<Record<string, string>> = {}): string {
   const list = Object.entries(attributes).map(([key, value]) => ` ${key}="${escapeXml(value)}"`);
   return `<${name}${list.join('')}>${content}</${name}>`;

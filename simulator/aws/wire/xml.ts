@@ -3,8 +3,8 @@ import { DATE_TIME, formatScalar, isRecord, parseScalar, wrongOutput } from './s
 import { element, escapeXml, type XmlElement } from './xml-document.ts';
 
 /**
- * XML of REST XML and of the query protocols' answers. Names come from the traits `xmlName`, `xmlFlattened` and
- * `xmlAttribute` (https://smithy.io/2.0/spec/protocol-traits.html#xml-bindings).
+ * Decodes XML as used by REST XML and by the query protocols' responses. Names come from the traits `xmlName`,
+ * `xmlFlattened` and `xmlAttribute` (https://smithy.io/2.0/spec/protocol-traits.html#xml-bindings).
  */
 export function readXml(shape: Shape, node: XmlElement): unknown {
   if (shape.isStructSchema()) return readXmlStruct(shape, node, () => true);

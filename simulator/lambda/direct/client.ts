@@ -40,9 +40,9 @@ const provided = async <T>(value: Provided<T>): Promise<T> =>
 
 export class DirectCommand {
   static readonly operation: string = '';
-  /** Members that the SDK fills in when they are left out. */
+  /** The input's idempotency token members, which the SDK fills in if they are omitted. */
   static readonly tokens: readonly string[] = [];
-  /** Its HTTP request would have no body. */
+  /** True if the command's HTTP request would have no body. */
   static readonly bodyless: boolean = false;
   readonly input: Readonly<Record<string, unknown>>;
 

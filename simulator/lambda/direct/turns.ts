@@ -1,14 +1,14 @@
 /**
- * After how many turns of the microtask queue a request of the SDK leaves its client, measured
- * (simulator/lambda/test/direct-turns.slow.test.ts measures again). Requests of one instant leave in the order of their turns,
- * and each draws its delay when it leaves. So that a seed plays the same run with and without the SDK, what stands for it
- * waits as many turns.
+ * The number of microtask turns that the real SDK takes to send a request, as measured
+ * (simulator/lambda/test/direct-turns.slow.test.ts checks the figures). Simultaneous requests are sent in the order of
+ * their turns, and each draws its random latency when sent. The SDK's stand-in waits the same number of turns, so that
+ * a seed gives the same run with and without the SDK.
  */
 export interface Turns {
   readonly call: number;
-  /** A client's first call; calls that begin before it has left wait for it. */
+  /** The turns for a client's first call. Later calls wait until the first has been sent. */
   readonly first: number;
-  /** Where in a call the provider is asked for credentials, which may take its time. */
+  /** The turn at which a call asks the credential provider, which may add a delay of its own. */
   readonly asked: number;
 }
 
@@ -21,7 +21,10 @@ interface ByCredentials {
 /** Additional turns for the first call of a function's environment. */
 export const FIRST_OF_ENVIRONMENT = 11;
 
-/** Turns for a signing key: one for each service, region, access key and day (`getSigningKey` of @smithy/signature-v4). */
+/**
+ * Additional turns to derive a signing key, once per service, region, access key and day (`getSigningKey` of
+ * @smithy/signature-v4).
+ */
 export const NEW_KEY = 3;
 
 const turns = (call: number, first: number, callGiven: number, firstGiven: number, asked = 15): ByCredentials => ({
@@ -42,7 +45,10 @@ const OTHERS: Readonly<Record<string, ByCredentials>> = {
   sts: turns(72, 153, 74, 152, 49),
 };
 
-/** `bodyless`: GET, HEAD and DELETE have no body whose length would be waited for. */
+/**
+ * Returns an operation's microtask turns. A `bodyless` request (GET, HEAD, DELETE) takes one turn less, because the SDK
+ * does not await its body's length.
+ */
 export function turnsOf(service: string, operation: string, bodyless: boolean, own: boolean): Turns {
   const known = OTHERS[`${service} ${operation}`] ?? OTHERS[service] ?? USUAL;
   const { call, first, asked } = own ? known.own : known.given;

@@ -7,11 +7,14 @@ import { type Inside, systemError } from './inside.ts';
 
 /** The module that the SDK's stand-in (../direct/client.ts) gets from `require('simulator:aws')`. */
 export interface AwsModule {
-  /** One attempt. Calls one of the two, once; or none, when the environment died. Returns the function that gives up. */
+  /**
+   * Makes one attempt at a call. Invokes one of `reply`'s callbacks once, or none if the environment has died. Returns
+   * a function that aborts the attempt.
+   */
   attempt(call: Omit<DirectCall, 'signal'>, agent: RequestAgent, reply: AttemptReply): () => void;
   /** Draws the value of the header `amz-sdk-invocation-id`, as the SDK does. */
   invocationId(): void;
-  /** Draws the token that makes a call repeatable. */
+  /** Generates a random idempotency token. */
   idempotencyToken(): string;
 }
 

@@ -11,7 +11,7 @@ interface Idle {
   readonly freezes: number;
 }
 
-/** Idle connections by host. The last used is taken first, as by Node's agent. A new one costs no time. */
+/** Holds idle connections by host and, like Node's agent, reuses the most recent first. Connecting takes no time. */
 export class ConnectionPool {
   readonly #inside: Inside;
   #idle = new Map<string, Idle[]>();
@@ -37,7 +37,7 @@ export class ConnectionPool {
   }
 }
 
-/** What an agent needs of a request. */
+/** The members of an HTTP request that an agent uses. */
 export interface AgentRequest extends EventEmitter {
   useConnection(connection: Connection): void;
   destroy(error?: Error): unknown;

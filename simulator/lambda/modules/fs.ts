@@ -2,7 +2,10 @@ import fs from 'node:fs';
 import { type Inside, promise, systemError } from './inside.ts';
 import { refusal, refused } from './refuse.ts';
 
-/** `node:fs` of an environment: the bundle in `/var/task`, and nothing else. Every answer comes in the same tick order. */
+/**
+ * Creates an environment's `node:fs`, whose only file is the bundle in `/var/task`. Async results arrive in a
+ * deterministic order.
+ */
 export function fsModule(inside: Inside): Record<string, unknown> {
   const reads = readers(inside);
   const module = refused('fs', fs);

@@ -56,7 +56,7 @@ const REFUSED = [
   'Storage',
 ] as const;
 
-/** Names whose values are an environment's own. The others are the context's, which environments of the same code share. */
+/** The globals that each environment has for itself. Environments with the same code share all other globals. */
 export const OWN = [
   'AbortSignal',
   'Blob',

@@ -33,7 +33,7 @@ export class VirtualSocket extends EventEmitter {
     this.active();
   }
 
-  /** Bytes were sent or received: the idle timeout starts again. */
+  /** Restarts the idle timeout. Called when bytes are sent or received. */
   active(): void {
     this.#idle?.cancel();
     if (this.#idle_ms === 0 || this.destroyed) return;

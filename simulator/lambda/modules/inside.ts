@@ -13,20 +13,20 @@ export interface Inside {
   readonly port: Port;
   readonly conditions: Conditions;
   readonly context: Context;
-  /** The bundle's path and text: all that `/var/task` holds. */
+  /** The path and source text of the bundle, which is the only file in `/var/task`. */
   readonly file: { readonly path: string; readonly text: string };
   readonly memory_mb: number;
   /** When the environment's process started. */
   readonly start_ms: number;
   readonly variables: Readonly<Record<string, string>>;
   readonly log: (level: LogLevel, message: string) => void;
-  /** The process ends: nothing of the environment runs after this instant. */
+  /** Ends the process. None of the environment's code runs afterwards. */
   readonly exit: (status: number) => void;
 }
 
 export type LogLevel = 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL';
 
-/** An error as Node's system calls make it, of the context's own class. */
+/** Creates an error like those of Node's system calls, using the VM context's own Error class. */
 export function systemError(inside: Inside, code: string, message: string, members: object = {}): Error {
   return Object.assign(new inside.context.Error(message), { code, ...members });
 }
@@ -39,7 +39,7 @@ export function promise<T>(
   return new inside.context.Promise<T>(run);
 }
 
-/** Real asynchronous work of the host; the world's time is paused meanwhile. */
+/** Runs real asynchronous work on the host, and pauses virtual time until it finishes. */
 export function held<T>(inside: Inside, work: () => Promise<T>): Promise<T> {
   return promise<T>(inside, (resolve, reject) => {
     const release = inside.clock.hold();

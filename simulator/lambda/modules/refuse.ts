@@ -6,7 +6,7 @@ export function refusal(name: string): () => never {
   };
 }
 
-/** A module (or class or object) with the same names whose functions all throw; plain values stay. */
+/** Returns a copy of a module, class or object whose functions throw unless `allowed`. Other values are kept. */
 export function refused(name: string, real: object, allowed: readonly string[] = []): Record<string, unknown> {
   const result: Record<string, unknown> = {};
   for (const key of Object.keys(real)) {

@@ -1,6 +1,6 @@
 import type { Inside } from './inside.ts';
 
-/** `Date`, `Math` and `Intl` whose time and randomness are the world's; all else of them is the context's. */
+/** Returns the context's `Date`, `Math` and `Intl`, changed to use the simulated clock and seeded randomness. */
 export function timeOf({ context, clock, random }: Inside) {
   const now = (): number => Math.floor(clock.now_ms());
   return {

@@ -4,7 +4,7 @@ import { refused } from './refuse.ts';
 
 type Sync = (data: unknown, options?: unknown) => Buffer;
 
-/** `node:zlib`: its streams and callbacks work on threads; here callbacks use the synchronous functions. Streams throw. */
+/** Creates a `node:zlib` without worker threads: callback functions run their synchronous versions, and streams throw. */
 export function zlibModule(inside: Inside): Record<string, unknown> {
   const names = Object.keys(zlib).filter((name) => name.endsWith('Sync'));
   const module = refused('zlib', zlib, [...names, 'crc32']);

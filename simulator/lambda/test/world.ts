@@ -89,7 +89,7 @@ export function createWorld(outside: Outside = { send: async () => json({ ok: tr
   return world;
 }
 
-/** Bundles as the build does. */
+/** Bundles TypeScript source with the same esbuild options as the real build. */
 export function bundled(source: string): string {
   const result = buildSync({
     stdin: { contents: source, resolveDir: import.meta.dirname, loader: 'ts' },

@@ -10,7 +10,7 @@ export interface MethodCall {
   readonly workspace: Workspace;
   readonly clock: Clock;
   readonly random: Random;
-  /** The caller's name, kept with what it writes. */
+  /** The caller's name, which is recorded with the content that the call writes. */
   readonly by: string;
 }
 
@@ -20,7 +20,7 @@ export interface Method {
   readonly scopes: readonly string[];
   readonly limit: Limit;
   readonly takesJson: boolean;
-  /** Answers what stands beside `"ok": true`; throws SlackApiError. */
+  /** Runs the method and returns the response's fields other than `"ok": true`. Throws SlackApiError. */
   readonly run: (args: Args, call: MethodCall) => Json;
 }
 
@@ -32,7 +32,7 @@ export function needScope(call: MethodCall, scope: string): void {
   throw new SlackApiError('missing_scope', { needed: scope, provided: scopes.join(',') });
 }
 
-/** An organisation's token must name the workspace, and a workspace's token need not (`team_id` of each method). */
+/** Validates `team_id`, which an organisation-wide token must pass and a workspace's token may omit. */
 export function needTeam(args: Args, { workspace: { spec } }: MethodCall, alsoValid?: string): void {
   if (spec.organisation?.hasApp !== true) return;
   const team = args.string('team_id');

@@ -3,7 +3,7 @@ import { vi } from 'vitest';
 import type { WireRequest, WireResponse } from '../../wire.ts';
 import { fetchOf, silent, type World } from './world.ts';
 
-/** A real Bolt app behind the receiver for Lambda, with the simulation behind its client. */
+/** Creates a real Bolt app that uses Bolt's Lambda receiver and calls the simulated Slack API. */
 export function boltApp(world: World): App {
   const { spec } = world.slack.workspace;
   const receiver = new AwsLambdaReceiver({ signingSecret: spec.signingSecret, logger: silent });

@@ -32,7 +32,7 @@ export const dialog: Json = {
 
 export const never = () => new Promise<never>(() => undefined);
 
-/** Messages of the app in the channel, in whatever world `world` gives at the time. */
+/** Returns helpers for the app's messages in the test channel. They call `world` each time to get the current world. */
 export function messagesIn(world: () => World) {
   const request = (blocks: readonly Json[], text = 'Promote shop?') =>
     world().slack.workspace.messages.post({

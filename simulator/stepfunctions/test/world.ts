@@ -25,10 +25,10 @@ export type Lambda = (invocation: Invocation) => LambdaOutcome | Promise<LambdaO
 
 export const ok = (payload: unknown): LambdaOutcome => ({ ok: true, payload });
 export const failed = (error: string, cause = ''): LambdaOutcome => ({ ok: false, error, cause });
-/** The Lambda API did not take the call. */
+/** Returns the outcome of an invocation that the Lambda API rejected. */
 export const refused = (error: string, cause = ''): LambdaOutcome => ({ ok: false, error, cause, refused: true });
 
-/** A clock, a Step Functions service and one function of the test's making behind every name. */
+/** Creates a clock and a Step Functions service in which every function name invokes the test's `lambda`. */
 export function world(lambda: Lambda = () => ok(null), seed = 'stepfunctions') {
   const clock = new VirtualClock(START_MS);
   const random = seeded(seed);

@@ -12,7 +12,7 @@ import type { ScalingState, ScheduledState, TargetState } from './state.ts';
 
 type Action = Pick<ScheduledState, 'name' | 'schedule' | 'start' | 'end' | 'min' | 'max'>;
 
-/** Actions that set a target's bounds at a time, and so pull its desired count up or down. */
+/** The operations on scheduled actions, which change a target's bounds at a set time and so its desired count. */
 export function scheduledOperations(state: ScalingState): Record<string, Operation> {
   return {
     PutScheduledAction: (input: PutScheduledActionRequest, call) => put(state, input, call),

@@ -24,7 +24,7 @@ export interface TargetState {
   max: number;
   suspended: Required<SuspendedState>;
   policies: ScalingPolicy[];
-  /** How many tasks the load asks for; a standby without traffic asks for none. */
+  /** The number of tasks that the current load requires. It is 0 for a standby without traffic. */
   demand: number;
   scheduled: ScheduledState[];
   pending: Work | undefined;
@@ -57,7 +57,7 @@ const ENFORCE_MS = 15_000;
 const SCALE_IN_MS = 15 * 60_000;
 const SCALE_OUT_MS = 3 * 60_000;
 
-/** Scalable targets of all regions. Timers exist only while something is to be corrected. */
+/** The scalable targets of all regions. A target has a timer only while a change of its capacity is pending. */
 export class ScalingState {
   readonly options: ScalingOptions;
   readonly targets = new Map<string, TargetState>();
@@ -83,7 +83,7 @@ export class ScalingState {
     return [region, namespace, resourceId, dimension].join('|');
   }
 
-  /** The target that a request names, or ObjectNotFoundException. */
+  /** Returns the target that a request names, or throws ObjectNotFoundException. */
   target(region: string, asked: Pick<ScalableTarget, 'ServiceNamespace' | 'ResourceId' | 'ScalableDimension'>) {
     const { ServiceNamespace: namespace, ResourceId: resourceId, ScalableDimension: dimension } = asked;
     const found = this.targets.get(this.key(region, namespace ?? '', resourceId ?? '', dimension ?? ''));
@@ -113,7 +113,10 @@ export class ScalingState {
     this.watch(target);
   }
 
-  /** Brings the resource within the target's bounds now, whatever is suspended: a scheduled action has changed them. */
+  /**
+   * Scales the resource into the target's bounds at once, even if scaling is suspended. Called after a scheduled action
+   * has changed the bounds.
+   */
   moveIntoBounds(target: TargetState): void {
     const desired = this.#desired(target);
     if (desired === undefined) return;
@@ -131,7 +134,7 @@ export class ScalingState {
     });
   }
 
-  /** Words as in the User Guide, "Scaling activities for Application Auto Scaling". */
+  /** Records a scaling activity, worded as in the User Guide, "Scaling activities for Application Auto Scaling". */
   note(
     target: TargetState,
     what: Pick<ScalingActivity, 'Description' | 'Cause' | 'StatusCode' | 'StatusMessage'>,

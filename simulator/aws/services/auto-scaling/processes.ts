@@ -3,8 +3,8 @@ import type { Operation } from '../../service.ts';
 import { type AutoScalingState, invalid, PROCESSES, type ProcessName } from './state.ts';
 
 /**
- * Processes of a group that people suspend and resume. Launch, Terminate, AddToLoadBalancer and ScheduledActions have an
- * effect here; the simulator does not have what the others do.
+ * The operations that suspend and resume a group's scaling processes. Only Launch, Terminate, AddToLoadBalancer and
+ * ScheduledActions are simulated, so suspending another process has no effect.
  */
 export function processOperations(state: AutoScalingState): Record<string, Operation> {
   return {

@@ -24,7 +24,7 @@ const SIMULATED = [
   'TimeZone',
 ];
 
-/** Actions that change a group's bounds and desired capacity at a time. */
+/** The operations on scheduled actions, which change a group's bounds and desired capacity at a set time. */
 export function scheduledOperations(state: AutoScalingState): Record<string, Operation> {
   return {
     PutScheduledUpdateGroupAction: (input: PutScheduledUpdateGroupActionType, call) => put(state, input, call),

@@ -15,7 +15,7 @@ export interface GroupInstance {
   readonly launched_ms: number;
   lifecycle: 'Pending' | 'InService' | 'Terminating' | 'Warmed:Pending' | 'Warmed:Stopped';
   work: Work | undefined;
-  /** The activity that is under way for it. */
+  /** The scaling activity that is in progress for this instance. */
   activity: Activity | undefined;
 }
 
@@ -27,9 +27,9 @@ export interface GroupState {
   readonly subnetIds: readonly string[];
   readonly targetGroupArns: readonly string[];
   readonly instanceType: _InstanceType;
-  /** The units of the group's sizes that an instance counts for. If undefined, it is 1, and AWS shows no weights. */
+  /** The capacity units that each instance counts for. If undefined, the weight is 1 and the API shows none. */
   readonly weight: number | undefined;
-  /** It keeps instances ready beside those in service. */
+  /** Whether the group has a warm pool of pre-initialised instances. */
   readonly hasWarmPool: boolean;
   readonly launchTemplate: { readonly id: string; readonly name: string; readonly version: string };
   readonly healthCheckType: string;
@@ -46,11 +46,11 @@ export interface GroupState {
   /** The names of processes that are suspended, and since when. */
   readonly suspended: Map<ProcessName, number>;
   scheduled: ScheduledState[];
-  /** The newest first. */
+  /** The group's scaling activities, newest first. */
   readonly activities: Activity[];
 }
 
-/** API reference, SuspendProcesses: `ScalingProcesses`. */
+/** The scaling processes that can be suspended. API reference, SuspendProcesses: `ScalingProcesses`. */
 export const PROCESSES = [
   'Launch',
   'Terminate',
@@ -84,7 +84,7 @@ export interface AutoScalingOptions extends ServiceOptions {
   readonly ec2?: InstanceRegistry;
 }
 
-/** Groups of all regions and what brings them toward their desired capacity. */
+/** Holds the Auto Scaling groups of all regions, and scales each toward its desired capacity. */
 export class AutoScalingState {
   readonly options: AutoScalingOptions;
   readonly groups = new Map<string, GroupState>();
@@ -101,7 +101,7 @@ export class AutoScalingState {
     return `${region}|${name}`;
   }
 
-  /** The group that a request names, or ValidationError. */
+  /** Returns the group that a request names, or throws ValidationError. */
   group(call: Pick<Call, 'region'>, name: string | undefined): GroupState {
     const wanted = required(name, 'AutoScalingGroupName', 'ValidationError');
     const found = this.groups.get(this.key(call.region, wanted));
@@ -110,8 +110,8 @@ export class AutoScalingState {
   }
 
   /**
-   * `why` is the cause that the activities report for the desired capacity. It is empty if instances only follow the
-   * capacity.
+   * Launches or terminates instances to reach the desired capacity. `why` is the cause of a capacity change, for the
+   * scaling activities. It is empty if the instances are only catching up with the capacity.
    */
   reconcile(group: GroupState, why = ''): void {
     const living = group.instances.filter(({ lifecycle }) => lifecycle === 'Pending' || lifecycle === 'InService');
@@ -164,7 +164,7 @@ export class AutoScalingState {
     return [why === '' ? [] : `${at} ${why}`, `${at} ${what}`].flat().join('  ');
   }
 
-  /** A running instance, for seeding. */
+  /** Seeds the group with an instance that is already in service. */
   seedInstance(group: GroupState): void {
     const instance = this.#newInstance(group);
     this.#inService(group, instance);

@@ -2,7 +2,7 @@ import type { DescribeAlarmsInput, DescribeAlarmsOutput, MetricAlarm, StateValue
 import { AwsError, type Call, type Operation } from '../../service.ts';
 import { page } from '../regional/input.ts';
 
-/** An alarm that was set up before: its description and, at any instant, its state. */
+/** A seeded alarm: its description, and a function that returns its state at a given time. */
 export interface SeedAlarm {
   readonly region: string;
   readonly description: MetricAlarm & { readonly AlarmName: string };

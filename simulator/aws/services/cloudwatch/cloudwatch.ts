@@ -14,7 +14,7 @@ export interface CloudWatch extends MetricSink {
   seedAlarm(alarm: SeedAlarm): void;
   /** Returns undefined if there is no such alarm. */
   alarmState(region: string, name: string): schemas.StateValue | undefined;
-  /** Holds an alarm in a state, whatever it watches. With undefined it follows its metric again. */
+  /** Forces an alarm into a state, regardless of its metric. Pass undefined to remove the override. */
   setAlarmState(region: string, name: string, state: schemas.StateValue | undefined): void;
   /** GetMetricData in a region succeeds with results of this status, until it is set to `Complete` again. */
   setResultStatus(region: string, status: 'Complete' | 'InternalError' | 'PartialData'): void;

@@ -9,7 +9,7 @@ export interface MetricSource {
   readonly metricName: string;
   readonly dimensions: Readonly<Record<string, string>>;
   readonly unit: StandardUnit;
-  /** There are no data points before. */
+  /** The time at which the metric's data points begin. */
   readonly since_ms: number;
   /** A data point can be read this long after its minute began. */
   readonly delay_ms: number;
@@ -48,7 +48,7 @@ export class MetricStore {
     this.#clock = clock;
   }
 
-  /** A source of the same region, name and dimensions replaces the one before. */
+  /** Registers a metric source, replacing any source with the same region, name and dimensions. */
   register(source: MetricSource): void {
     const dimensions = Object.entries(source.dimensions).map(([Name, Value]) => ({ Name, Value }));
     this.#sources.set(key(source.region, { ...source, dimensions }), source);

@@ -14,7 +14,10 @@ import { AwsError, type Call, type Operation } from '../../service.ts';
 import { page, required } from '../regional/input.ts';
 import type { MetricName, MetricStore, Point } from './metrics.ts';
 
-/** By region: the status of every result of GetMetricData, which then has no values (API reference, MetricDataResult). */
+/**
+ * Maps a region to the status code that GetMetricData returns there in place of values (API reference,
+ * MetricDataResult).
+ */
 export type Incomplete = ReadonlyMap<string, 'InternalError' | 'PartialData'>;
 
 export function metricOperations(store: MetricStore, incomplete: Incomplete): Record<string, Operation> {

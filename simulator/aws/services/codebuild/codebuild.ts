@@ -21,13 +21,13 @@ import { showBuild, showProject } from './views.ts';
 export interface CodeBuild {
   readonly service: Service;
   seedProject(project: SeedProject): void;
-  /** From now on the commands of the project's builds, those under way too, end so. */
+  /** Sets the function that decides the outcome of the project's builds, including those in progress. */
   setCommands(region: string, project: string, commands: Commands): void;
-  /** Whether the account's limit of concurrent builds is reached: no further build is taken. */
+  /** Sets whether the account's limit of concurrent builds is reached. While it is, new builds are rejected. */
   setLimitReached(region: string, reached: boolean): void;
   /** Every build of the region's project, oldest first. */
   builds(region: string, project: string): readonly { readonly id: string; readonly status: string }[];
-  /** When a build of any project was in a phase that ended by itself. */
+  /** Returns the time spans of all build phases that ended without being stopped, across all projects. */
   worked(): readonly WorkSpan[];
 }
 

@@ -6,10 +6,10 @@ export interface StartedBuild {
   readonly region: string;
   readonly project: string;
   readonly id: string;
-  /** 1 for the project's first build. */
+  /** The build number, which is 1 for the project's first build. */
   readonly number: number;
   readonly sourceVersion: string | undefined;
-  /** The project's variables with those of the request over them. */
+  /** The project's environment variables, merged with the request's overrides. */
   readonly variables: Readonly<Record<string, string>>;
 }
 
@@ -26,7 +26,7 @@ export interface Outcome {
   readonly apply?: () => void;
 }
 
-/** Decides, when the phase BUILD ends, what the commands have done. */
+/** Returns the outcome of a build's commands. Called when the BUILD phase ends. */
 export type Commands = (build: StartedBuild) => Outcome;
 
 export interface SeedProject {
@@ -35,7 +35,7 @@ export interface SeedProject {
   readonly commands: Commands;
   readonly description?: string;
   readonly serviceRole?: string;
-  /** 60 when left out, as CodeBuild has it. */
+  /** The build timeout. Defaults to 60, as in CodeBuild. */
   readonly timeout_min?: number;
   readonly variables?: Readonly<Record<string, string>>;
 }

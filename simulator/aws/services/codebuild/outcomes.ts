@@ -17,7 +17,7 @@ export function planWithoutChanges(): Outcome {
   return { succeeds: true, log };
 }
 
-/** `changes` as the plan shows them. */
+/** Returns the outcome of a Terraform plan that finds changes. `changes` are the lines that the plan prints. */
 export function planWithChanges(
   changes: readonly string[],
   { succeeds = false }: { readonly succeeds?: boolean } = {},
@@ -30,14 +30,14 @@ export function planFails(error: string): Outcome {
   return { succeeds: false, log: [`Error: ${error}`], failed: { command: PLAN, exitStatus: 1 } };
 }
 
-/** `apply` changes the world as the build says that it did. */
+/** Returns the outcome of a successful Terraform apply. `apply` makes its changes in the simulated world. */
 export const applies = (apply: () => void): Outcome => ({
   succeeds: true,
   log: ['Apply complete! Resources: 1 added, 0 changed, 0 destroyed.'],
   apply,
 });
 
-/** An apply that ends half way may have changed something. */
+/** Returns the outcome of a failed Terraform apply. `apply` makes any changes that came before the failure. */
 export function applyFails(error: string, apply?: () => void): Outcome {
   const failed = { command: APPLY, exitStatus: 1 };
   return { succeeds: false, log: [`Error: ${error}`], failed, ...(apply === undefined ? {} : { apply }) };

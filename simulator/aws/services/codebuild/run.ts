@@ -29,7 +29,7 @@ const PHASES: readonly (readonly [BuildPhaseType, string, number, number])[] = [
   ['FINALIZING', 'codebuild.finalizing', 1, 5],
 ];
 
-/** Goes through the phases while the region serves; infinite durations end at the project's time limit. */
+/** Runs a build's phases while its region is up. A phase of infinite duration ends at the project's timeout. */
 export function runBuild(links: RunLinks, project: Project, build: BuildState): void {
   endPhase(links, build, 'SUCCEEDED');
   let result: StatusType = 'SUCCEEDED';
@@ -76,7 +76,7 @@ function limitTime(links: RunLinks, build: BuildState): void {
   build.works.push(links.work.after([region], build.timeout_min * 60_000, () => stopBuild(links, build, 'TIMED_OUT')));
 }
 
-/** Ends it where it is. */
+/** Ends the build in its current phase. Does nothing if the build has already ended. */
 export function stopBuild(links: RunLinks, build: BuildState, status: 'STOPPED' | 'TIMED_OUT'): void {
   if (build.to_ms !== undefined) return;
   endPhase(links, build, status, status === 'TIMED_OUT' ? 'Build has timed out. ' : undefined);

@@ -24,7 +24,7 @@ export function parseDecimal(text: string): Decimal {
   return inRange(decimal);
 }
 
-/** As DynamoDB stores it: no exponent, no leading or trailing zeros. */
+/** Formats a number as DynamoDB stores it: no exponent, no leading or trailing zeros. */
 export function formatDecimal({ digits, exponent }: Decimal): string {
   const negative = digits < 0n;
   const text = String(negative ? -digits : digits);

@@ -99,7 +99,7 @@ export function valueAt(item: Item, path: Path): AttributeValue | undefined {
   return value;
 }
 
-/** The parts of an item that the paths name, in the item's own structure; list elements close up. */
+/** Applies a projection: returns only the given paths, nested as in the item. Lists are compacted, without gaps. */
 export function project(item: Item, paths: readonly Path[]): Record<string, AttributeValue> {
   const present = paths.filter((path) => valueAt(item, path) !== undefined);
   return projectMap({ M: { ...item } }, present).M ?? {};

@@ -3,7 +3,7 @@ import { isReservedWord } from './reserved-words.ts';
 import { Tokens } from './tokens.ts';
 import { type Item, invalid, normaliseValue } from './values.ts';
 
-/** `a.b[2]` with its placeholders resolved. */
+/** A document path, such as `a.b[2]`, with its placeholders resolved. */
 export type Path = readonly (string | number)[];
 
 export type Operand =
@@ -59,7 +59,7 @@ export class Placeholders {
     return normaliseValue(value);
   }
 
-  /** To be called when all of the request's expressions are parsed. */
+  /** Throws if a name or value is unused. Call it after parsing all of the request's expressions. */
   finish(): void {
     const names = Array.from(this.#unused).filter((each) => each.startsWith('#'));
     const values = Array.from(this.#unused).filter((each) => !each.startsWith('#'));
@@ -107,7 +107,7 @@ function parseName(tokens: Tokens, placeholders: Placeholders): string {
   return tokens.take().text;
 }
 
-/** Neither in a projection nor in an update may one path contain another. */
+/** Throws if one path contains another, which DynamoDB forbids in projections and updates. */
 export function refuseOverlap(paths: readonly Path[], tokens: Tokens): void {
   paths.forEach((one, index) => {
     for (const two of paths.slice(index + 1)) {

@@ -20,7 +20,7 @@ export function keyAttributes({ partition, sort }: KeySchema): readonly KeyAttri
   return sort === undefined ? [partition] : [partition, sort];
 }
 
-/** The key within an item that is about to be stored. */
+/** Validates and returns the key of an item that is about to be stored. */
 export function keyOfItem(schema: KeySchema, item: Item): Item {
   for (const { name, type } of keyAttributes(schema)) {
     const value = item[name];
@@ -38,7 +38,7 @@ export function keyOfItem(schema: KeySchema, item: Item): Item {
   return key;
 }
 
-/** A key as Get, Update, Delete and Batch requests give it: the key's attributes and no others. */
+/** Validates the key of a Get, Update, Delete or Batch request, which must have exactly the key attributes. */
 export function checkKey(schema: KeySchema, key: Item): Item {
   const attributes = keyAttributes(schema);
   const fits = attributes.every(({ name, type }) => {
@@ -87,7 +87,7 @@ interface KeyCondition {
   readonly sort: Condition | undefined;
 }
 
-/** `pk = :v [AND <one condition on the sort key>]`, in either order. */
+/** Splits a Query's key condition, which has the form `pk = :v [AND <one condition on the sort key>]`, in either order. */
 export function keyConditionOf(schema: KeySchema, condition: Condition): KeyCondition {
   const parts = condition.kind === 'and' ? [condition.left, condition.right] : [condition];
   let partition: AttributeValue | undefined;

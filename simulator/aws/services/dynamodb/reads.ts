@@ -21,7 +21,7 @@ const PAGE_BYTES = 1024 * 1024;
 const BATCH_BYTES = 16 * 1024 * 1024;
 const BATCH_KEYS = 100;
 
-/** Finds the tables, and the age of an eventually consistent read. */
+/** Gives read operations their table, and the staleness of an eventually consistent read. */
 export interface Reader {
   tableOf(name: string | undefined, call: Call): Table;
   /** Returns the instant whose state a read shows, or undefined for a consistent read. */

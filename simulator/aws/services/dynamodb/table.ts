@@ -24,9 +24,9 @@ export interface TableSpec {
   readonly replicas?: readonly string[];
   /** MultiRegionConsistency is STRONG: the other regions have each write at once. */
   readonly isStrong?: boolean;
-  /** The time from a write in this region until the other regions can read it. By default it is drawn. */
+  /** The time from a write in this region until the other regions can read it. Random by default. */
   readonly replicationLag_ms?: number;
-  /** Off by default. It is only shown: DeleteTable is not simulated. */
+  /** Off by default. The setting is reported but has no effect, because DeleteTable is not simulated. */
   readonly deletionProtection?: boolean;
   readonly pointInTimeRecovery?: boolean;
 }
@@ -49,7 +49,7 @@ interface Row {
 /** The greatest age of an eventually consistent read. */
 const HISTORY_MS = 60_000;
 
-/** One table in one region. Every method is synchronous: nothing comes between a condition and its write. */
+/** One table in one region. Every method is synchronous, so a conditional write is atomic. */
 export class Table {
   readonly spec: TableSpec;
   readonly arn: string;
@@ -69,7 +69,7 @@ export class Table {
     this.#onChange = onChange;
   }
 
-  /** Without `asOf_ms` the read is consistent. */
+  /** Returns the item as it was at `asOf_ms`. Without `asOf_ms`, the read is strongly consistent. */
   get(key: Item, asOf_ms?: number): Item | undefined {
     const row = this.#find(checkKey(this.spec.key, key));
     return row === undefined ? undefined : itemOf(row, asOf_ms);
@@ -84,7 +84,7 @@ export class Table {
     this.#commitHere(checkKey(this.spec.key, normaliseItem(key)), undefined, now_ms);
   }
 
-  /** A write that arrives from another region. */
+  /** Applies a write that is replicated from another region. The last writer wins. */
   replicate(key: Item, item: Item | undefined, written_ms: number, origin: string, now_ms: number): void {
     const last = this.#find(key)?.versions.at(-1);
     const wins =

@@ -36,7 +36,7 @@ export function tagged(value: AttributeValue): Tagged {
   return only as unknown as Tagged;
 }
 
-/** A checked copy: numbers in their stored form, sets without duplicates. */
+/** Validates a value and returns a copy, with numbers in their stored form and sets free of duplicates. */
 export function normaliseValue(value: AttributeValue): AttributeValue {
   const [tag, content] = tagged(value);
   switch (tag) {
@@ -94,7 +94,7 @@ export function equalItems(a: Item, b: Item): boolean {
   return canonical({ M: { ...a } }) === canonical({ M: { ...b } });
 }
 
-/** The same text for equal values: sets and maps have no order. */
+/** Serialises a value so that equal values give equal strings, ignoring the order within sets and maps. */
 export function canonical(value: AttributeValue): string {
   const [tag, content] = tagged(value);
   switch (tag) {
@@ -121,7 +121,7 @@ export function canonical(value: AttributeValue): string {
   }
 }
 
-/** Order of strings (UTF-8 bytes), numbers and binaries; undefined when the values have no common order. */
+/** Compares two strings (by UTF-8 bytes), numbers or binaries. Returns undefined for any other pair of types. */
 export function compareValues(a: AttributeValue, b: AttributeValue): number | undefined {
   const [left, right] = [tagged(a), tagged(b)];
   if (left[0] === 'N' && right[0] === 'N') return compareNumbers(left[1], right[1]);
@@ -130,7 +130,7 @@ export function compareValues(a: AttributeValue, b: AttributeValue): number | un
   return undefined;
 }
 
-/** A copy that its owner may change. */
+/** Returns a deep copy of the item, which the caller may mutate. */
 export function copyItem(item: Item): Record<string, AttributeValue> {
   const copy: Record<string, AttributeValue> = {};
   for (const [name, value] of Object.entries(item)) copy[name] = copyValue(value);
@@ -147,7 +147,10 @@ function copyValue(value: AttributeValue): AttributeValue {
 /** Stored items never change, and every page of a query adds them up. */
 const sizes = new WeakMap<Item, number>();
 
-/** https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/CapacityUnitCalculations.html */
+/**
+ * Returns an item's size as DynamoDB counts it:
+ * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/CapacityUnitCalculations.html
+ */
 export function itemBytes(item: Item): number {
   const known = sizes.get(item);
   if (known !== undefined) return known;

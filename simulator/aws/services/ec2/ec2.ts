@@ -70,7 +70,7 @@ interface Region {
 
 type Values<T> = Readonly<Record<string, (item: T) => readonly (string | undefined)[]>>;
 
-/** Read only: networks and instances are seeded, or made by EC2 Auto Scaling. */
+/** Simulates EC2, read-only. Networks and instances are seeded, or created by EC2 Auto Scaling. */
 export function createEc2(_options: ServiceOptions): Ec2 {
   const regions = new Map<string, Region>();
   const at = (region: string): Region => {

@@ -8,11 +8,11 @@ import type {
 import { AwsError, type Service } from '../../service.ts';
 import { refuseUnsimulated } from '../regional/input.ts';
 
-/** What instances are launched from. It is read only: a missing template or image stops no launch here. */
+/** Seeds launch templates and images. They are only described: a missing one does not fail a simulated launch. */
 export interface Launches {
-  /** A template has one version. Undefined deletes it. */
+  /** Sets the only version of a launch template. Pass undefined to delete the template. */
   putLaunchTemplate(region: string, id: string, data: ResponseLaunchTemplateData | undefined): void;
-  /** Undefined deregisters it. */
+  /** Registers an image. Pass undefined to deregister it. */
   putImage(region: string, id: string, image: Image | undefined): void;
 }
 

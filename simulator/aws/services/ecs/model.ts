@@ -9,12 +9,12 @@ export interface TaskState {
   readonly taskDefinitionArn: string;
   readonly ip: string;
   readonly availabilityZone: string;
-  /** The target groups that it registers with: those of its deployment. */
+  /** The target groups that the task registers with, taken from its deployment. */
   readonly loadBalancers: readonly LoadBalancer[];
   readonly created_ms: number;
   lastStatus: 'PROVISIONING' | 'PENDING' | 'RUNNING' | 'DEACTIVATING' | 'DEPROVISIONING' | 'STOPPED';
   desiredStatus: 'RUNNING' | 'STOPPED';
-  /** Running and, behind a load balancer, healthy: counts for a deployment. */
+  /** True if the task is running and, behind a load balancer, healthy. Only ready tasks advance a deployment. */
   ready: boolean;
   started_ms: number | undefined;
   stopped_ms: number | undefined;
@@ -27,7 +27,7 @@ export interface TaskState {
 export interface DeploymentState {
   readonly id: string;
   readonly taskDefinitionArn: string;
-  /** A blue/green deployment registers its tasks in the other target group. */
+  /** The target groups of this deployment's tasks. They alternate between blue/green deployments. */
   readonly loadBalancers: readonly LoadBalancer[];
   readonly created_ms: number;
   updated_ms: number;
@@ -41,17 +41,17 @@ export interface EcsServiceState {
   readonly arn: string;
   readonly name: string;
   readonly clusterArn: string;
-  /** As the service was made with them; its deployments may use the alternate target groups. */
+  /** The load balancers that the service was created with. Its deployments may use the alternate target groups. */
   readonly loadBalancers: readonly LoadBalancer[];
   readonly controller: 'ECS' | 'CODE_DEPLOY';
   readonly launchType: 'FARGATE' | 'EC2';
   readonly schedulingStrategy: 'REPLICA' | 'DAEMON';
-  /** A task that ECS stops first drains for the deregistration delay of its target groups. */
+  /** Whether a task drains for its target groups' deregistration delay before ECS stops it. */
   readonly drains: boolean;
   /** The subnets that give its tasks their addresses. If empty, tasks use the addresses of their instances. */
   readonly subnets: readonly string[];
   readonly securityGroupIds: readonly string[];
-  /** None: it has a launch type. */
+  /** Empty if the service uses a launch type instead of capacity providers. */
   capacityProviders: readonly string[];
   readonly created_ms: number;
   status: 'ACTIVE' | 'DRAINING' | 'INACTIVE';
@@ -60,7 +60,7 @@ export interface EcsServiceState {
   /** The reason why its tasks fail to start, or undefined if they start. */
   startFailure: string | undefined;
   healthCheckGracePeriod_s: number;
-  /** The first is the primary one. */
+  /** The service's deployments, with the primary deployment first. */
   deployments: DeploymentState[];
   tasks: TaskState[];
   events: { readonly id: string; readonly at_ms: number; readonly message: string }[];

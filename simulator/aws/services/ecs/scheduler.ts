@@ -10,8 +10,8 @@ const STOPPED_SHOWN_MS = 3_600_000;
 const DEFAULT_CHECK_MS = 10_000;
 
 /**
- * Brings a service toward what is asked of it: starts what is missing, stops what is too much, and replaces an older
- * deployment's tasks one for one as new ones become ready (minimum healthy 100 %, maximum 200 %). Safe to call often.
+ * Starts or stops tasks to reach the service's desired count. Replaces an older deployment's tasks one for one as new
+ * tasks become ready (minimum healthy 100 %, maximum 200 %). Safe to call repeatedly.
  */
 export function reconcile(state: EcsState, service: EcsServiceState): void {
   const primary = service.deployments[0];
@@ -40,11 +40,11 @@ export function reconcile(state: EcsState, service: EcsServiceState): void {
   finishDeployments(state, service, primary);
 }
 
-/** ECS's own blue/green deployment: each registers its tasks in the target group that the one before did not use. */
+/** Returns whether the service uses ECS's built-in blue/green deployments, which alternate between target groups. */
 export const alternates = ({ loadBalancers }: Pick<EcsServiceState, 'loadBalancers'>): boolean =>
   loadBalancers.some((one) => one.advancedConfiguration?.alternateTargetGroupArn !== undefined);
 
-/** The same load balancers with each pair of target groups exchanged. */
+/** Returns the load balancers with each target group swapped for its alternate. */
 export const exchanged = (loadBalancers: readonly LoadBalancer[]): readonly LoadBalancer[] =>
   loadBalancers.map((one) => {
     const { alternateTargetGroupArn } = one.advancedConfiguration ?? {};
@@ -233,7 +233,7 @@ function isDraining(service: EcsServiceState, task: TaskState): boolean {
   return service.drains && task.desiredStatus === 'STOPPED' && task.lastStatus !== 'STOPPED';
 }
 
-/** Tasks that are meant to run, whatever they are doing now. */
+/** Returns the tasks whose desired status is RUNNING, regardless of their current status. */
 export function living(service: EcsServiceState): TaskState[] {
   return service.tasks.filter((task) => task.desiredStatus === 'RUNNING');
 }

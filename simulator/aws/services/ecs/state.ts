@@ -56,7 +56,7 @@ export class EcsState {
     return [...this.services.values()].filter((service) => service.clusterArn === cluster.arn);
   }
 
-  /** By ARN, `family:revision`, or the newest of a family. */
+  /** Finds a task definition by ARN or `family:revision`. A family name alone finds the newest revision. */
   findTaskDefinition(region: string, name: string): TaskDefinitionState | undefined {
     const here = [...this.taskDefinitions.values()].filter((one) => one.region === region);
     const exact = here.find(

@@ -73,8 +73,8 @@ export function setDesired(state: EcsState, service: EcsServiceState, desiredCou
 }
 
 /**
- * "The scheduling strategy deploys exactly one task on each active container instance" (API reference, CreateService,
- * `schedulingStrategy`).
+ * Sets a cluster's number of container instances, and scales its daemon services to match. "The scheduling strategy
+ * deploys exactly one task on each active container instance" (API reference, CreateService, `schedulingStrategy`).
  */
 export function setInstances(state: EcsState, cluster: EcsClusterState, count: number): void {
   cluster.containerInstances = count;

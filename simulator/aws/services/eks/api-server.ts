@@ -5,9 +5,9 @@ import type { Workload } from './workload.ts';
 export interface Cluster {
   readonly name: string;
   readonly isPublic: boolean;
-  /** By `namespace/name`. An autoscaler has its Deployment's name and `-hpa`. */
+  /** The Deployments, by `namespace/name`. An autoscaler is named after its Deployment, with the suffix `-hpa`. */
   readonly deployments: Map<string, Workload>;
-  /** 401 without an access entry, 403 without a Role. */
+  /** If set, requests fail with this status: 401 simulates a missing access entry, 403 a missing Role. */
   refusal: 401 | 403 | undefined;
   authenticationMode?: 'CONFIG_MAP' | 'API_AND_CONFIG_MAP' | 'API';
 }
@@ -23,7 +23,10 @@ const answerList = (items: readonly object[]): WireResponse => toJsonResponse(20
 
 const PATH_PATTERN = /^\/(?:api|apis\/[\w.]+)\/v\d\/namespaces\/([^/]+)\/(\w+)(?:\/([^/]+))?(\/scale)?$/;
 
-/** The part of the Kubernetes API that scales a Deployment. `npm run e2e -- eks` plays the same on the real one. */
+/**
+ * Serves the part of the Kubernetes API that scales a Deployment. `npm run e2e -- eks` tests the same calls against a
+ * real API server.
+ */
 export function serveKubernetes(cluster: Cluster, request: WireRequest): WireResponse {
   const { method, url } = request;
   if (cluster.refusal === 401 || !hasToken(request)) return refuse(401, 'Unauthorized');

@@ -9,7 +9,7 @@ export class Metadata {
   labels: Record<string, string> = {};
   annotations: Record<string, string> = {};
   owner: Owner | undefined;
-  /** By field. Whoever changes a value becomes its manager. Writing the same value again changes nothing. */
+  /** The manager of each field: the last client that changed its value. Writing the same value does not count. */
   readonly managers: Record<string, string> = {};
 
   describe(name: string): object {

@@ -11,7 +11,7 @@ export interface WorkloadOptions extends ServiceOptions {
 export interface WorkloadSeed {
   readonly region: string;
   readonly replicas: number;
-  /** Of its autoscaler. Left out if it has none. */
+  /** The bounds of the workload's autoscaler. Omitted if it has no autoscaler. */
   readonly bounds?: Bounds;
   readonly targetGroupArn?: string | undefined;
 }
@@ -27,7 +27,7 @@ interface Pod {
   work: Work | undefined;
 }
 
-/** As in a pod template. */
+/** A container of a pod template. */
 export interface Container {
   readonly name: string;
   readonly image: string;
@@ -45,12 +45,12 @@ export interface Neighbour {
 /** The default of the controller manager's `--horizontal-pod-autoscaler-sync-period`. */
 const AUTOSCALER_PERIOD_MS = 15_000;
 
-/** Pods that follow a count, and an autoscaler that keeps the count within its bounds. */
+/** A simulated Deployment: its pods, and an optional autoscaler that keeps the replica count within bounds. */
 export class Workload {
   replicas: number;
   bounds: Bounds | undefined;
   pods: readonly Pod[] = [];
-  /** While it is set, no pod finds a node. */
+  /** The reason why new pods cannot be scheduled on a node, or undefined if they can. */
   startFailure: string | undefined;
   containers: readonly Container[] = [];
   initContainers: readonly Container[] = [];
@@ -82,7 +82,7 @@ export class Workload {
     return this.metadata.managers['template'] ?? 'kubectl';
   }
 
-  /** The tool applies a manifest that has the present count. */
+  /** Simulates `tool` applying a manifest with the current replica count, which makes it the field manager. */
   set manager(tool: string) {
     Object.assign(this.metadata.managers, { template: tool, replicas: tool });
   }
@@ -103,7 +103,7 @@ export class Workload {
     this.#autoscaleSoon();
   }
 
-  /** Gives the autoscaler metrics, which ask for so many pods. With 0 it goes to its minimum at its next look. */
+  /** Sets the pod count that the autoscaler's metrics call for. With 0, its next evaluation scales to the minimum. */
   setDemand(podCount: number): void {
     this.#demand = podCount;
     this.#autoscaleSoon();

@@ -9,9 +9,9 @@ export interface RoutedRequest {
   readonly path: string;
   /** Defaults to GET. */
   readonly method?: string;
-  /** Names in lower case. */
+  /** The request headers, with names in lower case. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** The client's address, or undefined if it is in no block of addresses. */
+  /** The client's address. If undefined, the request matches no `source-ip` condition. */
   readonly sourceIp?: string;
 }
 

@@ -65,7 +65,7 @@ export interface TargetRegistry {
   drainedAt_ms(targetGroupArn: string, id: string): number | undefined;
   /** Routes all requests from one target group to the other, in every rule that names either. */
   shift(fromArn: string, toArn: string): void;
-  /** For seeding: the target has been there for long and is healthy. */
+  /** Marks a seeded target as healthy at once, as if it had been registered long ago. */
   settle(targetGroupArn: string, id: string): void;
 }
 

@@ -18,7 +18,7 @@ export interface LoadBalancerState {
 
 export interface RuleState {
   readonly arn: string;
-  /** `default`, or a number from 1 in text; the lowest that matches wins. */
+  /** `default`, or a number from 1 as a string. The matching rule with the lowest number wins. */
   priority: string;
   conditions: readonly RuleCondition[];
   actions: readonly Action[];
@@ -30,9 +30,9 @@ export interface ListenerState {
   readonly loadBalancerArn: string;
   port: number;
   protocol: ProtocolEnum;
-  /** The first is the default one. DescribeListeners shows no other (API reference, Listener). */
+  /** The first certificate is the default, and the only one that DescribeListeners shows (API reference, Listener). */
   readonly certificateArns: readonly string[];
-  /** By priority; the last one is the default rule. */
+  /** The listener's rules in priority order. The last one is the default rule. */
   rules: RuleState[];
 }
 

@@ -44,7 +44,7 @@ function modifyListener(state: ElbState, input: ModifyListenerInput, call: Call)
   return { Listeners: [showListener(listener)] };
 }
 
-/** Refuses actions that AWS would not take as a rule's or a listener's. */
+/** Throws if AWS would reject these actions for a rule or a listener. */
 export function requireActions(state: ElbState, region: string, actions: readonly Action[]): void {
   const last = actions.at(-1);
   if (last === undefined) throw new AwsError('ValidationError', 'At least one action must be specified');
@@ -85,7 +85,7 @@ function requireTarget(group: TargetGroupState, id: string): void {
   throw new AwsError(group.targetType === 'instance' ? 'InvalidTargetException' : 'ValidationError', message);
 }
 
-/** Registering again what is registered changes nothing; what drains is registered again. */
+/** Registers a target. Does nothing if the target is already registered, unless it is draining. */
 export function register(state: ElbState, group: TargetGroupState, id: string, port = group.port): void {
   const known = state.targets(group).find((one) => one.id === id && one.port === port);
   if (known !== undefined && known.drainedAt_ms === undefined) return;
@@ -109,7 +109,7 @@ export function deregister(state: ElbState, group: TargetGroupState, id: string,
   }
 }
 
-/** As ECS leaves a rule behind after a blue/green deployment: weights for both, all to one of them. */
+/** Returns the action as ECS leaves it after a blue/green deployment: weight 100 for `to` and 0 for `from`. */
 export function shifted(action: Action, from: string, to: string): Action {
   const groups = forwardsOf(action);
   if (!groups.has(from) && !groups.has(to)) return action;

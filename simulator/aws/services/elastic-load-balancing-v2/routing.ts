@@ -5,11 +5,11 @@ import { type ElbState, forwardsOf } from './state.ts';
 
 /** The decision of a load balancer's rules about a request. */
 export type Decision =
-  /** To one of these target groups, by weight. */
+  /** The request is forwarded to one of these target groups, chosen by weight. */
   | { readonly kind: 'forward'; readonly weights: ReadonlyMap<string, number> }
   | { readonly kind: 'answer'; readonly status: number; readonly contentType: string; readonly body: string }
   | { readonly kind: 'redirect'; readonly status: number }
-  /** Nothing listens, or the region does not serve: no answer at all. */
+  /** The request gets no response, because the port has no listener or the region is down. */
   | { readonly kind: 'unreachable' };
 
 /** The route that a load balancer gives a request. */
@@ -18,7 +18,7 @@ export type Route =
   | { readonly kind: 'answer'; readonly status: number; readonly body: string }
   | Exclude<Decision, { kind: 'forward' | 'answer' }>;
 
-/** Returns undefined if no load balancer has this name. */
+/** Evaluates a load balancer's rules for a request. Returns undefined if no load balancer has this DNS name. */
 export function decide(state: ElbState, dnsName: string, request: RoutedRequest): Decision | undefined {
   const balancer = [...state.loadBalancers.values()].find((one) => one.dnsName === dnsName.toLowerCase());
   if (balancer === undefined) return undefined;

@@ -18,7 +18,7 @@ const LAST_PRIORITY = 50_000;
 /** "Rules per Application Load Balancer (not counting default rules): 100" (User Guide, "Quotas"). */
 const RULES = 100;
 
-/** The rules of listeners, beside the default rule that ModifyListener changes. */
+/** The operations on listener rules. The default rule is changed by ModifyListener instead. */
 export function ruleOperations(state: ElbState): Record<string, Operation> {
   return {
     CreateRule: (input: CreateRuleInput, call) => create(state, input, call),

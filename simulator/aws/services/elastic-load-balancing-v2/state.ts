@@ -63,7 +63,10 @@ export class ElbState {
     return [...new Set(forwarding.map((listener) => listener.loadBalancerArn))];
   }
 
-  /** Whether any load balancer forwards to it. Asked for every target every second: makes no lists. */
+  /**
+   * Returns whether any listener forwards to the target group. Avoids building lists, because it runs every second for
+   * every target.
+   */
   isUsed(targetGroupArn: string): boolean {
     for (const listener of this.listeners.values()) if (leadsTo(listener, targetGroupArn)) return true;
     return false;

@@ -1,8 +1,9 @@
 import { AwsError } from '../../service.ts';
 
 /**
- * Event patterns (EventBridge User Guide, "Creating event patterns" and "Comparison operators"): exact values, `prefix`,
- * `suffix`, `exists`, `anything-but` (of values or a prefix), `equals-ignore-case`. Others are refused by name.
+ * An event pattern (EventBridge User Guide, "Creating event patterns" and "Comparison operators"). Supports exact
+ * values, `prefix`, `suffix`, `exists`, `anything-but` (of values or a prefix) and `equals-ignore-case`. Any other
+ * operator fails with an error that names it.
  */
 export type Pattern = { readonly [key: string]: Pattern | readonly Condition[] };
 type Condition = string | number | boolean | null | Readonly<Record<string, unknown>>;

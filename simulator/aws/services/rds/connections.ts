@@ -5,10 +5,9 @@ import type { RdsState } from './state.ts';
 const PUBLISH_DELAY_MS = 60_000;
 
 /**
- * `DatabaseConnections`, a data point a minute: of an instance by `DBInstanceIdentifier`, of a cluster by
- * `DBClusterIdentifier`, and with `Role` of its writer or its readers (Aurora User Guide, "Instance-level metrics for Amazon
- * Aurora" and "Dimensions for Aurora metrics"). All clients are at the first instance. No instance serves: no data point,
- * which is not the same as no client.
+ * Publishes `DatabaseConnections` every minute: by `DBInstanceIdentifier`, by `DBClusterIdentifier`, and by cluster and
+ * `Role` (Aurora User Guide, "Instance-level metrics for Amazon Aurora" and "Dimensions for Aurora metrics"). All
+ * clients connect to the first instance. If no instance is up, the data point is missing rather than zero.
  */
 export function publishConnections(state: RdsState, metrics: MetricSink): void {
   const register = (

@@ -13,14 +13,14 @@ interface StatusOptions {
 export interface RdsControls {
   /** Whether there is a cluster or instance of that name in the region, or, without a region, a global cluster. */
   knows(region: string | undefined, id: string): boolean;
-  /** The true status of a cluster or instance, whatever it shows. Undefined if there is none. */
+  /** Returns the actual status of a cluster or instance, ignoring overrides, or undefined if it does not exist. */
   statusOf(region: string, id: string): string | undefined;
-  /** The cluster that an instance belongs to, by its identifier. */
+  /** Returns the identifier of the cluster that an instance belongs to. */
   clusterWith(region: string, instance: string): string | undefined;
   /** Makes a cluster or instance of the region show this status. With null it shows its own status again. */
   setStatus(region: string, id: string, status: string | null, options?: StatusOptions): void;
   setGlobalStatus(globalClusterId: string, status: string | null, options?: StatusOptions): void;
-  /** Makes a member show this SynchronizationStatus, or its own with null. The replication itself does not change. */
+  /** Overrides the SynchronizationStatus that a member shows, without affecting replication. Null resets it. */
   setSynchronization(region: string, clusterId: string, status: string | null): void;
   /**
    * Sets the number of open connections that `who` has to a cluster: an application's tasks, or a person's client.
@@ -31,13 +31,13 @@ export interface RdsControls {
   showConnections(region: string, clusterId: string, shown: boolean): void;
   /** Sets the progress that AWS shows while it copies a volume. By default it shows a falling lag, and no percentage. */
   showSync(shown: { readonly lag?: boolean; readonly percent?: boolean }): void;
-  /** A subnet group, parameter group, instance class or engine version is not in the region, or is there again. */
+  /** Removes a subnet group, parameter group, instance class or engine version from the region, or restores it. */
   setAbsent(region: string, name: string, absent: boolean): void;
-  /** Changes what a cluster, or an instance outside Aurora, says of itself. */
+  /** Changes the settings that the API reports for a cluster or a non-Aurora instance. */
   changeSettings(region: string, id: string, settings: ClusterSettings & InstanceSettings): void;
-  /** From now on statuses that serve come and go on every cluster and instance, as the seed draws them. */
+  /** Makes every cluster and instance show random transient statuses from now on. None of them interrupts service. */
   letStatusesPass(): void;
-  /** AWS takes the move back that is under way, if the writer has not changed yet. */
+  /** Makes AWS cancel the running failover or switchover, if the writer has not changed yet. */
   cancelTransfer(globalClusterId: string): void;
 }
 

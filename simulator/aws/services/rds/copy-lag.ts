@@ -7,7 +7,7 @@ export function copyLag({ backlog_ms, total_ms, work }: Sync, floor_ms: number):
   return { lag_ms: floor_ms + slope * work.left_ms(), slope, floor_ms };
 }
 
-/** The lag some time after it was noted. */
+/** Returns the lag `after_ms` after the given `Lag` was recorded. */
 export function lagAt({ lag_ms, slope, floor_ms }: Lag, after_ms: number): number {
   return slope === 0 ? lag_ms : Math.max(floor_ms, lag_ms - slope * after_ms);
 }

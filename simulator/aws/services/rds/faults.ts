@@ -7,29 +7,31 @@ interface OfKinds {
 }
 
 /**
- * The faults of a move of the writer, by name. Each is off until a scenario turns it on. Durations are no faults: each
- * has a name of its own (`environment.fix`).
+ * The RDS faults that a scenario can inject, by name. All are off by default. To make an operation slow, set its named
+ * duration with `environment.fix` instead.
  */
 export interface RdsFaults {
   /**
-   * AWS takes a call back that it had accepted: `cancelling`, then both clusters as they were (API reference,
-   * FailoverState). When it does is not documented: after `after_ms`, drawn (`rds.failover-cancel`) when left out.
+   * AWS cancels a move that it had accepted: the status is `cancelling`, then both clusters are as before (API
+   * reference, FailoverState). The timing is not documented. Here it happens after `after_ms`, which defaults to a
+   * random `rds.failover-cancel` duration.
    */
   readonly 'failover-cancelled': OfKinds & {
     readonly after_ms?: number;
-    /** How many calls are taken back; all of them when left out. */
+    /** The number of moves to cancel. Defaults to all. */
     readonly times?: number;
   };
-  /** A move does not end before the fault is turned off, or AWS is made to take it back with `cancelTransfer`. */
+  /** A move hangs until the fault is turned off or `cancelTransfer` cancels the move. */
   readonly 'failover-hangs': OfKinds;
-  /** AWS refuses to begin a move with this code, for so long; until it is turned off when left out. */
+  /** AWS rejects new moves with `code` for `for_ms`, or by default until the fault is turned off. */
   readonly 'failover-refused': OfKinds & {
     readonly code: 'InvalidGlobalClusterStateFault' | 'InvalidDBClusterStateFault';
     readonly for_ms?: number;
   };
   /**
-   * The statuses after the writer moved, until `rds.failover-settle-cluster` and `rds.failover-settle-global` are over,
-   * instead of `promoting` and `failing-over`. The global cluster can settle only while the old primary's region serves.
+   * Replaces the statuses `promoting` and `failing-over` after the writer has moved, until the durations
+   * `rds.failover-settle-cluster` and `rds.failover-settle-global` end. With `needsOldRegion`, the global cluster
+   * settles only while the old primary's region is up.
    */
   readonly 'settles-as': OfKinds & {
     readonly cluster?: string;
@@ -41,18 +43,18 @@ export interface RdsFaults {
    * troubleshoot a minor version mismatch in an Aurora PostgreSQL global cluster").
    */
   readonly 'hidden-patch-difference': Readonly<Record<string, never>>;
-  /** A volume's copy that is interrupted by the loss of a region begins again; it goes on from where it was otherwise. */
+  /** A volume copy that a region outage interrupts restarts from the beginning instead of resuming. */
   readonly 'copy-starts-over': Readonly<Record<string, never>>;
   /**
-   * Snapshots end as `failed`: `manual` ones, the `copy` of one, Aurora's own `rescue` of an old primary. All of them, and
-   * for ever, when left out.
+   * Snapshots end as `failed`. `of` selects the kinds: `manual`, `copy`, or `rescue` (Aurora's own snapshot of an old
+   * primary). `times` limits the number of failures. By default every snapshot fails.
    */
   readonly 'snapshot-fails': { readonly of?: readonly SnapshotKind[]; readonly times?: number };
-  /** No further manual snapshot is taken in these regions; in none when left out. */
+  /** New manual snapshots exceed the quota in `regions`, or by default in every region. */
   readonly 'snapshot-quota-reached': { readonly regions?: readonly string[] };
   /**
-   * A cluster or instance is accepted and never comes up: it ends in this status, `failed` when left out
-   * (Aurora User Guide, "Viewing DB cluster status" and "Viewing DB instance status"). Both kinds when left out.
+   * Creating a cluster or instance is accepted, but ends in `status`, by default `failed` (Aurora User Guide, "Viewing
+   * DB cluster status" and "Viewing DB instance status"). `of` defaults to both clusters and instances.
    */
   readonly 'creation-fails': {
     readonly of?: readonly ('cluster' | 'instance')[];
@@ -61,7 +63,10 @@ export interface RdsFaults {
   };
   /** CreateDBInstance is refused with `InsufficientDBInstanceCapacity` (RDS API reference, CreateDBInstance). */
   readonly 'no-instance-capacity': Readonly<Record<string, never>>;
-  /** RemoveFromGlobalCluster is taken while a failover or switchover is under way, and ends it. Undocumented either way. */
+  /**
+   * RemoveFromGlobalCluster is accepted during a failover or switchover, and ends it. AWS does not document whether
+   * this is possible.
+   */
   readonly 'detach-ends-transfer': Readonly<Record<string, never>>;
 }
 
@@ -106,7 +111,7 @@ export class Faults {
     return this.#on.get(name) as RdsFaults[N] | undefined;
   }
 
-  /** Whether a fault that is about some of them is on for this one; counts it. */
+  /** Returns whether the fault applies to this kind of resource. A hit counts toward the fault's `times`. */
   hits(name: 'snapshot-fails', kind: SnapshotKind): boolean;
   hits(name: 'creation-fails', kind: 'cluster' | 'instance'): boolean;
   hits(name: 'snapshot-fails' | 'creation-fails', kind: string): boolean {
@@ -119,7 +124,7 @@ export class Faults {
     return true;
   }
 
-  /** The fault, where it is on for moves of this kind. */
+  /** Returns the fault's settings if it is on for this kind of move, otherwise undefined. */
   ofKind<N extends 'failover-cancelled' | 'failover-hangs' | 'failover-refused' | 'settles-as'>(
     name: N,
     kind: Transfer['kind'],

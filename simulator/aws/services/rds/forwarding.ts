@@ -40,7 +40,7 @@ export function forwardsTo(state: RdsState, cluster: ClusterState): ClusterState
   return writer !== undefined && state.acceptsWrites(writer) ? writer : undefined;
 }
 
-/** `GlobalWriteForwardingRequested` and `GlobalWriteForwardingStatus`: the latter is a secondary's. */
+/** Returns `GlobalWriteForwardingRequested` and `GlobalWriteForwardingStatus`. A writer's status is `disabled`. */
 export function showForwarding(
   cluster: ClusterState,
   isWriter: boolean,

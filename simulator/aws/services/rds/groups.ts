@@ -7,7 +7,7 @@ type NotFound =
   | 'DBParameterGroupNotFoundFault'
   | 'OptionGroupNotFoundFault';
 
-/** Groups have no life of their own here: every name is one, unless a scenario says that the region has none such. */
+/** Throws `notFound` if a scenario has marked the group as absent from the region. Any other group name is valid. */
 export function requireGroup(state: RdsState, region: string, name: string | undefined, notFound: NotFound): void {
   if (name === undefined || !state.absent.has(`${region}/${name}`)) return;
   throw new AwsError(notFound, `${name} does not exist.`);

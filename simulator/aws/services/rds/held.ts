@@ -2,7 +2,7 @@ import type { Commits } from './model.ts';
 import type { RdsState } from './state.ts';
 import { rowsOf, until } from './volumes.ts';
 
-/** Which commits are on a cluster's volume, newest first; those that it still makes have no end. */
+/** Returns the commit ranges on a cluster's volume, newest first. A range still being written is open-ended. */
 export function heldBy(state: RdsState, clusterArn: string): readonly Commits[] {
   const cluster = state.clusters.get(clusterArn);
   return cluster === undefined ? [] : rowsOf(state, cluster);

@@ -3,7 +3,7 @@ import { AwsError } from '../../service.ts';
 import { parseArn } from '../regional/input.ts';
 import type { RdsState } from './state.ts';
 
-/** A key is one of the region in which it encrypts, and is enabled there. A key that KMS does not know is taken as it is. */
+/** Throws unless the KMS key is in this region and enabled. A key unknown to the simulated KMS counts as enabled. */
 export function requireUsableKey(state: RdsState, key: string, region: string): void {
   const arn = parseArn(key);
   const elsewhere = arn !== undefined && arn.region !== region;
@@ -12,8 +12,9 @@ export function requireUsableKey(state: RdsState, key: string, region: string): 
 }
 
 /**
- * A secondary of an encrypted global database needs a key of its own region, and not the AWS-managed default one. With a key
- * `StorageEncrypted` must be said, too (CloudFormation reference, AWS::RDS::DBCluster, `KmsKeyId`).
+ * Validates the key for a secondary of an encrypted global database. It must be in the secondary's region, and not the
+ * AWS-managed default. A key also requires `StorageEncrypted` (CloudFormation reference, AWS::RDS::DBCluster,
+ * `KmsKeyId`).
  */
 export function requireSecondaryKey(
   state: RdsState,

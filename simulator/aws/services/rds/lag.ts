@@ -6,8 +6,9 @@ import type { RdsState } from './state.ts';
 const PUBLISH_DELAY_MS = 60_000;
 
 /**
- * `AuroraGlobalDBReplicationLag` and `AuroraGlobalDBRPOLag`, in milliseconds, a data point a minute, in the region of
- * a secondary alone. Nothing arrives: no data point. While a volume is copied: how far behind the copy is (a guess).
+ * Publishes `AuroraGlobalDBReplicationLag` and `AuroraGlobalDBRPOLag` every minute, in milliseconds, only in a
+ * secondary's region. There is no data point while replication is stopped. During a volume copy, the value is how far
+ * behind the copy is (a guess).
  */
 export function publishLag(state: RdsState, metrics: MetricSink): void {
   state.clusterListeners.push((cluster) => {

@@ -7,12 +7,12 @@ export interface Tag {
 }
 
 /**
- * A status that RDS shows for reasons of its own (a backup, maintenance, a change of the storage), while the resource
- * goes through its life beneath it. Set by a scenario; the set of statuses is open.
+ * A status override that a scenario sets, such as a backup, maintenance or a storage change. The resource's real
+ * lifecycle continues underneath. Any string is allowed.
  */
 export interface ShownStatus {
   readonly status: string;
-  /** Whether AWS refuses to move the writer to it meanwhile. If undefined, the status decides (`statuses.ts`). */
+  /** Whether AWS rejects moving the writer to a resource in this status. If undefined, `statuses.ts` decides. */
   readonly refuses: boolean | undefined;
 }
 
@@ -26,9 +26,9 @@ export interface InstanceState {
   readonly availabilityZone: string;
   readonly promotionTier: number;
   parameterGroup: string;
-  /** Its parameter group was exchanged, and is not in effect yet. */
+  /** True if the instance has a new parameter group that is not in effect yet. */
   needsReboot?: boolean;
-  /** Its cluster has got another parameter group since it started. */
+  /** True if the cluster's parameter group was replaced after this instance started. */
   hasOldClusterGroup?: boolean;
   settings: InstanceSettings;
   readonly created_ms: number;
@@ -38,8 +38,8 @@ export interface InstanceState {
 }
 
 /**
- * How far a cluster's storage follows its source from an instant on: `lag_ms` then, falling by `slope` each millisecond
- * to `floor_ms`.
+ * A cluster's replication lag over time. It starts at `lag_ms` and falls by `slope` each millisecond, down to
+ * `floor_ms`.
  */
 export interface Lag {
   readonly lag_ms: number;
@@ -72,24 +72,24 @@ export interface Volume {
   readonly inherited: readonly Commits[];
   /** The instant since which its own cluster commits to it, or undefined if it only follows another volume. */
   readonly writesSince_ms: number | undefined;
-  /** It holds what this one held until the cluster's `replicatedUntil_ms`. */
+  /** The source volume. This volume has the source's data up to the cluster's `replicatedUntil_ms`. */
   readonly follows: Volume | undefined;
   /** False while it is being copied. */
   complete: boolean;
 }
 
-/** A copy of the primary's volume that is under way, or what came in meanwhile and is still to be fetched. */
+/** A running copy of the primary's volume, or the catch-up on writes that were committed during the copy. */
 export interface Sync {
   readonly total_ms: number;
-  /** How far behind it was when it began. */
+  /** The replication lag at the start of the sync. */
   readonly backlog_ms: number;
   work: Progress;
 }
 
 export interface PlainState {
-  /** CloudWatch has no data points before. */
+  /** The time at which the instance's CloudWatch data points begin. */
   readonly since_ms: number;
-  /** The instance that it follows, or followed until its promotion. */
+  /** The instance that this replica replicates from, or did until its promotion. */
   source?: ClusterState;
   brokenAt_ms?: number | undefined;
   promotedAt_ms?: number;
@@ -126,23 +126,23 @@ export interface ClusterState {
   cutOff: boolean;
   instances: InstanceState[];
   tags: readonly Tag[];
-  /** Closed and open intervals in which a client could write. */
+  /** The intervals in which a client could write. `to_ms` is undefined while an interval lasts. */
   writable: { readonly from_ms: number; to_ms: number | undefined }[];
   lag: LagChange[];
-  /** Everything committed at the source before this instant is here. */
+  /** This cluster has every write that its source committed before this time. */
   replicatedUntil_ms: number;
   volume: Volume;
-  /** While its volume is copied from the primary. */
+  /** Set while the cluster's volume is being copied from the primary. */
   copying: Sync | undefined;
-  /** Open connections, by who holds them. */
+  /** The number of open connections, by client name. */
   readonly clients: Map<string, number>;
-  /** False: CloudWatch has no data points of its connections. */
+  /** Whether CloudWatch has data points for the cluster's connections. */
   connectionsShown: boolean;
   /** The connections that CloudWatch counts over time. An undefined count is a missing data point. */
   connections: { readonly from_ms: number; readonly count: number | undefined }[];
-  /** While it fetches, in step already, what was committed during the copy. */
+  /** Set while the cluster, already connected, catches up on the writes committed during the volume copy. */
   catchingUp: Sync | undefined;
-  /** Set if it stands for a DB instance outside Aurora (`replicas.ts`). */
+  /** Set if this record represents a non-Aurora DB instance (`replicas.ts`). */
   readonly plain: PlainState | undefined;
 }
 
@@ -150,7 +150,7 @@ export interface MemberState {
   readonly clusterArn: string;
   isWriter: boolean;
   sync: 'connected' | 'pending-resync';
-  /** Another status that AWS shows, set by a scenario. */
+  /** A scenario's override of the SynchronizationStatus that the API shows. */
   shownSync: string | undefined;
 }
 
@@ -160,13 +160,13 @@ export interface Transfer {
   readonly from: ClusterState;
   readonly to: ClusterState;
   status: 'pending' | 'switching-over' | 'failing-over' | 'cancelling';
-  /** The writer has changed: it can no longer be cancelled. */
+  /** True once the writer has changed. The move can then no longer be cancelled. */
   flipped: boolean;
-  /** The work in progress for it, which AWS cancels if the move is cancelled. */
+  /** The move's scheduled work, which is cancelled together with the move. */
   readonly works: Work[];
-  /** How it ends, while a fault keeps it from ending. */
+  /** The callback that completes the move. Set while a fault makes the move hang. */
   held: (() => void) | undefined;
-  /** A fault has decided that AWS will take it back: it never ends otherwise. */
+  /** True if an injected fault will cancel the move, which then never completes. */
   willBeCancelled: boolean;
 }
 
@@ -188,7 +188,7 @@ export interface GlobalState {
   endpointLeadsTo: string | undefined;
   lag_ms: number;
   tags: readonly Tag[];
-  /** It stands for a DB instance and its read replica, so the API does not list it. */
+  /** True if this record only pairs a DB instance with its read replica. The API does not list such records. */
   isHidden?: true;
 }
 

@@ -2,7 +2,7 @@ import type { Filter } from '@aws-sdk/client-rds';
 import { AwsError } from '../../service.ts';
 import { page } from '../regional/input.ts';
 
-/** RDS pages: MaxRecords 20 to 100, 100 when absent. */
+/** Returns one page of results. As in RDS, MaxRecords must be 20 to 100 and defaults to 100. */
 export function records<T>(
   all: readonly T[],
   max: number | undefined,

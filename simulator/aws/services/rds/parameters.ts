@@ -8,7 +8,7 @@ type Values = Readonly<Record<string, string>>;
 
 export interface ParameterValues {
   readonly operations: Record<string, Operation>;
-  /** Replaces the values that the team has set in the groups of this name. They have no effect. */
+  /** Replaces the user-set values in the parameter groups of this name. The values are reported but have no effect. */
   setParameters(region: string, group: string, values: Values): void;
 }
 

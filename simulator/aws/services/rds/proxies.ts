@@ -8,7 +8,7 @@ import { AwsError, type Operation } from '../../service.ts';
 
 export interface Proxies {
   readonly operations: Readonly<Record<string, Operation>>;
-  /** Seeding it again replaces it. `endpoints` are the names of those beside its default one. */
+  /** Creates or replaces a proxy. `endpoints` names its endpoints other than the default endpoint. */
   seedProxy(
     region: string,
     name: string,
@@ -26,7 +26,7 @@ interface SeededProxy {
   readonly targets: readonly DBProxyTarget[];
 }
 
-/** Proxies are seeded; no connection goes through one. API reference, DescribeDBProxies. */
+/** Simulates RDS Proxy with seeded proxies, which carry no connections. API reference, DescribeDBProxies. */
 export function createProxies(): Proxies {
   const proxies = new Map<string, SeededProxy>();
   return {

@@ -46,15 +46,15 @@ interface WriterChangeReport {
 
 export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'>, Pick<ParameterValues, 'setParameters'> {
   readonly service: Service;
-  /** A global database as it stands after months of service: everything available and connected. */
+  /** Seeds a global database in steady state, with every member available and connected. */
   seedGlobal(seed: SeedGlobal): void;
   seedReplica(seed: SeedReplica): void;
   isPromoting(region: string, id: string): boolean;
-  /** A read replica's replication fails, or works again. */
+  /** Breaks or restores a read replica's replication. */
   setReplicationBroken(region: string, id: string, isBroken: boolean): void;
   /** The ARN of the global cluster's writer, as the control plane says. */
   writerOf(globalClusterId: string): string | undefined;
-  /** Whether a client that reaches this cluster can commit now; the truth, whatever the control plane says. */
+  /** Returns whether a client that reaches this cluster can commit now, regardless of what the control plane reports. */
   acceptsWrites(region: string, clusterId: string): boolean;
   acceptsReads(region: string, clusterId: string): boolean;
   /**
@@ -76,10 +76,10 @@ export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'>, Pick<Param
   endpointOf(region: string, clusterId: string): string | undefined;
   globalEndpointOf(globalClusterId: string): string | undefined;
   setLag_ms(globalClusterId: string, lag_ms: number): void;
-  /** True replication lag of a secondary now; undefined while nothing arrives. */
+  /** Returns a secondary's actual replication lag, or undefined while it receives no data. */
   lagOf_ms(region: string, clusterId: string): number | undefined;
   writerChanges(globalClusterId?: string): WriterChangeReport[];
-  /** Which commits are on the volume of a cluster, newest first; those that it still makes have no end. */
+  /** Returns the commit ranges on a cluster's volume, newest first. A range still being written is open-ended. */
   heldBy(clusterArn: string): readonly Commits[];
   /**
    * Returns the rows that a cluster truly holds now, oldest first, or undefined if there is no such cluster. Rows that
@@ -88,20 +88,20 @@ export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'>, Pick<Param
   rowsOf(region: string, clusterId: string): readonly Commits[] | undefined;
   /** The snapshots that a region has of a cluster, by their identifiers; the cluster itself may be gone. */
   snapshotsOf(region: string, clusterId: string): readonly string[];
-  /** Is there a manual snapshot, available, of the very cluster that has this identifier now? */
+  /** Returns whether the cluster has an available manual snapshot. An earlier cluster of this name does not count. */
   isKept(region: string, clusterId: string): boolean;
   /** Returns the rows in a snapshot, oldest first, or undefined if the region has no snapshot of that name (any more). */
   rowsOfSnapshot(region: string, snapshotId: string): readonly Commits[] | undefined;
-  /** The true loss of all changes of this global cluster's writer, detaches included, up to now. */
+  /** Returns the actual data loss so far, over all writer changes of the global cluster, including detaches. */
   dataLost_ms(globalClusterId: string): number;
-  /** The faults of moves of the writer. All are off by default. */
+  /** The injectable RDS faults. All are off by default. */
   readonly faults: Faults;
-  /** When RDS was at work: on a cluster, an instance, a snapshot, a copy or a move, in any region. */
+  /** Returns the time spans in which RDS worked on a cluster, instance, snapshot, copy or move, in any region. */
   worked(): readonly WorkSpan[];
   /** How many clients are connected to a cluster now, whatever CloudWatch shows. */
   clientsOf(region: string, clusterId: string): number;
   events(): readonly RdsEvent[];
-  /** For EventBridge and SNS. */
+  /** Subscribes to RDS events, so that they can be forwarded to EventBridge and SNS. */
   onEvent(listener: (event: RdsEvent) => void): void;
 }
 

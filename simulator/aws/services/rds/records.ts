@@ -16,7 +16,7 @@ import { copySnapshot, createSnapshot, deleteSnapshot, snapshotOf } from './snap
 import type { RdsState } from './state.ts';
 import { showSnapshot, toTags } from './views.ts';
 
-/** Snapshots, tags and events: what RDS keeps beside its clusters. */
+/** The RDS operations on snapshots, tags and events. */
 export function recordOperations(state: RdsState): Record<string, Operation> {
   const answer = (snapshot: SnapshotState): object => ({ DBClusterSnapshot: showSnapshot(snapshot) });
   return {

@@ -6,7 +6,10 @@ const PUBLISH_DELAY_MS = 60_000;
 /** An idle PostgreSQL commits only when it switches its log (RDS User Guide, "Monitoring and tuning the replication process"). */
 const LOG_SWITCH_MS = 300_000;
 
-/** `ReplicaLag` of a replica, and `OldestReplicationSlotLag` of a PostgreSQL source. A source writes while it has clients. */
+/**
+ * Publishes `ReplicaLag` for a replica and `OldestReplicationSlotLag` for a PostgreSQL source. A source is assumed to
+ * write whenever it has clients.
+ */
 export function publishReplicaLag(state: RdsState, metrics: MetricSink): void {
   state.clusterListeners.push((cluster) => {
     if (cluster.plain === undefined) return;

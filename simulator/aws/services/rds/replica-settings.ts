@@ -8,7 +8,10 @@ export const REPLICA_SETTINGS: readonly string[] = [
   ...['StorageType', 'AllocatedStorage', 'MaxAllocatedStorage', 'Iops', 'StorageThroughput'],
 ];
 
-/** A replica takes only its size from its source (API reference, CreateDBInstanceReadReplica). */
+/**
+ * Returns a new replica's settings. Only the storage size is inherited from the source (API reference,
+ * CreateDBInstanceReadReplica).
+ */
 export function toReplicaSettings(
   input: Partial<CreateDBInstanceReadReplicaMessage>,
   sourceSize_gib = 100,

@@ -32,18 +32,18 @@ const ENGINES = [
 type PlainInstance = Omit<NewCluster, 'engine' | 'engineVersion' | 'encrypted'> & Pick<NewInstance, 'instanceClass'>;
 
 export interface SeedReplica {
-  /** Names the pair wherever a control takes the identifier of a global cluster. */
+  /** The identifier of the source and replica pair. Scenario controls accept it in place of a global cluster's. */
   readonly id: string;
-  /** Left out: drawn. */
+  /** Defaults to a random engine. */
   readonly engine?: { readonly engine: string; readonly engineVersion: string };
   readonly lag_ms?: number;
-  /** The replication failed so long ago. */
+  /** If set, the replication has already been broken for this long. */
   readonly brokenFor_ms?: number;
   readonly source: PlainInstance;
   readonly replica: PlainInstance;
 }
 
-/** A source and its replica in another region, as they stand after months of service. */
+/** Seeds a source instance and its cross-region read replica, both in steady state. */
 export function seedReplica(state: RdsState, seed: SeedReplica): void {
   const random = state.random.split(`replica/${seed.id}`);
   const engine = seed.engine ?? ENGINES[Math.floor(random.next() * ENGINES.length)] ?? ENGINES[0];
@@ -172,8 +172,9 @@ export function showPlainInstance(state: RdsState, cluster: ClusterState): DBIns
 }
 
 /**
- * The replication ends, the instance reboots, and then takes writes. Its source is not told (RDS User Guide, "Promoting a
- * read replica"). The statuses, and that the source is shown until the end, are guesses.
+ * Promotes a read replica: replication ends, and the instance reboots and then accepts writes. The source is not
+ * notified (RDS User Guide, "Promoting a read replica"). The statuses are guesses, as is showing the source until the
+ * promotion ends.
  */
 export function promoteReplica(state: RdsState, input: PromoteReadReplicaMessage, call: Call): ClusterState {
   refuseUnsimulated(input, ['DBInstanceIdentifier', 'BackupRetentionPeriod'], 'PromoteReadReplica');
@@ -222,7 +223,10 @@ const CREATE_MEMBERS = [
   ...['DBParameterGroupName', 'KmsKeyId', 'Port', 'DeletionProtection', 'Tags', 'PreSignedUrl', ...REPLICA_SETTINGS],
 ];
 
-/** RDS User Guide, "Creating a read replica in a different AWS Region". It is `creating` until it has a copy of the data. */
+/**
+ * Creates a replica, which is `creating` until it has a copy of the data. RDS User Guide, "Creating a read replica in a
+ * different AWS Region".
+ */
 export function createReplica(state: RdsState, input: CreateDBInstanceReadReplicaMessage, call: Call): ClusterState {
   refuseUnsimulated(input, CREATE_MEMBERS, 'CreateDBInstanceReadReplica');
   const { region } = call;
@@ -316,7 +320,7 @@ export function deletePlainInstance(state: RdsState, cluster: ClusterState, inpu
   });
 }
 
-/** The replication fails, as after an error in the replica's log, or works again. */
+/** Breaks a replica's replication, as a replication error would, or restores it. */
 export function setReplicationBroken(state: RdsState, region: string, id: string, isBroken: boolean): void {
   const cluster = state.findCluster(region, id);
   if (cluster?.plain === undefined || !isReplica(cluster) || cluster.plain.promotedAt_ms !== undefined) return;

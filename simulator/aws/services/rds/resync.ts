@@ -56,7 +56,7 @@ function resync(state: RdsState, global: GlobalState, cluster: ClusterState, sti
   });
 }
 
-/** A secondary that was just created copies the primary's volume before it follows. */
+/** Starts the initial copy of the primary's volume, which a new secondary needs before it can replicate. */
 export function startFirstSync(state: RdsState, global: GlobalState, cluster: ClusterState): void {
   const writer = state.writer(global);
   if (writer === undefined) return;

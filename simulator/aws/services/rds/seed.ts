@@ -19,11 +19,11 @@ export interface SeedGlobal {
   readonly encrypted?: boolean;
   readonly deletionProtection?: boolean;
   readonly lag_ms?: number;
-  /** The first is the primary. */
+  /** The member clusters, with the primary first. */
   readonly members: readonly SeedCluster[];
 }
 
-/** A global database as it stands after months of service. */
+/** Seeds a global database in steady state. */
 export function seedGlobal(state: RdsState, seed: SeedGlobal): void {
   const [primary] = seed.members;
   if (primary === undefined) throw new Error(`Global cluster ${seed.id} needs a primary`);

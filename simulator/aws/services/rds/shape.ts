@@ -114,8 +114,9 @@ function renamed(input: Readonly<Record<string, unknown>>, names: Readonly<Recor
 }
 
 /**
- * CreateDBInstance: "If MonitoringRoleArn is specified, then you must set MonitoringInterval to a value other than 0", and
- * with such an interval "you must supply a MonitoringRoleArn value".
+ * Throws unless the monitoring role and interval are set together. CreateDBInstance: "If MonitoringRoleArn is
+ * specified, then you must set MonitoringInterval to a value other than 0", and with such an interval "you must supply
+ * a MonitoringRoleArn value".
  */
 export function requireMonitoringRole({ MonitoringInterval = 0, MonitoringRoleArn }: ClusterSettings): void {
   if ((MonitoringInterval !== 0) === (MonitoringRoleArn !== undefined)) return;

@@ -23,7 +23,7 @@ interface NewSnapshot {
 
 const DAY_MS = 86_400_000;
 
-/** Begins a snapshot of what the cluster's volume holds now. It is good for nothing until it is `available`. */
+/** Starts a snapshot of the cluster's current data. The snapshot cannot be used until it is `available`. */
 export function addSnapshot(state: RdsState, cluster: ClusterState, wanted: NewSnapshot): SnapshotState {
   const now_ms = state.clock.now_ms();
   const snapshot: SnapshotState = {

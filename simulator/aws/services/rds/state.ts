@@ -18,7 +18,7 @@ import type {
 } from './model.ts';
 import { serves } from './statuses.ts';
 
-/** Everything that RDS knows in all regions, and the few rules that hold at every instant. */
+/** The state of the simulated RDS in all regions, and the invariants that apply to it. */
 export class RdsState {
   readonly clock: Clock;
   readonly random: Random;
@@ -34,11 +34,11 @@ export class RdsState {
   readonly clusterListeners: ((cluster: ClusterState) => void)[] = [];
   readonly instanceListeners: ((cluster: ClusterState, instance: InstanceState) => void)[] = [];
   readonly writerChanges: WriterChange[] = [];
-  /** All that took time and is over, in the order in which it ended. */
+  /** The time spans of all finished background work, in order of completion. */
   readonly worked: WorkSpan[] = [];
   /** Clusters that were deleted, oldest first. */
   readonly deleted: ClusterState[] = [];
-  /** The state of a KMS key, where something knows it. */
+  /** Looks up the state of a KMS key. Undefined if no simulated KMS is connected. */
   keyState: ((region: string, key: string) => string | undefined) | undefined;
   /** Names of parameter and subnet groups that a region does not have: `eu-west-1/shop`. */
   readonly absent = new Set<string>();
@@ -64,8 +64,8 @@ export class RdsState {
   }
 
   /**
-   * The part of an endpoint's host name that AWS makes up. The endpoint of a cluster that is made again under its name is
-   * the same: the label of a cluster is one of its account and Region. That of a global cluster is so too: a guess.
+   * Returns the random label in an endpoint's host name. A cluster's label depends on its account and Region, so a
+   * cluster recreated under the same name gets the same endpoint. That this also holds for a global cluster is a guess.
    */
   labelOf(key: string): string {
     const drawn = this.random.hex(12);
@@ -78,7 +78,7 @@ export class RdsState {
     return this.environment.duration_ms(`rds.${name}`, low_s * 1000, high_s * 1000);
   }
 
-  /** Found by id in the call's region, or by ARN there: RDS does not describe another region's clusters. */
+  /** Finds a cluster by identifier or ARN, only in `region`: RDS does not describe another region's clusters. */
   findCluster(region: string, idOrArn: string): ClusterState | undefined {
     const found = this.clusters.get(this.#clusterArn(region, idOrArn));
     return found?.region === region ? found : undefined;
@@ -90,7 +90,7 @@ export class RdsState {
     return found;
   }
 
-  /** Those that have not expired. */
+  /** Returns the region's snapshots that have not expired. */
   liveSnapshots(region: string): SnapshotState[] {
     const now_ms = this.clock.now_ms();
     return [...this.snapshots.values()].filter(
@@ -102,7 +102,7 @@ export class RdsState {
     return this.globals.get(id.toLowerCase());
   }
 
-  /** Every region knows every global cluster, with or without a member there. */
+  /** Returns the global cluster, or throws. Global clusters are visible from every region, even one without a member. */
   global(id: string): GlobalState {
     const found = this.findGlobal(id);
     if (found === undefined) throw new AwsError('GlobalClusterNotFoundFault', `Global cluster ${id} not found`);
@@ -125,7 +125,7 @@ export class RdsState {
     return member === undefined ? undefined : this.clusters.get(member.clusterArn);
   }
 
-  /** An event of a move of the writer: its source is a cluster, its category `global-failover`. */
+  /** Emits a cluster event of the category `global-failover`, which reports on a move of the writer. */
   emit(cluster: ClusterState, id: string, message: string, region = cluster.region): void {
     this.#tell({
       id,
@@ -139,7 +139,7 @@ export class RdsState {
     });
   }
 
-  /** An event whose source is the first instance of a cluster, and its region the cluster's. */
+  /** Emits an event for the cluster's first instance, in the cluster's region. */
   emitOfInstance(cluster: ClusterState, id: string, message: string): void {
     const [instance] = cluster.instances;
     if (instance === undefined) return;
@@ -160,7 +160,7 @@ export class RdsState {
     for (const listener of this.eventListeners) listener(event);
   }
 
-  /** Notes what became true now: who can write, and what still replicates. Called after every change. */
+  /** Records each cluster's current writability, replication and connections. Called after every change. */
   observe(): void {
     const now_ms = this.clock.now_ms();
     for (const cluster of this.clusters.values()) {
@@ -188,13 +188,16 @@ export class RdsState {
     );
   }
 
-  /** Undefined while nothing arrives: not a secondary, not in step, cut off, or one of the two regions does not serve. */
+  /**
+   * Returns the current replication lag. Returns undefined if the cluster receives no data: it is not a secondary, is
+   * not in sync or is cut off, or either region is down.
+   */
   lagNow_ms(cluster: ClusterState): number | undefined {
     const lag = this.#lagNow(cluster);
     return lag?.arrives === true ? lag.lag_ms : undefined;
   }
 
-  /** Returns the time until which its source's writes have arrived, see `replicatedUntil_ms`. */
+  /** Returns the time up to which the cluster has its source's writes. See `replicatedUntil_ms`. */
   replicatedUntil(cluster: ClusterState): number {
     const lag_ms = this.lagNow_ms(cluster);
     if (lag_ms === undefined) return cluster.replicatedUntil_ms;

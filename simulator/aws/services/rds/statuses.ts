@@ -34,7 +34,10 @@ const NOT_SERVING: ReadonlySet<string> = new Set([
   'stopping',
 ]);
 
-/** It came up never, or will not again: all that AWS lets one do with it is to delete it. A guess but for `failed`. */
+/**
+ * Returns whether the resource has failed permanently and can only be deleted. Except for `failed`, the statuses are a
+ * guess.
+ */
 export function isBroken({ status }: Resource): boolean {
   return status === 'failed' || status === 'insufficient-capacity' || status.startsWith('incompatible-');
 }

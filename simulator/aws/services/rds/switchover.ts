@@ -11,9 +11,9 @@ import {
 import { changeWriter, publishEndpoint, settle } from './writer.ts';
 
 /**
- * Planned: the old primary stops writing, everything arrives, the roles change. Loses nothing, needs both regions.
- * Aurora User Guide, "Performing switchovers for Amazon Aurora global databases".
- * How long each part takes is not public: durations have names that a scenario can set.
+ * Starts a planned switchover: the old primary stops writing, replication catches up, and the roles swap. It loses no
+ * data and needs both regions. Aurora User Guide, "Performing switchovers for Amazon Aurora global databases". AWS does
+ * not publish how long each phase takes, so each has a named duration that a scenario can set.
  */
 export function startSwitchover(state: RdsState, global: GlobalState, target: ClusterState): void {
   const from = requireTransferable(state, 'switchover', global, target);

@@ -9,7 +9,7 @@ export function newTransfer(kind: Transfer['kind'], from: ClusterState, to: Clus
   return { kind, from, to, status: 'pending', flipped: false, works: [], held: undefined, willBeCancelled: false };
 }
 
-/** Answers the current primary. */
+/** Throws if AWS would reject moving the writer to `target`. Otherwise returns the current primary. */
 export function requireTransferable(
   state: RdsState,
   kind: Transfer['kind'],
@@ -43,7 +43,10 @@ export function requireTransferable(
   return from;
 }
 
-/** InvalidGlobalClusterStateFault: "The global cluster is in an invalid state and can't perform the requested operation." */
+/**
+ * If the global cluster is busy, throws InvalidGlobalClusterStateFault: "The global cluster is in an invalid state and
+ * can't perform the requested operation."
+ */
 export function requireIdle(global: GlobalState): void {
   if (!globalIsBusy(global)) return;
   const message = `Global cluster ${global.id} is in state ${statusOf(global)}, but must be available.`;
@@ -57,14 +60,14 @@ function requireNotRefused(state: RdsState, kind: Transfer['kind']): void {
   throw new AwsError(fault.code, message);
 }
 
-/** Ends a move now, unless a fault holds it: then when the fault is over. */
+/** Completes a move now or, if the `failover-hangs` fault is on, once the fault is turned off. */
 export function finishUnlessHeld(state: RdsState, transfer: Transfer, finish: () => void): void {
   if (transfer.willBeCancelled) return;
   if (state.faults.ofKind('failover-hangs', transfer.kind) === undefined) finish();
   else transfer.held = finish;
 }
 
-/** Lets go of the moves that waited for the fault `failover-hangs` to end. */
+/** Completes the moves that waited for the fault `failover-hangs` to end. */
 export function releaseHeld(state: RdsState): void {
   for (const { transfer } of state.globals.values()) {
     const finish = transfer?.held;
@@ -74,7 +77,7 @@ export function releaseHeld(state: RdsState): void {
   }
 }
 
-/** With the fault `failover-cancelled` AWS takes this move back some time after it accepted it. */
+/** Schedules AWS's cancellation of the move if the `failover-cancelled` fault is on. */
 export function scheduleCancel(state: RdsState, global: GlobalState, transfer: Transfer): void {
   const fault = state.faults.ofKind('failover-cancelled', transfer.kind);
   if (fault === undefined) return;
@@ -87,8 +90,8 @@ export function scheduleCancel(state: RdsState, global: GlobalState, transfer: T
 }
 
 /**
- * `cancelling`: "the primary Aurora DB cluster and the selected secondary Aurora DB cluster are returning to their
- * previous states" (API reference, FailoverState). Nothing to take back once the writer has changed.
+ * Cancels a move unless the writer has already changed. The status becomes `cancelling`: "the primary Aurora DB cluster
+ * and the selected secondary Aurora DB cluster are returning to their previous states" (API reference, FailoverState).
  */
 export function cancelTransfer(state: RdsState, global: GlobalState, transfer: Transfer, failed = false): void {
   if (global.transfer !== transfer || transfer.flipped || transfer.status === 'cancelling') return;
@@ -128,7 +131,7 @@ function tellCancelled(state: RdsState, { kind, to }: Transfer, failed: boolean)
   }
 }
 
-/** Ends a move whose target leaves the global cluster: the primary stays what it is. */
+/** Ends a move whose target leaves the global cluster. The primary does not change. */
 export function abandon(state: RdsState, global: GlobalState, transfer: Transfer): void {
   for (const work of transfer.works) work.cancel();
   transfer.held = undefined;

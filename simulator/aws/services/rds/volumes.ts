@@ -6,17 +6,17 @@ export function emptyVolume(clusterArn: string): Volume {
   return { clusterArn, inherited: [], writesSince_ms: undefined, follows: undefined, complete: false };
 }
 
-/** From now on, or since `since_ms`, the cluster commits to a volume that holds nothing else. */
+/** Gives the cluster a new volume that holds only its own commits, starting at `since_ms`. */
 export function beginVolume(cluster: ClusterState, since_ms: number): void {
   cluster.volume = { ...emptyVolume(cluster.arn), writesSince_ms: since_ms, complete: true };
 }
 
-/** The cluster gets a volume that is, or is going to be, a copy of `source`'s. What was on its own is not on it. */
+/** Replaces the cluster's volume with a copy of `source`'s, which may be incomplete. Its old data is discarded. */
 export function followVolume(cluster: ClusterState, source: ClusterState, complete: boolean): void {
   cluster.volume = { ...emptyVolume(cluster.arn), follows: source.volume, complete };
 }
 
-/** The cluster becomes a writer with what has arrived. */
+/** Makes the cluster's volume writable, starting from the data that has been replicated so far. */
 export function takeOverVolume(state: RdsState, cluster: ClusterState): void {
   const inherited = rowsOf(state, cluster);
   cluster.volume = { ...emptyVolume(cluster.arn), inherited, writesSince_ms: state.clock.now_ms(), complete: true };

@@ -39,7 +39,7 @@ export function changeWriter(
   state.observe();
 }
 
-/** The global writer endpoint follows the writer, a moment later. */
+/** Points the global writer endpoint at the new writer, after a short DNS delay. */
 export function publishEndpoint(state: RdsState, global: GlobalState, writer: ClusterState): void {
   state.work.after([writer.region], state.duration('global-dns', 1, 20), () => {
     if (state.writer(global) !== writer) return;
@@ -85,7 +85,7 @@ export function settle(
   });
 }
 
-/** Milliseconds of time in which `from` took writes that `to` never got, up to now. */
+/** Returns the data loss of a writer change so far: for how long `from` accepted writes that `to` never received. */
 export function lost_ms(state: RdsState, change: WriterChange): number {
   const { from } = change;
   if (from === undefined) return 0;

@@ -12,10 +12,7 @@ interface Copy {
 /** Metrics are read for some hours back. */
 const KEPT_MS = 6 * 3_600_000;
 
-/**
- * The writes of one region that another one gets later. They wait while either region is lost, and arrive when both
- * serve again.
- */
+/** A queue of writes that replicate from one region to another. It pauses while either region is down. */
 export class Copies {
   readonly #clock: Clock;
   readonly #work: RegionalWork;
@@ -44,7 +41,7 @@ export class Copies {
     });
   }
 
-  /** How many were on their way at an instant, and how long the oldest of them had been. */
+  /** Returns the number of writes that awaited replication at `at_ms`, and the age of the oldest. */
   waitingAt(at_ms: number): { readonly count: number; readonly behind_ms: number } {
     const waiting = this.#copies.filter(
       ({ written_ms, arrived_ms }) => written_ms <= at_ms && (arrived_ms === undefined || arrived_ms > at_ms),
@@ -53,12 +50,12 @@ export class Copies {
     return { count: waiting.length, behind_ms: at_ms - oldest_ms };
   }
 
-  /** How many were written in a span of time. */
+  /** Returns the number of writes made in a time span. */
   writtenIn(from_ms: number, to_ms: number): number {
     return this.#copies.filter(({ written_ms }) => written_ms >= from_ms && written_ms < to_ms).length;
   }
 
-  /** How long the slowest took of those that arrived in a span of time, or undefined if none did. */
+  /** Returns the highest replication latency of the writes that arrived in a time span, or undefined if none did. */
   slowestIn_ms(from_ms: number, to_ms: number): number | undefined {
     const took = this.#copies.flatMap(({ written_ms, arrived_ms }) =>
       arrived_ms !== undefined && arrived_ms >= from_ms && arrived_ms < to_ms ? [arrived_ms - written_ms] : [],

@@ -1,6 +1,6 @@
 import { AwsError } from '../../service.ts';
 
-/** The member, or the error that the service answers when it is missing or empty. */
+/** Returns a required request parameter. Throws an AwsError with `code` if it is missing or empty. */
 export function required<T>(value: T | undefined, name: string, code = 'MissingParameter'): T {
   if (value === undefined || value === '') throw new AwsError(code, `The request must contain the parameter ${name}`);
   return value;
@@ -11,7 +11,7 @@ interface Page<T> {
   readonly next: string | undefined;
 }
 
-/** One page of a list; tokens are opaque to callers and count what was already given. */
+/** Returns one page of a list. The pagination token is an offset, which callers must treat as opaque. */
 export function page<T>(all: readonly T[], token: string | undefined, size: number, badTokenCode: string): Page<T> {
   const start = token === undefined ? 0 : Number(token);
   if (!Number.isInteger(start) || start < 0) throw new AwsError(badTokenCode, 'The pagination token is not valid.');

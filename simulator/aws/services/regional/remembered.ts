@@ -1,4 +1,7 @@
-/** Makes a text once for each region and name: services look things up by their ARN some hundred times a second of a run. */
+/**
+ * Memoises a function that builds a string from a region and a name. Services look resources up by ARN hundreds of
+ * times per second of a run.
+ */
 export function remembered(make: (region: string, name: string) => string): (region: string, name: string) => string {
   const regions = new Map<string, Map<string, string>>();
   return (region, name) => {

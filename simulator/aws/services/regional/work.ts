@@ -5,13 +5,13 @@ export interface Work {
   cancel(): void;
 }
 
-/** Work whose rest can be asked for. */
+/** Background work that can report its remaining time. */
 export interface Progress extends Work {
-  /** Returns the rest of its duration, even while it is paused, and 0 when it is over. */
+  /** Returns the work's remaining duration, even while it is paused, or 0 once it has finished. */
   left_ms(): number;
 }
 
-/** From when it was asked for until it was done; what it stood still with a region is in it. */
+/** The time from the request of a job to its completion, including pauses during region outages. */
 export interface WorkSpan {
   readonly from_ms: number;
   readonly to_ms: number;
@@ -27,8 +27,8 @@ interface Job extends Progress {
 }
 
 /**
- * Work that takes time and makes progress only while all the regions that it needs serve: one timer a job, none while
- * it is paused. A job of infinite duration never ends, which is how a scenario makes something stuck.
+ * Runs background jobs that progress only while all the regions that they need are up. Each job has one timer, and none
+ * while paused. A scenario simulates a stuck operation by giving its job an infinite duration.
  */
 export class RegionalWork {
   readonly #clock: Clock;
@@ -36,7 +36,7 @@ export class RegionalWork {
   readonly #jobs = new Set<Job>();
   readonly #onDone: (span: WorkSpan) => void;
 
-  /** Calls `onDone` for every job that ends by itself. */
+  /** Calls `onDone` for every job that completes without being cancelled. */
   constructor(clock: Clock, environment: WatchableEnvironment, onDone: (span: WorkSpan) => void = () => undefined) {
     this.#clock = clock;
     this.#onDone = onDone;

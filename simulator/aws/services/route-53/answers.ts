@@ -28,7 +28,10 @@ export interface CachedAnswer extends Answer {
 /** An alias to a load balancer has the load balancer's TTL (Developer Guide, "Choosing between alias and non-alias records"). */
 const ALIAS_TTL_S = 60;
 
-/** `salt`: who asks. Weighted answers differ between them, and the nearest place is theirs. */
+/**
+ * Returns the answer of the zone's name servers. `salt` identifies the resolver that asks: it seeds weighted routing,
+ * and gives the location for latency and geolocation routing.
+ */
 export function authoritativeAnswer(view: DnsView, name: string, type: string, at_ms: number, salt = ''): Answer {
   const wanted = fqdn(name);
   const zone = zoneOf(view, wanted);

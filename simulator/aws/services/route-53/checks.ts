@@ -13,7 +13,7 @@ export interface Check {
   applied: HealthCheckConfig;
   appliedVersion: number;
   history: CheckHistory;
-  /** When it was deleted, and when a scenario brought it back. */
+  /** The intervals from each deletion of the health check until a scenario restored it. */
   readonly absences: { readonly from_ms: number; to_ms: number }[];
 }
 
@@ -59,7 +59,10 @@ export class Checks {
     return check === undefined || isAbsent(check, this.#links.clock.now_ms()) ? undefined : check;
   }
 
-  /** Route 53 deletes a check that record sets still use (API reference, DeleteHealthCheck). Returns what brings it back. */
+  /**
+   * Deletes a health check, even if record sets still use it (API reference, DeleteHealthCheck). Returns a function
+   * that restores the check.
+   */
   delete(id: string): () => void {
     const absence = { from_ms: this.#links.clock.now_ms(), to_ms: Number.POSITIVE_INFINITY };
     this.get(id).absences.push(absence);
@@ -74,7 +77,7 @@ export class Checks {
     throw new AwsError('NoSuchHealthCheck', `A health check with id ${id} does not exist.`);
   }
 
-  /** `established`: it has been probing since before the scenario began, so its status is what the endpoint says. */
+  /** Creates a health check. An `established` check predates the scenario, so its status already matches the endpoint. */
   add(callerReference: string, given: HealthCheckConfig, established: boolean, id?: string): Check {
     const { clock, random } = this.#links;
     const config = checkedConfig(given);

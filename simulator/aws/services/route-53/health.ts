@@ -3,7 +3,7 @@
  * the status at its instant, so no timer runs.
  */
 
-/** From `at_ms` on the endpoint answers (or does not). */
+/** Whether the health endpoint passes its check from `at_ms` on. */
 export interface Observation {
   readonly at_ms: number;
   readonly ok: boolean;
@@ -19,12 +19,12 @@ export interface Settings {
   readonly disabled: boolean;
 }
 
-/** Immutable: an appended history is a new object. */
+/** The history from which a health check's status is computed. It is immutable: appending creates a new object. */
 export interface CheckHistory {
   /** Before there is data a check counts as healthy, and an inverted one as unhealthy (Developer Guide, "How Route 53 determines ..."). */
   readonly initial: boolean;
   readonly interval_ms: number;
-  /** One entry for each checker: when, in the interval, it asks. */
+  /** For each health checker, the offset within the interval at which it sends its request. */
   readonly phases_ms: readonly number[];
   readonly observations: readonly Observation[];
   readonly settings: readonly Settings[];
@@ -45,7 +45,7 @@ interface Segment extends Settings {
 
 const timelines = new WeakMap<CheckHistory, readonly StatusChange[]>();
 
-/** Every change of the status, oldest first; the last ones may lie ahead and hold if nothing else happens. */
+/** Returns a health check's status changes, oldest first, including future ones that apply if nothing else changes. */
 export function timeline(history: CheckHistory): readonly StatusChange[] {
   const known = timelines.get(history);
   if (known !== undefined) return known;

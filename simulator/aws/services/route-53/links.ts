@@ -10,12 +10,12 @@ export interface ProbeTarget {
   readonly address: string | undefined;
 }
 
-/** A name that AWS serves: a load balancer's. */
+/** A DNS name that AWS manages, such as a load balancer's. */
 export interface AwsName {
   readonly addresses: readonly string[];
   /** The hosted zone that an alias to it must name. */
   readonly hostedZoneId: string;
-  /** Has a healthy target, for EvaluateTargetHealth. */
+  /** Whether the load balancer has a healthy target, for EvaluateTargetHealth. */
   readonly healthy: boolean;
 }
 
@@ -34,7 +34,10 @@ export interface Route53Links {
   readonly probe: (target: ProbeTarget) => number | undefined;
   /** The routing controls of Application Recovery Controller. Left out if there are none. */
   readonly routingControls?: RoutingControls;
-  /** As it is at an instant. `dnsName` in lower case, without a trailing dot and without the prefix `dualstack.`. */
+  /**
+   * Looks up an AWS-managed name as of `at_ms`. `dnsName` is in lower case, without a trailing dot or the prefix
+   * `dualstack.`.
+   */
   readonly awsName: (dnsName: string, at_ms: number) => AwsName | undefined;
 }
 
@@ -49,8 +52,8 @@ interface OnItsWay {
 }
 
 /**
- * Carries accepted changes to the data plane after a while. Changes under way while the control plane's region is lost
- * stay under way; `resume` sends them again once it serves.
+ * Propagates accepted changes to the data plane after a delay. Changes stall while the control plane's region is down,
+ * and `resume` resends them once it is back.
  */
 export class Propagation {
   readonly #links: Route53Links;
@@ -94,7 +97,7 @@ export class Propagation {
   }
 }
 
-/** `/hostedzone/Z1` and `Z1` name the same; so do `/change/C1` and `C1`. */
+/** Strips the resource prefix from an ID: `/hostedzone/Z1` becomes `Z1`, and `/change/C1` becomes `C1`. */
 export function bareId(id: string | undefined): string {
   return (id ?? '').replace(/^\/?(hostedzone|change|healthcheck)\//, '');
 }
@@ -104,7 +107,7 @@ interface Page<T> {
   readonly next: T | undefined;
 }
 
-/** A page of at most 100 items, from the first for which `starts` holds. */
+/** Returns a page of at most 100 items, beginning with the first item for which `starts` is true. */
 export function page<T>(
   all: readonly T[],
   maxItems: number | string | undefined,

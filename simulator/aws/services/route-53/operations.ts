@@ -21,7 +21,7 @@ function describeZone(zone: Zone): Route53.HostedZone {
   };
 }
 
-/** As the API answers it. */
+/** Returns a stored record set in the format of the API's responses. */
 export function describeRecord(record: RecordSet): Route53.ResourceRecordSet {
   const alias = record.AliasTarget && { ...record.AliasTarget, DNSName: fqdn(record.AliasTarget.DNSName ?? '') };
   return { ...record, Name: escaped(record.Name), ...(alias === undefined ? {} : { AliasTarget: alias }) };

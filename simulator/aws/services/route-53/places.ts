@@ -51,7 +51,10 @@ export function isKnownRegion(region: string): boolean {
   return Object.hasOwn(PLACES, region);
 }
 
-/** The region that a resolver is in or near: a public one's address, `platform/us-west-2`, or anything else. */
+/**
+ * Returns the region nearest to a resolver, given as a public resolver's address or as `platform/us-west-2`. An unknown
+ * resolver gets a default region.
+ */
 export function regionOfResolver(resolver: string): string {
   const own = /^platform\/(.+)$/.exec(resolver)?.[1] ?? RESOLVERS[resolver] ?? SOMEWHERE;
   return isKnownRegion(own) ? own : SOMEWHERE;
@@ -63,7 +66,7 @@ export function placeOf(region: string): Place {
   return place;
 }
 
-/** The angle between two regions on the globe, in radians: what is nearer has the lower latency here. */
+/** Returns the great-circle distance between two regions, in radians. The simulator uses it in place of latency. */
 export function distance(from: string, to: string): number {
   const [a, b] = [placeOf(from), placeOf(to)];
   const radians = (degrees: number): number => (degrees * Math.PI) / 180;

@@ -20,7 +20,7 @@ interface Published {
 
 export interface Zone {
   readonly id: string;
-  /** Fully qualified. */
+  /** The zone's fully qualified domain name. */
   readonly name: string;
   readonly isPrivate: boolean;
   readonly vpcs: readonly { readonly VPCId: string; readonly VPCRegion: string }[];
@@ -30,7 +30,7 @@ export interface Zone {
   readonly nameServers: readonly NameServer[];
   /** The records that the control plane has accepted. */
   readonly records: Records;
-  /** The states of the name servers, oldest first. */
+  /** Each version of the records that the name servers have served, oldest first. */
   readonly published: readonly Published[];
 }
 
@@ -70,7 +70,10 @@ export function sorted(records: Records): RecordSet[] {
   );
 }
 
-/** Route 53 makes these two with the zone; SOA lives 900 s, which bounds negative caching (Developer Guide, "SOA record"). */
+/**
+ * Returns the NS and SOA records that Route 53 creates with a zone. The SOA's TTL of 900 s bounds negative caching
+ * (Developer Guide, "SOA record").
+ */
 export function apexRecords(zoneName: string, nameServers: readonly NameServer[]): Records {
   const ns = stored({
     Name: zoneName,

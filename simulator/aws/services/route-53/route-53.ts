@@ -23,23 +23,29 @@ export interface Route53 {
   readonly service: Service;
   readonly view: DnsView;
   seedZone(seed: ZoneSeed): Zone;
-  /** A check that has been probing for long; its id. */
+  /** Seeds a health check whose status has already settled, and returns its ID. */
   seedHealthCheck(config: schemas.HealthCheckConfig, id?: string): string;
   /**
    * Call this when the world changes (a flag, a region, the application). It probes endpoints again, and resumes
    * stalled changes.
    */
   touch(): void;
-  /** Changes reach the name servers although us-east-1 is lost. Whether the API answers is up to the endpoint's faults. */
+  /**
+   * Lets changes reach the name servers even though us-east-1 is down. The endpoint's fault rules still decide whether
+   * the API responds.
+   */
   recover(): void;
-  /** Record sets that use it then count as healthy. Returns what brings it back with the same id. */
+  /** Deletes a health check, so its record sets count as healthy. Returns a function that restores it with its ID. */
   deleteCheck(healthCheckId: string): () => void;
   hasCheck(healthCheckId: string): boolean;
   healthy(healthCheckId: string, at_ms: number): boolean;
   nameServers(): readonly NameServer[];
-  /** A public resolver answers from the site that is nearest to its caller. Call it before the first question. */
+  /**
+   * Sets the region of a public resolver, which answers from the site nearest to its caller. Call this before the first
+   * query.
+   */
   placeResolver(resolver: string, region: string): void;
-  /** `from` names the resolver that asks. Left out, the answer is that for an unknown resolver. */
+  /** Returns the name servers' answer to the resolver `from`, or to an unknown resolver if `from` is omitted. */
   authoritativeAnswer(name: string, type: string, at_ms: number, from?: string): Answer;
   resolverAnswer(resolver: string, name: string, type: string, at_ms: number): CachedAnswer;
   firstAnswered(resolver: string | undefined, wanted: FirstAnswer): number | undefined;

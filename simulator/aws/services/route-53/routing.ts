@@ -21,7 +21,10 @@ function healthy(lookup: Lookup, set: RecordSet, depth: number): boolean {
   return sets.some((other) => healthy(lookup, other, depth + 1));
 }
 
-/** The sets that answer; several only with multivalue answers, none where no location matches. */
+/**
+ * Picks the record sets for an answer by their routing policy. Only multivalue routing returns several. Returns none if
+ * no location matches.
+ */
 export function choose(lookup: Lookup, sets: readonly RecordSet[]): readonly RecordSet[] {
   const [first] = sets;
   if (first === undefined) return [];

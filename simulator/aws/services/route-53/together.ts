@@ -2,7 +2,7 @@ import { authoritativeAnswer, firstAnswered, resolverAnswer } from './answers.ts
 import type { Route53 } from './route-53.ts';
 import type { DnsView } from './view.ts';
 
-/** DNS has no accounts: name servers and resolvers answer from every account's zones. The API stays the first one's. */
+/** Merges the DNS of several accounts, so that queries are answered from all their zones. The API remains that of `own`. */
 export function together(own: Route53, others: readonly Route53[]): Route53 {
   if (others.length === 0) return own;
   const all = [own, ...others];

@@ -14,11 +14,11 @@ export interface DnsView {
   instants(): readonly number[];
   /** The region in or near which a resolver stands. */
   locate(resolver: string): string;
-  /** A number in [0, 1) that belongs to `name`. */
+  /** Returns a random number in [0, 1) that is always the same for `name`. */
   draw(name: string): number;
 }
 
-/** Aliases of aliases are followed this far. */
+/** The maximum length of an alias chain that is followed. */
 export const MAX_DEPTH = 8;
 
 /** One question to a zone's name servers. */

@@ -27,7 +27,7 @@ interface Job {
 /** S3 lists the objects first. How long that takes is a guess. */
 const LISTED_MS = [30_000, 90_000] as const;
 
-/** S3 Batch Operations, as far as it copies what was written before a replication rule. */
+/** Simulates S3 Batch Replication, which copies objects that were written before a replication rule existed. */
 export function createBatch({ clock, random, buckets, replication }: BatchLinks): Service {
   const jobs: Job[] = [];
   const draws = random.split('s3-batch');

@@ -9,7 +9,7 @@ export interface Retention {
 
 export interface Version {
   readonly key: string;
-  /** `null` where the bucket keeps no versions. */
+  /** The version ID, or the string `null` if the bucket is not versioned. */
   readonly id: string;
   /** Undefined for a delete marker. */
   readonly body: Uint8Array | undefined;
@@ -19,9 +19,9 @@ export interface Version {
   readonly modified_ms: number;
   readonly retention: Retention | undefined;
   readonly tags?: Readonly<Record<string, string>>;
-  /** It is encrypted with a KMS key. */
+  /** Whether this version is encrypted with a KMS key. */
   readonly isKms?: boolean;
-  /** Left out: STANDARD. */
+  /** Defaults to STANDARD. */
   readonly storageClass?: string;
 }
 
@@ -31,7 +31,7 @@ export interface BucketSeed {
   readonly versioning?: 'Enabled' | 'Suspended';
   readonly objectLock?: { readonly mode: Retention['mode']; readonly days: number } | 'no-default';
   readonly replication?: ReplicationConfiguration;
-  /** Left out: S3's own keys. */
+  /** Defaults to S3-managed keys (SSE-S3). */
   readonly encryption?: ServerSideEncryptionByDefault;
   readonly tags?: Readonly<Record<string, string>>;
 }
@@ -50,7 +50,10 @@ export interface BucketChange {
   readonly at_ms: number;
 }
 
-/** A bucket answers in its own region only (User Guide, "Request redirection and the REST API"). */
+/**
+ * Returns the bucket that a call names. Throws if it is missing or in another region (User Guide, "Request redirection
+ * and the REST API").
+ */
 export function bucketFor(buckets: ReadonlyMap<string, Bucket>, name: string | undefined, call: Call): Bucket {
   const bucket = buckets.get(name ?? '');
   if (bucket === undefined) {
@@ -77,11 +80,11 @@ export function current(bucket: Bucket, key: string): (Version & { readonly body
 
 export const isKms = (algorithm: string | undefined): boolean => algorithm?.startsWith('aws:kms') === true;
 
-/** It must be restored before it can be read (User Guide, "Working with archived objects"). */
+/** Returns whether a version must be restored before it can be read (User Guide, "Working with archived objects"). */
 export const isArchived = ({ storageClass }: Version): boolean =>
   storageClass === 'GLACIER' || storageClass === 'DEEP_ARCHIVE';
 
-/** Keys in UTF-8 order, each with its versions. */
+/** Returns the bucket's keys that start with `prefix`, in UTF-8 byte order. */
 export function sortedKeys(bucket: Bucket, prefix: string): string[] {
   return [...bucket.objects.keys()]
     .filter((key) => key.startsWith(prefix))
@@ -105,7 +108,7 @@ export function etagOf(body: Uint8Array): string {
   return `"${createHash('md5').update(body).digest('hex')}"`;
 }
 
-/** Adds `"` to a tag that a client sent without. */
+/** Returns whether the client's ETag matches, ignoring quotes. `*` matches any ETag. */
 export function sameTag(given: string, etag: string): boolean {
   return given === '*' || given.replaceAll('"', '') === etag.replaceAll('"', '');
 }

@@ -22,7 +22,7 @@ const selects = (rule: ReplicationRule, { key, tags = {} }: Version): boolean =>
   tagsOf(rule).every(({ Key = '', Value }) => tags[Key] === Value);
 
 /**
- * Returns the rules that copy a version. Of those that select it for one destination, the highest priority decides
+ * Returns the rules that replicate a version. If several rules match for one destination, the highest priority wins
  * (User Guide, "Replication configuration file elements").
  */
 export function rulesFor(rules: readonly ReplicationRule[], version: Version): readonly ReplicationRule[] {

@@ -92,20 +92,20 @@ export class Replication {
     }
   }
 
-  /** New rules apply only after some minutes. Until then those of `before` do. */
+  /** Replaces a bucket's replication rules. The rules of `before` stay in effect for a few more minutes. */
   replaceRules(before: Bucket, bucket: Bucket): void {
     const until_ms = this.#links.clock.now_ms() + this.#links.environment.duration_ms('s3.rule', ...APPLIES_MS);
     this.#replaced.set(bucket.name, { rules: this.#rulesOf(before), until_ms });
     this.publish(bucket);
   }
 
-  /** From now on every copy out of a bucket fails, as when its role may not write to the destination, or works again. */
+  /** Sets whether all replication from a bucket fails, as when its role may not write to the destination. */
   failCopies(bucket: string, isFailing: boolean): void {
     if (isFailing) this.#failing.add(bucket);
     else this.#failing.delete(bucket);
   }
 
-  /** A version was written by a client. Copies are not copied again. */
+  /** Replicates a version that a client has just written. Replicas are not replicated again. */
   written({ bucket: name, key, at_ms }: BucketChange): void {
     const source = this.#buckets.get(name);
     const version = source && latest(source, key);

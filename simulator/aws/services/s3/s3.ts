@@ -50,7 +50,7 @@ interface S3 {
 
 const malformed = (): AwsError => new AwsError('MalformedXML', 'The XML you provided was not well-formed');
 
-/** S3: strongly consistent, a bucket in one region. A lost region does not answer at all: the network sees to that. */
+/** Simulates S3 with strongly consistent, regional buckets. Region outages are simulated by the network layer. */
 export function createS3(links: S3Links): S3 {
   const { clock, random } = links;
   const buckets = new Map<string, Bucket>();

@@ -26,7 +26,7 @@ export interface Secret {
   versions: Map<string, Stored>;
   /** Staging label -> version id: a label is on one version only. */
   stages: Map<string, string>;
-  /** Only a primary has them. */
+  /** The secret's replicas, by region. Only a primary secret has any. */
   readonly replicas: Map<string, ReplicaState>;
 }
 
@@ -37,7 +37,7 @@ interface NewSecret {
   readonly kmsKeyId?: string;
 }
 
-/** The six random characters are the same in every region. */
+/** Creates a secret's record. `suffix` is the six random characters of its ARN, which are the same in every region. */
 export function newSecret(
   spec: NewSecret,
   accountId: string,
@@ -60,7 +60,7 @@ export function newSecret(
   };
 }
 
-/** Moves the labels to a version; what was current becomes previous. Versions without a label are forgotten. */
+/** Moves staging labels to a version. The old AWSCURRENT becomes AWSPREVIOUS, and unlabelled versions are deleted. */
 export function stage(secret: Secret, version: Stored, labels: readonly string[]): void {
   secret.versions.set(version.id, version);
   const current = secret.stages.get('AWSCURRENT');
@@ -105,7 +105,7 @@ function stagesOf(secret: Secret, id: string): string[] {
   return Array.from(secret.stages).flatMap(([label, held]) => (held === id ? [label] : []));
 }
 
-/** A replica shows its primary's replication status too. */
+/** Builds the DescribeSecret response. For a replica, it includes the primary's replication status. */
 export function describe(
   secret: Secret,
   find: (id: string, region: string) => Secret | undefined,

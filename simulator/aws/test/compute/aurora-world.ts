@@ -35,7 +35,7 @@ export function shop(seed?: string): World {
   return world;
 }
 
-/** Options of real SDK clients for the services of a world, by region; and the fault of reads that lag. */
+/** Returns per-region options that connect real SDK clients to a world's services, and the stale-read control. */
 export function sdkOf(world: World) {
   const { clock, random } = world;
   const staleReads = new StaleReads(clock);

@@ -6,7 +6,7 @@ import { clientOptions } from '../wire/sdk-client.ts';
 import { world as wireWorld } from '../wire/world.ts';
 import { createWorld, STANDBY } from './world.ts';
 
-/** The simulated compute services, asked by the real SDK over the real wire protocols. */
+/** Creates simulated compute services that the real SDK calls over the real wire protocols. */
 export function sdkWorld(seed?: string) {
   const world = createWorld(seed);
   const services = [world.elb, world.ecs, world.ec2, world.autoScaling, world.scaling].map((one) => one.service);

@@ -24,7 +24,7 @@ export function alias(region: 'home' | 'standby'): NonNullable<ResourceRecordSet
       };
 }
 
-/** A Route 53 whose only endpoint is a flag. It answers 200 or 404, or not at all. */
+/** Creates a simulated Route 53 whose health checks probe a single flag, which returns 200, 404 or no response. */
 export function route53World(
   seed = 'traffic',
   fixed: Readonly<Record<string, number>> = { 'route-53.insync': 30_000 },

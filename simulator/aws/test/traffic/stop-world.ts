@@ -25,7 +25,7 @@ export function get(url: string, method = 'GET', signal?: AbortSignal): WireRequ
   return signal === undefined ? request : { ...request, signal };
 }
 
-/** An application in two regions whose traffic a flag in a bucket moves: all the parts, wired as the sandbox does. */
+/** Creates a two-region application whose traffic is switched by a flag in a bucket, wired as in the sandbox. */
 export function stopWorld(seed = 'stop', aws: Handler = ok('aws')) {
   const world = testWorld(seed);
   const { clock, random, environment, lost } = world;

@@ -38,7 +38,7 @@ export function recording(
   return { service: { id, schemas: { ...schemas }, operations: Object.fromEntries(kept) }, inputs };
 }
 
-/** Runs the world until a promise settles; its value or its reason. */
+/** Runs the virtual clock until the promise settles, then returns its value or throws its error. */
 export async function settle<T>(clock: VirtualClock, promise: Promise<T>, limit_ms = START_MS + 3_600_000): Promise<T> {
   let settled = false;
   const done = (): void => {
