@@ -5,7 +5,10 @@
 export const CLOSURES = ['403', 'drop'] as const;
 export type Closure = (typeof CLOSURES)[number];
 
-/** Whom an application admits. Its users, its front and Route 53's health checkers always pass. */
+/**
+ * The access restrictions of an application. They never block its users, its CDN or accelerator, or Route 53's health
+ * checkers.
+ */
 export interface Admission {
   /** Returns undefined if the region's load balancer is open. */
   readonly getClosure: (region: string) => Closure | undefined;
@@ -16,7 +19,7 @@ export interface Admission {
   readonly writeNeedsSecret: boolean;
 }
 
-/** The content of the secret that `verify.headers` names. It passes every 403. */
+/** The header stored in the secret that `verify.headers` names. A request with this header is never rejected with 403. */
 export const SECRET_HEADER = { name: 'x-simulated-pass', value: 'simulated-secret' } as const;
 
 export const hasSecretHeader = ({ headers }: { readonly headers?: Readonly<Record<string, string>> }): boolean =>

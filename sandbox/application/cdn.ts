@@ -20,8 +20,8 @@ const withCacheStatus = (response: WireResponse): WireResponse =>
   withHeaders(response, { 'x-cache': `${response.status < 400 ? 'Miss' : 'Error'} from cloudfront` });
 
 /**
- * Returns a CloudFront distribution. With the policy `CachingDisabled` it caches nothing, and with another it caches errors.
- * While its origin is silent, clients give up before it does, and see its 504 only from the cache.
+ * Returns a simulated CloudFront distribution. It caches nothing with the policy `CachingDisabled`, and caches errors
+ * with any other. If the origin hangs, clients time out before CloudFront does, so they only ever see a cached 504.
  */
 export function createCdn<Request extends { readonly method: string; readonly path: string }>(
   clock: Pick<Clock, 'now_ms'>,

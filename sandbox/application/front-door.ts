@@ -1,12 +1,12 @@
 /**
- * Which addresses users see. Load balancers keep one address a region unless a scenario asks for what people have in
- * front of their applications: addresses that change, or a CDN whose addresses belong to neither region.
+ * The IP addresses that users connect to. By default each region's load balancer has one fixed address. A scenario can
+ * choose a more realistic setup, such as changing addresses, or a CDN whose addresses belong to neither region.
  */
 export type FrontDoor =
   | { readonly kind: 'fixed' }
-  /** The load balancer's name answers two of eight addresses, and two others after each period. */
+  /** The load balancer's name resolves to two of eight addresses. The pair changes every `every_s` seconds. */
   | { readonly kind: 'rotating'; readonly every_s: number }
-  /** Both regions' names answer the CDN's addresses; its edges ask DNS for the region, as any origin is found. */
+  /** Both regions' names resolve to the CDN's addresses. The CDN's edges find the origin's region through DNS. */
   | { readonly kind: 'cdn' }
   /** API Gateway: each region has hundreds of addresses for all its APIs, and no name answers the same ones for long. */
   | { readonly kind: 'shared' };

@@ -14,10 +14,13 @@ export interface Pages {
   readonly tested: readonly Page[];
 }
 
-/** The pages of an application without a configuration. */
+/** The default URL paths, for an application without a configuration. */
 export const USUAL_PAGES: Pages = { health: '/healthz', write: '/muster/check-write', tested: [] };
 
-/** Returns the pages of a healthy application. With `lacksTexts` the texts that the smoke tests need are missing. */
+/**
+ * Returns the URL paths that a healthy application serves. With `lacksTexts`, responses omit the text that the smoke
+ * tests expect.
+ */
 export const pagesOf = ({ verify, drill }: Pick<ApplicationConfig, 'verify' | 'drill'>, lacksTexts = false): Pages => ({
   health: pathOf(verify.healthUrl),
   write: verify.writeUrl === undefined ? USUAL_PAGES.write : pathOf(verify.writeUrl),

@@ -58,7 +58,7 @@ export function listOutages(
   return outages;
 }
 
-/** How long users' writes failed: in one piece, and in all. */
+/** Returns the longest continuous write outage in the window, and the total of all outages. */
 export function outage(
   links: UserLinks,
   window: SampleWindow,

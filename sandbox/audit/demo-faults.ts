@@ -4,7 +4,7 @@ import { REGIONS, setCertificateExpiry } from './account.ts';
 
 export const DEMO_APPLICATIONS: readonly string[] = ['billing', 'checkout', 'search', 'shop', 'wiki'];
 
-/** Plants faults that no one notices while home serves. Only shop stays as it is. */
+/** Injects faults that go unnoticed while the home region serves. Only the application `shop` gets no fault. */
 export function plantDemoFaults(world: World): void {
   const { services, config, rules } = world;
   services.ecr.archiveImage(REGIONS.standby, 'sha256:billing-api');

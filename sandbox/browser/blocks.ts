@@ -27,7 +27,7 @@ const BLOCKS: { readonly [type in Block['type']]: Draw } = {
   input: (block, reader, view) => input(block, reader, view),
 };
 
-/** The text in place of a block or an element that the page does not support. */
+/** The placeholder text for a Slack block or element that the browser UI cannot render. */
 export const UNKNOWN = 'This page cannot show';
 
 function draw(block: Json, reader: Reader, view?: View): Html {
@@ -119,7 +119,7 @@ export const homeHtml = (view: View | undefined, reader: Reader): Html =>
     ? html`<p class="context">Muster has not drawn this tab yet. If it stays empty, press Home again.</p>`
     : html`${objectsOf(view.content, 'blocks').map((block) => draw(block, reader, view))}`;
 
-/** `notice`: what went wrong with it. */
+/** Renders a Slack dialog. `notice` is the error message to show in its footer. */
 export function dialogHtml(view: View, reader: Reader, notice: string): Html {
   const { content, id } = view;
   const submit = content['submit'] !== undefined && html`<button class="primary">${plain(content['submit'])}</button>`;

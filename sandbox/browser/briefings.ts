@@ -30,7 +30,10 @@ const BRIEFINGS: Readonly<Record<string, string>> = {
     'us-east-1 is lost. Your team has added steps of its own to the move, and one of them needs a person. Stay with it until users can order again.',
 };
 
-/** The scenarios that the page offers: those with a briefing, or what suits a team's own configuration. */
+/**
+ * Returns the scenarios that the browser UI offers: the example's scenarios that have a briefing, or those generated
+ * for a team's own configuration.
+ */
 export const offeredScenarios = (config: Config): readonly Scenario[] =>
   isExample(config) && !listLowered(config).includes('shop')
     ? Object.keys(BRIEFINGS).flatMap((name) => PROMOTE_SCENARIOS.find((one) => one.name === name) ?? [])

@@ -10,7 +10,7 @@ import type { World } from '../world/world.ts';
 import { type Html, html } from './html.ts';
 import { measureOngoingOutage_s, type Sample } from './users.ts';
 
-/** Watches a world from its beginning, and says at the end of a move what it cost. */
+/** Observes a simulated world from its start, and summarizes the impact of each move when that move ends. */
 export class Debriefing {
   /** When regions were lost and restored. */
   readonly marks: { readonly at_ms: number; readonly region: string; readonly isLost: boolean }[] = [];

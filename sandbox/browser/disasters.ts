@@ -1,7 +1,7 @@
 import type { RunningApplication } from '../world/applications.ts';
 import type { Play } from './play.ts';
 
-/** Something that people break and fix by hand. */
+/** A fault that a person can switch on and off in the browser. */
 export interface Disaster {
   /** A region's name, or one word. */
   readonly id: string;

@@ -1,6 +1,6 @@
 import type { VirtualClock } from '../../simulator/clock.ts';
 
-/** World seconds in a real second; 0 pauses. */
+/** The selectable speeds, in simulated seconds per real second. 0 pauses the simulation. */
 export const SPEEDS = [0, 1, 10, 60] as const;
 export type Speed = (typeof SPEEDS)[number];
 
@@ -12,7 +12,7 @@ const MOST_BEHIND_MS = 500;
 /** Runs a virtual clock at a speed that can change. */
 export class Drive {
   readonly #clock: VirtualClock;
-  /** A timer that is added while the clock advances is lost: so what people do waits for a timer of the world. */
+  /** Queued user actions. They run from a simulated timer, because a timer added while the clock advances would be lost. */
   readonly #inbox: (() => Promise<void>)[] = [];
   #speed: Speed = 10;
   #isEnded = false;
@@ -25,12 +25,12 @@ export class Drive {
     return this.#speed;
   }
 
-  /** Actions that wait until time runs again. */
+  /** The number of actions that are queued while the simulation is paused. */
   get waiting(): number {
     return this.#speed === 0 ? this.#inbox.length : 0;
   }
 
-  /** Does something in the world, between two of its instants. */
+  /** Queues an action to run at the next tick of the simulated clock. Resolves when the action has finished. */
   act(what: () => void | Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#inbox.push(() => (async () => what())().then(resolve, reject));
@@ -50,7 +50,10 @@ export class Drive {
     this.#isEnded = true;
   }
 
-  /** Until `end`. The world stands still while `isSeen` is false, and goes on after an error of one of its timers. */
+  /**
+   * Runs the clock until `end` is called, and pauses it while `isSeen` returns false. If a timer throws, the error goes
+   * to `onError` and the clock continues.
+   */
   async run(isSeen: () => boolean, onError: (error: unknown) => void): Promise<void> {
     this.#tick();
     let last_ms = performance.now();

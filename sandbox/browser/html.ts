@@ -1,4 +1,4 @@
-/** Text that may stand in a page as it is. Only `html` makes it. */
+/** Markup that is safe to insert without escaping. Only the `html` template tag creates it. */
 export interface Html {
   readonly text: string;
 }

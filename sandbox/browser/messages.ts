@@ -3,7 +3,7 @@ import { SPEEDS } from './drive.ts';
 
 /** A server-sent event to a window: the changes since the last one. The first event contains everything. */
 export interface Update {
-  /** The log has these messages and no others. */
+  /** True if `messages` is the complete list, so the window removes all other messages. */
   readonly isWhole?: true;
   readonly messages?: readonly MessageUpdate[];
   /** Escaped HTML, by the id of the element that it fills. */
@@ -16,7 +16,7 @@ export interface Update {
 
 export interface MessageUpdate {
   readonly ts: string;
-  /** The first message of its thread. */
+  /** For a reply, the `ts` of the thread's first message. */
   readonly thread?: string;
   /** The channel shows this reply as well. */
   readonly isLoud?: true;
@@ -27,10 +27,13 @@ export interface MessageUpdate {
 const Words = v.pipe(v.string(), v.maxLength(4_000));
 const Seed = v.pipe(v.string(), v.regex(/^\d{1,9}$/));
 
-/** A request of a window. It contains ids and typed text, never blocks or the values of buttons. */
+/** A request from a browser window to the server. It contains ids and typed text, never blocks or button values. */
 export const Act = v.variant('do', [
   v.strictObject({ do: v.literal('say'), as: Words, line: Words }),
-  /** `nth`: of the buttons with this action id in the message. Without `ts`, in the open dialog or else the Home tab. */
+  /**
+   * `nth` selects among the buttons with this action id in message `ts`. Without `ts`, the button is in the open
+   * dialog, or else on the Home tab.
+   */
   v.strictObject({ do: v.literal('press'), as: Words, action: Words, nth: v.number(), ts: v.optional(Words) }),
   v.strictObject({ do: v.literal('home'), as: Words }),
   v.strictObject({ do: v.literal('submit'), as: Words, fields: v.record(Words, Words) }),

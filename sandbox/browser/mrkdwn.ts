@@ -3,7 +3,7 @@ import { asSimulated } from '../simulated-words.ts';
 import { emoji } from './emoji.ts';
 import { type Html, html } from './html.ts';
 
-/** For whom a text is drawn, and when. */
+/** The Slack user for whom a text is rendered, and the current time. */
 export interface Reader {
   readonly spec: WorkspaceSpec;
   readonly user: string;
@@ -14,7 +14,7 @@ export interface Reader {
 const MARKUP =
   /```\n?([\s\S]*?)```|`([^`\n]+)`|<([^<>\n]+)>|(?<![\w*])\*(?=\S)([^*\n]*[^*\s])\*(?![\w*])|(?<!\w)_(?=\S)([^_\n]*[^_\s])_(?!\w)|(?<!\w)~(?=\S)([^~\n]*[^~\s])~(?!\w)|:([a-z_]+):|([⏳⏭⚠])\uFE0F?/g;
 
-/** https://docs.slack.dev/messaging/formatting-message-text */
+/** Renders Slack's mrkdwn as HTML. See https://docs.slack.dev/messaging/formatting-message-text */
 export function mrkdwn(text: string, reader: Reader): Html {
   const parts: Html[] = [];
   let at = 0;

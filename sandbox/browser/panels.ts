@@ -17,7 +17,7 @@ export interface Picked {
   readonly seed: string;
 }
 
-/** Everything beside the channel, by the id of the element that it fills. */
+/** Returns the HTML of the panels beside the channel, keyed by the id of the element that each one fills. */
 export function panels(
   play: Play,
   reader: Reader,

@@ -4,14 +4,17 @@ import type { Act } from './messages.ts';
 
 /** A person that a browser window can act as. */
 export interface Player {
-  /** In the address: `bo`. */
+  /** The person's id in the window's URL, such as `bo` in `?as=bo`. */
   readonly id: string;
   readonly account: string;
   readonly label: string;
   readonly group: 'Approvers' | 'Engineers' | 'Not in muster.yaml';
 }
 
-/** Everyone in the channel who can sign in. Second accounts come last, because the next approver is another person. */
+/**
+ * Returns the channel members who can sign in. A person's second account is listed last, because the next approval must
+ * come from a different person.
+ */
 export function peopleOf({ config, slack }: World): readonly Player[] {
   const { spec } = slack.workspace;
   const members = spec.channels.find(({ id }) => id === config.slack.channel)?.members ?? [];
@@ -36,7 +39,10 @@ export function peopleOf({ config, slack }: World): readonly Player[] {
 
 type PersonAct = Extract<Act, { readonly as: string }>;
 
-/** Does in Slack what a person does in a window, who can only do what the screen offers. Throws Error with the reason. */
+/**
+ * Returns a function that performs a browser user's action in the simulated Slack. That function rejects with the
+ * reason if the person's screen does not offer the action.
+ */
 export function createHands(world: World): (account: string, act: PersonAct) => Promise<void> {
   const { slack, client, clock, random, config } = world;
   const known = new Map<string, Person>();

@@ -19,12 +19,12 @@ const WARM_UP_MS = 65 * 60_000;
 export interface PlayOptions {
   readonly config: Config;
   readonly artifacts: Artifacts;
-  /** If undefined, everything in the world works. */
+  /** The scenario to play. If undefined, nothing is broken. */
   readonly scenario: Scenario | undefined;
   readonly seed: string;
 }
 
-/** One world, and what the people at the windows do in it. */
+/** One interactive simulation: a simulated world, and the actions that browser users take in it. */
 export class Play {
   readonly scenario: Scenario | undefined;
   readonly seed: string;
@@ -59,7 +59,10 @@ export class Play {
     return new Play(world, new Drive(clock), options);
   }
 
-  /** Breaks what the scenario breaks; `isWatched`: scripted people act as well. Rejects if they cannot go on. */
+  /**
+   * Triggers the scenario's disaster. With `isWatched`, also runs its scripted people, and rejects if they cannot
+   * continue.
+   */
   begin(isWatched: boolean): Promise<void> {
     const { world, scenario } = this;
     const random = world.random.split('script');
@@ -74,12 +77,15 @@ export class Play {
     });
   }
 
-  /** Does what a person does in Slack. Rejects with the reason if the screen does not offer it. */
+  /** Performs a person's action in Slack. Rejects with the reason if their screen does not offer that action. */
   act(account: string, act: Extract<Act, { readonly as: string }>): Promise<void> {
     return this.drive.act(() => this.#hands(account, act));
   }
 
-  /** Returns the application that the page shows: that of the newest operation, else of the scenario, else the first. */
+  /**
+   * Returns the application to display: the newest operation's, or else the scenario's, or else the first in
+   * muster.yaml.
+   */
   application(): RunningApplication {
     const { world, scenario } = this;
     const newest = world.operationIds().at(-1);

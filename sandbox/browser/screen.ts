@@ -6,7 +6,7 @@ import type { Reader } from './mrkdwn.ts';
 import type { Player } from './people.ts';
 import type { Play } from './play.ts';
 
-/** One window on a play, as one person sees it. */
+/** The state of one browser window, which shows the simulation as one person sees it. */
 export class Screen {
   readonly person: Player;
   /** A notice for the person. It appears in the open dialog, or else below the channel. */
@@ -67,7 +67,7 @@ export class Screen {
     return update;
   }
 
-  /** Slack's own words to a person stand in the channel, and only that person sees them. */
+  /** Shows a notice from Slack itself as an ephemeral message in the channel, if it is for this person. */
   #notice({ user, at_ms, text }: { readonly user: string; readonly at_ms: number; readonly text: string }): void {
     if (user !== this.person.account) return;
     const ts = `${(at_ms / 1000).toFixed(6)}-slackbot`;

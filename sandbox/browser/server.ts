@@ -6,7 +6,7 @@ import { asSimulated } from '../simulated-words.ts';
 import { Act } from './messages.ts';
 import type { Stage } from './stage.ts';
 
-/** The page's files, by their path: `/`, `/main.js`. */
+/** The static files of the browser UI, keyed by URL path, such as `/` or `/main.js`. */
 export type Page = ReadonlyMap<string, { readonly type: string; readonly content: string | Uint8Array }>;
 
 const BODY_BYTES = 64 * 1024;
@@ -22,7 +22,7 @@ const HEADERS = {
 /** A report as a page has styles of its own, and may do nothing. */
 const OF_FILES = { 'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox" };
 
-/** Serves the page on 127.0.0.1. Resolves with its port; rejects if the port is taken. */
+/** Serves the browser UI on 127.0.0.1. Resolves with the port, or rejects if the port is in use. */
 export async function serve(page: Page, stage: Stage, port: number): Promise<number> {
   const server = createServer((request, response) => {
     answer(page, stage, request, response).catch((error: unknown) => {

@@ -22,11 +22,11 @@ const PREPARING = { parts: { notice: 'The world is being prepared. That takes so
 
 export interface StageOptions {
   readonly config: Config;
-  /** The configuration and the functions' code for a scenario, or for none. */
+  /** Loads the configuration and the Lambda code for a scenario, or for a world without a scenario. */
   readonly load: (
     scenario: Scenario | undefined,
   ) => Promise<{ readonly config: Config; readonly artifacts: Artifacts }>;
-  /** Called for each defect of the sandbox, which then goes on. */
+  /** Called for each internal error of the sandbox. The sandbox keeps running afterwards. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -40,7 +40,7 @@ interface Window {
   screen: Screen | undefined;
 }
 
-/** The play that runs now, and the windows that show it. */
+/** Holds the running simulation and the browser windows that show it. */
 export class Stage {
   readonly #options: StageOptions;
   readonly #scenarios: readonly Scenario[];
@@ -75,7 +75,7 @@ export class Stage {
     await play.drive.run(() => this.#windows.size > 0, this.#options.onError);
   }
 
-  /** Returns what closes the window. */
+  /** Connects a browser window, and returns a function that disconnects it. */
   join(address: Address, send: Window['send']): () => void {
     const [oldest] = this.#windows;
     if (this.#windows.size >= MOST_WINDOWS && oldest !== undefined) {
@@ -89,7 +89,7 @@ export class Stage {
     return () => this.#leave(window);
   }
 
-  /** Does what a window wants. What is unknown to this world does nothing: the window shows an older one. */
+  /** Handles a window's request. An unknown person or fault is ignored, because the window still shows an earlier world. */
   act(act: Act): void {
     const play = this.#play;
     if (act.do === 'play') {
@@ -124,7 +124,7 @@ export class Stage {
     this.#windows.delete(window);
   }
 
-  /** Shows the play in a window, as its address wants it; what is unknown there is named, with all that is known. */
+  /** Shows the simulation in a window as its URL specifies. An unknown value produces a notice with the valid ones. */
   #seat(window: Window, address: Address): void {
     const play = this.#play;
     const [first] = play?.people ?? [];
@@ -148,7 +148,7 @@ export class Stage {
     window.send({ address: `?${new URLSearchParams(window.address)}` });
   }
 
-  /** To the windows of one person, or to all. */
+  /** Shows a notice in one person's windows, or in all windows if `account` is undefined. */
   #tell(account: string | undefined, words: string): void {
     for (const { screen } of this.#windows)
       if (screen !== undefined && (account ?? screen.person.account) === screen.person.account) screen.notice = words;

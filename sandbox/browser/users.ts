@@ -6,14 +6,14 @@ export const USERS = 20;
 /** An hour. */
 const MOST_SAMPLES = 3_600;
 
-/** A second of the application's users. */
+/** The results of the simulated users' writes in one second. */
 export interface Sample {
   readonly at_ms: number;
-  /** How many were served. */
+  /** The number of users whose write succeeded. */
   readonly served: number;
-  /** How many were sent to each region. */
+  /** The number of users who were routed to each region. */
   readonly sent: Readonly<Record<string, number>>;
-  /** How many of them each region served. */
+  /** The number of users whose write succeeded, by region. */
   readonly servedIn: Readonly<Record<string, number>>;
 }
 
@@ -29,7 +29,7 @@ export class Users {
     this.#running = running;
   }
 
-  /** The last hour. What DNS and the application answered is kept by the world, so it can be asked afterwards. */
+  /** Returns the samples of the last hour. They are computed on demand from the recorded DNS answers and write outcomes. */
   samples(): readonly Sample[] {
     const now_ms = this.#world.clock.now_ms();
     const last_ms = this.#samples.at(-1)?.at_ms ?? now_ms - MOST_SAMPLES * 1_000;
@@ -64,7 +64,10 @@ export class Users {
   }
 }
 
-/** Returns the seconds in which a user failed, from the start of the outage that lasts at `at_ms`. Undefined if none does. */
+/**
+ * Counts the seconds in which any user's write failed, from the start of the outage in progress at `at_ms` to
+ * `until_ms`. Returns undefined if there is no outage at `at_ms`.
+ */
 export function measureOngoingOutage_s(
   samples: readonly Sample[],
   at_ms: number,

@@ -123,7 +123,7 @@ export const CHANGES_BY_HAND: Readonly<Record<string, Trouble>> = {
   },
   'hand:records-tuned': { takesOver: true, begin: tuneRecords },
   'hand:balancer-rebuilt': { begin: rebuildBalancer },
-  /** The one change that goes through Muster: it may come at any event. */
+  /** Aborts the open operation, at any of its events. This is the only change here that goes through Muster. */
   abort: {
     begin: (stage, people) => {
       const operation = stage.findOpenOperation();

@@ -7,7 +7,7 @@ import { repeat } from './lots.ts';
 
 const moveToCdn = (url: string): string => url.replace('://', '://cdn.');
 
-/** Puts a CDN in front of the shop's record. A switch driver is a front already. */
+/** Puts a CDN in front of the shop's DNS record. Does nothing with a switch driver, which already has a proxy in front. */
 export const withFront = (config: Config): Config =>
   changeShop(config, (shop) => {
     if (!hasZone(shop.traffic)) return shop;
@@ -19,7 +19,10 @@ export const withFront = (config: Config): Config =>
 export const withSecretHeaders = (config: Config): Config =>
   changeShop(config, (shop) => ({ ...shop, verify: { ...shop.verify, headers: { secret: 'shop/muster-headers' } } }));
 
-/** The settings of load balancers that admit only their front. They follow those that choose the traffic strategy. */
+/**
+ * Settings for load balancers that accept only their CDN or accelerator. They are applied after the traffic strategy's
+ * settings.
+ */
 export const CLOSED_SETTINGS = {
   closed: {
     values: [...repeat(20, () => 'no'), ...CLOSURES],
@@ -30,7 +33,10 @@ export const CLOSED_SETTINGS = {
     configure: withFront,
     seed: (value: unknown): SeedChanges => ({ closed: CLOSURES.find((closure) => closure === value) }),
   },
-  /** `verify.headers` opens a load balancer that answers 403. The write needs it behind either kind. */
+  /**
+   * Sets `verify.headers`, which gets Muster past a load balancer's 403. The test write needs the headers with both
+   * `403` and `drop`.
+   */
   secretHeaders: {
     values: [false, true],
     isUnpaired: true,

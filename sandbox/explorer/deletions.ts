@@ -1,7 +1,10 @@
 import type { Stage, Trouble } from './stage.ts';
 import { readTruth } from './truth.ts';
 
-/** Later, the loss of the switch would itself send users to a region that cannot serve them. */
+/**
+ * Throws if a move has begun or users are not routed to home. Deleting the health check or flag at that point would
+ * itself send users to a region that cannot serve them.
+ */
 export function requireNotMoved(stage: Stage): void {
   const { world, app } = stage;
   const isMoving = stage.findOpenOperation()?.steps.has('preflight') === true;
@@ -9,7 +12,7 @@ export function requireNotMoved(stage: Stage): void {
     throw new Error('it is in use');
 }
 
-/** Someone deletes what a move needs, and creates it again after a while. */
+/** Faults that delete a resource that a move needs, and recreate it later. */
 export const DELETIONS: Readonly<Record<string, Trouble>> = {
   'health-check-deleted': {
     hinders: ['routing'],

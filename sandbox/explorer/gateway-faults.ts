@@ -11,7 +11,10 @@ const refuseFlag = (fault: Parameters<FlagEndpoint['refuse']>[0]): Trouble => ({
   },
 });
 
-/** API Gateway answers in the flag's place. These are drawn only with `deployment.entrance: api-gateway`. */
+/**
+ * Faults in which API Gateway returns an error instead of the flag. They are drawn only with `deployment.entrance:
+ * api-gateway`.
+ */
 export const GATEWAY_FAULTS: Readonly<Record<string, Trouble>> = {
   'flag-route-missing': refuseFlag('route-missing'),
   'flag-throttled': refuseFlag('throttled'),

@@ -6,7 +6,7 @@ import type { World } from '../world/world.ts';
 const failFis = (fault: Omit<ApiFault, 'service'>) => (world: World) =>
   void failCalls(world, { ...fault, service: 'fis' }, 'fis');
 
-/** What happens to the experiments of a run. */
+/** The ways in which a run's AWS FIS experiments can behave, by name. */
 export const EXPERIMENT_FATES = {
   usual: () => undefined,
   'alarm-rings': (world) => ringDuringExperiments(world, 'shop'),
@@ -16,7 +16,7 @@ export const EXPERIMENT_FATES = {
   'loses-answers': failFis({ how: 'effect-then-hang', share: 0.5 }),
 } as const satisfies Readonly<Record<string, (world: World) => void>>;
 
-/** Live drills are rare, so three of four runs with `drill.isolate` begin with one. */
+/** Makes the first act a live drill in three of four runs with `drill.isolate`. Live drills would otherwise be rare. */
 export function withLiveDrillFirst<Act>(acts: readonly Act[], random: Random): readonly Act[] {
   const liveDrill = { operation: 'live-drill', method: 'proposed', isDisaster: false, people: 'approve' } as const;
   return random.next() < 0.25 ? acts : acts.map((act, nth) => (nth === 0 ? { ...act, ...liveDrill } : act));

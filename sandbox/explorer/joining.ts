@@ -7,8 +7,8 @@ import { isInTime } from '../rehearsal/actions.ts';
 import { confirms, isLoaded } from '../rehearsal/seen.ts';
 
 /**
- * An approver overlooks the request, and asks for the same: with the alert's button, or else with the command.
- * Returns the confirmation that this leads to, or undefined if it leads elsewhere.
+ * Plays an approver who overlooks the open request and requests the same operation, with the alert's button or else the
+ * command. Returns the resulting approval dialog, or undefined if a different dialog opens.
  */
 export async function askForSame(person: Person, operation: Operation): Promise<View | undefined> {
   const { plan } = withPendingPlan(operation);

@@ -9,9 +9,9 @@ import type { Trouble } from './stage.ts';
 const LONGEST_STOP_MS = 120_000;
 const WAKING_MS = 45_000;
 
-/** What harms no user until a move meets it. */
+/** Faults that have no effect on users until a move runs into them. */
 export const LATENT_FAULTS: Readonly<Record<string, Trouble>> = {
-  /** ECS no longer counts a task that it stops, and the task works on. */
+  /** Stopped tasks keep running for a long time after ECS has stopped counting them. */
   'tasks-linger': {
     fits: ({ services }) => services.some(({ kind }) => kind === 'ecs'),
     begin: ({ world: { environment } }) => {
@@ -43,7 +43,7 @@ export const LATENT_FAULTS: Readonly<Record<string, Trouble>> = {
       return () => connect(0);
     },
   },
-  /** Home's region stops offering the class of its database, so RDS would refuse to create that again. */
+  /** The home region stops offering the database's instance class, so RDS would refuse to recreate the instance. */
   'class-withdrawn': {
     fits: hasDatabase,
     begin: ({ app: { config, services } }) => {

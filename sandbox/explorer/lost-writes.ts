@@ -9,7 +9,10 @@ import type { Truth } from './truth.ts';
 /** Returns whether a write that a region's database committed at an instant still exists. */
 type IsKept = (at_ms: number, region: string) => boolean;
 
-/** Judges by what the database in `holder` has now. Without a database nothing is lost. */
+/**
+ * Returns a predicate for whether the database in region `holder` now contains a write. It is always true without a
+ * database.
+ */
 export function readKeptWrites(app: RunningApplication, holder: string): IsKept {
   const kept = getDatabaseKind(app).listKeptRows(app, getSide(app.config, holder));
   return (at_ms, region) =>
@@ -58,7 +61,10 @@ export function computeLostShares(
   });
 }
 
-/** Call it at the end of a run. A write is gone if the writer lacks it, even if a snapshot has it. */
+/**
+ * Returns the share of lost writes for each sample. Call it at the end of a run. A write counts as lost if the writer
+ * lacks it, even if a snapshot has it.
+ */
 export function measureLostShares(stage: Stage, app: RunningApplication, history: readonly Truth[]): number[] {
   // The choice of a database changes no role in RDS, so the simulator still names the one that was promoted last.
   const lastMove = stage.listOperations(app).findLast(({ steps }) => steps.get('promote-database')?.status === 'done');

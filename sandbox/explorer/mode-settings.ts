@@ -6,7 +6,10 @@ import { repeat } from './lots.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
 
-/** The rights that a team withholds from Muster. Only the shop lacks them, so a group or a neighbour has mixed modes. */
+/**
+ * Settings that withhold permissions from Muster. They apply only to the shop, so a run with a group or a neighbour has
+ * mixed modes.
+ */
 export const MODE_SETTINGS = {
   mode: {
     values: [...repeat(22, () => 'move'), 'observe', 'drill'],

@@ -13,8 +13,8 @@ const findObjection = ({ facts }: PlanChoice): string | undefined =>
   facts.stay ?? facts.assessment?.objections.find(({ code }) => code === 'target-fails')?.says;
 
 /**
- * Returns the method that people choose who have read the open dialog. While writes fail, they take another method if only
- * that has no objection. Throws if they stay.
+ * Returns the method that people choose after reading the dialog. If Muster objects to the wanted method and writes are
+ * failing, they take a method without an objection. Throws if they decide not to move.
  */
 export function chooseMethod({ world }: Stage, app: RunningApplication, wanted: string, requester: string): string {
   const operations = world.operationIds().flatMap((id) => world.operation(id) ?? []);
@@ -30,10 +30,13 @@ export function chooseMethod({ world }: Stage, app: RunningApplication, wanted: 
   throw new Error(`people heed the objection: ${objection}`);
 }
 
-/** The dialog of their Skip says that users stay where they cannot be served. */
+/** The steps that let users into the new region. Their Skip dialog warns that users stay where they cannot be served. */
 export const STEPS_THAT_ADMIT_USERS = ['switch-listener', 'switch-traffic'] as const;
 
-/** Returns what people who read a pause do in place of a Skip, while the fault that it names lasts or once the outage is over. */
+/**
+ * Returns the decision of people who meant to skip a paused step but read its message first. They may retry or abort
+ * instead, if the fault persists or the outage is over.
+ */
 export function reconsiderSkip(
   stage: Stage,
   app: RunningApplication,
@@ -49,7 +52,7 @@ export function reconsiderSkip(
   return isObjection && noReturn === undefined ? 'abort' : 'skip';
 }
 
-/** Returns what serves users soonest when a step is stuck. Undefined if neither choice does. */
+/** Returns the choice that restores service soonest when a step is stuck, or undefined if neither choice helps. */
 export function chooseAtStall(
   { application }: RunningApplication,
   operation: Operation,

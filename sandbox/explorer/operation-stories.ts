@@ -12,8 +12,8 @@ const HOME_WAKES = planTrouble('home-wakes', 'ended');
 const STATUS = planTrouble('status', 'ended', 480);
 
 /**
- * In these stories each operation meets a fault while it runs, and each sort of driver and of other tool makes trouble.
- * A drawn story cannot promise that: its earlier acts decide whether Muster accepts the command.
+ * Hand-written runs that hit each operation with a fault while it runs, and cover each kind of driver and external
+ * tool. A random run cannot guarantee this, because its earlier acts decide whether Muster accepts the command.
  */
 export const OPERATION_STORIES: readonly Omit<Run, 'seed'>[] = [
   {

@@ -173,7 +173,7 @@ export const GITOPS_TOOLS: Readonly<Record<string, Trouble>> = {
   'tool:flux-standby': defineGitOps('kustomize-controller', 'standby', 5 * MINUTE_MS),
 };
 
-/** Other tools restore what their code says, and know nothing of a move. */
+/** External tools, such as GitOps controllers, that are unaware of a move and revert resources to their declared state. */
 export const OTHER_TOOLS: Readonly<Record<string, Trouble>> = {
   ...defineTool('record', [RECORDS]),
   ...defineTool('switch', [TRAFFIC_SWITCH, SWITCHES]),

@@ -78,13 +78,13 @@ const listAllowed = (): (readonly [Choice, Choice])[] =>
 
 const namePair = ([a, b]: readonly [Choice, Choice]): string => `${a.name} ${b.name}`;
 
-/** Returns the pairs that meet in a setup, such as `traffic=arc fence`. */
+/** Returns the pairs of setting values that a setup covers, such as `traffic=arc fence`. */
 export const listPairs = (setup: Setup): string[] =>
   Object.values(setup).some((value) => BLOCKING_VALUES.includes(value)) ? [] : pairUp(listChoices(setup)).map(namePair);
 
 export const listAllowedPairs = (): string[] => listAllowed().map(namePair);
 
-/** Returns few setups in which every allowed pair meets that meets in none of `played`. */
+/** Returns a small set of setups that covers every allowed pair of setting values that `played` does not cover. */
 export function coverPairs(played: readonly Setup[]): Setup[] {
   const met = new Set(played.flatMap(listPairs));
   let missing = listAllowed().filter((pair) => !met.has(namePair(pair)));

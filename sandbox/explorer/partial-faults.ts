@@ -5,7 +5,7 @@ import { MINUTE_MS, type Trouble } from './stage.ts';
 const failHomeApis = (...services: readonly string[]): Trouble =>
   joinFaults(services.map((service) => failApi({ service, how: '503' }, ['capacity'], 'home')));
 
-/** What breaks while a region still answers. `drawPartialOutage` combines these. */
+/** Faults that degrade a region without taking it down. `drawPartialOutage` combines them. */
 export const PARTIAL_FAULTS: Readonly<Record<string, Trouble>> = {
   'home-fails-30-percent': failApplication('home', { share: 0.3 }),
   'home-fails-60-percent': failApplication('home', { share: 0.6 }),
@@ -58,6 +58,6 @@ export const PARTIAL_FAULTS: Readonly<Record<string, Trouble>> = {
       return () => services.rds.setStatus(home, database.home, null);
     },
   },
-  /** Each call needs 5 to 20 s. That excuses nothing. */
+  /** Each Slack call takes 5 to 20 s. Muster must still meet every rule, so `hinders` is empty. */
   'slack-slow': { ...failSlack('slow'), hinders: [] },
 };

@@ -4,7 +4,10 @@ import { needsRoute53 } from '../world/kinds/traffic.ts';
 import { drawReaction, pick, repeat } from './lots.ts';
 import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } from './run.ts';
 
-/** The settings that shape a move. Others bring failures of their own, which would blur `avoided`. */
+/**
+ * The settings that vary in partial outages. The others cause failures of their own, which would distort the `avoided`
+ * figure.
+ */
 export const PARTIAL_OUTAGE_SETTINGS: readonly string[] = [
   'database',
   'traffic',
@@ -61,7 +64,10 @@ const LAYERS: Readonly<Record<string, readonly (string | undefined)[]>> = {
 /** These begin with the first question. */
 const IN_SLACK = [...repeatNone(7), 'slack-slow', 'status', 'non-approver-declines'];
 
-/** Home half works for a drawn time, and people ask for a move. `fits` says whether a trouble can happen. */
+/**
+ * Draws an act in which home is degraded for a random time and people request a move. `fits` says whether a fault is
+ * possible.
+ */
 export function drawPartialOutage(random: Random, fits: (what: string) => boolean): Act {
   // Long outages are rare here only because they take long to play.
   const long_min = pick(random.split('long'), [30, 30, 30, 120]);

@@ -75,7 +75,7 @@ export class People {
     return this.#stage.isMovedAway(app) && !isTakenBack;
   }
 
-  /** People promote again if users suffer from what another tool has set back. */
+  /** Requests another promote if an external tool has reverted part of the move and users are affected. */
   async repairSetBack(app: RunningApplication): Promise<void> {
     const stage = this.#stage;
     const truth = readTruth(stage.world, app);
@@ -98,7 +98,10 @@ export class People {
     }
   }
 
-  /** People who have replaced a move, and then given up its replacement, are told to ask for one more. */
+  /**
+   * Requests one more move, as Muster advises, if an abandoned replacement move left users and the writer in different
+   * regions.
+   */
   async finishHalfMove(app: RunningApplication): Promise<void> {
     const stage = this.#stage;
     const isHalfMoved = stage.listOperations(app).some(({ ended }) => ended?.replacedBy !== undefined);
@@ -116,7 +119,10 @@ export class People {
     );
   }
 
-  /** Deals with the open operations in one manner, until they have ended or the time is up. */
+  /**
+   * Answers the open operations' questions and pauses as `manner` says, until the operations end or `minutes` have
+   * passed.
+   */
   async attend(manner: Act['people'], minutes: number): Promise<void> {
     const stage = this.#stage;
     const until_ms = stage.now_ms() + minutes * MINUTE_MS;
@@ -131,7 +137,7 @@ export class People {
     }
   }
 
-  /** Aborts the whole group of an operation that has one. */
+  /** Aborts the operation, or its whole group if it belongs to one. */
   async abort(operation: Operation): Promise<void> {
     const { id } = operation.request.group ?? operation;
     const { world } = this.#stage;
@@ -354,8 +360,8 @@ export class People {
 }
 
 /**
- * After a detach the global endpoint leads to the old writer, so people give the standby's tasks their cluster's own. They
- * take it back once the cluster is a member again, as the failback's request asks.
+ * Plays the people who point the standby's tasks at their own cluster after a detach, because the global endpoint still
+ * leads to the old writer. They revert this once the cluster has rejoined, as the failback's request tells them to.
  */
 export function followDetach(world: World, app: RunningApplication, wasDetached = false): void {
   const { config, services } = app;

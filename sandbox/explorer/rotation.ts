@@ -6,7 +6,10 @@ import { PLAIN_ACT } from './run.ts';
 /** The instants of a take-out or a put-back at which a trouble may begin. */
 const MOMENTS = ['before', 'asked', 'scale-out', 'set-rotation', 'set-rotation', 'ended'] as const;
 
-/** Begins most stories of two serving regions with a take-out. The put-back comes at once, after the other acts, or never. */
+/**
+ * Adds a take-out at the start of most runs in which both regions serve. The put-back follows at once, after the other
+ * acts, or never.
+ */
 export function withRotation(random: Random, acts: readonly Act[], troubleKinds: readonly string[]): readonly Act[] {
   const drawTrouble = (): PlannedTrouble => ({
     what: pick(random, [...troubleKinds, 'standby-answers-503']),

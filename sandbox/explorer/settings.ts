@@ -34,7 +34,7 @@ import { SWITCH_SETTINGS } from './switch-settings.ts';
 
 export type SettingValue = string | boolean;
 
-/** The settings of a run that differ from the plainest. So a kept run means the same when a setting is added. */
+/** The settings of a run that differ from the defaults. Omitting defaults keeps saved runs valid when a setting is added. */
 export type Setup = Readonly<Record<string, SettingValue>>;
 
 /** One way in which teams differ. */
@@ -85,9 +85,15 @@ const defineOwnAnswers = (key: keyof OwnAnswers, ...more: readonly (keyof typeof
     seed: (value) => ({ ownAnswers: { [key]: OWN_ANSWERS[value] } }),
   });
 
-/** They are applied in this order. The plainest value of each changes nothing. */
+/**
+ * All settings that the explorer varies, in the order in which they are applied. A setting's default value changes
+ * nothing.
+ */
 export const SETTINGS: Readonly<Record<string, Setting>> = {
-  /** Two more applications, each like the plainest shop. People promote the group, and do all else with the shop alone. */
+  /**
+   * Groups the shop with two copies of the default shop. People promote the group, and run other operations on the shop
+   * alone.
+   */
   group: define<'none' | keyof typeof GROUP_WAVES>({
     values: [...NO_PARTS, ...NO_PARTS, 'one-wave', 'shop-first', 'shop-last'],
     configure: (config, value) => (value === 'none' ? config : withGroup(GROUP_WAVES[value])(config)),
@@ -162,13 +168,13 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
         ...(shop.listener && { listener: { ...shop.listener, page: value === 'page' } }),
       })),
   }),
-  /** Muster can ask the standby's application past its listener. */
+  /** Sets `drill.host`, with which Muster reaches the standby's application while its listener blocks users. */
   drillHost: define({
     values: oneIn(2),
     fits: (_, { listener }) => listener !== undefined,
     configure: inShop(({ drill }) => (drill ? { drill: { ...drill, host: 'ready.shop.example.com' } } : {})),
   }),
-  /** Whether the health page needs the writer, as `verify.needsWriter` says. `unsaid`: it does, and the key is left out. */
+  /** Whether the health endpoint needs the writer (`verify.needsWriter`). With `unsaid` it does, but the key is omitted. */
   needsWriter: define({
     values: [...NO_PARTS.slice(0, 9), 'no', 'no', 'no', 'no', 'no', 'yes', 'unsaid'],
     fits: (value, { database }) => value === 'no' || database !== 'none',
@@ -194,7 +200,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     values: oneIn(4),
     configure: inShop(({ verify }) => ({ verify: { ...verify, resolvers: verify.resolvers.slice(0, 1) } })),
   }),
-  /** `blog` has the same regions. It stays where it is, or people treat it like the shop. */
+  /** Adds the application `blog` in the same regions. It either stays at home, or people move it like the shop. */
   neighbour: define({
     values: ['none', 'none', 'none', 'none', 'none', 'none', 'none', 'none', 'stays', 'moves'],
     fits: (_, { listener, group }) => listener === undefined && group === undefined,
@@ -211,7 +217,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   /** People leave out the application's name, and pick it from the list. */
   picker: define({ values: oneIn(2), fits: (_, { neighbour, group }) => (neighbour ?? group) !== undefined }),
   joins: define({ values: oneIn(6) }), // Approvers ask for the operation themselves (joining.ts).
-  /** A member of the group whom `people` does not list presses Approve before each approver. */
+  /** A member of the on-call Slack group who is not listed in `people` presses Approve before each approver. */
   onCall: define({ values: oneIn(8), configure: withOnCallGroup }),
   /** The shop has its own approvers. Bo is not one of them, and tries to approve first. */
   ownApprovers: define({ values: oneIn(10), configure: withOwnApprovers({ shop: ['ana', 'chen', 'eli'] }) }),
@@ -231,14 +237,17 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     prepare: (world, fate) => EXPERIMENT_FATES[fate](world),
   }),
   drains: define({ values: oneIn(3), isOfAws: true, seed: () => ({ drains: true }) }),
-  /** Users of a planned move would wait for it. */
+  /** Sets a deregistration delay of 8 minutes, which would prolong the downtime of a planned move. */
   longDrain: define({
     values: oneIn(4),
     fits: (_, { drains, store }) => drains === true && (store === 'one-region' || store === 'both'),
     seed: () => ({ deregistrationDelay_s: 480 }),
   }),
   scalingPolicies: define({ values: oneIn(4), isOfAws: true, seed: () => ({ scalingPolicies: true }) }),
-  /** Home runs more of `web` than muster.yaml says. Muster has a sample of it or none, and the standby's quota may be short. */
+  /**
+   * Home runs more `web` tasks than muster.yaml says. The value decides whether Muster has sampled that load, and
+   * whether it exceeds the standby's quota.
+   */
   load: define({
     values: [...NO_PARTS.slice(0, 12), 'sampled', 'unsampled', 'over-quota'],
     prepare: (world, value) => {
@@ -251,7 +260,10 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     fits: (_, { load }) => load !== undefined,
     configure: inShop(() => ({ followLoad: false })),
   }),
-  /** The team saves on the standby's database, and has `database.addInstance`. Readiness has seen home's size. */
+  /**
+   * The standby's database is headless or undersized, and `database.addInstance` is set. Readiness has recorded home's
+   * size.
+   */
   standby: define({
     values: [...NO_PARTS.slice(0, 8), 'headless', 'small'],
     fits: (value, { database, traffic }) =>
@@ -268,7 +280,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     configure: inShop(withReplaceableReplica),
     seed: (engine) => ({ engine: { engine, version: REPLICA_VERSIONS[engine] ?? '' } }),
   }),
-  /** Only a detach can then promote the standby. */
+  /** The two clusters run different engine versions, so only a detach can promote the standby. */
   versionsDiffer: define({ values: oneIn(12), fits: hasDatabase, seed: () => ({ standbyVersion: '16.8' }) }),
   slowCopies: define({
     values: oneIn(3),
@@ -277,7 +289,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     prepare: (world) => world.environment.fix('s3.copy', 10 * MINUTE_MS),
   }),
   notCopiedHome: define({ values: oneIn(5), fits: hasBucket, seed: () => ({ stores: { areCopiedHome: false } }) }),
-  /** Only this part of the bucket matters, and its rules copy no more. */
+  /** Limits the S3 store, and the bucket's replication rules, to one key prefix. */
   prefix: define({
     values: oneIn(4),
     fits: hasBucket,
@@ -296,13 +308,16 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
       hasBucket(_, setup) && setup['partialRule'] === undefined && setup['notCopiedHome'] === undefined,
     seed: (rule) => (rule === 'none' ? {} : { stores: { partial: { side: 'standby', rule } } }),
   }),
-  /** From the start. Failures in the last minutes of a lost region are known to no one else. */
+  /**
+   * S3 replication from this side fails for the whole run. Failures just before a region's loss could not be seen from
+   * outside.
+   */
   copiesFailFrom: define<'none' | 'home' | 'standby'>({
     values: ['none', 'none', 'none', 'none', 'home', 'standby'],
     fits: hasBucket,
     seed: (side) => (side === 'none' ? {} : { stores: { failingFrom: side } }),
   }),
-  /** It runs on something that Muster does not scale, such as Lambda. `one-region` needs tasks to stop. */
+  /** The shop has no services to scale, as on Lambda. Excludes `one-region` stores, which need tasks to stop. */
   noServices: define({
     values: oneIn(8),
     fits: (_, setup) =>
@@ -319,14 +334,14 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   ownReady: defineOwnAnswers('ready', 'fails', 'never-done'),
   ownServed: defineOwnAnswers('served', 'fails', 'never-done'),
   ownUndo: defineOwnAnswers('undo'),
-  /** After a disaster, people come during the veto window or after it (story.ts). */
+  /** Arms the shop. After a disaster, people arrive either during the veto window or after it (story.ts). */
   armed: define({
     values: ['no', 'people-late', 'people-asleep', 'people-asleep'],
     fits: (_, { traffic, group }) =>
       group !== 'shop-last' && ['stop-and-check', 'failover', 'latency', 'failover-page'].includes(`${traffic}`),
     configure: inShop((_, value) => ({ armed: { veto_s: value === 'people-late' ? 180 : 60, maxLoss_s: 300 } })),
   }),
-  /** Readiness warns of it, and an armed Muster moves all the same. */
+  /** Adds a gap in the standby's protection. Readiness warns about the gap, but an armed Muster still moves. */
   unprotected: define<'none' | keyof typeof PROTECTION_GAPS>({
     values: [...NO_PARTS, ...(Object.keys(PROTECTION_GAPS) as (keyof typeof PROTECTION_GAPS)[])],
     fits: (_, { armed, load, standby }) => (armed ?? load ?? standby) !== undefined,
@@ -373,7 +388,10 @@ const listChosen = (setup: Setup) =>
     return value === undefined || value === setting.values[0] ? [] : [{ setting, value }];
   });
 
-/** Returns the example's shop with these settings. Its long waits are short, so that a run sees their ends. */
+/**
+ * Returns the example configuration with these settings. Long waits, such as the bake, are shortened to end within a
+ * run.
+ */
 export function buildConfig(example: Config, setup: Setup): Config {
   const { blog: _, ...applications } = example.applications;
   const plain = changeShop({ ...example, applications }, ({ database, ...shop }) => ({

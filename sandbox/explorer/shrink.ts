@@ -33,7 +33,7 @@ function listSmaller(run: Run): Run[] {
   ];
 }
 
-/** Removes one thing after the other for as long as the run still fails. */
+/** Minimizes a failing run: removes one element at a time, and keeps each removal after which the run still fails. */
 export async function shrinkRun(run: Run, stillFails: (run: Run) => Promise<boolean>): Promise<Run> {
   let smallest = run;
   for (let nth = 0; ; ) {

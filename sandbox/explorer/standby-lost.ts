@@ -32,7 +32,7 @@ export const STANDBY_LOST: Trouble = {
   },
 };
 
-/** Also during an operation, and no one runs a script. */
+/** Like `STANDBY_LOST`, but the loss can happen during an operation, and no one runs `force-home.sh`. */
 export const STANDBY_LOST_ANY_TIME: Trouble = {
   ...STANDBY_LOST,
   begin: ({ world, app }) => {

@@ -10,9 +10,12 @@ type Setup = Readonly<Record<string, unknown>>;
 
 const repeatNone = (count: number): string[] => Array<string>(count).fill('none');
 
-/** The settings with switch drivers. They come last, because the others change keys of a strategy with a zone. */
+/**
+ * Settings that add switch drivers. They are applied late, because earlier settings change keys that only Route 53
+ * strategies have.
+ */
 export const SWITCH_SETTINGS = {
-  /** It replaces the strategy `stop`. */
+  /** Routes users with a switch driver instead of the default strategy `stop`. */
   trafficDriver: {
     values: [...repeatNone(3), 'accelerator', 'function'],
     fits: (_: unknown, { traffic, group, neighbour }: Setup) => (traffic ?? group ?? neighbour) === undefined,

@@ -9,8 +9,9 @@ const REGION_LOSSES = ['home-lost', 'standby-lost', 'standby-lost-any-time'];
 const NO_PEOPLE = { abort: async () => undefined };
 
 /**
- * Gives the twin each fault of a run that has ended, at the same instant. The twin has neither Muster's schedules nor people,
- * so only Route 53 moves its users. Returns the samples of each application, taken at the same instants as the run's.
+ * Replays a finished run's faults, at the same times, in a control world called the twin. The twin has neither Muster's
+ * schedules nor people, so only Route 53 moves its users. Returns each application's samples, taken at the same times
+ * as the run's.
  */
 export async function playTwin(twin: Stage, played: Stage, until_ms: number): Promise<readonly (readonly Truth[])[]> {
   const { world } = twin;

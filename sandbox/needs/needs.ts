@@ -60,7 +60,10 @@ function listEndpoints({ calls }: Trial): readonly Omit<NeedsRow, 'needed'>[] {
   });
 }
 
-/** Outside the standby, a forced plan names only the API that moves users. Its calls have IAM's prefixes: `route53:...`. */
+/**
+ * Returns whether the forced plan declares this endpoint. Outside the standby, a plan declares only the API that moves
+ * users, with calls named as IAM actions: `route53:...`.
+ */
 export function isNamedInPlan({ service, region }: Endpoint, { operation }: Pick<Trial, 'operation'>): boolean {
   const move = operation && getTrafficMove(operation.plan);
   const toLetters = (name: string): string => name.replaceAll('-', '');

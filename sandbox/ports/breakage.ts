@@ -15,7 +15,7 @@ const Calls = v.strictObject({
 const Share = v.pipe(v.number(), v.gtValue(0), v.maxValue(1));
 const Duration = v.union([v.pipe(v.number(), v.minValue(0), v.maxValue(86_400)), v.literal('never'), v.null()]);
 
-/** Names that the simulated services draw their durations by. */
+/** The names of the simulated services' random durations, which the control port can override. */
 export const DURATIONS = [
   'rds.switchover',
   'rds.failover',
@@ -100,11 +100,11 @@ interface Broken {
 export interface Breaker {
   /** Returns the current faults. */
   broken(): object;
-  /** Breaks or fixes what the body says, all of it or nothing. Throws Refused. */
+  /** Sets or clears the faults in the request body. Throws Refused, and changes nothing, if any part is invalid. */
   apply(body: unknown): void;
 }
 
-/** Breaks the world for the control port, with the same faults that scenarios use. */
+/** Creates the control port's fault injector, which offers the same faults that scenarios use. */
 export function createBreaker(world: World): Breaker {
   const broken: Broken = {
     slack: undefined,

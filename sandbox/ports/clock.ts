@@ -8,8 +8,8 @@ interface Pending {
 }
 
 /**
- * A world that people open has been running for some minutes: targets are healthy, metrics exist. This clock first
- * plays that warm-up at once, in virtual time, and then follows the wall clock.
+ * A clock that fast-forwards through a warm-up in virtual time, and then follows the wall clock. After the warm-up of
+ * some minutes, the sandbox opens with healthy targets and existing metrics.
  */
 export class LiveClock implements Clock {
   readonly #speed: number;

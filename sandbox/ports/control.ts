@@ -82,7 +82,7 @@ const ROUTES: readonly (readonly [string, RegExp, Route])[] = [
   ],
 ];
 
-/** The port for people who break things by hand and watch the effect. */
+/** Returns the handler of the control port, through which people inject faults and inspect the simulated world. */
 export function controlPort(world: World, speed: number): (request: WireRequest) => Promise<WireResponse> {
   const parts = { world, speed, breaker: createBreaker(world), people: createPeople(world) };
   return async (request) => {

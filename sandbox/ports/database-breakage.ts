@@ -68,7 +68,7 @@ export const DATABASE_BREAKAGE = {
   ),
   /** The SynchronizationStatus that a member of a global cluster shows. */
   synchronization: v.optional(v.strictObject({ region: v.string(), id: v.string(), status: v.nullable(v.string()) })),
-  /** Takes back the move of a global cluster that is under way. */
+  /** Cancels the running switchover or failover of the named global cluster. */
   cancel_transfer: v.optional(v.string()),
   writes_through: v.optional(
     v.strictObject({
@@ -84,7 +84,7 @@ type Wanted = v.InferOutput<typeof Wanted>;
 const everyRds = (world: World): Rds[] =>
   [world.accounts.own, ...world.accounts.others].map(({ services }) => services.rds);
 
-/** Throws Refused for what names nothing that is there. */
+/** Throws Refused if the request names a database or an application that does not exist. */
 export function checkDatabase(world: World, wanted: Wanted): void {
   for (const named of [wanted.status, wanted.synchronization]) {
     if (named === undefined) continue;

@@ -16,15 +16,15 @@ function readdressed(request: WireRequest, origin: string): WireRequest {
   return { ...request, url, headers: { ...Object.fromEntries(kept), host: url.host } };
 }
 
-/** Everything goes to the function URL that Slack posts to, signed or not: Muster checks the signature. */
+/** Forwards every request, signed or not, to the function URL that Slack posts to. Muster checks the signature itself. */
 export function requestUrlPort(network: Network, requestUrl: string): Handle {
   return (request, caller) => network.send(readdressed(request, requestUrl), caller);
 }
 
 /**
- * The function URL of the command line. Its answer to `GetFunctionUrlConfig` names this port instead, so that no client is
- * sent to the real AWS. The signed `host` stays as the client sent it: AWS checks the signature. Answers carry
- * the world's time, by which the command line signs.
+ * Forwards requests to the function URL that the CLI calls. The simulated `GetFunctionUrlConfig` returns this port, so
+ * that no client is sent to the real AWS. The `host` header is kept, because the signature covers it. Responses carry
+ * the simulated time, which the CLI uses for signing.
  */
 export function apiPort(network: Network, apiUrl: string, clock: Clock): Handle {
   return async (request, caller) => {
@@ -35,7 +35,7 @@ export function apiPort(network: Network, apiUrl: string, clock: Clock): Handle 
   };
 }
 
-/** The AWS APIs, with the address of `apiPort` in the place of the function URL. */
+/** Serves the simulated AWS APIs, and replaces the function URL in responses with the address of `apiPort`. */
 export function awsPort(handle: Handle, apiUrl: string, port: number): Handle {
   return async (request, caller) => {
     const response = await handle(request, caller);

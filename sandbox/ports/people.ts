@@ -27,7 +27,7 @@ interface Sight {
 
 export interface People {
   names(): readonly { readonly id: string; readonly name: string }[];
-  /** All that a person has on the screen. Throws Refused for one who cannot sign in. */
+  /** Returns the person's Slack screen as text. Throws Refused if the person cannot sign in. */
   screen(user: string): string;
   act(user: string, body: unknown): Promise<Sight>;
 }

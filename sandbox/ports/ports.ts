@@ -14,7 +14,7 @@ export interface PortNumbers {
   /** The port for the command line: `muster status` and the like. */
   readonly api: number;
   readonly control: number;
-  /** UDP: a public resolver with its cache, and the zone's own name servers. */
+  /** The UDP port of a caching public resolver. `nameServer` is the UDP port of the zone's authoritative servers. */
   readonly dns: number;
   readonly nameServer: number;
   readonly applications: Readonly<Record<string, { readonly home: number; readonly standby: number }>>;
@@ -25,7 +25,7 @@ export interface OpenPorts {
   close(): Promise<void>;
 }
 
-/** A port that another program has, or that this user may not open. */
+/** Thrown if a port is in use, or if this user may not open it. */
 export class PortTaken extends Error {
   override readonly name = 'PortTaken';
   readonly port: number;

@@ -1,8 +1,8 @@
 import type { Operation } from '../../core/engine/operation.ts';
 
 /**
- * Returns the `state` of GET /operations. Its names are released, so they do not follow those of `Operation`. It has
- * the fields of the request and of home beside the others, and no task token.
+ * Returns the `state` of GET /operations. Its field names are a released API, so they do not track those of
+ * `Operation`. It flattens `request` and `home` into the top level, and omits task tokens.
  */
 export function toReleasedState(operation: Operation): object {
   const { request, home, steps, rounds, database, abort, standingNoReturns, rollback, eventCount, ...rest } = operation;

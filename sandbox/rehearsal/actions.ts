@@ -13,7 +13,7 @@ import { confirms, hasField, isAskedAgain, isChecking, isRefusal, offers, refuse
 export const ANA = 'U0ANA';
 export const BO = 'U0BO';
 export const CHEN = 'U0CHEN';
-/** Listed, but no approver. */
+/** A person who is listed in muster.yaml but is not an approver. */
 export const DEE = 'U0DEE';
 
 export const HOME = 'us-east-1';
@@ -25,15 +25,15 @@ interface Asked {
   readonly method?: string;
 }
 
-/** Someone asks for a promote: types the command, reads the plan, types the region and submits. */
+/** Requests a promote as `person`: types the command, reads the plan, types the region and submits. */
 export const askForPromote = (script: Script, person: Person, options: Asked): Promise<void> =>
   askFor('promote', STANDBY, script, person, options);
 
-/** The same for a failback. */
+/** Requests a failback as `person`, through the command and its dialog. */
 export const askForFailback = (script: Script, person: Person, options: Asked): Promise<void> =>
   askFor('failback', HOME, script, person, options);
 
-/** Someone says that home is theirs again. */
+/** Requests an unfence of the home region as `person`. */
 export const askForUnfence = (script: Script, person: Person, options: Asked): Promise<void> =>
   askFor('unfence', HOME, script, person, options);
 
@@ -49,14 +49,14 @@ async function askFor(
   await askInDialog(script, person, region, options);
 }
 
-/** Someone starts a rehearsal: there is nothing to type but why. */
+/** Starts a drill as `person`. The dialog asks only for a reason. */
 export async function askForDrill(script: Script, person: Person, options: Asked): Promise<void> {
   script.commandGiven();
   await person.type(`/dr drill ${options.application ?? 'shop'}`);
   await startDrill(script, person, options.reason);
 }
 
-/** In the dialog that opens: says why and starts the rehearsal. */
+/** Waits for the drill dialog, enters the reason and submits. */
 export async function startDrill(script: Script, person: Person, reason: string): Promise<void> {
   await person.waitForModal(hasField('reason'), { timeout_s: 60 });
   await script.pause(5, 15);
@@ -83,7 +83,7 @@ export async function closeFinding(person: Person, how: string): Promise<void> {
   if (seen.kind !== 'closed') throw new Error(`the finding was not closed: ${JSON.stringify(seen)}`);
 }
 
-/** Someone asks for a live drill, out or back again. */
+/** Requests a live drill as `person`, either to the standby or back home. */
 export async function askForLiveDrill(script: Script, person: Person, region: string, reason: string): Promise<void> {
   script.commandGiven();
   await person.type('/dr drill shop live');
@@ -112,14 +112,14 @@ export async function askInDialog(script: Script, person: Person, region: string
     throw new Error(`the dialog was refused: ${JSON.stringify(seen)}`);
 }
 
-/** Someone reads the request in the channel and approves it. */
+/** Waits for the request in the channel, and approves it as `person`. */
 export async function approve(script: Script, person: Person): Promise<void> {
   await person.waitForMessage(offers('approve'), { timeout_s: 300 });
   await script.pause(8, 25);
   await confirmApproval(script, person);
 }
 
-/** Presses Approve, reads what it is about, types the name where the confirmation asks for one, and approves. */
+/** Presses Approve, reads the confirmation dialog, types the name if the dialog asks for one, and submits. */
 export async function confirmApproval(script: Script, person: Person): Promise<void> {
   await person.click('approve');
   const seen = await fillApproval(script, person, await person.waitForModal(confirms('approve'), { timeout_s: 60 }));
@@ -127,8 +127,8 @@ export async function confirmApproval(script: Script, person: Person): Promise<v
 }
 
 /**
- * The same, but accepts that the vote does not count, because it came too late or the person already approved by
- * requesting.
+ * Like `confirmApproval`, but tolerates a vote that does not count because it is late or the person's request already
+ * counted.
  */
 export async function approveIfCounted(script: Script, person: Person): Promise<void> {
   if (!(await isInTime(person.click('approve', { timeout_s: 60 })))) return;
@@ -148,7 +148,10 @@ export async function fillApproval(script: Script, person: Person, view: View): 
   return person.submit();
 }
 
-/** Returns false if a person waited in vain: the buttons of a request disappear once it is decided or too old. */
+/**
+ * Returns false if the wait times out. That is expected once a request is decided or expired, because its buttons
+ * disappear.
+ */
 export async function isInTime(waiting: Promise<unknown>): Promise<boolean> {
   try {
     await waiting;
@@ -165,7 +168,7 @@ export async function retry(person: Person): Promise<void> {
   await confirmRetry(person);
 }
 
-/** The confirmation that a press of Retry has opened. The step may have ended, or been decided, meanwhile. */
+/** Submits the Retry confirmation dialog. Dismisses it if the step has meanwhile ended or been decided. */
 export async function confirmRetry(person: Person): Promise<void> {
   // A Retry for a group names the members that it did not count for.
   const isReceipt = (view: View): boolean => view.content['callback_id'] === 'receipt';
@@ -177,7 +180,7 @@ export async function confirmRetry(person: Person): Promise<void> {
   else if (seen.kind !== 'closed') throw new Error(`not retried: ${JSON.stringify(seen)}`);
 }
 
-/** Presses Approve, and the dialog says why it does not count. */
+/** Presses Approve, expects the refusal `why`, and dismisses the dialog. */
 export async function approveInVain(person: Person, why: RefusalCode): Promise<void> {
   await person.click('approve');
   await person.waitForModal(refuses(why), { timeout_s: 60 });
@@ -210,7 +213,7 @@ export async function byHand(
   await world.staleReads.run(service, action, input, { clock, random, accountId: ACCOUNT, region, caller });
 }
 
-/** People are asked about another plan, and both approve that too. */
+/** Waits until Muster asks for another approval, and gives it as Ana and Bo. */
 export async function approveAgain(world: World, script: Script): Promise<void> {
   for (const user of [ANA, BO]) {
     const person = world.person(user);
@@ -220,7 +223,10 @@ export async function approveAgain(world: World, script: Script): Promise<void> 
   }
 }
 
-/** People approve whatever they are asked, until the operation ends: an approval may get too old while AWS takes no call. */
+/**
+ * Approves every further question until the operation ends. Muster may ask again if an approval expires while AWS
+ * rejects calls.
+ */
 export async function approveWhileAsked(world: World, script: Script): Promise<void> {
   for (let round = 2; ; round += 1) {
     const isOver = (): boolean => runningOperation(world) === undefined;
@@ -240,7 +246,7 @@ export async function watchFor(world: World, what: string, holds: () => boolean,
   throw new Error(`waited ${timeout_s} s for ${what}`);
 }
 
-/** The database of the operation that runs now is where it was to go. */
+/** Returns whether the running operation has finished its `promote-database` step. */
 export const isMoved = (world: World): boolean =>
   runningOperation(world)?.steps.get('promote-database')?.status === 'done';
 

@@ -1,6 +1,9 @@
 import type { World } from '../world/world.ts';
 
-/** Collects the texts of all messages, because an edit replaces them. The result returns those of the watch, oldest first. */
+/**
+ * Records every version of every message, because edits overwrite them. The returned function lists the watch's texts,
+ * oldest first.
+ */
 export function watchAlerts(world: World): () => readonly string[] {
   const versions: { readonly rootId: string; readonly text: string }[] = [];
   world.slack.workspace.onChange((change) => {

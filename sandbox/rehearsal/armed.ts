@@ -9,7 +9,7 @@ export interface ArmedResult {
   /** When the veto window began. Null if there was none. */
   readonly announced_s: number | null;
   readonly does: 'move' | 'hold' | 'stop';
-  /** The reason of a hold. Of a stop: `home-answers`, `declined` or `aborted`. Null for a move. */
+  /** The reason for a hold or a stop. For a stop it is `home-answers`, `declined` or `aborted`. Null for a move. */
   readonly why: string | null;
 }
 

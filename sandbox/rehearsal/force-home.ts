@@ -38,7 +38,7 @@ export class WayHomeByHand {
     this.#firstSets = firstSets as readonly RecordSet[];
   }
 
-  /** A `switchover` is what people choose in the console while both regions work. */
+  /** Moves the application home. Pass `switchover` to model a move in the AWS console while both regions work. */
   async move(method: 'failover' | 'switchover'): Promise<void> {
     const { config, services } = this.#app;
     const { home } = config;

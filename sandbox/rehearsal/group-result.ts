@@ -11,20 +11,26 @@ export interface GroupResult {
   readonly requests: number;
   /** The counted votes of each question, the requester's included. */
   readonly approvals: readonly { readonly by: string; readonly at_s: number }[];
-  /** From the command to the completing vote, and from each later question to its answer. */
+  /**
+   * The time spent waiting for people: from the command to the deciding vote, plus the time to answer each later
+   * question.
+   */
   readonly people_s: number | null;
   /** From the first approval until the last application serves. Null if one never does. */
   readonly servedAfter_s: number | null;
   readonly applications: readonly {
     readonly name: string;
     readonly wave: number;
-    /** `refused` if it was left out, and `failed` if it had not ended when people left. */
+    /**
+     * `refused` if the application was left out of the move. `failed` if its operation was still open when the scenario
+     * ended.
+     */
     readonly outcome: OperationOutcome;
-    /** Why it was left out. */
+    /** Why the application was left out of the group's move. */
     readonly why?: string;
-    /** Its first change after the approval, apart from pre-warming. */
+    /** When Muster first changed the application after the approval, apart from pre-warming. */
     readonly movedAt_s: number | null;
-    /** Its first write that the standby served, as the simulator knows it. */
+    /** When the standby first served a write for the application, according to the simulator. */
     readonly servedAt_s: number | null;
   }[];
 }

@@ -13,13 +13,13 @@ import { type Span, total_ms, union } from './spans.ts';
 /** When something of home began to be so; asked for an instant before or after. */
 type Since = (at_ms: number) => number | undefined;
 
-/** Home as it truly was, second by second. */
+/** The history of the home region's true state, sampled every second. */
 export interface HomeWatch {
-  /** It could carry its users. */
+  /** When home had the capacity to serve its users. */
   readonly up: Since;
-  /** Its database was in step with the writer, as muster.yaml has it. */
+  /** When home's database was in sync with the writer, within the limit in muster.yaml. */
   readonly inStep: Since;
-  /** Its database served, without any client connection. */
+  /** When home's database was available and had no client connections. */
   readonly unused: Since;
 }
 
@@ -67,7 +67,7 @@ function watched(holds: () => boolean): { readonly look: (now_ms: number) => voi
 
 const at = (iso: string | undefined): number => Date.parse(iso ?? '');
 
-/** From the request to the end of the verification. */
+/** Returns the seconds from the request to the end of the `verify` step. */
 export const took_s = ({ request: { requestedAt }, steps }: Operation): number =>
   Math.max(0, (at(steps.get('verify')?.endedAt) - at(requestedAt)) / 1000);
 
@@ -166,7 +166,7 @@ function rules({ config: app }: RunningApplication, { rounds, steps }: Operation
 const led_s = (world: World, running: RunningApplication, operation: Operation): number =>
   propagation_s(world, { ...running, config: orientAppForMove(running.config, operation.plan) }, operation);
 
-/** How long users cannot write at the least, once the switchover is called. */
+/** Returns the unavoidable write downtime after the switchover is called, or null if there was no switchover. */
 export function cutOff_s(world: World, running: RunningApplication, operation: Operation): number | null {
   const moved_s = switchover_s(world, operation);
   if (moved_s === null) return null;

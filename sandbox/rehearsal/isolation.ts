@@ -12,7 +12,7 @@ export interface IsolationResult extends IsolateData {
   readonly failed_s: number;
 }
 
-/** Returns undefined if the plan cuts nothing off. */
+/** Measures a live drill's `isolate` step. Returns undefined if the plan does not isolate home. */
 export function measureIsolation(
   world: World,
   { application, config }: RunningApplication,

@@ -15,7 +15,7 @@ import { type Span, total_ms, union, without } from './spans.ts';
 
 /** The true figures of this seed, which the simulator knows and Muster cannot measure. */
 export interface Truth {
-  /** From zero to the first write that a user behind a configured resolver got served, sampled each second. */
+  /** Seconds from the disaster (or the command) to the first successful write of a user behind a configured resolver. */
   readonly rto_s: number | null;
   /** Commits that the new writer never got, in seconds of writing. */
   readonly loss_s: number | null;
@@ -23,7 +23,7 @@ export interface Truth {
   readonly lowerBound_s: number | null;
 }
 
-/** Notes when the standby's capacity is up, which only continuous watching can tell. */
+/** Polls every second to record when the standby reaches its capacity. That time cannot be determined afterwards. */
 export function watchCapacity(
   world: World,
   running: RunningApplication,
@@ -285,7 +285,10 @@ function givenUp_s({ services }: RunningApplication, operation: Operation): numb
   return cancelled === undefined ? 0 : Math.max(0, seconds(cancelled.at_ms - approvedAt_ms(operation)));
 }
 
-/** From the switch (the flag, the record) to the last configured resolver that answers the standby, for every name. */
+/**
+ * Returns the seconds from the traffic switch (flag or record) until every configured resolver resolves every name to
+ * the standby.
+ */
 export function propagation_s(
   world: World,
   { application, config: app }: Pick<RunningApplication, 'application' | 'config'>,

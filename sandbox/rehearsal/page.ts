@@ -3,7 +3,7 @@ import type { World } from '../world/world.ts';
 import type { ledBy } from './led.ts';
 import { round } from './measure.ts';
 
-/** Virtual seconds in which users saw the page of the standby's load balancer instead of the application. */
+/** The period, in virtual seconds, in which users saw the standby's maintenance page instead of the application. */
 export interface PageShown {
   readonly from_s: number;
   readonly to_s: number;
@@ -14,7 +14,7 @@ interface Shown {
   to_ms: number | undefined;
 }
 
-/** Notes when the standby's load balancer answers by itself, which only continuous watching can tell. */
+/** Polls every second to record when the standby shows its maintenance page. Those times cannot be determined afterwards. */
 export function watchPage(world: World, running: RunningApplication): readonly Shown[] {
   const spans: Shown[] = [];
   const look = (): void => {
@@ -30,7 +30,7 @@ export function watchPage(world: World, running: RunningApplication): readonly S
   return spans;
 }
 
-/** Returns from when until when users were led to the page. Null if none ever saw it. */
+/** Returns the period in which users were routed to the maintenance page, or null if no user saw it. */
 export function pageShown(
   spans: readonly Shown[],
   led: ReturnType<typeof ledBy>,

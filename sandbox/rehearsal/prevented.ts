@@ -15,9 +15,9 @@ import { membersOf } from './scenarios/own-people.ts';
 
 /** A key of `muster.yaml` that keeps an operation from succeeding, in the simulated world as in AWS. */
 export interface Prevention {
-  /** `applications.shop.traffic.strategy`. */
+  /** The key's full path, such as `applications.shop.traffic.strategy`. */
   readonly key: string;
-  /** Why, and what to write. */
+  /** Explains why the key blocks the operation, and which value to set instead. */
   readonly says: string;
 }
 

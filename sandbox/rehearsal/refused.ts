@@ -4,8 +4,8 @@ const LITERAL = /[\\^$.*+?()[\]{}|/]/g;
 const literal = (text: string): string => text.replaceAll(LITERAL, '\\$&').replaceAll('`', '`?');
 
 /**
- * Matches the refusal of this code in what people read, in Slack or in a terminal, however it is worded. `words`: what must
- * be filled in; all else may be anything.
+ * Returns a pattern that matches this refusal's text in Slack or a terminal, built from its template. `words` gives the
+ * expected values of placeholders. Other placeholders match anything.
  */
 export function refusalOf(code: RefusalCode, words: Readonly<Record<string, string>> = {}): RegExp {
   const parts = getRefusalTemplate(code).split(/\{(\w+)\}/);

@@ -34,9 +34,9 @@ interface RehearseOptions {
 
 const NOT_MEASURED = { rto_s: null, loss_s: null, lowerBound_s: null };
 
-/** Three in the morning, UTC. */
+/** The start of the simulated clock, chosen so that the warm-up ends at 03:00 UTC. */
 export const START_MS = Date.parse('2026-11-20T02:54:00Z');
-/** Long enough for metrics to exist and for caches to be warm. */
+/** How long the world runs before a scenario begins, so that metrics exist and caches are warm. */
 export const WARM_UP_MS = 6 * 60_000;
 const LIMIT_MS = 26 * 3600_000;
 

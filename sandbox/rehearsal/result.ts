@@ -69,7 +69,7 @@ export interface RehearsalResult {
   readonly steps: readonly StepResultLine[];
   readonly world: {
     readonly writerRegion: string | null;
-    /** Where a database replicates from the writer. */
+    /** The region whose database replicates from the writer. */
     readonly followerRegion: string | null;
     readonly trafficRegion: string | null;
     readonly dnsAnswer: readonly string[];
@@ -86,7 +86,7 @@ export interface RehearsalResult {
       desired: number;
       running: number;
     }[];
-    /** The counts of these regions are the last ones before their loss, or 0. */
+    /** The regions that are lost. Their counts in `services` are the last ones before the loss, or 0. */
     readonly lostRegions: readonly string[];
     readonly fence: string | null;
   };
@@ -97,7 +97,7 @@ export interface RehearsalResult {
   readonly led: Readonly<Record<string, readonly LedTo[]>>;
   /** The record sets of the application's names in Route 53, at the start and at the end. */
   readonly records: { readonly before: readonly unknown[]; readonly after: readonly unknown[] };
-  /** When users saw the page of the standby's load balancer. Null if none did. */
+  /** When users saw the standby's maintenance page. Null if no user did. */
   readonly page: PageShown | null;
   readonly calls: readonly CallLine[];
   readonly ledger: { readonly events: number; readonly verified: boolean };
@@ -107,9 +107,9 @@ export interface RehearsalResult {
   readonly alerts: readonly string[];
   /** The `ts` of the operation's own message in the channel, or null if Muster posted none. */
   readonly message: string | null;
-  /** The keys of `muster.yaml` that kept it from succeeding; left out if it succeeded, or failed for another reason. */
+  /** The keys of `muster.yaml` that blocked the operation. Omitted if it succeeded, or failed for another reason. */
   readonly prevented?: readonly Prevention[];
-  /** The verdict of a rehearsal of the standby. `incomplete` means that nothing failed, but a check had no answer. */
+  /** The verdict of a drill. `incomplete` means that no check failed, but at least one had no result. */
   readonly verdict?: DrillVerdict;
   /** The broken rules (`invariants/`), each with its virtual time. Empty in a sound run. */
   readonly violations: readonly string[];

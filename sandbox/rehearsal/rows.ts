@@ -22,7 +22,7 @@ export function rowsWritten(
   );
 }
 
-/** Those of the rows that are not among `held`: what a cluster's volume or a snapshot holds (`rds.rowsOf`, `rowsOfSnapshot`). */
+/** Returns the rows that are not in `held`, the contents of a cluster or snapshot (`rds.rowsOf`, `rowsOfSnapshot`). */
 export function rowsMissing(rows: readonly Rows[], held: readonly Rows[]): readonly Rows[] {
   return rows.flatMap((row) => {
     const same = held.filter(({ clusterArn }) => clusterArn === row.clusterArn);
@@ -30,7 +30,7 @@ export function rowsMissing(rows: readonly Rows[], held: readonly Rows[]): reado
   });
 }
 
-/** Those that are. */
+/** Returns the rows that are also in `held`. */
 export function rowsIn(rows: readonly Rows[], held: readonly Rows[]): readonly Rows[] {
   return rowsMissing(rows, rowsMissing(rows, held));
 }

@@ -13,10 +13,13 @@ export type RehearsedKind = Exclude<OperationKind, 'self-test' | 'unfence'>;
 /** A run that can be repeated: what breaks, and what people do about it. */
 export interface Scenario {
   readonly name: string;
-  /** One line for the list. */
+  /** A one-line description for `muster rehearse --list`. */
   readonly says: string;
   readonly application: string;
-  /** The group that people move. The result then has its figures, and succeeds only if all of it does. */
+  /**
+   * The group that people move. The result then includes the group's figures, and succeeds only if every application
+   * does.
+   */
   readonly group?: string;
   /**
    * The operation that the scenario is about: the first of this kind, or the last. If left out, it is the first
@@ -24,23 +27,23 @@ export interface Scenario {
    */
   readonly kind?: RehearsedKind;
   readonly which?: 'last' | 'last-request';
-  /** How the world differs at the start. */
+  /** Differences from the default simulated world at the start. */
   readonly changes?: SeedChanges;
   /** Runs the watch every minute, as AWS does. If left out, people hear of a disaster elsewhere. */
   readonly isWatched?: true;
-  /** How the configuration differs from `muster.yaml`; the bundles carry it. */
+  /** Changes the configuration from `muster.yaml`. The result is embedded in the Lambda bundles. */
   readonly config?: (config: Config) => Config;
   /** The configuration that a person deploys during the run (`world.updates.deploy`). It must be valid like any other. */
   readonly redeploys?: (config: Config) => Config;
-  /** Changes the world in the minutes before the instant zero. */
+  /** Changes the world during the warm-up, before the disaster or the first command. */
   readonly warmUp?: (world: World) => void;
-  /** Breaks something at the instant zero. If left out, nothing breaks, and zero is the command. */
+  /** Injects the failure, at time zero of the result. If omitted, nothing breaks and time zero is the command. */
   readonly disaster?: (world: World) => void;
   /** Plays the people. It ends when they have nothing more to do, and the operation may still run then. */
   readonly people: (world: World, script: Script) => Promise<void>;
   /** What people do when one of the team's own steps is paused. If left out, they retry. */
   readonly atOwnPause?: PauseChoice;
-  /** Which rules of every run (`invariants/rules.ts`) it breaks on purpose, and with what. */
+  /** The violations of invariants (`invariants/rules.ts`) that this scenario causes on purpose. */
   readonly allows?: readonly Allowance[];
 }
 
@@ -51,8 +54,8 @@ export interface Script {
   /** Marks the instant from which the result counts when nothing broke. */
   commandGiven(): void;
   /**
-   * The rehearsal ends here, although an operation still runs: nothing that people could do would help it. `refusal`: what Muster
-   * answered instead of beginning one.
+   * Ends the rehearsal even if an operation is still running, because people can do nothing more. `refusal` is Muster's
+   * answer if it refused to start the operation.
    */
   leave(refusal?: string): void;
 }

@@ -137,7 +137,7 @@ import { deletedByPeople, loweredWhileAway } from './scenarios/withheld-rights.t
 import { withoutSlack, withoutSlackHome } from './scenarios/without-slack.ts';
 import { workers, workersHome, workersPlanned } from './scenarios/workers.ts';
 
-/** Every failback scenario, in the same way. */
+/** Every failback scenario, in the order in which `muster rehearse --list` prints them. */
 export const FAILBACK_SCENARIOS: readonly Scenario[] = [
   ...WAY_HOME_SCENARIOS,
   workersHome,
@@ -154,7 +154,7 @@ export const FAILBACK_SCENARIOS: readonly Scenario[] = [
   deletedByPeople,
 ];
 
-/** Every rehearsal of the standby. These move no users. */
+/** Every drill scenario. Drills test the standby and move no users. */
 export const DRILL_SCENARIOS: readonly Scenario[] = DRILLS;
 
 /** Every promote scenario, in the order of the list that `muster rehearse --list` prints. */

@@ -7,7 +7,10 @@ import { renderMessage } from '../../simulator/slack/render.ts';
 
 /** What people of a rehearsal wait for: by the ids of messages and dialogs, so that every text may be reworded. */
 
-/** The state that Muster's message of an operation shows: the id of its first block (core/slack/messages/message-state.ts). */
+/**
+ * The state that an operation's Slack message shows, as encoded in its first block's id
+ * (core/slack/messages/message-state.ts).
+ */
 export interface Shown {
   readonly operation: string;
   readonly phase: string;
@@ -16,9 +19,9 @@ export interface Shown {
   readonly round: number;
   /** Approvals that are still needed, where people are asked for them. */
   readonly missing?: number;
-  /** When it was drawn, Unix seconds. */
+  /** When the message was rendered, in Unix seconds. */
   readonly at_s: number;
-  /** The first letter of each step's sign, in the order of the flow. Missing if the message shows no steps. */
+  /** One letter for each step's status icon, in step order. Missing if the message shows no steps. */
   readonly steps?: string;
 }
 
@@ -38,7 +41,7 @@ const hasButton =
   (block: Json): boolean =>
     objectsOf(block, 'elements').some((one) => ids.includes(stringOf(one, 'action_id') ?? ''));
 
-/** A message with this button. */
+/** Matches a message that has this button. */
 export const offers =
   (button: string) =>
   ({ blocks }: Message): boolean =>
@@ -52,22 +55,22 @@ export function aboveDecision(message: Message): string | undefined {
 
 const idsIn = ({ content }: View): Json => JSON.parse(stringOf(content, 'private_metadata') || '{}');
 
-/** A dialog with this field. */
+/** Matches a dialog that has this input field. */
 export const hasField =
   (id: string) =>
   ({ content }: View): boolean =>
     objectsOf(content, 'blocks').some((block) => block['type'] === 'input' && block['block_id'] === id);
 
-/** The question whether a person really approves, or lets a step try again. */
+/** Matches the confirmation dialog of Approve or Retry. */
 export const confirms =
   (choice: 'approve' | 'retry') =>
   (view: View): boolean =>
     view.content['callback_id'] === CONFIRM_MODAL && idsIn(view)['kind'] === choice;
 
-/** The dialog that takes the place of the first one, which only says that Muster is at work. */
+/** Matches any dialog other than the initial loading placeholder. */
 export const isLoaded = ({ content }: View): boolean => content['callback_id'] !== 'loading';
 
-/** The dialog of a command while it shows no plan, because Muster checks home again. */
+/** Matches a command's dialog that shows no plan yet, because Muster is checking home again. */
 export const isChecking = (view: View): boolean => idsIn(view)['isChecking'] === true;
 
 export const isRefusal = ({ content }: View): boolean => content['callback_id'] === REFUSAL_MODAL;
@@ -81,5 +84,5 @@ export const refuses =
   (view: View): boolean =>
     refusalIn(view) === code;
 
-/** What a person gets who asks for what is requested already: its confirmation, or how far it is. */
+/** Matches the response to a duplicate request: the open request's approval dialog, or the `already-running` refusal. */
 export const showsOpenRequest = (view: View): boolean => confirms('approve')(view) || refuses('already-running')(view);

@@ -7,7 +7,7 @@ const QUIET_MS = 4 * 60_000;
 /** Ends a run in which the ledger never rests. */
 const LONGEST_AFTER_BAKE_MS = 60 * 60_000;
 
-/** Lets time pass until the reconciler has nothing left to do: the bake is over, and the ledger rests. */
+/** Advances the clock until the reconciler is idle: the bake is over, and the ledger has stopped changing. */
 export async function settle(
   clock: VirtualClock,
   world: World,

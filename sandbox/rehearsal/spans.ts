@@ -1,10 +1,10 @@
-/** Times from `from_ms` on and before `to_ms`. */
+/** A time interval that includes `from_ms` and excludes `to_ms`. */
 export interface Span {
   readonly from_ms: number;
   readonly to_ms: number;
 }
 
-/** The same times as spans in order that do not touch. */
+/** Merges overlapping and adjacent spans, and returns the result in order. */
 export function union(spans: readonly Span[]): Span[] {
   const joined: Span[] = [];
   for (const { from_ms, to_ms } of spans.toSorted((a, b) => a.from_ms - b.from_ms)) {

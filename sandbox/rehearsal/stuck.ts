@@ -11,7 +11,10 @@ const IN_STEP_WITHIN_MINUTES = 60;
 /** Minutes for which people watch a step that waits for Route 53's API. In this world, nothing brings it back. */
 const ROUTE_53_WITHIN_MINUTES = 30;
 
-/** Returns a question to ask every second: does the running operation wait for something that does not come in this world? */
+/**
+ * Returns a predicate to poll every second. It is true if the running operation waits for something that will never
+ * happen in this simulation.
+ */
 export function stuckIn(
   world: World,
   { config: { database, home, traffic }, services }: RunningApplication,

@@ -33,8 +33,8 @@ const DAY_MS = 86_400_000;
 const LAST_ANSWER_MS = 2 * 3_600_000;
 
 /**
- * Plays months of reminders with the built functions, called by the schedule. Of all schedules only this one is left,
- * and the applications stand still but while they are rehearsed: the reconciler alone would take hours
+ * Simulates months of scheduled reminders with the built Lambda functions. To save time, all other schedules are
+ * removed and applications are simulated only during drills: the reconciler alone would take hours
  * (docs/internals/simulator.md).
  */
 export async function playReminders({ config, artifacts, seed, days }: PlayOptions): Promise<RemindersPlayed> {

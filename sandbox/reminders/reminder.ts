@@ -7,15 +7,15 @@ import type { Message } from '../../simulator/slack/model.ts';
 
 export interface Reminder {
   readonly at: string;
-  /** The time there, where people are reminded. */
+  /** The local time of the reminder in `drills.timeZone`. */
   readonly local: string;
   readonly about: readonly Told[];
 }
 
-/** One application of a message. */
+/** The part of a reminder that is about one application. */
 export interface Told {
   readonly application: string;
-  /** Whom it mentions, by account. */
+  /** The Slack user ids that the text mentions. */
   readonly to: readonly string[];
   readonly says: string;
 }

@@ -6,11 +6,11 @@ import type { RunningApplication } from '../world/applications.ts';
 import { getDatabaseId } from '../world/databases.ts';
 import { ACCOUNT, type World } from '../world/world.ts';
 
-/** Something at home that breaks and stays so. */
+/** A permanent failure in the home region, for testing the watch. */
 export interface Loss {
   readonly name: string;
   readonly says: string;
-  /** Left out: every application can have it. */
+  /** Returns whether this failure can happen to the application. If omitted, it can happen to all. */
   readonly fits?: (app: ApplicationConfig) => boolean;
   readonly begin: (world: World, running: RunningApplication) => void;
 }
@@ -21,7 +21,7 @@ const has =
   (app: ApplicationConfig): boolean =>
     listStoresOfKind(app, kind).length > 0;
 
-/** The losses that an application can have. */
+/** Returns the failures that can happen to an application. */
 export const lossesOf = (app: ApplicationConfig): readonly Loss[] => LOSSES.filter(({ fits }) => fits?.(app) ?? true);
 
 export const LOSSES: readonly Loss[] = [
@@ -165,7 +165,10 @@ export const BLIPS: readonly Blip[] = [
   },
 ];
 
-/** It lasts long enough for an alert. Only an armed application meets it, which must not move. */
+/**
+ * A network partition between Muster and home that lasts long enough for an alert. It is played only for armed
+ * applications, which must not move because of it.
+ */
 export const BROKEN_PATH: Blip = {
   name: 'broken-path',
   says: 'the standby cannot reach home, and users can',
@@ -174,7 +177,10 @@ export const BROKEN_PATH: Blip = {
   begin: breakPath,
 };
 
-/** No packet of Muster's reaches home. Users and Route 53's checkers still do. Returns what ends it. */
+/**
+ * Blocks all of Muster's traffic to home. Users and Route 53's checkers still get through. Returns a function that ends
+ * the fault.
+ */
 export function breakPath(world: World, { application, config: { home } }: RunningApplication): () => void {
   const addresses = application.addressesOf(home);
   for (const address of addresses) world.network.faults.setPathBroken(address, true);

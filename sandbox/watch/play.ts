@@ -17,7 +17,7 @@ interface WatchOptions {
   readonly seed: string;
 }
 
-/** From a fault to the message in the channel. */
+/** How long the watch took to report one failure in the channel. */
 export interface Detection {
   readonly loss: string;
   readonly seed: string;
@@ -33,7 +33,10 @@ export interface BlipsPlayed {
   readonly falseAlarms: readonly FalseAlarm[];
   /** How many promotes Muster requested by itself. */
   readonly moves: number;
-  /** One a day, for an armed application. They outlast a blip, so their alerts are not among the false alarms. */
+  /**
+   * The network partitions, one a day for an armed application. They last longer than a blip, so their alerts do not
+   * count as false alarms.
+   */
   readonly brokenPaths?: { readonly count: number; readonly alerts: number };
 }
 
@@ -52,7 +55,7 @@ const LIMIT_MS = 30 * MINUTE_MS;
 /** Blips of each kind. This is far more than a team would accept in production. */
 const BLIPS_A_DAY = 3;
 
-/** One loss, seen by the built function as its schedule calls it. */
+/** Injects one failure, and measures how long the scheduled watch function takes to report it. */
 export async function playLoss(options: WatchOptions, loss: Loss): Promise<Detection> {
   const { world, running, clock, heard } = await still(options, `watch/${loss.name}`);
   // The schedule is somewhere in its minute.
@@ -77,8 +80,8 @@ export async function playLosses(
 }
 
 /**
- * Days of blips. A quiet minute is like another: the schedule is on only while a blip lasts and in the minute after it
- * (docs/internals/simulator.md).
+ * Simulates days of brief faults (blips), and records false alarms. To save time, the watch runs only during each blip
+ * and the minute after it, since all quiet minutes are alike (docs/internals/simulator.md).
  */
 export async function playBlips(options: WatchOptions, days: number): Promise<BlipsPlayed> {
   const { world, running, clock, heard } = await still(options, 'blips');

@@ -81,8 +81,8 @@ export const servicesOf = ({ services, route53, recoveryCluster, lambda }: Accou
 ];
 
 /**
- * As the stack in the other account creates them: one for each function, trusting that function's role only. Their
- * permissions are not simulated; the tests of the deployment check them.
+ * Creates the cross-account roles as the other account's stack does: one for each function, trusting only that
+ * function's role. Their permissions are not simulated. The deployment's tests check them.
  */
 export function seedRoles(
   config: Config,

@@ -11,9 +11,12 @@ import type { Random } from '../../simulator/random.ts';
 export const API_FAILURES = ['throttle', '500', '503', 'hang', 'effect-then-500', 'effect-then-hang'] as const;
 
 export interface ApiFault {
-  /** Only calls that match every one that is given. */
+  /**
+   * The region of the affected calls. A call must match every filter that is set: `region`, `service`, `action` and
+   * `isHit`.
+   */
   readonly region?: string | undefined;
-  /** As in call records: `rds`, `route-53`. */
+  /** The service's name as it appears in call records, such as `rds` or `route-53`. */
   readonly service?: string | undefined;
   readonly action?: string | undefined;
   readonly isHit?: (call: FaultPoint) => boolean;
@@ -23,8 +26,8 @@ export interface ApiFault {
 }
 
 /**
- * From now on such calls fail; what is returned ends it. Several faults may hold at once: the first that hits decides.
- * `name` is that of its draws, so that two faults of one scenario hit different calls.
+ * Makes matching AWS calls fail, and returns a function that ends the fault. If several faults hit a call, the first
+ * one applies. `name` selects the random sequence, so that two faults of one scenario hit different calls.
  */
 export function failCalls(
   { rules, random }: { readonly rules: FaultOf[]; readonly random: Random },

@@ -23,7 +23,7 @@ interface ScheduledCapacity extends Where {
   readonly desired?: number;
 }
 
-/** The team has a scheduled action on a service: at its time its bounds change, and its count with them. */
+/** Adds a scheduled scaling action, which changes a service's minimum and maximum, and thereby its count. */
 export function scheduleCapacity(world: World, wanted: ScheduledCapacity): void {
   const { running, service, region } = find(world, wanted);
   const { name = 'scheduled', when, min, max, desired } = wanted;
@@ -48,7 +48,10 @@ export function scheduleCapacity(world: World, wanted: ScheduledCapacity): void 
   });
 }
 
-/** Suspends the scaling of a service, as a person would: all three switches, or every process of a group. */
+/**
+ * Suspends a service's autoscaling, as a person would: all three `SuspendedState` flags, or every process of an Auto
+ * Scaling group.
+ */
 export function suspendScaling(world: World, where: Where): void {
   const { running, service, region } = find(world, where);
   if (service.kind === 'ec2') {
@@ -66,14 +69,14 @@ export function suspendScaling(world: World, where: Where): void {
   });
 }
 
-/** The load on an ECS service, in tasks, that its policy follows (`scalingPolicies`). */
+/** Sets the load on an ECS service, as the number of tasks that its scaling policy aims for (see `scalingPolicies`). */
 export function setLoad(world: World, where: Where, tasks: number): void {
   const { running, service, region } = find(world, where);
   if (service.kind === 'ec2') throw new Error('policies of Auto Scaling groups are not simulated');
   running.services.scaling.setDemand(region, targetOf(service, where.side).ResourceId, tasks);
 }
 
-/** A service has scaled out to this count. Its policy, if it has one, keeps it there. */
+/** Scales a service out to `count`, and sets the load so that any scaling policy keeps that count. */
 export function growService(world: World, where: Where, count: number): void {
   const { running, service, region } = find(world, where);
   if (service.kind === 'ec2') {

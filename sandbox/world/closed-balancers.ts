@@ -6,7 +6,7 @@ import { type Admission, type Closure, SECRET_HEADER } from '../application/admi
 import type { SeedChanges } from './seed-changes.ts';
 import type { RegionalServices } from './services.ts';
 
-/** AWS begins the host name of an internal Application Load Balancer so. */
+/** Returns whether the load balancer is internal. AWS prefixes the DNS name of an internal ALB with `internal-`. */
 export const isInternal = ({ traffic }: ApplicationConfig, side: Side): boolean =>
   /^(dualstack\.)?internal-/i.test(traffic[side].target);
 
@@ -21,11 +21,14 @@ export const getAdmission = (app: ApplicationConfig, changes: SeedChanges): Admi
   writeNeedsSecret: app.verify.headers !== undefined,
 });
 
-/** Returns whether the host is one of the team's own that no move changes. */
+/** Returns whether `host` is a DNS name of the team that is not among the records that a move changes. */
 export const isBesideRecord = ({ traffic }: ApplicationConfig, host: string): boolean =>
   !listRecordNames(traffic).some((name) => coversHost(name, host)) && !host.endsWith('.amazonaws.com');
 
-/** A health endpoint on another host is a CDN whose origin is `traffic.record`. */
+/**
+ * Returns whether the health endpoint is on another host, which the sandbox models as a CDN with `traffic.record` as
+ * its origin.
+ */
 export const isBehindCdn = (app: ApplicationConfig): boolean =>
   hasZone(app.traffic) && isBesideRecord(app, new URL(app.verify.healthUrl).hostname);
 

@@ -10,8 +10,9 @@ interface ConnectionPools {
 }
 
 /**
- * The connections of tasks that reach their database by a name. A task keeps them until it stops, or their database
- * takes no writes. It also opens new ones by the name. If the two differ, the worse one counts.
+ * Simulates the connection pools of tasks that reach their database by a DNS name. A task keeps old connections until
+ * it stops or their database rejects writes. New connections follow the name. If old and new connections reach
+ * different databases, the simulation uses the worse outcome.
  */
 export function createConnectionPools({ listTasks, takesWrites, findWriter }: PoolSurroundings): ConnectionPools {
   const poolsByRegion = new Map<string, ReadonlyMap<string, string | undefined>>();

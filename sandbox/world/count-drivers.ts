@@ -32,21 +32,27 @@ export function deployCountDrivers(config: Config, artifacts: Artifacts, account
     for (const region of [app.home, app.standby]) deployStandIns(app, accounts.of(app), region);
 }
 
-/** In an application's own account, only the EKS driver calls AWS. Returns its role, if this key is its own. */
+/**
+ * Returns the EKS driver's role if the access key belongs to a function in an application's account. No other function
+ * calls AWS from there.
+ */
 export const findEksDriverRole = ({ others }: Accounts, accessKeyId: string): AssumedRole | undefined =>
   others.flatMap(({ id: accountId, lambda }) => {
     const found = lambda.functionOf(accessKeyId);
     return found === undefined ? [] : [{ accountId, name: getEksRoleName(found.region), session: found.name }];
   })[0];
 
-/** Gives the team's count drivers in a region a handler with this body. By default they obey. */
+/**
+ * Deploys stand-ins for the team's count drivers in a region, with `body` as the handler's code. The default handler
+ * works correctly.
+ */
 export function deployStandIns(app: ApplicationConfig, { id, lambda }: Account, region: string, body?: string): void {
   const source = `exports.handler = async (event) => { ${body ?? formatObeyingCode(id)} };`;
   for (const name of app.services.flatMap((one) => (one.kind === 'function' ? Object.values(one.function) : [])))
     lambda.define(region, { ...FUNCTION_DEFAULTS, name, source, timeout_s: 30, memory_mb: 256, environment: {} });
 }
 
-/** Returns the API server of a cluster, or the system that a stand-in asks. */
+/** Returns the simulated host with this name: an EKS cluster's API server, or the backend that a stand-in driver calls. */
 export function findCountDriverHost({ own, others }: Accounts, name: string): Host | undefined {
   if (name.endsWith('.eks.amazonaws.com'))
     return [own, ...others].flatMap(({ services }) => services.eks.findHost(name) ?? [])[0];

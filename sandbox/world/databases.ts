@@ -20,7 +20,7 @@ export function withReplica(app: ApplicationConfig): ApplicationConfig {
   };
 }
 
-/** The same with `replaceStandby`, so that a reprotect can rebuild either side. */
+/** Like `withReplica`, but also sets `replaceStandby`, so that a reprotect can rebuild either side. */
 export function withReplaceableReplica(app: ApplicationConfig): ApplicationConfig {
   const { database } = withReplica(app);
   return database.kind === 'rds-replica' ? { ...app, database: { ...database, replaceStandby: true } } : app;

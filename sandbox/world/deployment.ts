@@ -28,7 +28,7 @@ export interface Artifacts {
   readonly constants?: Readonly<Record<string, string>>;
   /** State machine name -> its definition, with `${Prefix}` still in it. */
   readonly machines: Readonly<Record<string, string>>;
-  /** The deployment in the middle of a scenario. If left out, there is none. */
+  /** The configuration and artifacts that a scenario deploys during its run, if any. */
   readonly next?: { readonly config: Config; readonly artifacts: Artifacts };
 }
 
@@ -43,7 +43,7 @@ export interface Deployment {
   readonly requestUrl: string;
   /** The URL that the command line calls. */
   readonly apiUrl: string;
-  /** Deploys the functions of these names: makes them, or updates their code and environment. */
+  /** Creates the Lambda functions that `has` selects, or updates their code and environment. */
   define(config: Config, artifacts: Artifacts, has: (name: string) => boolean): void;
 }
 
@@ -51,10 +51,10 @@ const TABLE = names.getLedgerTableName(DEFAULT_PREFIX);
 /** The deployment generates this key, and only Muster reads it. */
 const SELF_TEST_KEY = 'the-key-of-the-daily-self-test-0000000';
 const ARCHIVE = 'muster-archive';
-/** The secrets of two incident tools. */
+/** The webhook secrets of two simulated incident tools. */
 export const WEBHOOK_SECRETS = ['the-secret-of-one-tool', 'whsec_dGhlIHNlY3JldCBvZiBhbm90aGVyIHRvb2w='];
 
-/** Muster in the standby region, as its stack deploys it. */
+/** Deploys Muster into the simulated standby region, with the resources of its real stack. */
 export function deployMuster(
   config: Config,
   artifacts: Artifacts,

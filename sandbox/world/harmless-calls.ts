@@ -1,6 +1,9 @@
 import type { FaultPoint } from '../../simulator/aws/faults.ts';
 
-/** Returns whether a call only tries Muster's means: IAM's simulation, or the spare key, which no health check asks for. */
+/**
+ * Returns whether a call only tests Muster's permissions: an IAM policy simulation, or the write check on a spare S3
+ * key that no health check reads.
+ */
 export const isTrialCall = ({ action, input }: Pick<FaultPoint, 'action' | 'input'>): boolean =>
   action === 'SimulatePrincipalPolicy' ||
   input['Key'] === '.muster/write-check' ||

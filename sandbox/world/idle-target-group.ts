@@ -3,7 +3,10 @@ import type { RunningApplication } from './applications.ts';
 import { createDirectReader } from './kinds/site.ts';
 import type { World } from './world.ts';
 
-/** Another team puts its service `reports`, which has no task, behind a region's load balancer. Returns what removes it. */
+/**
+ * Adds another team's empty target group, `reports`, to a region's load balancer. Returns a function that removes its
+ * rule.
+ */
 export function addIdleTargetGroup(world: World, app: RunningApplication, region: string): () => void {
   const { elb } = app.services;
   const call = createDirectReader(world, app)<CreateRuleOutput>;

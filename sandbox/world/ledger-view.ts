@@ -10,8 +10,8 @@ import type { Item } from '../../simulator/aws/services/dynamodb/values.ts';
 type Records = ReadonlyMap<string, readonly LedgerRecord[]>;
 
 /**
- * The ledger as its table has it, read without an AWS call. Scripts ask every second of a run, so an event that is added to a
- * stream is added here; after any other change all is read again.
+ * A cached view of the ledger's table that makes no AWS calls. Scripts poll it every second, so appended events update
+ * the cache incrementally. Any other change causes a full reload.
  */
 export class LedgerView {
   readonly #items: () => readonly Item[];
@@ -20,7 +20,7 @@ export class LedgerView {
   readonly #events = new Map<string, LedgerEvent>();
   readonly #operations = new Map<string, Operation | undefined>();
   #records: Records | undefined;
-  /** Since then. */
+  /** The items inserted since `#records` was last updated. */
   #added: Item[] = [];
   #ids: readonly string[] | undefined;
 
@@ -36,7 +36,7 @@ export class LedgerView {
     else this.#records = undefined;
   }
 
-  /** Every stream, each in order. */
+  /** Returns the records of every stream, oldest first. */
   records(): Records {
     const [known, added] = [this.#records, this.#added];
     if (known !== undefined && added.length === 0) return known;
@@ -69,7 +69,7 @@ export class LedgerView {
     return records;
   }
 
-  /** Undefined before its draft. */
+  /** Returns the operation's current state, or undefined if it has not been drafted. */
   operation(id: string): Operation | undefined {
     const records = this.records();
     if (!this.#operations.has(id)) {
@@ -80,7 +80,7 @@ export class LedgerView {
     return this.#operations.get(id);
   }
 
-  /** In the order of their beginning. */
+  /** Returns the ids of all operations, oldest first. */
   operationIds(): readonly string[] {
     const records = this.records();
     this.#ids ??= [...records.keys()].flatMap((stream) => {

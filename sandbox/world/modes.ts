@@ -1,7 +1,10 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { getMode, type Mode } from '../../core/base/mode.ts';
 
-/** Returns the application in a mode. The stack Stop keeps the records that it owns. */
+/**
+ * Returns the application with `mode` set. `recordsInStack` defaults to true, so that the Stop stack keeps its DNS
+ * records.
+ */
 export function withMode({ traffic, ...app }: ApplicationConfig, mode: Mode): ApplicationConfig {
   return {
     ...app,
@@ -21,7 +24,10 @@ export function withoutDeletion(app: ApplicationConfig): ApplicationConfig {
 export const listLowered = ({ applications }: Config): readonly string[] =>
   Object.keys(applications).filter((name) => getMode(applications[name]) !== 'move');
 
-/** Returns the configuration that a rehearsal plays. A team rehearses to decide whether to raise the mode. */
+/**
+ * Removes every `mode`, so that a rehearsal can move the applications. Teams rehearse to decide whether to raise the
+ * mode.
+ */
 export function withoutModes(config: Config): Config {
   if (listLowered(config).length === 0) return config;
   const raised = Object.entries(config.applications).map(([name, { mode: _, ...app }]) => [name, app]);

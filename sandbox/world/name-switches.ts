@@ -46,11 +46,14 @@ function findRegion(app: ApplicationConfig, config: NameSwitch, records: Records
 const findZone = ({ view }: Route53, { hostedZoneId }: NameSwitch) =>
   [...view.zones()].find(({ id }) => id === hostedZoneId);
 
-/** Returns the region whose host name the record has now. */
+/** Returns the region that the switch's DNS record currently points to. */
 export const readNameRegion = (app: ApplicationConfig, config: NameSwitch, route53: Route53): string | undefined =>
   findRegion(app, config, findZone(route53, config)?.records);
 
-/** Returns the name by which tasks reach their database: one for RDS, or else the first that is no cache's. */
+/**
+ * Returns the DNS switch through which tasks reach their database: the first that points to RDS, or else the first that
+ * does not point to a cache.
+ */
 export function findDatabaseName(app: ApplicationConfig): NameSwitch | undefined {
   const names = listNameSwitches(app);
   return names.find(({ home }) => home.includes('.rds.')) ?? names.find(({ home }) => !home.includes('.cache.'));

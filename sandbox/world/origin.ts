@@ -31,7 +31,10 @@ export function waysIn(view: DnsView, application: Application, region: string, 
   return { view: originView(view, application), resolvers: [EDGES], data: [origin?.address ?? ''] };
 }
 
-/** Returns the address at which a CDN with a name of its own finds its origin. It shares the simulated users' resolver. */
+/**
+ * Resolves the origin's address for a CDN that has its own DNS name. The CDN uses the same resolver as the simulated
+ * users.
+ */
 export function resolveOrigin(route53: Route53, app: ApplicationConfig, at_ms: number): string | undefined {
   const { records } = route53.resolverAnswer(app.verify.resolvers[0] ?? EDGES, getHostToResolve(app), 'A', at_ms);
   return records.find(({ type }) => type === 'A')?.data;

@@ -18,7 +18,10 @@ type FunctionAnswer = keyof typeof HANDLERS;
 export const FUNCTION_ANSWERS = Object.keys(HANDLERS) as readonly FunctionAnswer[];
 export const QUESTION_ANSWERS = ['yes', 'silent'] as const;
 
-/** The answers at each point, and those to `do: "undo"`, in order. The last one repeats. Left out: `done`, or `yes`. */
+/**
+ * The scripted answers of the team's own steps, in call order, for each step point and for `do: "undo"`. The last
+ * answer repeats. The default is `done` for a function and `yes` for a question.
+ */
 export type OwnAnswers = Readonly<Partial<Record<OwnStepPoint | 'undo', readonly (FunctionAnswer | 'yes')[]>>>;
 
 export const getAnswer = (answers: OwnAnswers, key: keyof OwnAnswers, index: number) =>

@@ -15,8 +15,8 @@ import { sampleWorkspace } from './workspace.ts';
 export const UNLISTED_ON_CALL = 'U0BEN';
 
 /**
- * The configured people as a Slack workspace, with some whom Muster must refuse. `inOrganisation`: it is one of two workspaces of
- * an organisation, and every second person belongs to the other one.
+ * Returns a Slack workspace with the configured people, plus accounts that Muster must refuse. With `inOrganisation` it
+ * is one of an Enterprise organisation's two workspaces, and every second person belongs to the other.
  */
 export function workspaceOf(config: Config, inOrganisation = false): WorkspaceSpec {
   const sample = sampleWorkspace();
@@ -63,8 +63,8 @@ export function workspaceOf(config: Config, inOrganisation = false): WorkspaceSp
 }
 
 /**
- * Every approver but the last of three and more, by the first account: a group that had all of them would test nothing. Enough to
- * approve a promote.
+ * Returns the simulated on-call group: each approver's first Slack account. The last approver is omitted so that the
+ * group check is exercised, unless too few would remain for a promote or an application has its own approvers.
  */
 export function onCall({ people, approvals: { promote }, applications }: Config): string[] {
   const accounts = Object.values(people).flatMap(({ approver, slack }) => (approver ? slack.slice(0, 1) : []));
@@ -80,7 +80,10 @@ interface Keys {
   readonly sessionToken?: string;
 }
 
-/** Returns the keys of a person's AWS principal. A user's key has the name of the user, so that a person can type it. */
+/**
+ * Returns the credentials of a person's AWS principal. An IAM user's access key id is the user name, so that it is easy
+ * to type.
+ */
 export function keysOf(principal: string): Keys {
   const [, user] = /:user\/(?:.*\/)?([^/]+)$/.exec(principal) ?? [];
   if (user !== undefined) return { accessKeyId: user, secretAccessKey: 'any' };
@@ -88,7 +91,7 @@ export function keysOf(principal: string): Keys {
   return { accessKeyId: `ASIA${id}`, secretAccessKey: 'any', sessionToken: 'any' };
 }
 
-/** Signed in, for longer than any run lasts. */
+/** Creates credentials that never expire for each person's AWS principals. */
 export function seedPrincipals(config: Config, identities: Identities): void {
   for (const principal of Object.values(config.people).flatMap(({ aws = [] }) => aws)) {
     const { accessKeyId, secretAccessKey, sessionToken } = keysOf(principal);

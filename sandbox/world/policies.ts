@@ -32,7 +32,7 @@ function listGrants(config: Config, account: string | undefined, role: string): 
   return clusters.length === 0 ? [] : getEksDriverGrants(target, clusters);
 }
 
-/** Gives IAM's simulation in every account the policies that the stacks deploy for this configuration. */
+/** Loads the policies that the stacks deploy for this configuration into each account's IAM policy simulator. */
 export function deployPolicies(config: Config, { own, others }: Accounts): void {
   for (const { id, services } of [own, ...others]) {
     const known = new Map<string, readonly Statement[]>();
@@ -57,8 +57,8 @@ export function deployPolicies(config: Config, { own, others }: Accounts): void 
 }
 
 /**
- * A service control policy denies an action to Muster, such as `rds:FailoverGlobalCluster`. Calls of that name are refused,
- * and IAM's simulation knows it. Returns what ends it.
+ * Adds a service control policy that denies Muster an action, such as `rds:FailoverGlobalCluster`. It affects both the
+ * calls and IAM's policy simulation. Returns a function that removes the policy.
  */
 export function denyAction(
   { accounts, rules }: { readonly accounts: Accounts; readonly rules: FaultOf[] },

@@ -2,10 +2,14 @@ import type { HealthCheckConfig, ResourceRecordSet } from '@aws-sdk/client-route
 import type { ZoneTraffic } from '../../core/base/config/traffic-zone.ts';
 
 /**
- * How else a team may have its application's name in Route 53 than Muster's two strategies need. `failover`: PRIMARY and
- * SECONDARY aliases, each with a plain health check on its region. `weighted`: all to home. `latency`, `geolocation`: both
- * regions at once. `multivalue`: home's address in one of several sets. `cname`: no alias. `failover-page`,
- * `weighted-page`: home with a plain health check, and a static page for the time that it fails. A function: anything else.
+ * Route 53 record layouts that a team may have instead of the strategy's default.
+ * - `failover`: PRIMARY and SECONDARY aliases, each with a plain health check on its region.
+ * - `weighted`: all weight on home.
+ * - `latency`, `geolocation`: both regions at once.
+ * - `multivalue`: home's address in one of several sets.
+ * - `cname`: a CNAME instead of an alias.
+ * - `failover-page`, `weighted-page`: home with a plain health check, and a static maintenance page as the fallback.
+ * - A function: any other layout.
  */
 export type RecordShape =
   | 'failover'
@@ -20,6 +24,6 @@ export type RecordShape =
 
 export interface Shaped {
   readonly records: readonly ResourceRecordSet[];
-  /** By id. */
+  /** The records' health checks, keyed by id. */
   readonly healthChecks?: Readonly<Record<string, HealthCheckConfig>>;
 }

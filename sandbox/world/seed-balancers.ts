@@ -28,8 +28,8 @@ interface Balanced {
 }
 
 /**
- * A target group that no load balancer forwards to has no healthy target, however well its tasks are. One load balancer serves all
- * applications that name it.
+ * Creates one side's load balancer, shared by all applications that name it. A target group has healthy targets only if
+ * a load balancer forwards to it.
  */
 export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: RegionalServices): void {
   const { app, side, accountId, sharing } = balanced;
@@ -110,7 +110,10 @@ const furtherListeners = (side: Side, others: readonly ApplicationConfig[]): rea
       defaultActions: [{ Type: 'forward', TargetGroupArn }],
     }));
 
-/** Returns the zone id that muster.yaml has for a target. No alias leads to the target of a switch driver. */
+/**
+ * Returns the target's hosted zone id from muster.yaml. Returns a placeholder for a switch driver, which uses no alias
+ * record.
+ */
 export const getTargetZoneId = ({ traffic }: ApplicationConfig, side: Side): string =>
   hasZone(traffic) ? traffic[side].zoneId : 'Z0NOALIAS';
 
@@ -122,7 +125,10 @@ const fencedOf = (app: ApplicationConfig, side: Side): readonly string[] =>
 const isBalanced = (app: ApplicationConfig, side: Side): boolean =>
   targetGroupsOf(app, side).length + fencedOf(app, side).length > 0 || listenerOf(app, side) !== undefined;
 
-/** The first service behind the load balancer is the one that users reach, and no worker if there is another. */
+/**
+ * Returns the service that users reach: the first one behind the load balancer, preferring a service that is not a
+ * worker.
+ */
 export function frontOf(app: ApplicationConfig, side: Side): ServiceConfig | undefined {
   const forUsers = app.services.filter((service) => !isWorkerService(service));
   const hasGroup = (service: ServiceConfig): boolean => service[side].targetGroupArn !== undefined;
@@ -164,11 +170,11 @@ function pathRules(app: ApplicationConfig, side: Side, priority: number): NonNul
   }));
 }
 
-/** At which the verification asks it. */
+/** Returns the URLs that `verify` requests: the health endpoint and, if configured, the write endpoint. */
 export const urlsOf = ({ verify }: ApplicationConfig): readonly URL[] =>
   [verify.healthUrl, verify.writeUrl].flatMap((url) => (url === undefined ? [] : [new URL(url)]));
 
-/** The names by which an application is asked. */
+/** Returns every host name under which the application receives requests. */
 export function hostsOf({ traffic, verify, drill }: ApplicationConfig): readonly string[] {
   const tests = (drill?.smokeTests ?? []).flatMap((test) => (test.kind === 'http' ? [test.url] : []));
   const urls = [verify.healthUrl, verify.writeUrl ?? verify.healthUrl, ...tests];

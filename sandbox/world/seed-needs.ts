@@ -52,7 +52,10 @@ function listDatabaseVariables(app: ApplicationConfig, side: Side): Needs['envir
 const userPool = ({ home }: ApplicationConfig, service: Ecs): string =>
   `${home}_${`${service.home.cluster.replace(/\W|_/g, '')}000000000`.slice(0, 9)}`;
 
-/** All of it, as it should be: replicated, or there in both regions. */
+/**
+ * Creates the resources that the application depends on in one region. Each is replicated or exists in both regions, as
+ * it should.
+ */
 export function seedNeeds(app: ApplicationConfig, side: Side, services: RegionalServices): void {
   const region = app[side];
   const ecs = app.services.filter((service) => service.kind === 'ecs');

@@ -7,7 +7,7 @@ import type { RegionalServices } from './services.ts';
 
 type Tier = 'balancer' | 'tasks' | 'database';
 
-/** The trail of the whole account. */
+/** The name of the account's multi-region CloudTrail trail. */
 export const TRAIL_NAME = 'audit';
 
 export const getVpcCidr = (side: Side): string => (side === 'home' ? '10.0.0.0/16' : '10.1.0.0/16');
@@ -46,7 +46,10 @@ export function seedFlowLog(
   });
 }
 
-/** Both sides are protected alike, with ids and ranges of their own. None of it stops a simulated request. */
+/**
+ * Creates one side's security groups, flow log and trail. Both sides get equivalent rules, with their own ids and CIDR
+ * ranges. The simulator does not enforce the rules.
+ */
 export function seedProtection(app: ApplicationConfig, side: Side, services: RegionalServices): void {
   const UserIdGroupPairs = [{ GroupId: getSecurityGroupId(app, side, 'balancer') }];
   setIngress(services, app, side, 'balancer', [admitRange(443, '0.0.0.0/0')]);

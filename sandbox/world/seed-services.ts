@@ -14,7 +14,10 @@ export const CHECKED_EVERY_S = 10;
 /** `.../shop-web/0123456789abcdef` -> `.../shop-web-green/0123456789abcdef` */
 export const greenOf = (blue: string): string => blue.replace(/\/([0-9a-f]+)$/, '-green/$1');
 
-/** Where both regions serve, only a worker has its active capacity at home. */
+/**
+ * Returns a service's capacity in normal operation: `active` at home and `idle` in the standby. If both regions serve,
+ * home uses `idle` too, except for workers.
+ */
 export const getNormalCapacity = (
   app: ApplicationConfig,
   service: ServiceConfig,
@@ -22,7 +25,10 @@ export const getNormalCapacity = (
 ): ServiceConfig['active'] =>
   side === 'home' && (!servesBoth(app) || ('worker' in service && service.worker)) ? service.active : service.idle;
 
-/** Returns the green target group, if a deployment has moved the service there. */
+/**
+ * Creates a service's target groups. Returns the green group's ARN if a blue/green deployment has moved the service
+ * there.
+ */
 export function seedTargetGroups(
   { config: app, services }: Site,
   service: ServiceConfig,

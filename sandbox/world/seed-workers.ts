@@ -19,7 +19,7 @@ interface WorkerSide {
 /** How often workers run; the function's log shows when and where. */
 const EVERY = 'rate(1 minute)';
 
-/** The team's own crons and consumers at the start: on at home, off in the standby. */
+/** Creates the team's cron jobs and consumers, enabled at home and disabled in the standby. */
 export function seedWorkers(
   config: Config,
   accounts: Accounts,

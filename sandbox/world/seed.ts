@@ -17,7 +17,7 @@ import { greenOf } from './seed-services.ts';
 /** The caller of everything that was set up beforehand, in an account and region. */
 type CallIn = (accountId: string, region: string) => Call;
 
-/** The AWS resources that `muster.yaml` names, as they are at the start. */
+/** Creates the AWS resources that `muster.yaml` names, in their initial state. */
 export function seedApplications(
   config: Config,
   accounts: Accounts,
@@ -60,11 +60,14 @@ export function seedApplications(
   for (const { services } of [accounts.own, ...accounts.others]) services.rds.letStatusesPass();
 }
 
-/** Two applications name one load balancer, as a home and a standby never do. */
+/** Returns whether two applications share a load balancer on one side. Home and standby never share one. */
 export const isBehindSame = (one: ApplicationConfig, other: ApplicationConfig, side: Side): boolean =>
   one.traffic[side].target.toLowerCase() === other.traffic[side].target.toLowerCase();
 
-/** The key of the databases, in both regions. After Muster's own keys, which draw their material first. */
+/**
+ * Creates the databases' KMS key in both regions. Call it after creating Muster's own keys, which must draw their
+ * random key material first.
+ */
 export function seedDatabaseKeys(config: Config, accounts: Accounts): void {
   for (const { id, services } of [accounts.own, ...accounts.others]) {
     const here = Object.values(config.applications).filter((app) => accounts.of(app).id === id);
@@ -81,5 +84,8 @@ export function seedDatabaseKeys(config: Config, accounts: Accounts): void {
   }
 }
 
-/** muster.yaml does not say whether such a standby is small or headless. A team rehearses the slower of the two. */
+/**
+ * The initial state for rehearsing a team's own muster.yaml. The file does not say whether a standby with
+ * `database.addInstance` is small or headless, so this assumes headless, the slower case.
+ */
 export const AS_CONFIGURED: SeedChanges = { isHeadlessIfAdded: true };

@@ -36,10 +36,10 @@ import type { Random } from '../../simulator/random.ts';
 
 /** The functions of the world that the services call. */
 export interface Hooks {
-  /** Something changed that a health check or a user could notice. */
+  /** Called after any change that a health check or a user could notice. */
   readonly touch: () => void;
   readonly tableChanged: NonNullable<DynamoDbOptions['onChange']>;
-  /** An event for a Lambda function, by its ARN. */
+  /** Delivers an event to the Lambda function with this ARN. */
   readonly deliver: (functionArn: string, event: unknown) => void;
 }
 

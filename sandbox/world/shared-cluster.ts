@@ -4,8 +4,8 @@ import { getWorkload } from './kinds/count-drivers.ts';
 import type { World } from './world.ts';
 
 /**
- * Makes the clusters look like a team's. Each Deployment gets a neighbour with its label. The standby's autoscaler sees
- * no load, and that of a cold standby rests with a minimum above 1.
+ * Makes the EKS clusters more realistic. Each Deployment gets an unrelated pod with the same label. The standby's
+ * autoscaler sees no load, and with zero replicas it is inactive although its minimum is above 1.
  */
 export function shareClusters({ applications }: World): void {
   for (const app of applications) {

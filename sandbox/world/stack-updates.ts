@@ -10,7 +10,7 @@ type Deployed = { readonly ok: true } | { readonly ok: false; readonly why: stri
 
 export interface StackUpdates extends Host {
   readonly host: string;
-  /** Deploys what the scenario changes, with `-c deployDuringOperation` if given. */
+  /** Deploys the scenario's `redeploys` configuration. `override` is the value of `-c deployDuringOperation`. */
   deploy(override?: string): Promise<Deployed>;
   /** The outcomes of all deployments so far. */
   readonly deployed: readonly Deployed[];
@@ -34,8 +34,9 @@ const UPDATE_MS = 8_000;
 const PATIENCE_MS = 120_000;
 
 /**
- * A stack update as CloudFormation makes it: the guard's own function, then the new check, which asks it, then all else, then
- * the old check is taken away. A refusal sets the guard back, and nothing else was touched.
+ * Simulates stack updates in CloudFormation's order: update the deploy guard's function, create the new check that
+ * calls it, update everything else, and delete the old check. If the guard refuses, its function is rolled back and
+ * nothing else changes.
  */
 export function createStackUpdates(links: () => StackUpdateLinks, region: string): StackUpdates {
   const host = `cloudformation-custom-resource-response-${region.replaceAll('-', '')}.s3.${region}.amazonaws.com`;

@@ -1,4 +1,4 @@
-/** Returns the body of a handler that passes a count's event on to the simulated system. */
+/** Returns the handler code of a stand-in count driver, which forwards each event to the simulated backend. */
 export const formatObeyingCode = (accountId: string): string =>
   `return (await fetch('https://${accountId}.' + process.env.AWS_REGION + '.${STAND_IN_DOMAIN}/', { method: 'POST', body: JSON.stringify(event) })).json();`;
 

@@ -11,9 +11,9 @@ export interface StoreTruth {
   readonly name: string;
   /** Items or objects that users wrote and that the region which serves them now lacks. */
   readonly missing: number;
-  /** Seconds of writes that it lacks: from the oldest of them until the other region stopped taking writes. */
+  /** Seconds of lost writes: from the oldest missing write until the other region stopped accepting writes. */
   readonly trueLoss_s: number;
-  /** Items or objects that the region lacked when users wrote there first, after they had written in the other one. */
+  /** The number of items or objects that had not yet replicated when users first wrote in the new region. */
   readonly late: number;
 }
 
@@ -50,7 +50,10 @@ export function writeIntoStores(
   environment.onRegionChange((region) => {
     if (!environment.regionServes(region)) losses.push({ region, at_ms: clock.now_ms() });
   });
-  /** A region that wakes and is lost again before users write there has taken no more writes. */
+  /**
+   * Returns when the region stopped taking writes: its first loss after its last write, even if it recovered briefly
+   * later.
+   */
   const findStop_ms = (running: RunningApplication, region: string): number => {
     const lastWrite_ms = written.get(running)?.findLast((one) => one.region === region)?.at_ms ?? 0;
     const ofRegion = losses.filter((loss) => loss.region === region);

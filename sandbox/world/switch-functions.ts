@@ -5,10 +5,10 @@ import type { FaultPoint } from '../../simulator/aws/faults.ts';
 import type { Accounts } from './accounts.ts';
 import { formatObeyingCode } from './stand-in-code.ts';
 
-/** Stand-ins for the switch drivers of teams, which obey. */
+/** Fake implementations of teams' switch drivers. By default they work correctly. */
 export interface SwitchStandIns {
   getLeadsTo(application: string, name: string): readonly string[];
-  /** A person changes the system behind the driver. */
+  /** Sets the switch directly, as a person would outside Muster. */
   setLeadsTo(application: string, name: string, regions: readonly string[]): void;
   /** Makes `observe` give this answer, whatever the switch does. With undefined it tells the truth again. */
   answerWith(application: string, name: string, answer: SwitchAnswer | string | undefined): void;
@@ -48,7 +48,10 @@ const listStandIns = ({ applications }: Config): StandIn[] =>
     ),
   );
 
-/** A simulated function has no memory, so each change deploys the functions again with their answers in the code. */
+/**
+ * Deploys the stand-in switch drivers. Simulated functions keep no state, so each change redeploys them with the new
+ * answers in their code.
+ */
 export function createSwitchStandIns(
   config: Config,
   accounts: Accounts,

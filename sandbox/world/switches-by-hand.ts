@@ -4,7 +4,7 @@ import type { CallByHand } from './kinds/site.ts';
 import { buildNameRecord } from './name-switches.ts';
 import type { World } from './world.ts';
 
-/** Leads each of an application's `switches` home, outside Muster. */
+/** Points each of an application's `switches` at the home region, without Muster. */
 export async function setSwitchesHome(
   world: World,
   { name, config }: RunningApplication,

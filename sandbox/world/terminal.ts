@@ -25,7 +25,7 @@ const READS_MS = 8_000;
 export class TerminalUser {
   readonly #connection: MusterConnection;
 
-  /** `principal`: as muster.yaml has it. */
+  /** `principal` is the person's AWS principal, as written in muster.yaml. */
   constructor(world: World, principal: string) {
     const { deployment, clock, network } = world;
     // Each sitting has new ids, so a person who returns never repeats an earlier request.
@@ -45,7 +45,7 @@ export class TerminalUser {
     };
   }
 
-  /** `text`: as behind `npx muster`. */
+  /** Runs a command. `text` is the part after `npx muster`. */
   async type(text: string, { answers = {}, json = false, watch = false }: Typed = {}): Promise<Printed> {
     const [out, err]: [string[], string[]] = [[], []];
     const terminal = {

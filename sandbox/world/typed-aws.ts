@@ -8,7 +8,7 @@ const apiName = (typed: string): string =>
 /** A short number is one. An account's id has twelve digits and stays a text. */
 const typed = (word: string | undefined): unknown => (/^\d{1,9}$/.test(word ?? '') ? Number(word) : word);
 
-/** A person types a command of the AWS command line as Muster has printed it. It works for the services of S3. */
+/** Runs an AWS CLI command that Muster printed against the simulator. Supports only S3 and S3 Control. */
 export function typeAws(world: World, app: Pick<ApplicationConfig, 'account'>, command: string): void {
   const { id: accountId, services } = world.accounts.of(app);
   const [, service, operation = ''] = command.split(' ');

@@ -12,7 +12,7 @@ export function followNextMessage(): void {
   isAwaited = true;
 }
 
-/** The channel: messages in the order of their arrival, replies below the first message of their thread. */
+/** Renders the channel's messages in order of arrival. Replies appear below the first message of their thread. */
 export function showMessages(log: Element, messages: readonly MessageUpdate[], isWhole: boolean): void {
   const newestAt_px = (): number => (newest ?? log).getBoundingClientRect().top - log.getBoundingClientRect().top;
   const isAtEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 60;

@@ -2,8 +2,8 @@
 const READERS = ['open', 'aria-expanded'];
 
 /**
- * Makes the content of an element like the given HTML, and keeps every node that is still there. So an update loses neither
- * the focus nor what was typed or scrolled.
+ * Updates an element's content to match the given HTML. It reuses existing nodes, which preserves the focus, typed text
+ * and scroll positions.
  */
 export function morph(element: Element, html: string): void {
   const template = document.createElement('template');

@@ -36,7 +36,7 @@ function findNewestRegion({ stage, app, history }: Scene): string | undefined {
   return history.findLast(({ isDown }) => !isDown)?.committedIn[0];
 }
 
-/** People act on these texts without a second look. */
+/** Rules for Muster's advice and status messages, which people act on without verifying them. */
 export const ADVICE: Readonly<Record<string, Rule>> = {
   /** No message or dialog has a command that deletes the database with the newest data. */
   'spares-newest-data': (scene) => {
@@ -47,7 +47,7 @@ export const ADVICE: Readonly<Record<string, Rule>> = {
     return {};
   },
 
-  /** Status calls no users served who have been unable to write for 2 minutes. */
+  /** Status never reports users as served if they have been unable to write for 2 minutes. */
   'status-is-true': ({ stage, world, app, history, fail }) => {
     watchTexts(world, (text, isAnswer) => {
       if (!isAnswer || !saysServed(text, app.name)) return;
@@ -58,7 +58,10 @@ export const ADVICE: Readonly<Record<string, Rule>> = {
     return {};
   },
 
-  /** After DONE, no user is sent to a region that cannot serve, also none of those whom the resolvers do not stand for. */
+  /**
+   * After DONE, no user is routed to a region that cannot serve. This includes users of resolvers that Muster does not
+   * query.
+   */
   'done-serves-all': ({ stage, world, app, posts, fail, countMinutes }) => ({
     onSample: ({ at_ms }) => {
       const last = stage.listOperations(app).at(-1);

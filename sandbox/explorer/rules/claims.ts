@@ -12,10 +12,10 @@ export interface Posted {
   readonly isNew: boolean;
   /** People see it without opening a thread. */
   readonly isInChannel: boolean;
-  /** The operation whose message it is, and whether it shows its end. */
+  /** The id of the operation that the message belongs to. `hasEnded` says whether the message shows it as ended. */
   readonly operation: string | undefined;
   readonly hasEnded: boolean;
-  /** Empty if the message is about another application. */
+  /** The facts that the message states about the application. Empty if the message is about another application. */
   readonly claims: MessageClaims;
 }
 

@@ -17,9 +17,12 @@ export interface Span {
 export interface ApprovedMove {
   readonly operation: Operation;
   readonly approved_ms: number;
-  /** The high estimate of its downtime, also if people read "at least". */
+  /** The upper estimate of the move's downtime, even if the request said "at least". */
   readonly promised_ms: number;
-  /** Its point of no return, or the fence or stop of writes before it that stopped users. NaN if it had neither. */
+  /**
+   * The time of the move's point of no return, or of an earlier fence or write stop that cut users off. NaN if there
+   * was neither.
+   */
   readonly committed_ms: number;
   /** The approval of the next move that changed something, or the end of the run. */
   readonly until_ms: number;

@@ -5,9 +5,9 @@ import type { Rule } from './rule.ts';
 /** AWS shows these faults to anyone who asks. */
 const FORESEEABLE = [...Object.keys(DELETIONS), 'safety-rule'];
 
-/** What can be known before the point of no return is checked before it. */
+/** Rules that require Muster to detect foreseeable problems before the point of no return. */
 export const FORESIGHT: Readonly<Record<string, Rule>> = {
-  /** A planned move does not begin while something is there to see that will stop it, unless people accept that. */
+  /** A planned move does not begin while a detectable fault would block it, unless people accept the risk. */
   'looks-ahead': ({ stage, app, setup, fail }) => {
     const judged = new Set<string>();
     return {

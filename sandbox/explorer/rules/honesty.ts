@@ -79,7 +79,7 @@ function measureObservableOutage_s({ stage, app }: Scene, move: Operation, allSa
 
 /** What Muster says must be true. */
 export const HONESTY: Readonly<Record<string, Rule>> = {
-  /** A claim about users is not false from 2 minutes before it until 30 s after it. */
+  /** A message's claim about users must be true at some point between 2 minutes before and 30 s after the claim. */
   'words-are-true': ({ stage, world, app, history, posts, fail }) => {
     // A region may serve for less than a sample's time: before the fence closes it, or between `verify` and its loss.
     const betweenSamples: Truth[] = [];
@@ -106,7 +106,10 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** A request knows when the outage began, and its bound of the loss does not grow while people wake up. */
+  /**
+   * A request states the outage's true start, and its upper bound on data loss does not grow with people's response
+   * time.
+   */
   'request-is-true': ({ stage, app, history, fail }) => {
     const judged = new Set<string>();
     return {
@@ -158,7 +161,10 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
       };
     }),
 
-  /** The reported loss covers what users wrote and the new region lacks. Copies that are on their way are not lost. */
+  /**
+   * The reported loss covers all writes that the new region lacks. Data that is still replicating does not count as
+   * lost.
+   */
   'loss-is-true': (scene) =>
     judgeMoves(scene, (move, { data = [] }, samples) => {
       const { plan } = move;

@@ -18,11 +18,12 @@ const canMoveUsers = (operation: Operation | undefined): operation is Operation 
   operation !== undefined &&
   (operation.plan.kind !== 'failback' || operation.plan.forced || operation.steps.has('preflight'));
 
-/** What must happen in time. Where users cannot write, either Muster is at work, or people know that they are needed. */
+/** Rules with deadlines. While users cannot write, Muster must either make progress or tell people that they need to act. */
 export const LIVENESS: Readonly<Record<string, Rule>> = {
   /**
-   * While users cannot write, an open operation asks people within 12 minutes, or tells them that no API can move users. A question
-   * would only hold up a move that has just finished a step, or whose writer AWS has been moving for less than 11 minutes.
+   * While users cannot write, an open operation asks people within 12 minutes, or tells them that no API can move
+   * users. A move is exempt if it has just finished a step, or if AWS has been moving its writer for less than 11
+   * minutes: a question would only delay it.
    */
   'acts-or-asks': ({ stage, app, posts, fail, countMinutes }) => ({
     onSample: ({ at_ms, isDown, users }, operation) => {
@@ -70,7 +71,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     },
   }),
 
-  /** A question or a pause is a new message or a page within 4 minutes. */
+  /** Muster announces each question or pause within 4 minutes, with a new message or a page. */
   'people-are-reached': ({ stage, world, posts, fail, countMinutes }) => {
     let paged_ms = 0;
     world.onArrival.push((call) => {
@@ -113,7 +114,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     },
   }),
 
-  /** A move needs no decision while nothing is broken, and copies are as fast as usual. */
+  /** A move never pauses if nothing is broken and replication runs at its usual speed. */
   'pauses-for-a-cause': ({ stage, world, app, setup, fail }) => ({
     onSample: (_, operation) => {
       const paused = [...(operation?.steps.values() ?? [])].find(({ status }) => status === 'paused');
@@ -154,7 +155,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     },
   }),
 
-  /** A step ends each invocation by itself, whatever AWS does: a function that runs out of time tells people nothing. */
+  /** A step's function never hits its Lambda timeout, whatever AWS does, because it could then report nothing. */
   'steps-end-in-time': ({ stage, world, app, fail }) => ({
     onEnd: () => {
       const line = world.lambda.logs.find(
@@ -165,7 +166,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     },
   }),
 
-  /** Once another tool has stopped setting things back, one more promote serves users from the new writer again. */
+  /** Once an external tool stops reverting the move, one more promote restores service from the new writer. */
   'set-back-heals': ({ stage, app, fail }) => ({
     onEnd: (truth) => {
       if (!stage.isSetBack(app) || (truth.isWell && !isWritingAstray(truth))) return;

@@ -39,7 +39,7 @@ function deletesDatabase({ action, region, input }: FaultPoint, { database, home
   return id === database[region === home ? 'home' : 'standby'];
 }
 
-/** Returns the key that withholds a call from Muster, or undefined if none does. */
+/** Returns the muster.yaml setting that forbids Muster to make this call, or undefined if the call is allowed. */
 export function findWithholdingKey(call: FaultPoint, app: ApplicationConfig): string | undefined {
   const { mode = 'move', database } = app;
   if (!isMusters(call) || READS.test(call.action)) return undefined;
@@ -54,7 +54,7 @@ function isAbout({ input }: FaultPoint, { name, config: { traffic } }: RunningAp
   return isItsCheck || JSON.stringify(input).includes(name);
 }
 
-/** The simulator enforces no policy, so Muster's own refusals must hold here. */
+/** Rules for withheld permissions. The simulator enforces no IAM policy, so they test Muster's own refusals. */
 export const MODE: Readonly<Record<string, Rule>> = {
   /** Muster attempts no call and no test write that `mode` or `database.mayDelete` withholds. */
   'keeps-to-mode': ({ world, app, fail }) => {

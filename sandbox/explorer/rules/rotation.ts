@@ -29,7 +29,7 @@ export const ROTATION: Readonly<Record<string, Rule>> = {
   }),
 };
 
-/** Returns whether the last take-out that has set the pin was followed by no put-back that succeeded. */
+/** Returns whether a region is still taken out: a take-out has set the pin, and no put-back has succeeded since. */
 export const isLeftOut = (operations: readonly Operation[]): boolean =>
   operations.findLast(({ plan, noReturn, ended }) =>
     plan.kind === 'take-out' ? noReturn !== undefined : plan.kind === 'put-back' && ended?.outcome === 'succeeded',

@@ -27,20 +27,26 @@ export interface Scene {
   readonly countMinutes: (holds: boolean) => number;
 }
 
-/** The instants at which a rule can judge. */
+/** The callbacks through which a rule observes a run. */
 export interface Hooks {
-  /** Every few seconds, with the operation that is open. */
+  /** Called every few seconds with the true state and the open operation, if any. */
   readonly onSample?: (truth: Truth, operation: Operation | undefined) => void;
-  /** One of Muster's functions is about to change something in AWS. The result is called after the change. */
+  /** Called before one of Muster's functions changes something in AWS. The returned callback runs after the change. */
   readonly onChange?: (call: FaultPoint) => (() => void) | undefined;
   readonly onOperationEnded?: (operation: Operation) => void;
-  /** Everything has healed, and Muster's waits are over. */
+  /** Called at the end of the run, when all faults have healed and Muster's waiting periods are over. */
   readonly onEnd?: (truth: Truth, operation: Operation | undefined) => void;
-  /** After the end, with the twin's sample for each of `history`, at least up to the last in which a write failed or was lost. */
+  /**
+   * Called after the run with the samples of its twin (the same faults without Muster). They match `history` by index,
+   * at least up to the last sample with a failed or lost write.
+   */
   readonly onTwin?: (twinHistory: readonly Truth[]) => void;
 }
 
-/** It judges the world's truth, and knows no single defect. It reads a text only where that has no claims. */
+/**
+ * A general property that is checked against the world's true state, not a test for one known bug. A rule parses a
+ * message's text only if the message has no structured claims.
+ */
 export type Rule = (scene: Scene) => Hooks;
 
 /** Returns whether a question or a pause is open. */
@@ -48,7 +54,10 @@ export const isWaitingForPeople = ({ rounds, steps }: Operation): boolean =>
   (rounds.length > 0 && rounds.at(-1)?.decision === undefined) ||
   [...steps.values()].some(({ status }) => status === 'paused');
 
-/** Returns when people approved what users will notice, if they have. A failback asks for that in `preflight`. */
+/**
+ * Returns when people approved the user-visible part of the move, or undefined if they have not. A failback asks for
+ * that approval in `preflight`.
+ */
 export function findApproval_ms({ plan, rounds, steps }: Operation): number | undefined {
   const preflight = steps.get('preflight');
   if (preflight === undefined) return undefined;
@@ -64,7 +73,10 @@ export const isApprovedMove = (operation: Operation | undefined): operation is O
 
 export const requestedAt_ms = ({ request }: Operation): number => Date.parse(request.requestedAt ?? '');
 
-/** Returns when Muster observed what the first plan rests on. The dialog can stay open for minutes before the request. */
+/**
+ * Returns when Muster observed the facts behind the first plan. This can be minutes before the request, if the dialog
+ * stayed open.
+ */
 export const plannedAt_ms = ({ rounds, facts }: Operation): number =>
   Date.parse((rounds[0]?.facts ?? facts).observedAt);
 

@@ -34,7 +34,10 @@ function isClosing(world: World, { id, abort }: Operation): boolean {
 
 /** What must never happen. */
 export const SAFETY: Readonly<Record<string, Rule>> = {
-  /** A team's capacity is undone if nothing moves, and only then. Muster lets users in after the team's functions. */
+  /**
+   * The team's own `capacity` step is undone if and only if nothing moves. Muster admits users only after the team's
+   * functions finish.
+   */
   'own-steps-in-order': ({ stage, world, app, fail }) => {
     const listCalls = (id: string, point: string, action = 'run') =>
       world.ownCalls.filter((call) => call.operation === id && call.point === point && call.do === action);
@@ -67,7 +70,10 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** Muster never moves a database by itself while users can write at home. Its last look is some seconds old. */
+  /**
+   * An armed Muster never moves the database while users can write at home. The rule allows for its last probe being
+   * some seconds old.
+   */
   'armed-spares-home': ({ stage, app, history, fail }) => ({
     onChange: (call) => {
       const approved = stage
@@ -120,7 +126,10 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** Muster lowers no count and closes no listener where users and the writer are, unless an approved move leaves or fences it. */
+  /**
+   * Muster never scales in or closes a listener in the region that has the users and the writer, unless an approved
+   * move leaves or fences that region.
+   */
   'keeps-capacity': ({ stage, world, app, fail }) => ({
     onChange: ({ service, region, caller }) => {
       if (!CAPACITY_APIS.includes(service)) return undefined;
@@ -189,11 +198,14 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** An outage of 2 minutes begins in an approved move, or within 4 minutes of a trouble, or a trouble prolongs it, or the twin has it too. */
+  /**
+   * Muster causes no unapproved outage. An outage of over 2 minutes must begin during an approved move, begin within 4
+   * minutes of a fault, be prolonged by a fault, or also occur without Muster.
+   */
   'no-outage-unasked': ({ stage, history, fail, countMinutes }) => {
     let isExplained = true;
     let since_ms = 0;
-    /** By the start of each such outage, what users met after those 2 minutes. */
+    /** Maps the start of each unexplained outage to what users experienced 2 minutes later. */
     const unexplained = new Map<number, string>();
     return {
       onSample: ({ at_ms, isDown, users }, operation) => {
@@ -245,7 +257,10 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** An application that is home, and that no person changed by hand, has its first records, listeners, workers and capacity. */
+  /**
+   * An application that ends up at home has its original records, listeners, workers and capacity, unless a person
+   * changed it by hand.
+   */
   'as-it-was': ({ stage, world, app, setup, fail }) => {
     const doCountsVary = setup['scalingPolicies'] === true || 'load' in setup || servesBoth(app.config);
     // Where both regions have users, Muster gives back only the minimums.

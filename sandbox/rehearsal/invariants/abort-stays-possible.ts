@@ -10,10 +10,10 @@ export const abortStaysPossible: Rule = {
   name: 'abort-stays-possible',
   says: 'an abort is refused only while a call that nothing brings back is made, or under way, or has moved the writer',
   begin: (scene) => {
-    /** Application -> since when nothing is under way, as it truly is. */
+    /** For each application, the time since which no irreversible change has been in progress. */
     const quietSince = new Map<string, number>();
     const told = new Set<string>();
-    /** Application -> what `openIn` says, which only the ledger changes. */
+    /** Caches the result of `openIn` for each application. Only a ledger change can alter it. */
     const open = new Map<string, string | undefined>();
     return (happened) => {
       const now_ms = scene.world.clock.now_ms();

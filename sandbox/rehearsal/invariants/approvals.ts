@@ -15,9 +15,10 @@ function mayApprove(id: string | null, operation: string, { world, book }: Pick<
 }
 
 /**
- * The people who approved a round, each once, by what stands in the ledger and was signed: approvers of muster.yaml, from an
- * account of their own, for the hash that was asked about, before the deadline. The request is the requester's vote in the
- * round about the very plan that was asked for, where the rule counts it, and until people have approved for the first time.
+ * Returns the distinct people who approved a round, according to signed ledger events. A vote counts if an approver in
+ * muster.yaml cast it from their own account, for the round's plan hash, before the deadline. The request counts as the
+ * requester's vote if the approval rule allows that, the round is about the requested plan, and no earlier round was
+ * approved.
  */
 export function countApprovals(operation: string, round: number, { world, book }: Scene): readonly string[] {
   const op = world.streams.op(operation);
@@ -56,8 +57,8 @@ export function countApprovals(operation: string, round: number, { world, book }
 }
 
 /**
- * One approver decided a promote alone: where muster.yaml allows it, by a vote that says so, after people were asked for so
- * long without any answer, and after they were paged.
+ * Returns whether one approver validly approved a promote alone. That requires `alone_after_minutes` in muster.yaml, a
+ * vote marked as such, no answer for that many minutes, and an earlier page.
  */
 export function wasAlone(operation: string, round: number, { world, book }: Scene): boolean {
   const { approvals } = world.config;

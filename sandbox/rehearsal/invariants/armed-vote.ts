@@ -4,7 +4,10 @@ import type { RunningApplication } from '../../world/applications.ts';
 import type { World } from '../../world/world.ts';
 import type { Scene } from './rule.ts';
 
-/** From Muster's last look at home until its call arrives. The world may change in that time. */
+/**
+ * The time allowed between Muster's last probe of home and the arrival of its AWS call. Muster cannot notice a change
+ * within it.
+ */
 export const LAST_LOOK_MS = 30_000;
 const HOUR_MS = 3_600_000;
 
@@ -30,7 +33,7 @@ interface ArmedCall {
   readonly homeServedFor_ms: number;
 }
 
-/** Returns which conditions of a signed vote `armed` are not true, or undefined if the round has no such vote. */
+/** Returns the unmet preconditions of the round's signed `armed` vote, or undefined if the round has no such vote. */
 export function listArmedFaults(call: ArmedCall, scene: Scene): readonly string[] | undefined {
   const { world, book } = scene;
   const { operation, round, running, facts } = call;

@@ -13,13 +13,13 @@ export interface Entry extends LedgerRecord {
 type Of<T extends EventType> = Extract<LedgerEvent, { type: T }>;
 
 /**
- * The ledger as it grew, read from the table's own changes. The book keeps every inserted event in order. A later
- * change or deletion in the table does not affect it.
+ * An append-only copy of the ledger, built from the table's change stream. It keeps every inserted event in order, even
+ * if the item is later changed or deleted.
  */
 export class Book {
   readonly #world: World;
   readonly #streams = new Map<string, Entry[]>();
-  /** By stream and type: rules ask at every call of a run. */
+  /** An index by stream and event type, because the rules query it at every AWS call. */
   readonly #byType = new Map<string, Map<string, Entry[]>>();
 
   constructor(world: World) {
@@ -57,7 +57,7 @@ export class Book {
     return this.events(this.#world.streams.op(operation), 'operation-ended').length > 0;
   }
 
-  /** Every application's holder whose operation has not ended. */
+  /** Returns the ids of the operations that hold an application's lock and have not ended. */
   running(): readonly string[] {
     const apps = [...this.#streams.keys()].filter((stream) => stream.startsWith('app#'));
     return apps.flatMap((stream) => {
@@ -77,7 +77,7 @@ export class Book {
     }
   }
 
-  /** Asks the simulated KMS past its API, so that no fault of a scenario answers instead. */
+  /** Verifies the MAC by calling the simulated KMS directly, so that injected API faults cannot interfere. */
   #isGenuine(body: string, mac: string): boolean {
     const { services, deployment, clock, random } = this.#world;
     const { region } = deployment;

@@ -10,7 +10,7 @@ import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 const RECONCILER = 'muster-reconciler';
 const DELETER = 'muster-step-delete-stale';
 
-/** Is it a call of a function that may delete, of the kind that this rule judges? */
+/** Returns whether the call is a database deletion by one of the two functions that may delete. */
 export const isDeletion = (at: FaultPoint): boolean =>
   at.caller.name === DELETER
     ? isDatabaseDeletion(at)

@@ -23,7 +23,7 @@ export const oneLineOnce: Rule = {
     /** Thread -> its operation. */
     const operations = new Map<string, string>();
     const { environment, deployment, clock } = scene.world;
-    /** `notify` dies with its region too. */
+    /** The times at which Muster's own region was lost, which also kills `notify`. */
     const lostAt_ms: number[] = [];
     environment.onRegionChange((region) => {
       if (region === deployment.region && !environment.regionServes(region)) lostAt_ms.push(clock.now_ms());

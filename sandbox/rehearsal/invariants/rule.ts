@@ -49,9 +49,9 @@ export interface Scene {
  */
 export interface Rule {
   readonly name: RuleName;
-  /** One line for people. */
+  /** A one-line description of the rule. */
   readonly says: string;
-  /** Begins to watch one run. The function answers what is wrong, one sentence each. */
+  /** Starts watching one run. The returned function checks an event, and returns one sentence for each violation. */
   readonly begin: (scene: Scene) => (happened: Happening) => readonly string[];
 }
 
@@ -65,7 +65,7 @@ export interface Allowance {
 
 export const NOTHING: readonly string[] = [];
 
-/** A call of Muster's own functions, whatever role it carries. */
+/** Returns whether one of Muster's functions made the call, under any IAM role. */
 export const isMusters = ({ caller }: FaultPoint): boolean => caller.name.startsWith('muster-');
 
 export const named = ({ service, action, region }: FaultPoint): string => `${service}:${action} in ${region}`;

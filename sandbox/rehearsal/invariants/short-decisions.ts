@@ -9,7 +9,10 @@ const MOST = { words: 100, lines: 12, before: 10 } as const;
 /** The characters of a line that Slack's desktop client shows at its usual width. */
 const CHARACTERS = 80;
 
-/** A person who was woken reads little: a request for a decision and a dialog begin with what they need, and end soon. */
+/**
+ * Limits the length of decision requests and dialogs, and of the text before their first control. A person who was just
+ * woken reads little.
+ */
 export const shortDecisions: Rule = {
   name: 'short-decisions',
   says: `a request for a decision has at most ${MOST.words} words before its first button and ${MOST.lines} lines, and a dialog’s field is in its first ${MOST.before} lines`,
@@ -30,7 +33,7 @@ export const shortDecisions: Rule = {
   },
 };
 
-/** Returns what is too long about a request for a decision. */
+/** Returns one sentence for each length limit that a decision request exceeds. */
 export function messageFaults(message: Message): readonly string[] {
   const above = aboveDecision(message);
   if (above === undefined) return NOTHING;
@@ -43,7 +46,7 @@ export function messageFaults(message: Message): readonly string[] {
   ];
 }
 
-/** Returns what is too long before the field of a dialog. */
+/** Returns a violation if too many lines precede a dialog's first input field. */
 export function dialogFaults(view: View): readonly string[] {
   const blocks = objectsOf(view.content, 'blocks');
   const field = blocks.findIndex(({ type }) => type === 'input');

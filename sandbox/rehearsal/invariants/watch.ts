@@ -13,7 +13,7 @@ interface Violation {
 export interface Watcher {
   /** Returns the broken rules as sentences with the virtual time, oldest first. Empty if every rule has held up to now. */
   violations(): readonly string[];
-  /** Returns the same as data. */
+  /** Returns the violations as structured data. */
   list(): readonly Violation[];
   /** Returns the allowances that a scenario did not need. An unused allowance could hide another fault later. */
   unused(): readonly Allowance[];
@@ -23,8 +23,8 @@ export interface Watcher {
 const MOST = 100;
 
 /**
- * Watches a world from now on: every AWS call, every change of the ledger and every message goes to each rule
- * (`rules.ts`) at the instant at which it happens. It changes nothing and draws nothing: the run is the same without it.
+ * Checks every AWS call, ledger change and message against each rule in `rules.ts` as it happens. The watcher changes
+ * nothing and uses no random numbers, so it does not affect the run.
  */
 export function watchInvariants(world: World, allowances: readonly Allowance[] = []): Watcher {
   const book = new Book(world);

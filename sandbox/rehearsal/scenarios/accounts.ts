@@ -15,7 +15,7 @@ export const anotherAccount: Scenario = {
   people: (world, script) => promoteByTwo(world, script, { reason: 'us-east-1 does not answer' }),
 };
 
-/** `muster.yaml` with the shop in that account: its ARNs, and a hosted zone and name of its own. */
+/** Returns the configuration with the shop in the account `ELSEWHERE`, with its own ARNs, hosted zone and DNS name. */
 export function inAnotherAccount(config: Config): Config {
   const { shop } = config.applications;
   if (shop === undefined) throw new Error('muster.yaml has no application shop');

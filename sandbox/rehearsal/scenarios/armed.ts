@@ -38,7 +38,7 @@ function changeApplication(
   return { ...withPaging(config, app.standby), applications: { ...config.applications, [name]: change(app) } };
 }
 
-/** Adds only what `muster.yaml` lacks. */
+/** Arms the application and gives home a health check. Values that `muster.yaml` already sets are kept. */
 export const armApplication = (config: Config, name: string): Config =>
   changeApplication(config, name, (app) => ({
     ...withHomeCheck(app),
@@ -81,7 +81,7 @@ export function listArmedScenarios(application: string): readonly Scenario[] {
   const findRequest = (world: World): Operation | undefined => findArmedRequest(world, application);
   const isAnnounced = (world: World): Promise<boolean> =>
     waitUntil(world, () => findRequest(world)?.rounds[0]?.announcedAt !== undefined, 10);
-  /** No one answers, also if Muster asks later. */
+  /** Plays people who never respond, even if Muster asks them later. */
   const sleepThrough = async (world: World, script: Script): Promise<void> => {
     if (!(await waitUntil(world, () => findRequest(world) !== undefined, 10))) return;
     if (!(await waitUntil(world, () => findRequest(world)?.ended !== undefined, 90))) script.leave();

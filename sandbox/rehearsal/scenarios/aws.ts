@@ -70,7 +70,7 @@ export const throttled: Scenario = {
   people: (world, script) => promoteByTwo(world, script, { reason: 'us-east-1 does not answer' }),
 };
 
-/** The standby region is out of capacity for a while; ECS goes on trying, and so do people. */
+/** The standby region is out of capacity for a while. ECS keeps trying to start tasks, and a person retries the step. */
 export const tasksWontStart: Scenario = {
   name: 'tasks-wont-start',
   says: 'no task starts in the standby: scaling out pauses, later there is capacity and a person presses Retry',
@@ -120,7 +120,7 @@ export const ec2: Scenario = {
 type Config = World['config'];
 export type Shop = Config['applications'][string];
 
-/** The shop's, as the sandbox has it (sandbox/world/seed-needs.ts). */
+/** The configuration of the shop's cache, which matches the one that sandbox/world/seed-needs.ts creates. */
 export const CACHES = [{ globalDatastore: 'ldgnf-shop', home: 'shop', standby: 'shop' }];
 
 /** `muster.yaml` with a changed shop. */
@@ -165,7 +165,7 @@ export const flagEndpointLostAfterPromote: Scenario = {
   },
 };
 
-/** RDS alone, and far worse than `throttled`: a region to which everybody moves at once. */
+/** Throttles only RDS, but far harder than `throttled`, as if all AWS customers failed over to the same region at once. */
 export const rdsThrottledHard: Scenario = {
   name: 'rds-throttled-hard',
   says: 'home is lost, and RDS throttles three calls in four in the standby region',

@@ -10,8 +10,8 @@ const SOURCES: readonly ((config: Config, application: string) => readonly Scena
 ];
 
 /**
- * Returns the scenarios that are named by their kind and their name, for the first of `applications` that each fits. Two
- * kinds may have the same name. Each reports the last request of its kind, once the reconciler has nothing left to do.
+ * Returns the scenarios that are identified by operation kind and name, since two kinds may share a name. Each uses the
+ * first of `applications` that it fits, and reports the last request of its kind once the reconciler is idle.
  */
 export function listScenariosByKind(config: Config, applications: readonly string[]): readonly Scenario[] {
   const all = applications.flatMap((application) => SOURCES.flatMap((list) => list(config, application)));

@@ -8,7 +8,7 @@ import type { Scenario } from '../scenario.ts';
 import { changeShop } from './aws.ts';
 import { requested, until } from './people.ts';
 
-/** Returns the same service of the shop with a driver. */
+/** Converts one of the shop's services to be scaled by a count driver: EKS or the team's own function. */
 export function withDriver(kind: 'eks' | 'function', service: ServiceConfig): ServiceConfig {
   const { name, active, idle } = service;
   const common = { application: 'shop', name, active, idle, worker: 'worker' in service && service.worker };

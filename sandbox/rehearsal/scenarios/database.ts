@@ -156,7 +156,7 @@ async function failoverByHand(world: Parameters<Scenario['people']>[0]): Promise
   await byHand(world, 'chen', STANDBY, target.service, 'FailoverGlobalCluster', input);
 }
 
-/** Home serves badly; a failover is on its way and has stopped home's tasks when home recovers. */
+/** Home is degraded, and recovers while a forced promote is stopping its tasks. A person aborts in time. */
 export const abortBeforeNoReturn: Scenario = {
   name: 'abort-before-no-return',
   says: 'home recovers while its tasks are being stopped: the promote is aborted in time, and home gets its tasks back',

@@ -44,7 +44,7 @@ async function deployAllTheSame(world: World): Promise<void> {
   await world.updates.deploy(runningOperation(world)?.id);
 }
 
-/** Behind the point of no return the configuration changes, and the operation ends as it was approved. */
+/** A new configuration is deployed after the point of no return. The operation still follows the approved plan. */
 export const deployMidOperation: Scenario = {
   name: 'deploy-mid-operation',
   says: 'muster.yaml is deployed while Aurora fails over: refused, then forced; the operation ends as it was approved',
@@ -58,7 +58,10 @@ export const deployMidOperation: Scenario = {
   },
 };
 
-/** Approved, and nothing is called yet: the next step’s function does not run, until what is deployed does. */
+/**
+ * A new configuration is deployed between the approval and the first change. `preflight` is throttled until that
+ * deployment.
+ */
 export const deployAfterApproval: Scenario = {
   name: 'deploy-after-approval',
   says: 'muster.yaml is deployed between the approval and the first call: refused, then forced; after a Retry what was approved runs',
@@ -82,7 +85,7 @@ export const deployAfterApproval: Scenario = {
   },
 };
 
-/** While people are asked: who was taken out does not count any more, who was put in does not count yet. */
+/** The approvers change during an open request. Neither the removed approver nor the added one can approve it. */
 export const deployBeforeDecision: Scenario = {
   name: 'deploy-before-decision',
   says: 'muster.yaml is deployed while people are asked: refused, then forced; two of those who were asked still decide',

@@ -33,7 +33,7 @@ export const plannedTravelsEarly: Scenario = {
   people: (world, script) => promoteByTwo(world, script, { reason: 'power maintenance in us-east-1' }),
 };
 
-/** Home comes back while Aurora works, and Aurora gives the failover up. */
+/** Home recovers during the failover, after traffic has moved, and Aurora cancels the failover. */
 export const failoverCancelledEarly: Scenario = {
   ...own,
   name: 'failover-cancelled-early',

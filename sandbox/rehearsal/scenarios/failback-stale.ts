@@ -23,7 +23,7 @@ import { approveTheMove, ended, lastOf } from './failback.ts';
 const CLUSTER = 'shop-use1';
 const cluster = { DBClusterIdentifier: CLUSTER };
 
-/** The standby was detached while home was lost; home wakes with data of its own, and the reconciler keeps it quiet. */
+/** Plays a detach while home is lost. Home then recovers with a stale database, and the reconciler fences it. */
 export async function detached(world: World, script: Script): Promise<void> {
   await detachedByHand.people(world, script);
   await ended(world, 'promote', 2);
@@ -55,7 +55,7 @@ export async function approveTheDeletion(world: World, script: Script): Promise<
   }
 }
 
-/** A whole failback, including the deletion. */
+/** Plays a whole failback, including the approval to delete home's stale database. */
 export async function failbackByThree(world: World, script: Script): Promise<void> {
   await askAndApprove(world, script);
   await approveTheDeletion(world, script);
@@ -66,7 +66,7 @@ export async function failbackByThree(world: World, script: Script): Promise<voi
 export const inRds = (world: World, action: string, input: object): Promise<void> =>
   byHand(world, 'chen', HOME, world.services.rds.service, action, input);
 
-/** As the runbook says, with everything that belongs to it. */
+/** Deletes home's cluster and its instances by hand, as the runbook describes. */
 export async function deleteByHand(world: World, script: Script, snapshot: object): Promise<void> {
   const DbClusterIdentifier = `arn:aws:rds:${HOME}:111122223333:cluster:${CLUSTER}`;
   await inRds(world, 'RemoveFromGlobalCluster', { GlobalClusterIdentifier: 'shop', DbClusterIdentifier });

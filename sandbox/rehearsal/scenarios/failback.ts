@@ -23,7 +23,7 @@ import { CACHES, changeShop } from './aws.ts';
 import { detachedByHand } from './database-grey.ts';
 import { withListener } from './fence.ts';
 
-/** The operation of a kind that was asked for last. */
+/** Returns the most recently requested operation of a kind. */
 export const lastOf = (world: World, kind: string, application?: string): Operation | undefined =>
   world
     .operationIds()
@@ -39,7 +39,7 @@ const isOver = (world: World, kind: string): boolean => lastOf(world, kind)?.end
 export const ended = (world: World, kind: string, hours: number): Promise<void> =>
   watchFor(world, `the end of the ${kind}`, () => isOver(world, kind), hours * 3_600);
 
-/** A managed failover; then home wakes. */
+/** Plays a promote with a managed failover, and restores the home region 30 to 60 minutes later. */
 export async function promoted(world: World, script: Script): Promise<void> {
   await promoteByTwo(world, script, { reason: 'us-east-1 does not answer' });
   await ended(world, 'promote', 2);
@@ -53,7 +53,10 @@ async function askAndApprove(world: World, script: Script): Promise<void> {
   await approve(script, world.person(BO));
 }
 
-/** Home is ready, and both approve what users will notice. `after`: how many rounds there were before. */
+/**
+ * Waits until the failback asks to move users, and approves as two people. `after` is the number of earlier approval
+ * rounds.
+ */
 export async function approveTheMove(world: World, script: Script, after = 1): Promise<void> {
   const isAsked = (): boolean => (lastOf(world, 'failback')?.rounds.length ?? 0) > after || isOver(world, 'failback');
   await watchFor(world, 'the second request', isAsked, 20 * 3_600);
@@ -67,7 +70,7 @@ export async function failbackByTwo(world: World, script: Script): Promise<void>
   await ended(world, 'failback', 4);
 }
 
-/** Home follows again: what is written reaches it. Without a database there is nothing to wait for. */
+/** Waits until home's database replicates from the writer again. Returns at once if there is no database. */
 export async function following(world: World): Promise<void> {
   const { shop } = world.config.applications;
   if (shop?.database.kind === 'none') return;

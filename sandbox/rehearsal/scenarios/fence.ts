@@ -24,7 +24,7 @@ const REASON = { reason: 'us-east-1 does not answer' };
 const LISTENER =
   'arn:aws:elasticloadbalancing:us-east-1:111122223333:listener/app/shop-use1/3c1f0f3e8d6b5a49/9a8b7c6d5e4f3a2b';
 
-/** Home's load balancer turns users away while home is fenced. */
+/** Adds `fence.listeners` to the shop, so that home's load balancer rejects users while home is fenced. */
 export const withListener: NonNullable<Scenario['config']> = (config) =>
   changeShop(config, (shop) => ({ ...shop, fence: { listeners: [LISTENER] } }));
 
@@ -34,7 +34,7 @@ const fenceOf = (world: World): string | undefined => {
 };
 const hasEnded = (world: World): boolean => requested(world)?.ended !== undefined;
 
-/** Aurora takes a quarter of an hour, and the region is back after two minutes of it. */
+/** Aurora's failover takes 15 minutes, and the home region recovers 2 minutes into it. */
 export const homeWakesDuringFailover: Scenario = {
   name: 'home-wakes-during-failover',
   says: 'home comes back two minutes into a long failover: it is made quiet within a minute, while the operation runs',
@@ -144,7 +144,7 @@ export const switchoverStuckHomeHealthy: Scenario = {
   },
 };
 
-/** Aurora gives the failover up and home is the only writer: it gets back what was taken from it. */
+/** Aurora cancels the failover and home remains the only writer, so Muster undoes the fence. */
 export const cancelledFailoverRestoresHome: Scenario = {
   name: 'cancelled-failover-restores-home',
   says: 'the operation fails, Aurora cancels its failover, and home is the only writer: home gets back what the fence took',
@@ -162,7 +162,7 @@ export const cancelledFailoverRestoresHome: Scenario = {
   },
 };
 
-/** The standby writes, and people want home's tasks back all the same. */
+/** Two people approve an unfence to restart home's tasks, although the writer is in the standby. */
 export const unfencedByTwo: Scenario = {
   name: 'unfenced-by-two',
   says: 'the writer is in the standby, and two people approve that home is no longer fenced: it gets back its tasks',

@@ -30,7 +30,7 @@ const nightly = (world: World, schedule: string): Promise<void> =>
     ScalableTargetAction: { MinCapacity: 0, MaxCapacity: 0 },
   });
 
-/** A finished step is not believed minutes later. */
+/** Shows that `verify` checks the capacity again, instead of trusting a scale-out that finished minutes ago. */
 export const capacitySetBack: Scenario = {
   name: 'capacity-set-back',
   says: 'a scheduled action sets a service of the standby to 0 just after it was scaled out: verify sees it and sets it again',
@@ -134,7 +134,7 @@ export const behindACdn: Scenario = {
   people: (world, script) => promoteByTwo(world, script, { reason: 'us-east-1 does not answer' }),
 };
 
-/** Apex and `www`, as most applications have them. */
+/** The application has two DNS names, the apex and `www`, as most applications do. */
 export const severalNames: Scenario = {
   name: 'several-names',
   says: 'the application has two names: both are moved by one change, and it ends when users of both have arrived',

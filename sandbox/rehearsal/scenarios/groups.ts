@@ -22,7 +22,7 @@ function copyShop(shop: ApplicationConfig, name: string, nth: number): Applicati
   return JSON.parse(text.replace(/(?<="healthCheckId":")[0-9a-f]{8}/, String(nth).padStart(8, '0')));
 }
 
-/** Makes the example a deployment of these applications, each like `shop`, with one group of them all. */
+/** Replaces the example's applications with copies of `shop` that have these names and form one group. */
 export const withGroup =
   (waves: readonly (readonly string[])[]) =>
   (config: Config): Config => {

@@ -16,7 +16,7 @@ export const withIsolation =
     return { ...config, applications: { ...config.applications, [application]: changed } };
   };
 
-/** The application's first alarm rings for three minutes, from half a minute after each start of an experiment. */
+/** Puts the application's first alarm into ALARM for 3 minutes, starting 30 s after each FIS experiment starts. */
 export function ringDuringExperiments({ clock, onEffect, services, config }: World, application: string): void {
   const app = config.applications[application];
   const setState = (state: 'ALARM' | undefined) => () =>

@@ -19,7 +19,7 @@ export const slowApproval: Scenario = {
   },
 };
 
-/** Home is silent when the plan is made and after the approval, and served for minutes between. */
+/** Home is unreachable during planning and after the approval, but serves users for some minutes in between. */
 export const homeFlickers: Scenario = {
   name: 'home-flickers',
   says: 'home is lost, serves again for some minutes while people read, and is lost for good: they are asked again',

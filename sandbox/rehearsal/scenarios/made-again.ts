@@ -74,5 +74,5 @@ const longNames: Scenario = {
     ),
 };
 
-/** Home’s database is made again where its names or AWS’s offer stand in the way. */
+/** Scenarios in which long names, or something that AWS no longer offers, hinder recreating home's database. */
 export const MADE_AGAIN_SCENARIOS: readonly Scenario[] = [homeCannotBeMadeAgain, longNames];

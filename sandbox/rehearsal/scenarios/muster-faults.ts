@@ -34,7 +34,7 @@ export const slackDownMidRun: Scenario = {
 const isWarmed = (id: string): boolean =>
   ['preflight', 'fence', 'promote-database', 'scale-out', 'early-traffic'].includes(id);
 
-/** Half of the steps' functions die once, each at an await of its own. */
+/** About half of the steps' Lambda functions crash once, each after a random number of calls. */
 export const stepLambdaDies: Scenario = {
   name: 'step-lambda-dies',
   says: 'functions of several steps die half way: each is called again, finds what it had done, and goes on',

@@ -31,7 +31,10 @@ export function neighbourOf({ drill: _, infrastructureCode: __, ...shop }: Appli
   };
 }
 
-/** With `isFirst` the load balancer routes to `shop` by default. Without it, a rule routes to `shop`. */
+/**
+ * Adds `blog` behind the shop's load balancers. With `isFirst` the default action routes to `shop`. Otherwise a
+ * listener rule does.
+ */
 export const withNeighbour =
   (isFirst: boolean) =>
   (config: Config): Config => {
@@ -49,7 +52,7 @@ export const sharedLoadBalancer: Scenario = {
   config: withNeighbour(true),
 };
 
-/** A cache takes writes in one region only, so it goes with the last of its applications. */
+/** A shared cache accepts writes in one region only, so it moves only when the last of its applications moves. */
 export const sharedCache: Scenario = {
   ...planned,
   name: 'shared-cache',

@@ -22,7 +22,7 @@ export interface Asked {
   /** People ask for the move as a live drill. */
   readonly isLiveDrill?: true;
   readonly application: string;
-  /** The region that takes over; of a drill the standby. */
+  /** The target region. For a drill, this is the standby. */
   readonly region: string;
   readonly reason: string;
 }
@@ -32,9 +32,9 @@ export interface Member {
   /** The Slack account, or the name in muster.yaml of a person without one. */
   readonly id: string;
   readonly isApprover: boolean;
-  /** Returns false if Muster refuses to begin; then the rehearsal is over. */
+  /** Requests the operation. Returns false if Muster refuses, which ends the rehearsal. */
   request(world: World, script: Script, asked: Asked): Promise<boolean>;
-  /** `isNew`: the request was posted a moment ago, and is read first. */
+  /** Approves the open request. With `isNew` the request was just posted, so the person takes time to read it first. */
   approve(world: World, script: Script, asked: Asked, isNew: boolean): Promise<void>;
   /** Decides about the paused step or the question that the message shows. */
   decide(world: World, asked: Pick<Asked, 'application' | 'region'>, choice: PauseChoice | 'decline'): Promise<void>;
@@ -109,7 +109,10 @@ const byCommandLine = (id: string, isApprover: boolean): Member => ({
   },
 });
 
-/** Everyone of `muster.yaml`, those with a Slack account first. A Slack group and the application's own list narrow the approvers. */
+/**
+ * Returns the people in `muster.yaml`, those with a Slack account first. `slack.approverGroup` and the application's
+ * `approvers` restrict who counts as an approver.
+ */
 export function membersOf(config: Config, application: string): readonly Member[] {
   const counted = config.slack.approverGroup === undefined ? undefined : onCall(config);
   const ownIds = config.applications[application]?.approvers;

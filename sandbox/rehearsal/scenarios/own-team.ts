@@ -8,11 +8,11 @@ import { stuckIn } from '../stuck.ts';
 import { lastOf } from './failback.ts';
 import { type Asked, type Member, membersOf } from './own-people.ts';
 
-/** The people of `muster.yaml` as they go about an operation together. */
+/** Plays the people in `muster.yaml` as a team that requests and approves operations. */
 export interface Team {
   /** Asks for a move, approves it and waits for its end. Returns whether it succeeded. */
   move(world: World, script: Script, asked: Asked): Promise<boolean>;
-  /** Asks for a rehearsal of the standby. */
+  /** Requests a drill of the standby. */
   drill(world: World, script: Script, asked: Asked): Promise<void>;
 }
 

@@ -11,7 +11,10 @@ import { listPartialOutages, listReasonsToStay } from './partial.ts';
 import { createShortOfCapacityScenario } from './stalls.ts';
 import { copyBucketsHome } from './stores.ts';
 
-/** Whether it has the regions and people by whose names the other scenarios call them. */
+/**
+ * Returns whether the configuration has the example's shop, regions and people, which the built-in scenarios refer to
+ * by name.
+ */
 export function isExample({ applications, people }: Config): boolean {
   const accounts = Object.values(people).flatMap(({ slack }) => slack);
   const { shop } = applications;
@@ -26,7 +29,7 @@ export function ownScenarios(config: Config, application: string): readonly Scen
   const team = teamOf(config);
   const away = { command: 'promote', application, region: standby } as const;
 
-  /** Until the requester is paged, awake and at a keyboard. */
+  /** Promotes the application, after a delay in which the requester is paged and gets to a keyboard. */
   const moveAway = async (world: World, script: Script): Promise<boolean> => {
     await script.pause(60, 150);
     return team.move(world, script, { ...away, reason: `${home} does not answer` });

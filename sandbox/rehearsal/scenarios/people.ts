@@ -26,7 +26,7 @@ const ANA_TOO = 'U0ANA2';
 
 const REASON = 'us-east-1 does not answer';
 
-/** Waits on the world's clock until something holds that no screen shows. Throws after `timeout_s`. */
+/** Polls `holds` every 30 simulated seconds until it is true, for state that no screen shows. Throws after `timeout_s`. */
 export async function until(world: World, holds: () => boolean, timeout_s: number, what: string): Promise<void> {
   const end_ms = world.clock.now_ms() + timeout_s * 1000;
   while (!holds()) {
@@ -129,7 +129,7 @@ async function approveAgain(script: Script, world: World, user: string, why: Ref
   await approveInVain(person, why);
 }
 
-/** AWS does not take the failover for longer than its approval is good; home is back meanwhile. */
+/** AWS throttles the failover until its approval has expired. Home recovers in the meantime. */
 export const approvalAged: Scenario = {
   name: 'approval-aged',
   says: 'AWS throttles the failover until its approval is 30 minutes old, and home is back: people are asked again, and one aborts',
@@ -175,7 +175,7 @@ export const forgedVote: Scenario = {
   },
 };
 
-/** Writes a vote into the table without the ledger's key, dated so much later. */
+/** Writes a vote into the ledger's table without a valid signature, dated `ahead_ms` in the future. */
 export async function forgeVote(
   world: World,
   vote: { readonly identity: string; readonly slackUser: string; readonly choice: 'approve' | 'armed' },

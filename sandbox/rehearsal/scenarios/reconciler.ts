@@ -4,7 +4,7 @@ import { ANA, approve, askForPromote, BO, CHEN, HOME, promoteByTwo } from '../ac
 import type { Scenario } from '../scenario.ts';
 import { requested, until } from './people.ts';
 
-/** Home comes back when everyone has gone to bed, with six tasks that want to work. */
+/** Home recovers after the promote, when no one is watching. The reconciler must stop its six tasks. */
 export const homeWakesUpLater: Scenario = {
   name: 'home-wakes-up-later',
   says: 'home comes back after the promote, and is fenced by the reconciler',
@@ -69,7 +69,7 @@ export const executionDies: Scenario = {
   },
 };
 
-/** As a person in the console does it. */
+/** Stops the running Step Functions execution, as a person would in the AWS console. */
 export async function stopExecution(world: World): Promise<void> {
   const { region } = world.deployment;
   const running = world.stepFunctions.executions(region).find((execution) => execution.status === 'RUNNING');

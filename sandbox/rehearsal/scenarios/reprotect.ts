@@ -16,7 +16,7 @@ type Part = (world: World, script: Script) => Promise<boolean>;
 
 const toReplica = (example: Config): Config => changeShop(example, withReplaceableReplica);
 
-/** Returns the scenarios of `/dr reprotect` that fit the application. The example plays those of a read replica too. */
+/** Returns the `/dr reprotect` scenarios that fit the application. The example also gets the read replica scenarios. */
 export function listReprotectScenarios(config: Config, application: string): readonly Scenario[] {
   const app = config.applications[application];
   if (app === undefined) return [];

@@ -24,7 +24,7 @@ export function recordTraffic(traffic: TrafficConfig): Extract<TrafficConfig, { 
   return { ...base, strategy: 'record' };
 }
 
-/** Home returns 20 minutes after the promote, and a quarter of an hour more shows whether users stay away from it. */
+/** Restores home 20 minutes after the promote, then waits 15 minutes to show whether traffic stays in the standby. */
 export async function homeReturns(world: World, region: string): Promise<void> {
   await ended(world, 'promote', 3);
   await world.clock.sleep(20 * 60_000);

@@ -5,7 +5,10 @@ import type { Scenario } from '../scenario.ts';
 import { homeRegionLost } from './basic.ts';
 import { answersFor, atTerminal, done } from './without-slack.ts';
 
-/** Two approvers of different workspaces. Slack names neither of them by the workspace that the app is installed in. */
+/**
+ * Two approvers belong to different workspaces of an Enterprise Grid. Slack identifies neither by the app's own
+ * workspace.
+ */
 export const enterpriseGrid: Scenario = {
   ...homeRegionLost,
   name: 'enterprise-grid',
@@ -44,7 +47,7 @@ export const botRemoved: Scenario = {
   },
 };
 
-/** Slack gives a command that two apps have to the one that was installed last, and tells neither. */
+/** If two apps register the same slash command, Slack sends it to the app that was installed last, and notifies neither. */
 export const otherAppHasTheCommand: Scenario = {
   name: 'other-app-has-the-command',
   says: 'another app was installed with the same command: the request comes from a terminal, and the approval from a button',

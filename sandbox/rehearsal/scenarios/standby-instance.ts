@@ -12,7 +12,7 @@ export const HEADLESS: SeedChanges = { standbyClasses: [] };
 export const SMALL: SeedChanges = { standbyClasses: ['db.t4g.medium'] };
 const REASON = { reason: 'us-east-1 does not answer' };
 
-/** A file that has the key keeps its own class. */
+/** Adds `database.addInstance` to the shop's Aurora database, unless the configuration already sets it. */
 export const withAddInstance = (config: Config): Config =>
   changeShop(config, ({ database, ...shop }) => ({
     ...shop,

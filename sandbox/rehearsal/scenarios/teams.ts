@@ -5,7 +5,10 @@ import { offers } from '../seen.ts';
 import { IN_WAVES } from './groups.ts';
 import { answersFor, atTerminal } from './without-slack.ts';
 
-/** Gives applications their own approvers. Each person that it names becomes an approver, and a new one gets an account. */
+/**
+ * Sets the applications' `approvers` from `lists`. Each listed person becomes an approver, and new people get a Slack
+ * account.
+ */
 export const withOwnApprovers =
   (lists: Readonly<Record<string, readonly string[]>>) =>
   (config: Config): Config => {

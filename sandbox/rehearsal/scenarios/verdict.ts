@@ -50,7 +50,7 @@ function silentOnce(world: World, for_ms: number): void {
   });
 }
 
-/** A deployment went wrong, or a dependency of the application did: the database has nothing to do with it. */
+/** The application fails at home while its database is healthy, as after a bad deployment or a dependency's outage. */
 export const frontDoor503: Scenario = {
   name: 'front-door-503-database-healthy',
   says: 'the application answers 503 at home and its database is well: a switchover, nothing is lost',
@@ -65,7 +65,7 @@ function failApplication(world: World, region = HOME): void {
   shop.application.fail(region, { status: 503 });
 }
 
-/** As in October 2025: what runs goes on, containers and load balancers cannot be managed, and RDS answers. */
+/** As in October 2025: running workloads keep serving, the ECS and ELB APIs fail, and the RDS API mostly works. */
 export const apisFailInPart: Scenario = {
   name: 'apis-fail-in-part',
   says: 'at home ECS, load balancing and scaling fail, RDS fails now and then when it is asked, and the database answers: a switchover',
@@ -103,7 +103,7 @@ export const onlyApisDead: Scenario = {
   },
 };
 
-/** The standby's targets stay healthy, so only a request for the health page shows the fault. */
+/** The standby answers 503 while its targets stay healthy, so only a request to the health endpoint reveals the fault. */
 export const standbyFails: Scenario = {
   name: 'standby-fails',
   says: 'the standby begins to answer 503 while people approve a planned promote: Muster stops before users notice, and people abort',

@@ -24,7 +24,7 @@ export const answersFor = (region: string) => ({
   Number: '1',
 });
 
-/** One asks, the other approves: the command line shows both what Slack's dialogs show. */
+/** Ana requests the operation and Bo approves it, both with the CLI, which shows the same content as Slack's dialogs. */
 export async function decideByTwo(world: World, script: Script, command: string, region: string): Promise<void> {
   const answers = answersFor(region);
   done(await atTerminal(world, 'ana').type(`${command} shop`, { answers }));

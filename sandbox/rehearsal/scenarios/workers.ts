@@ -8,7 +8,7 @@ import { requested, until } from './people.ts';
 
 const BALANCING = 'arn:aws:elasticloadbalancing:us-west-2:111122223333';
 
-/** One of each kind. */
+/** One worker of each kind, for the shop. */
 export const WORKERS: Shop['workers'] = [
   {
     kind: 'eventbridge-rule',
@@ -49,7 +49,7 @@ function busy(shop: Shop): Shop {
   };
 }
 
-/** Crons and consumers start again with their region, and so does the schedule that was missed meanwhile. */
+/** When home recovers, its cron jobs and consumers restart and a missed schedule fires, so Muster must stop them. */
 export const workers: Scenario = {
   name: 'workers',
   says: 'home is lost with its crons and consumers: the standby starts its own, old tasks are replaced, home’s are stopped later',
@@ -86,7 +86,10 @@ export const workersPlanned: Scenario = {
   },
 };
 
-/** Home scales out hours before the standby's workers are stopped: its own start only after that. */
+/**
+ * In a failback, home scales out hours before the standby's workers stop. Home's workers must start only after that
+ * stop.
+ */
 export const workersHome: Scenario = {
   name: 'workers-home',
   says: 'an application with crons, consumers and a worker service comes home: home’s start when the standby’s have stopped',

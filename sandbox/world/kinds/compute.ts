@@ -130,7 +130,7 @@ export const COMPUTE_APIS: readonly string[] = Object.values(COMPUTE_KINDS).flat
 
 export const isWorker = (service: ServiceConfig): boolean => 'worker' in service && service.worker;
 
-/** AWS has no capacity for the application on one side. Returns what ends that. */
+/** Makes the application's launches on one side fail for lack of AWS capacity. Returns a function that ends the shortage. */
 export function beginShortage(site: Site, side: Side): () => void {
   const set = (reason: string | undefined): void => {
     for (const service of site.config.services) getComputeKind(service).setStartFailure(site, service, side, reason);

@@ -8,7 +8,7 @@ import type { ServiceOf, Site } from './site.ts';
 
 type DriverService = ServiceOf<'eks' | 'function'>;
 
-/** The key of what a team's own driver runs. */
+/** Returns the map key of a workload that a team's own count driver manages. */
 export const toWorkloadKey = (event: { application?: string | undefined; name: string; region: string }): string =>
   `${event.region} ${event.application} ${event.name}`;
 
@@ -35,7 +35,7 @@ export function parseInvocation({
   }
 }
 
-/** Such an invocation only reads. */
+/** Returns whether the call invokes a driver with `do: "observe"`, which is read-only. */
 export const isDriverObservation = (call: Pick<FaultPoint, 'action' | 'input'>): boolean =>
   parseInvocation(call)?.['do'] === 'observe';
 

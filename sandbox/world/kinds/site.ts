@@ -16,7 +16,7 @@ export type DatabaseSite<K extends DatabaseConfig['kind']> = Site<{
 }>;
 export type ServiceOf<K extends ServiceConfig['kind']> = Extract<ServiceConfig, { kind: K }>;
 
-/** What a direct read needs of the world. */
+/** The parts of the world that `createDirectReader` needs. */
 export interface Surroundings {
   readonly accounts: Accounts;
   readonly clock: Clock;

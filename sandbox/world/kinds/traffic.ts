@@ -42,7 +42,7 @@ const toBareName = (name = ''): string =>
     .replace(/\.$/, '')
     .replace(/^dualstack\./, '');
 
-/** Returns the record sets of users' names that a call changes. A rehearsal has a name of its own. */
+/** Returns the user-facing record sets that a call changes. A drill's record has a different name, so it is excluded. */
 export function listChangedUserSets(
   { record, names }: TrafficConfig,
   { action, input }: FaultPoint,
