@@ -7,7 +7,7 @@ import { sources } from './sources.ts';
  * their order is arbitrary. A file that loads a module again gets the shared one. So each of these files has a process of
  * its own.
  */
-test('a test that replaces a module or a global stands alone', () => {
+test('a test file that mocks a module or a global runs in isolation', () => {
   const replacing = sources()
     .filter(({ path }) => path.endsWith('.test.ts'))
     .filter(({ text }) =>

@@ -19,8 +19,8 @@ const aws = (args: readonly string[], endpoint?: string) => {
   return { status, out: stdout.trim(), err: stderr.trim() };
 };
 
-describe("the tests' own aws", () => {
-  test('is the one that every test finds', () => {
+describe('the tests’ wrapper of the AWS CLI', () => {
+  test('is the `aws` on every test’s PATH', () => {
     expect(spawnSync('bash', ['-c', 'command -v aws'], { encoding: 'utf8' }).stdout.trim()).toBe(
       join(ROOT, 'test/bin/aws'),
     );
@@ -47,7 +47,7 @@ describe("the tests' own aws", () => {
   );
 });
 
-test("a runbook's script passes the endpoint on, and needs none", () => {
+test('a runbook script passes AWS_ENDPOINT_URL to the AWS CLI, and also runs without it', () => {
   const script = `set -u\n${HELPERS_BASH}\naws rds describe-global-clusters`;
   const said = (more: object) =>
     spawnSync('bash', ['-c', script], { env: { PATH: `${folder}:/usr/bin:/bin`, ...more }, encoding: 'utf8' }).stdout;

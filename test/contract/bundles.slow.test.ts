@@ -31,7 +31,7 @@ const receiver = (): Bundle => {
   return found;
 };
 
-test('there is one bundle for each that core/operations/functions.ts names', async () => {
+test('the built bundles are those that core/operations/functions.ts names', async () => {
   expect(bundles.map((each) => each.bundle)).toEqual(LAMBDA_BUNDLES);
   for (const { file, bytes } of bundles) expect((await stat(file)).size).toBe(bytes);
 });
@@ -100,7 +100,7 @@ describe('credentials', () => {
     expect(relay?.inputs).toContain('node_modules/@aws-sdk/credential-provider-env/dist-es/fromEnv.js');
   });
 
-  test('that are not there are said to be missing', async () => {
+  test('are reported as missing if the environment has none', async () => {
     const relay = bundles.find(({ bundle }) => bundle === 'relay')?.file ?? '';
     const event = {
       Records: [{ Sns: { TopicArn: 'arn:aws:sns:us-east-1:111122223333:t', Subject: 's', Message: 'm' } }],

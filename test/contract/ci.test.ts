@@ -18,6 +18,6 @@ test.runIf(process.platform === 'linux')('a misspelt stage is refused before any
   expect([status, stdout, stderr]).toEqual([2, '', expect.stringMatching(/no stage 'tset'.*test e2e/)]);
 });
 
-test('a bare pattern in an expected object does not pass with any text', () => {
+test('toMatchObject fails if a bare regular expression does not match the text', () => {
   expect(() => expect({ why: 'one text' }).toMatchObject({ why: /another/ })).toThrow();
 });

@@ -25,13 +25,13 @@ test.each(['simulator', 'sandbox'])('no two folders of %s import each other, dir
   expect(circles(graph)).toEqual([]);
 });
 
-describe('this test', () => {
+describe('the detector of import cycles', () => {
   const source = (path: string, ...names: string[]): Source => ({
     path,
     text: names.map((name) => `import type { X } from '${name}';\n`).join(''),
   });
 
-  test('finds a circle of two files and one of three', () => {
+  test('finds cycles of two and of three files', () => {
     const two = [source('core/a.ts', './b.ts'), source('core/b.ts', './a.ts')];
     expect(circles(graphOf(two, file))).toEqual(['core/a.ts -> core/b.ts -> core/a.ts']);
     const three = [
@@ -42,17 +42,17 @@ describe('this test', () => {
     expect(circles(graphOf(three, file))).toContain('core/a.ts -> core/b.ts -> core/c.ts -> core/a.ts');
   });
 
-  test('finds a circle behind files that are in none', () => {
+  test('finds a cycle that is reached through files outside it', () => {
     const files = [source('core/a.ts', './b.ts'), source('core/b.ts', './c.ts'), source('core/c.ts', './b.ts')];
     expect(circles(graphOf(files, file))).toEqual(['core/b.ts -> core/c.ts -> core/b.ts']);
   });
 
-  test('accepts two ways to one file', () => {
+  test('accepts two import paths to one file', () => {
     const files = [source('core/a.ts', './b.ts', './c.ts'), source('core/b.ts', './c.ts'), source('core/c.ts')];
     expect(circles(graphOf(files, file))).toEqual([]);
   });
 
-  test('finds a circle of folders without a circle of files', () => {
+  test('finds a cycle of folders even if no files form a cycle', () => {
     const files = [source('simulator/aws/a.ts', '../lambda/b.ts'), source('simulator/lambda/c.ts', '../aws/d.ts')];
     expect(circles(graphOf(files, file))).toEqual([]);
     expect(circles(graphOf(files, subfolderOf('simulator')))).toEqual([

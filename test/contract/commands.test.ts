@@ -16,7 +16,7 @@ import { imports, isTest, type Source, sources, withoutComments } from './source
 const rows: readonly CommandSpec[] = COMMANDS;
 const names = rows.map((row) => row.name);
 
-test('every row has a handler of its own, in the file of its name, and no handler is without a row', () => {
+test('every command has its own handler in a file of the same name, and every handler has a command', () => {
   expect(Object.keys(COMMAND_HANDLERS).sort()).toEqual([...names].sort());
   // Votes are judged by one function, whatever they are: they are handed on in one way.
   // The two moves and a reprotect only show their plan, and share that handler.
@@ -34,19 +34,19 @@ test('every row has a handler of its own, in the file of its name, and no handle
 describe.each(rows)('/dr $name', (row) => {
   const { name, usage, description } = row;
 
-  test('is one lower-case word, its form begins with it, and its help is the rest of a sentence', () => {
+  test('has a lower-case name, a usage line that begins with it, and a help text that continues a sentence', () => {
     expect(name).toMatch(/^[a-z][a-z-]*$/);
     expect(`${usage} `).toContain(`/dr ${name} `);
     expect(description).toMatch(/^[a-z].{5,}[^.]$/);
   });
 
-  test.each([`help ${name}`, `HELP ${name.toUpperCase()}`])('"/dr %s" prints its form', (typed) => {
+  test.each([`help ${name}`, `HELP ${name.toUpperCase()}`])('"/dr %s" prints the command’s usage', (typed) => {
     const parsed = parseCommand(typed, ['shop']);
     if (!parsed.ok || parsed.value.command.name !== 'help') throw new Error(`${typed} is not understood`);
     expect(formatHelp(parsed.value.command.topic).split('\n• ')[0]).toBe(`\`${usage}\`: ${description}.`);
   });
 
-  test('is in the list of all, and there once', () => {
+  test('appears exactly once in the list of commands', () => {
     expect(formatHelp(undefined)).toContain(name);
     expect(rows.filter((each) => each.name === name)).toEqual([row]);
   });
@@ -64,7 +64,7 @@ describe.each(rows)('/dr $name', (row) => {
     expect(row.role).not.toBe('anyone');
   });
 
-  test('is a vote for approvers alone, and then shows no plan of its own', () => {
+  test('requires an approver and starts no operation if it is a vote', () => {
     if (row.vote !== undefined) expect([row.role, row.operationKind]).toEqual(['approver', undefined]);
   });
 });
@@ -96,7 +96,7 @@ const deciding = (files: readonly Source[]): string[] =>
       .map((line) => `${path}: ${line.trim()}`),
   );
 
-test('no other file decides by the name of a command', () => {
+test('no file outside the command table and its handlers branches on a command’s name', () => {
   const files = sources().filter(knowsCommands);
   const paths = files.map(({ path }) => path);
   for (const path of [
@@ -109,7 +109,7 @@ test('no other file decides by the name of a command', () => {
   expect(deciding(files)).toEqual([]);
 });
 
-test('this test finds files that do', () => {
+test('the search for branches on a command’s name finds such files', () => {
   for (const text of [
     "if (command.name === 'abort') return;",
     "if ('abort' !== command.name) return;",

@@ -169,7 +169,7 @@ describe.each(pages)('%s', (page) => {
     expect(dead).toEqual([]);
   });
 
-  test('if the package has it, the package has what it links to', () => {
+  test('links only to packaged files if it is packaged itself', () => {
     if (!PACKED.has(page)) return;
     expect(local.filter(({ target }) => !PACKED.has(fileOf(target)))).toEqual([]);
   });
@@ -218,7 +218,7 @@ describe('the script that verifies the ledger', () => {
     expect(run([])).toBe('NO EVENTS\n');
   });
 
-  test('is silent about a whole stream, and leaves what KMS is to verify', () => {
+  test('prints nothing for an intact stream, and writes the digests and MACs for KMS to verify', () => {
     expect(run(rows)).toBe('');
     const [, mac = '', body = ''] = rows[1] ?? [];
     const digest = createHash('sha256').update(body, 'utf8').digest();
@@ -262,13 +262,13 @@ function chain(stream: Stream, length: number): readonly (readonly [string, stri
 describe('the next action in a message', () => {
   const said = globSync('{core,lambdas}/**/*.ts', { cwd: ROOT }).map((path) => withoutComments(read(path)));
 
-  test('each section that they name has its page beside it, so that links.test.ts follows it', () => {
+  test('names the file of each manual section that it cites, so that links.test.ts can check it', () => {
     const named = said.flatMap((text) => [...text.matchAll(/.{0,50}section \\?"[^"$]+"/gi)].map(([found]) => found));
     expect(named.length).toBeGreaterThan(10);
     expect(named.filter((words) => !/docs\/[\w/-]+\.md, section/.test(words))).toEqual([]);
   });
 
-  test('none promises a way in that is not built: votes are counted through Slack alone', () => {
+  test('never promises a way to vote that does not exist', () => {
     expect(said.filter((text) => /command line \(|does not need Slack/.test(text))).toEqual([]);
   });
 });

@@ -88,10 +88,10 @@ describe('core', () => {
   });
 });
 
-describe('this test', () => {
+describe('the import check', () => {
   const source = (path: string, text: string): Source => ({ path, text });
 
-  test('sees every way to import', () => {
+  test('recognises every form of import', () => {
     const text = [
       "import a from './a.ts';",
       "import type { B } from './b.ts';",

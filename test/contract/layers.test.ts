@@ -141,11 +141,11 @@ test.each([
   ["plan.kind === 'drill' || kinds.has('ec2')", 2],
   ["resource.kind === 'record' || status === 'stop'", 0],
   ['TRAFFIC_CHECKS[traffic.strategy]', 0],
-])('%s has %i comparisons of a kind', (code, count) => {
+])('the layer check reads %s as %i comparisons of a kind', (code, count) => {
   expect(countComparisons(code)).toBe(count);
 });
 
-test('shared code asks a kind, and does not compare it', () => {
+test('shared code calls a kind’s interface instead of branching on its name', () => {
   const counts = sources()
     .filter(({ path }) => /^(core|lambdas|infra|cli|client|statemachines)\//.test(path) && !findKind(path))
     .map(({ path, text }) => [path, countComparisons(text)] as const)

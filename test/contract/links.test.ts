@@ -44,7 +44,7 @@ const files = globSync(
 );
 
 describe('a link to docs/ in code, messages and errors', () => {
-  test('is there, with its section', () => {
+  test('points to an existing page and section', () => {
     const found = files.flatMap((file) =>
       linksIn(readFileSync(join(ROOT, file), 'utf8')).map((link) => ({ file, wrong: fault(link) })),
     );

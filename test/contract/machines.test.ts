@@ -92,7 +92,7 @@ test.each(names)('the Tasks of %s are its steps', (name) => {
   );
 });
 
-test('each step has a folder that says what it is, and one that does it', () => {
+test('each step has a folder for its definition and one for its implementation', () => {
   // Steps share the diagnosis, the gate, and the files beside the folders.
   const foldersIn = (module: string): string[] =>
     readdirSync(new URL(module, ROOT), { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [one.name] : []));

@@ -62,7 +62,7 @@ describe('YAML examples', () => {
     blocksOf(read(page), 'yaml').map((yaml) => [page, yaml] as const),
   );
 
-  test.each(examples)('one in %s loads', (_, yaml) => {
+  test.each(examples)('an example in %s loads', (_, yaml) => {
     expect(findProblems(yaml)).toEqual([]);
   });
 

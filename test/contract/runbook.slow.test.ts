@@ -71,7 +71,7 @@ const scripts = files.filter(({ name }) => name.endsWith('.sh'));
 const pages = files.filter(({ name }) => name.endsWith('.md'));
 
 describe('the exported scripts', () => {
-  test.each(scripts)('$path: bash reads it', ({ text }) => {
+  test.each(scripts)('$path: is valid bash', ({ text }) => {
     const { status, stderr } = spawnSync('bash', ['-n'], { input: text, encoding: 'utf8' });
     expect([status, stderr]).toEqual([0, '']);
   });
@@ -79,13 +79,10 @@ describe('the exported scripts', () => {
   const hasShellcheck = spawnSync('shellcheck', ['--version']).status === 0;
   // Between them these have every part that a script can have.
   const varied = scripts.filter(({ path }) => /^full|^(blog|none|replica).(promote|force)/.test(path));
-  test.runIf(hasShellcheck).each(varied)(
-    '$path: shellcheck has nothing to say (runs only where it is installed)',
-    ({ text }) => {
-      const { stdout } = spawnSync('shellcheck', ['-f', 'gcc', '-'], { input: text, encoding: 'utf8' });
-      expect(stdout).toBe('');
-    },
-  );
+  test.runIf(hasShellcheck).each(varied)('$path: passes shellcheck (runs only where it is installed)', ({ text }) => {
+    const { stdout } = spawnSync('shellcheck', ['-f', 'gcc', '-'], { input: text, encoding: 'utf8' });
+    expect(stdout).toBe('');
+  });
 
   test.each(scripts)('$path: every aws command is one that AWS has, and names its region', ({ text }) => {
     const commands = commandsOfScript(text);
@@ -126,7 +123,7 @@ describe('the exported page', () => {
 });
 
 describe('values of muster.yaml', () => {
-  test('reach bash as they are, whatever they hold', () => {
+  test('reach bash unchanged, whatever characters they contain', () => {
     const any = fc.array(
       fc.oneof(
         fc.string({ unit: 'binary' }),
@@ -146,7 +143,7 @@ describe('values of muster.yaml', () => {
     );
   });
 
-  test('stand in a script only where they are set', () => {
+  test('appear in a script only in variable assignments', () => {
     const evil = "x'; echo BROKEN OUT; '$(echo BROKEN OUT)\n```\necho BROKEN OUT";
     if (full.database.kind !== 'aurora-global') throw new Error('it has a database');
     const app: ApplicationConfig = {

@@ -55,7 +55,7 @@ describe('muster.schema.json', () => {
     expect(keys.filter(([, { description }]) => description === undefined)).toEqual([]);
   });
 
-  test('a key without a text is an error that names it', () => {
+  test('generation fails and names the key if a key has no description', () => {
     expect(() => described({ properties: { version: {}, colour: {} } })).toThrow('has no text for colour');
   });
 

@@ -12,7 +12,7 @@ const listed = (): readonly { readonly file: string; readonly projectName: strin
   return JSON.parse(stdout);
 };
 
-test('npm test and the run of the rest play every test once', () => {
+test('npm test and npm run test:rest together run every test once', () => {
   const files = listed().map(({ file, projectName }) => ({ file: file.slice(ROOT.length), projectName }));
   const taken = (run: readonly string[]): readonly string[] => {
     const patterns = run.flatMap((arg) => /^--project=(.*)/.exec(arg)?.[1] ?? []);
@@ -36,7 +36,7 @@ test('npm test and the run of the rest play every test once', () => {
   ]);
 });
 
-test('only scenarios have the tag: elsewhere a test with it would be in neither', () => {
+test('only tests in test/sim have the tag theme, because a tagged test elsewhere would never run', () => {
   const tagged = sources().filter(({ path, text }) => path.startsWith('test/') && /\btags:.*'theme'/.test(text));
   expect(tagged.length).toBeGreaterThan(10);
   expect(tagged.map(({ path }) => path).filter((path) => !path.startsWith('test/sim/'))).toEqual([]);

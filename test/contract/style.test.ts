@@ -13,7 +13,7 @@ function lines(pattern: RegExp, files = all, code = true): string[] {
   );
 }
 
-test('there are no barrels: a file that only passes on what others export', () => {
+test('no file is a barrel that only re-exports other files', () => {
   const barrels = all.filter(({ path, text }) => {
     const statements = withoutComments(text)
       .split(';')
@@ -33,7 +33,7 @@ test('nothing depends on where the repository lies or on whose machine', () => {
   expect(lines(new RegExp(`['"\`](file://)?(${homes})(?!sbx_user)`), all, false)).toEqual([]);
 });
 
-describe('time and randomness are given, never taken', () => {
+describe('time and randomness are injected, never read from globals', () => {
   const taken = /\b(Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|setInterval\(|randomUUID\()/;
 
   test.each(['core/', 'lambdas/steps/', 'simulator/aws/', 'simulator/slack/', 'simulator/stepfunctions/'])(
@@ -53,7 +53,7 @@ describe('dependencies', () => {
   const manifest = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8')) as Record<string, Record<string, string>>;
   const versions = { ...manifest['dependencies'], ...manifest['devDependencies'] };
 
-  test('are exact', () => {
+  test('have exact versions', () => {
     for (const [name, version] of Object.entries(versions))
       expect(version, name).toMatch(/^(npm:[\w@/.-]+@)?\d+\.\d+\.\d+$/);
   });

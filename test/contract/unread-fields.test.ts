@@ -16,7 +16,7 @@ const listExplainedFields = (): readonly string[] =>
         .map((field) => `${section.split('\n')[0]} ${field}`),
     );
 
-test('the SDK declares an answer for each call that reads', () => {
+test('the SDK declares a response type for each read call', () => {
   expect(READS.length).toBeGreaterThan(80);
   expect(READS.filter(({ answerFields }) => answerFields.length === 0)).toEqual([]);
 });
@@ -31,7 +31,7 @@ test('each field for status, health or errors is read, or unread-fields.md says 
   expect([...new Set(unread)].toSorted()).toEqual(listExplainedFields().toSorted());
 });
 
-test('the sources name an unsupported parameter of a change only for another call', () => {
+test('the sources use a parameter that AWS marks as unsupported only in calls that support it', () => {
   const named = CALLS.filter((call) => !READS.includes(call)).flatMap((call) =>
     call.parameters
       .filter(

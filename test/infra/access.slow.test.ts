@@ -116,7 +116,7 @@ describe('the stack of another account', () => {
     }
   });
 
-  test('leaves cdk-nag nothing to find, like every other stack', () => {
+  test('has no cdk-nag findings, like every other stack', () => {
     const outdir = mkdtempSync(join(tmpdir(), 'muster-synth-'));
     try {
       const { app, otherAccounts } = createMusterApp(config, {

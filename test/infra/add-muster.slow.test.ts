@@ -65,7 +65,7 @@ test('every problem of muster.yaml is in the error', () => {
   expect(() => addMuster(appWith('broken'), { config: broken })).toThrow(/applications/);
 });
 
-test('the flags of cdk deploy set their keys of `deployment` again, and each says so', () => {
+test('each flag of cdk deploy overrides its key of `deployment`, and reports that', () => {
   const flags = [
     ['email', 'ops@example.com', 'alarmEmail', '"Endpoint":"ops@example.com"'],
     ['warm', 'yes', 'warmReceiver', '"AWS::Lambda::Alias"'],
@@ -86,7 +86,7 @@ test('the flags of cdk deploy set their keys of `deployment` again, and each say
   }
 });
 
-test('a flag whose value its key cannot have ends the synth with what to write', () => {
+test('a flag with an invalid value fails the synth, and the error says what to write', () => {
   expect(() => addMuster(appWith('bad-email', { email: 'ops' }), options)).toThrow(
     "-c email=ops: write an e-mail address, such as 'ops@example.com'",
   );

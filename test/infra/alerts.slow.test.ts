@@ -41,7 +41,7 @@ test('alarms and webhooks add resources only if muster.yaml asks for them', () =
   ]);
 });
 
-test('the webhook may read its secret and have the watch look: no ledger, no Slack, no vote', () => {
+test('the webhook may only read its secret and invoke the watch', () => {
   const rights = asked.grantsOf('muster-webhook').filter(({ Sid }) => Sid !== 'Logs');
   expect(rights.map(({ Action, Resource }) => [Action, Resource])).toEqual([
     ['lambda:InvokeFunction', 'arn:aws:lambda:us-west-2:111122223333:function:muster-watch'],
@@ -53,7 +53,7 @@ test('the webhook may read its secret and have the watch look: no ledger, no Sla
   expect(webhook?.Properties.ReservedConcurrentExecutions).toBe(2);
 });
 
-test('the watch is called when a named alarm rings, and by no other', () => {
+test('only the alarms named in muster.yaml invoke the watch', () => {
   const patterns = asked.ofType('AWS::Events::Rule').map(({ Properties }) => Properties.EventPattern);
   expect(patterns).toContainEqual({
     source: ['aws.cloudwatch'],

@@ -141,7 +141,7 @@ describe('the switch of the strategy stop', () => {
   });
 });
 
-test('home has Aurora’s events, their way to the standby, a bucket for the runbook and the heartbeat; nothing else', () => {
+test('home’s stack has only the relay of Aurora’s events, the runbook bucket and the heartbeat', () => {
   expect(templates.homes.length).toBeGreaterThan(0);
   for (const home of templates.homes) {
     const types = Object.values(home.resources).map(({ Type }) => Type);
@@ -180,7 +180,7 @@ test('a home without Aurora, or with it in another account, has the bucket for t
     ]);
 });
 
-test('each home rings after five minutes without Muster’s heartbeat, and writes to alarmEmail', async () => {
+test('each home raises an alarm after five minutes without Muster’s heartbeat, and notifies alarmEmail', async () => {
   const { homes } = await synthesize({ ...config, deployment: { ...config.deployment, alarmEmail: 'dr@example.com' } });
   for (const home of homes) {
     expect(home.ofType('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties)).toMatchObject([
@@ -200,7 +200,7 @@ test('each home rings after five minutes without Muster’s heartbeat, and write
 });
 
 describe('alarms', () => {
-  test('each tells the topic and names its section of the runbook', async () => {
+  test('each notifies the topic and names its section of the runbook', async () => {
     const runbook = await readFile(`${ROOT}docs/operate.md`, 'utf8');
     const headings = [...runbook.matchAll(/^#+ (.+)$/gm)].map((match) => toHeadingAnchor(match[1] ?? ''));
     const alarms = everywhere('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties);

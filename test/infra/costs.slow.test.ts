@@ -38,12 +38,12 @@ describe('docs/reference/costs.md', () => {
     ).toEqual([]);
   });
 
-  test('has no row twice: what was written again replaces what was there', () => {
+  test('has no duplicate rows after it is regenerated', () => {
     const names = idle.map((row) => row.split('|')[1]?.trim());
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
   });
 
-  test('begins with what both sums come to', () => {
+  test('begins with both totals', () => {
     const ends = sumOf([MUSTER, STOP].map((what) => rowsUpTo(what).sum)).split(' to ');
     const [low, high] = ends.map((end) => Math.round(Number(end)));
     expect(page).toContain(`**Idle: ${low} to ${high} USD a month.`);
@@ -57,7 +57,7 @@ describe('docs/reference/costs.md', () => {
   });
 });
 
-test('a sum takes single prices, ranges and "under"', () => {
+test('the cost total adds single prices, ranges and "under" prices', () => {
   expect(sumOf(['| a | 1 | 0.10 | 1.50 |', '| b | | | 0.25 to 2.00 |', '| c | | | under 0.10 |'])).toBe('1.75 to 3.60');
   expect(sumOf(['| a | | | 1.50 |'])).toBe('1.50');
 });

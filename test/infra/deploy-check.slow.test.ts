@@ -35,7 +35,7 @@ beforeAll(async () => {
 }, 120_000);
 
 describe('the check of a deployment', () => {
-  test('comes before everything else in the stack but what the guard itself needs', () => {
+  test('runs before every other resource of the stack, except its own dependencies', () => {
     const [id = ''] = made.check ?? [];
     expect(id).toMatch(/^DeployCheck[0-9a-f]{16}$/);
     const free = made.resources.filter(([, { DependsOn = [] }]) => ![DependsOn].flat().includes(id));
@@ -54,14 +54,14 @@ describe('the check of a deployment', () => {
     expect(made.check?.[1].Properties).toEqual({ ServiceToken: expect.anything(), ServiceTimeout: '120' });
   });
 
-  test('is a new one for another template, and the same one for the same', () => {
+  test('changes with the template, and only then', () => {
     expect(synth(config).check?.[0]).toBe(made.check?.[0]);
     const { bo, ...people } = config.people;
     expect(bo).toBeDefined();
     expect(synth({ ...config, people }).check?.[0]).not.toBe(made.check?.[0]);
   }, 120_000);
 
-  test('knows the code of every function: another bundle is another template', () => {
+  test('changes when any function’s bundle changes', () => {
     const functions = made.resources.filter(([, { Type }]) => Type === 'AWS::Lambda::Function');
     for (const [, { Properties }] of functions) {
       expect(Properties?.['Code']).toMatchObject({ S3Key: expect.stringMatching(/^[0-9a-f]{64}\.zip$/) });

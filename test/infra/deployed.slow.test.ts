@@ -88,7 +88,7 @@ test.each<[string, string, (properties: Resource['Properties']) => object]>([
     ({ InvokedViaFunctionUrl: _, ...rest }) => rest,
   ],
   ['another service may assume a role', 'AWS::IAM::Role', (one) => ({ ...one, AssumeRolePolicyDocument: {} })],
-])('the page shows it when %s', (_, type, change) => {
+])('the reviewed list of guards changes when %s', (_, type, change) => {
   const [, muster] = stacks[0] ?? [];
   const found = muster?.ofType(type) ?? [];
   const shown = found.filter((one) => said(one).text !== said({ ...one, Properties: change(one.Properties) }).text);

@@ -157,7 +157,7 @@ test('every role has the resource types that its actions require, and their depe
   );
 });
 
-test('a role without them is noticed', async () => {
+test('the check detects a role that lacks a required resource type or dependent action', async () => {
   const Resource = ['cluster:shop-*', 'cluster-pg:*', 'subgrp:*'].map(
     (one) => `arn:aws:rds:us-east-1:111122223333:${one}`,
   );
@@ -174,7 +174,7 @@ test.each<[string, Partial<Statement>]>([
   ['granted on everything', { Resource: '*' }],
   ['nothing is granted', { Action: 'states:SendTaskSuccess' }],
   ['has no condition', { Condition: { StringEquals: { 'rds:ClusterName': 'shop' } } }],
-])('a statement of which AWS would say "%s" is noticed', async (fault, change) => {
+])('the check detects an invalid statement: "%s"', async (fault, change) => {
   const good: Statement = {
     Sid: 'Good',
     Effect: 'Allow',

@@ -20,7 +20,7 @@ const findFisRole = () =>
     .ofType('AWS::IAM::Role')
     .find((role) => JSON.stringify(role.Properties.AssumeRolePolicyDocument).includes('fis.'));
 
-test('without the key the stack has nothing of FIS', () => {
+test('the stack has no FIS resources unless isolation is configured', () => {
   expect(JSON.stringify(plain.resources)).not.toMatch(/\bfis\b|::FIS::/);
 });
 
@@ -68,7 +68,7 @@ test.each([
   ['ec2:CreateRoute', arn('ec2', 'route-table/rtb-1'), {}, false],
   ['ec2:DeleteRouteTable', arn('ec2', 'route-table/rtb-1'), {}, false],
   ['ec2:CreateTags', arn('ec2', 'route-table/rtb-1'), { 'aws:RequestTag/managedByFIS': 'true' }, false],
-])('FIS asks for %s on %s with %j: %s', (action, resource, context, allowed) => {
+])('the FIS role is allowed %s on %s with %j: %s', (action, resource, context, allowed) => {
   const statements = findFisRole()?.Properties.Policies[0].PolicyDocument.Statement;
   expect(evaluate(statements, { action, resource, context }).allowed).toBe(allowed);
 });

@@ -13,7 +13,7 @@ const allow = (sid: string, from: number, to: number): Grant => ({
   resources: listNames(from, to),
 });
 
-test('only the resources that two long lists share get both actions', () => {
+test('joining two long statements grants both actions only on their shared resources', () => {
   expect(joinGrants([allow('See', 0, 20), allow('Set', 10, 30)])).toEqual([
     allow('See', 0, 10),
     { sid: 'SeeAndSet', actions: ['See', 'Set'], resources: listNames(10, 20) },
@@ -24,7 +24,7 @@ test('only the resources that two long lists share get both actions', () => {
 test.each([
   ['short lists', [allow('See', 0, 15), allow('Set', 0, 15)]],
   ['other conditions', [allow('See', 0, 20), { ...allow('Set', 0, 20), conditions: { Null: { tag: 'false' } } }]],
-])('statements with %s stay apart', (_, grants) => {
+])('IAM statements with %s are not merged', (_, grants) => {
   expect(joinGrants(grants)).toEqual(grants);
 });
 

@@ -20,7 +20,7 @@ describe('synth refuses templates that CloudFormation would refuse', () => {
     [500, 1, undefined],
     [501, 1, /the stack muster has 501 resources, and CloudFormation takes 500: set deployment.resourcePrefix/],
     [10, 100_000, /is 1000\d+ bytes long, and CloudFormation takes 1000000/],
-  ])('%i resources of %i bytes', (count, size, words) => {
+  ])('the limits are checked for %i resources of %i bytes', (count, size, words) => {
     const said = findTemplateLimitProblem('muster', template(count, size));
     if (words === undefined) expect(said).toBeUndefined();
     else expect(said).toMatch(words);
@@ -46,7 +46,7 @@ test.each([
 });
 
 /** IAM user guide, "IAM and AWS STS quotas". */
-describe('a role of many applications keeps to the lengths of policies', () => {
+describe('a role for many applications stays within IAM’s policy size limits', () => {
   const grants = (applications: number): readonly Grant[] =>
     ['SeeServices', 'SetServices', 'SeeScaling'].map((sid) => ({
       sid,

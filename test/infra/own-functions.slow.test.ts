@@ -45,7 +45,7 @@ const said = (): string => world.lambda.logs.map((line) => JSON.stringify(line))
 const ASKED = { rawPath: `/${FLAG.key}` };
 
 describe('the flag’s endpoint', () => {
-  test('asks S3 nothing for who does not know its path', async () => {
+  test('makes no S3 call for a request with the wrong path', async () => {
     world.services.s3.seedObject(FLAG.bucket, FLAG.key, 'promote-shop-20261120-2314-7f3a');
     let asked = 0;
     world.rules.push(() => {
@@ -124,7 +124,7 @@ describe('the archive', () => {
     }
   });
 
-  test('leaves another region’s new events to that region, and still keeps what was changed of them', async () => {
+  test('skips another region’s new events, but archives changes to them', async () => {
     const elsewhere = (eventName: 'INSERT' | 'MODIFY', seq: string) => {
       const { dynamodb, ...rest } = record(eventName, seq, 'x');
       return { ...rest, dynamodb: { ...dynamodb, Keys: { stream: { S: 'op#us-east-1#promote-a' }, seq: { N: seq } } } };
@@ -145,7 +145,7 @@ describe('the archive', () => {
     expect(said()).toContain('Prefix');
   });
 
-  describe('notices what came to be missing in another way than through DynamoDB', () => {
+  describe('detects events that went missing without a DynamoDB stream record', () => {
     const ID = 'promote-shop-20261120-2314-7f3a';
     /** Writes as `put` of the ledger does, but with a made-up MAC, which these tests do not verify. */
     const write = async (stream: string, seq: number, type: string, data: object): Promise<void> => {
@@ -198,7 +198,7 @@ describe('the archive', () => {
       expect(said()).toMatch(/LedgerChanged\\?\\?":1/);
     });
 
-    test('another event at a place that was taken, which is kept beside the first', async () => {
+    test('a different event with a used sequence number, which is archived beside the first', async () => {
       await invoke('muster-archive', { Records: [record('INSERT', '1', 'a')] });
       const other = record('INSERT', '1', 'b');
       const NewImage = { body: { S: 'another event 1' }, mac: { S: 'mac' } };
@@ -221,7 +221,7 @@ describe('the archive', () => {
   });
 });
 
-test('the relay tells the standby’s topic what Aurora says at home', async () => {
+test('the relay forwards Aurora’s events from home to the standby’s topic', async () => {
   const event = {
     Records: [
       {

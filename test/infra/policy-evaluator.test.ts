@@ -29,19 +29,19 @@ test('an explicit deny wins over every allow', () => {
 });
 
 describe('a right to one partition of the ledger', () => {
-  test('is none to another', () => {
+  test('does not cover another partition', () => {
     expect(allowed([votes], put('vote#promote-shop'))).toBe(true);
     expect(allowed([votes], put('op#promote-shop'))).toBe(false);
     expect(allowed([votes], put('xvote#promote-shop'))).toBe(false);
   });
 
-  test('is none to a request without a key, which ForAllValues alone would let through', () => {
+  test('does not cover a request without a key, which ForAllValues alone would allow', () => {
     expect(allowed([votes], put())).toBe(false);
     const { Null: _, ...condition } = votes.Condition ?? {};
     expect(allowed([{ ...votes, Condition: condition }], put())).toBe(true);
   });
 
-  test('is none to a request about two partitions', () => {
+  test('does not cover a request for two partitions', () => {
     const both: Asked = { ...put(), context: { 'dynamodb:LeadingKeys': ['vote#1', 'op#1'] } };
     expect(allowed([votes], both)).toBe(false);
   });
@@ -66,7 +66,7 @@ test('actions ignore case and resources do not', () => {
   expect(allowed([one], { action: 's3:GetObject', resource: 'arn:aws:s3:::flags/key', context: {} })).toBe(false);
 });
 
-test('a pattern means what IAM says, and a dot is a dot', () => {
+test('patterns use IAM’s wildcards, and a dot is literal', () => {
   expect(like('arn:aws:s3:::bucket/*', 'arn:aws:s3:::bucket/a/b')).toBe(true);
   expect(like('arn:aws:s3:::bucket/*', 'arn:aws:s3:::bucket')).toBe(false);
   expect(like('a?c', 'abc')).toBe(true);
@@ -74,7 +74,7 @@ test('a pattern means what IAM says, and a dot is a dot', () => {
   expect(like('shop.example', 'shopxexample')).toBe(false);
 });
 
-test('a condition operator that it does not know is an error, never a yes', () => {
+test('an unknown condition operator throws instead of allowing the call', () => {
   const odd: Statement = { Effect: 'Allow', Action: '*', Resource: '*', Condition: { DateLessThan: { now: 'then' } } };
   expect(() => evaluate([odd], put('vote#1'))).toThrow('DateLessThan');
 });

@@ -221,7 +221,7 @@ describe('no unneeded right is granted', () => {
   /** The stream's key is the table's. */
   const SAME_KEY = TABLE_STREAM_READERS.map((name) => `${name} LedgerKey loses kms:Decrypt`);
 
-  test.each(functions)('and every change of a statement of %s is noticed', (name) => {
+  test.each(functions)('and every mutation of a statement of %s is detected', (name) => {
     const roles = rolesNow(name);
     const tried = new Set<string>();
     const passed = roles.flatMap(({ statements }) =>
@@ -238,7 +238,7 @@ describe('no unneeded right is granted', () => {
     expect(passed.filter((title) => ![...TWICE, ...SAME_KEY].includes(title))).toEqual([]);
   });
 
-  test('everything is granted only where AWS offers nothing finer, in every configuration', () => {
+  test('a wildcard resource is granted only where AWS offers nothing narrower, in every configuration', () => {
     const statements = [...templates.values()]
       .flatMap(({ muster, stop, homes, others }) => [
         ...[muster, stop, ...homes],

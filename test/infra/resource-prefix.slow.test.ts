@@ -27,7 +27,7 @@ test.each([
   ['scheduler:GetSchedule', 'schedule/default/prod-a', 'schedule/default/prod-*'],
   ['dynamodb:DescribeTable', 'table/prod-a', 'table/prod-*'],
   ['s3:GetReplicationConfiguration', 'prod-a', 'prod-*'],
-])('%s on %s becomes %s', (actions, resources, patterns) => {
+])('with resourcePrefix, the grant of %s on %s is widened to %s', (actions, resources, patterns) => {
   expect(widen(actions, resources)).toBe(patterns);
 });
 
@@ -38,7 +38,7 @@ test.each([
   ['rds:AnActionOfTomorrow', 'cluster:prod-a'],
   ['lambda:InvokeFunction', 'function:prod-a-observe'],
   ['iam:PassRole', 'role/prod-a'],
-])('%s on %s stays exact', (actions, resources) => {
+])('with resourcePrefix, the grant of %s on %s stays exact', (actions, resources) => {
   expect(widen(actions, resources)).toBe(resources);
 });
 

@@ -25,7 +25,7 @@ const statements = (): readonly Statement[] => statementsOf(all);
 const actions = (): readonly string[] => statements().flatMap((one) => list(one.Action));
 
 describe('rights', () => {
-  test('the receiver may hand over and read its secrets, and write its log; nothing else', () => {
+  test('the receiver may only forward requests, read its secrets and write its log', () => {
     const granted = muster.grantsOf('muster-slack').map((one) => [one.Action, one.Resource]);
     expect(granted).toEqual([
       [
@@ -69,7 +69,7 @@ describe('rights', () => {
     );
   });
 
-  test('the key that signs the ledger could serve a second region: a key of one region never can', () => {
+  test('the ledger’s signing key is multi-Region, because a single-Region key cannot be converted later', () => {
     const [key] = muster.ofType('AWS::KMS::Key').filter(({ Properties }) => Properties.KeySpec === 'HMAC_256');
     expect(key?.Properties.MultiRegion).toBe(true);
   });
@@ -88,7 +88,7 @@ describe('rights', () => {
     );
   });
 
-  test('only preflight and the steps with a call that nothing brings back may verify MACs, with the key that signs them', () => {
+  test('only preflight and steps with an irreversible call may verify MACs, and only with the signing key', () => {
     const verifiers = MAIN_FUNCTIONS.flatMap(({ name }) =>
       muster
         .grantsOf(`muster-${name}`)
@@ -156,7 +156,7 @@ describe('rights', () => {
     for (const { source } of DEPENDENT_ACTIONS) expect(source).toMatch(/^https:\/\/docs\.aws\.amazon\.com\//);
   });
 
-  test('no action is a pattern', () => {
+  test('no granted action contains a wildcard', () => {
     expect(actions().filter((action) => action.includes('*'))).toEqual([]);
   });
 

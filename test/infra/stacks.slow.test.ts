@@ -65,7 +65,7 @@ describe('functions', () => {
     }
   });
 
-  test('every log group is cleared in time', () => {
+  test('every log group has a retention period', () => {
     const groups = everywhere('AWS::Logs::LogGroup');
     expect(groups.length).toBeGreaterThan(MAIN_FUNCTIONS.length);
     for (const { Properties } of groups) expect(Properties.RetentionInDays).toBe(90);
@@ -139,7 +139,7 @@ describe('the ledger', () => {
     });
   });
 
-  test('has two readers of its stream, and both give up some day', () => {
+  test('has two stream consumers, both with limited retries', () => {
     const mappings = muster.ofType('AWS::Lambda::EventSourceMapping').map(({ Properties }) => Properties);
     expect(mappings.map((one) => one.FunctionName).sort()).toEqual(['muster-archive', 'muster-notify']);
     for (const one of mappings) {
@@ -150,7 +150,7 @@ describe('the ledger', () => {
   });
 });
 
-describe('what calls functions', () => {
+describe('the triggers of functions', () => {
   test('asynchronous events are tried as often as core/operations/functions.ts says, and then stored or reported', () => {
     const configs = muster.ofType('AWS::Lambda::EventInvokeConfig').map(({ Properties }) => Properties);
     const toFunctions = muster

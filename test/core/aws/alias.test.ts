@@ -7,7 +7,7 @@ const LOAD_BALANCERS = [
   'shop-1234.cn-north-1.elb.amazonaws.com.cn',
 ];
 
-test('a load balancer is asked for IPv6 by its name with dualstack., and only then', () => {
+test('an alias to a load balancer has the prefix dualstack. only for IPv6', () => {
   for (const name of LOAD_BALANCERS) {
     expect(getAliasTargetName(name, 'A')).toBe(name);
     expect(getAliasTargetName(name, 'AAAA')).toBe(`dualstack.${name}`);
@@ -15,7 +15,7 @@ test('a load balancer is asked for IPv6 by its name with dualstack., and only th
   }
 });
 
-test('another target has one name for both', () => {
+test('an alias target that is no load balancer has the same name for IPv4 and IPv6', () => {
   for (const name of ['d111111abcdef8.cloudfront.net', 'elb.amazonaws.com.example.org']) {
     expect(getAliasTargetName(name, 'AAAA')).toBe(name);
   }

@@ -16,7 +16,7 @@ describe('the instances that Muster may delete and make again', () => {
     expect(listUnpermittedInstances(named, IDS)).toEqual(['shop-use10']);
     expect(listPermittedInstancePatterns(named)).toContain('shopstack-dbwriter2462cc03');
   });
-  test('begin with the name, and do not only contain it', () => {
+  test('begin with the cluster’s name, and do not merely contain it', () => {
     const foreign = ['old-shop-use1-1', 'shop-use1', 'my-application-autoscaling-1f2e'];
     const named = { ...DATABASE, homeInstances: ['application-autoscaling-*', 'writer'] };
     expect(listUnpermittedInstances(named, [...foreign, 'writer-2'])).toEqual([...foreign, 'writer-2']);
@@ -24,7 +24,7 @@ describe('the instances that Muster may delete and make again', () => {
       'application-autoscaling-1f2e',
     ]);
   });
-  test('get the others by one line, which brings all of them into reach', () => {
+  test('can be extended to all other instances by one suggested homeInstances line', () => {
     const line = formatHomeInstancesSetting(DATABASE, listUnpermittedInstances(DATABASE, IDS));
     expect(line).toBe("homeInstances: ['shopstack-dbwriter2462cc03', 'application-autoscaling-*', 'shop-use10']");
   });

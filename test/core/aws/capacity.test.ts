@@ -16,7 +16,7 @@ const active = { min: 4, desired: 6, max: 24 };
 const idle = { min: 1, desired: 1, max: 2 };
 const unscaled = { min: undefined, max: undefined };
 
-describe('raising', () => {
+describe('raising capacity', () => {
   test('an idle service is set to the active numbers', () => {
     expect(planCapacityRaise(service(), active)).toEqual(active);
   });
@@ -45,7 +45,7 @@ describe('raising', () => {
     [1, 50, 1],
     [0, 80, 0],
     [10, 100, 10],
-  ])('of %i tasks, %i percent are %i', (desired, percent, enough) => {
+  ])('the needed share of %i tasks at %i percent is %i', (desired, percent, enough) => {
     expect(getMinHealthyCount(desired, percent)).toBe(enough);
   });
   test('raising twice equals raising once', () => {
@@ -54,7 +54,7 @@ describe('raising', () => {
   });
 });
 
-describe('lowering', () => {
+describe('lowering capacity', () => {
   test('an active service is set to the idle numbers', () => {
     expect(planCapacityReduction(service(active), idle)).toEqual(idle);
   });
@@ -75,7 +75,7 @@ describe('lowering', () => {
   });
 });
 
-describe('to zero', () => {
+describe('scaling to zero', () => {
   test('minimum and desired go to 0 and the maximum stays', () => {
     expect(planServiceStop(service(active), ECS_SUSPEND_FLAGS)).toEqual({ min: 0, desired: 0, max: 24 });
   });
@@ -92,9 +92,9 @@ describe('to zero', () => {
   });
 });
 
-describe('scaling', () => {
+describe('auto scaling of a stopped service', () => {
   const off = ['DynamicScalingInSuspended', 'DynamicScalingOutSuspended', 'ScheduledScalingSuspended'];
-  test('is suspended too: with a maximum alone, a scheduled action could raise it again', () => {
+  test('is suspended, because a scheduled action could otherwise raise the capacity again', () => {
     expect(planServiceStop(service({ ...active, suspended: [] }), ECS_SUSPEND_FLAGS)).toEqual({
       min: 0,
       desired: 0,
@@ -141,8 +141,8 @@ test('a daemon has no desired count, and is up when it runs on each instance', (
   expect([isServiceUp(daemon, 9), isServiceUp({ ...daemon, running: 2 }, 9)]).toEqual([true, false]);
 });
 
-describe('up', () => {
-  test('means running, and healthy where there is a load balancer', () => {
+describe('a service that is up', () => {
+  test('has running tasks, which are also healthy if it has a load balancer', () => {
     expect(isServiceUp(service({ running: 6, healthy: 6 }), 6)).toBe(true);
     expect(isServiceUp(service({ running: 6, healthy: 5 }), 6)).toBe(false);
     expect(isServiceUp(service({ running: 5, healthy: 6 }), 6)).toBe(false);

@@ -37,7 +37,7 @@ const weight = (SetIdentifier: string, Weight: number): RecordSet => ({ SetIdent
 const PRIMARY = { SetIdentifier: 'first', Failover: 'PRIMARY' };
 const SECONDARY = { SetIdentifier: 'second', Failover: 'SECONDARY' };
 
-describe('away from home', () => {
+describe('moving record sets to the standby', () => {
   const checked = (more: RecordSet): RecordSet => alias(standby, { HealthCheckId: 'h', ...more });
   const page = alias(cdn, weight('page', 0));
   test.each([
@@ -48,9 +48,12 @@ describe('away from home', () => {
     ['has a fallback in the standby', [checked(PRIMARY), alias(standby, SECONDARY)], false],
     ['has a fallback at home', [checked(PRIMARY), alias(home, SECONDARY)], false],
     ['has only a page of its type', [checked(weight('site', 1)), page, alias6(standby, weight('site', 1))], true],
-  ])('the standby’s set loses its health check only before a static page: it %s', (_, sets, losesCheck) => {
-    expect(planRecordMoves(sets, traffic).some(({ before }) => before === sets[0])).toBe(losesCheck);
-  });
+  ])(
+    'the standby’s set loses its health check only if a maintenance page backs it up: it %s',
+    (_, sets, losesCheck) => {
+      expect(planRecordMoves(sets, traffic).some(({ before }) => before === sets[0])).toBe(losesCheck);
+    },
+  );
   test.each([
     ['no set', [], false, [alias(standby)]],
     ['no set', [], true, [alias(standby), alias6(standby)]],
@@ -60,7 +63,7 @@ describe('away from home', () => {
   ])('only missing simple sets are made: %s (%#)', (_, sets, ipv6, made) => {
     expect(planRecordMoves(sets, { ...traffic, ipv6 })).toEqual(made.map((after) => ({ after })));
   });
-  test('people read the old target of each set that was there', () => {
+  test('the description names the old target of each set that existed', () => {
     const moves = [
       { before: alias(home, PRIMARY), after: alias(standby, PRIMARY) },
       { before: cname('old.example.net'), after: cname(standby.target) },
@@ -73,7 +76,7 @@ describe('away from home', () => {
   });
 });
 
-describe('back home by the ledger', () => {
+describe('restoring record sets from the ledger', () => {
   const [before, after] = [alias(home, weight('a', 5)), alias(standby, weight('a', 5))];
   const www = { Name: 'www.example.com' };
   test('each set of each name gets its own old set', () => {
@@ -86,7 +89,7 @@ describe('back home by the ledger', () => {
       },
     );
   });
-  test('of two moves of a set in one operation the later counts', () => {
+  test('the later move counts if one operation moved a set twice', () => {
     const later = { before: { ...before, Weight: 9 }, after };
     expect(listNewestRecordMoves([[{ before, after }, later]])).toEqual([later]);
   });
@@ -100,7 +103,7 @@ describe('back home by the ledger', () => {
     ['one of its type leads home', [alias(home)], false],
     ['only another type leads home', [alias6(home)], true],
     ['the other leads elsewhere', [alias(standby)], true],
-  ])('a deleted set is a fault unless another stands in: %s', (_, now, isFault) => {
+  ])('a deleted set is a fault unless another set replaces it: %s', (_, now, isFault) => {
     const fault = expect.stringContaining("A 'a' was deleted by hand, it was weight 5");
     expect(planRecordRestore(now, [{ before, after }], back)).toEqual({ moves: [], ...(isFault && { fault }) });
   });
@@ -116,13 +119,13 @@ describe('back home by the ledger', () => {
     ['A was changed by hand: no such part, now evaluate target health', alias(standby), alias(standby, evaluating)],
     ['A was changed by hand, in GeoLocation', inCountry('DE'), inCountry('FR')],
     [`A was deleted by hand, it was -> ${standby.target}`, alias(standby), undefined],
-  ])('people read only what differs: %s', (says, written, now) => {
+  ])('the fault names only the fields that differ: %s', (says, written, now) => {
     expect(planRecordRestore(now === undefined ? [] : [now], [{ after: written }], back)).toEqual({
       moves: [],
       fault: `blog.example.com ${says}`,
     });
   });
-  test('neither the order of values nor a left-out false makes another set', () => {
+  test('sets are equal despite a different order of values or an omitted false', () => {
     const withValues = (...values: string[]) => ({ ResourceRecords: values.map((Value) => ({ Value })) });
     expect(isSameRecordSet(withValues('192.0.2.1', '192.0.2.2'), withValues('192.0.2.2', '192.0.2.1'))).toBe(true);
     const AliasTarget = { DNSName: home.target, HostedZoneId: home.zoneId };
@@ -130,7 +133,7 @@ describe('back home by the ledger', () => {
   });
 });
 
-describe('back home without the ledger', () => {
+describe('restoring record sets without the ledger', () => {
   test('each type is judged alone, and one that leads home stays', () => {
     const sets = [alias(home, PRIMARY), alias(standby, SECONDARY), alias6(standby, PRIMARY), alias6(cdn, SECONDARY)];
     expect(planRecordRestore(sets, [], back)).toEqual({ moves: [{ before: sets[2], after: alias6(home, PRIMARY) }] });

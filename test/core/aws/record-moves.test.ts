@@ -27,7 +27,7 @@ const alias = (target: string, more: object = {}): RecordSet => ({
 });
 const THERE = { DNSName: standby.target, HostedZoneId: standby.zoneId, EvaluateTargetHealth: false };
 
-describe('away from home', () => {
+describe('moving record sets to the standby', () => {
   test.each([
     ['failover', { Failover: 'PRIMARY', HealthCheckId: 'h' }],
     ['weighted', { Weight: 100 }],
@@ -66,7 +66,7 @@ describe('away from home', () => {
       { before: cname, after: { ...cname, ResourceRecords: [{ Value: standby.target }] } },
     ]);
   });
-  test('another load balancer of home is left too, and another region is not', () => {
+  test('a set for another load balancer at home moves too, but a set for a third region stays', () => {
     const green = alias('blog-green.elb.us-east-2.amazonaws.com', { Weight: 50, SetIdentifier: 'green' });
     const europe = alias('blog.elb.eu-west-1.amazonaws.com', { Weight: 50, SetIdentifier: 'eu' });
     expect(planRecordMoves([green, europe], traffic).map(({ before }) => before)).toEqual([green]);
@@ -85,7 +85,7 @@ describe('away from home', () => {
       AliasTarget: THERE,
     });
   });
-  test('AAAA that muster.yaml speaks of is made where it is missing, and moves in any case', () => {
+  test('a missing AAAA record is created only with ipv6, and an existing one always moves', () => {
     const types = (sets: readonly RecordSet[], ipv6: boolean) =>
       planRecordMoves(sets, { ...traffic, ipv6 }).map(({ after }) => after.Type);
     const [a, aaaa] = [alias(home.target), alias(home.target, { Type: 'AAAA' })];
@@ -97,7 +97,7 @@ describe('away from home', () => {
   });
 });
 
-describe('back home', () => {
+describe('restoring record sets to home', () => {
   const before = alias(home.target, { Weight: 100, SetIdentifier: 'home' });
   const after = { ...before, AliasTarget: THERE };
   const kept = [{ before, after }];
@@ -120,7 +120,7 @@ describe('back home', () => {
     expect(way.fault).toContain("A 'home'");
     expect(way.fault).toContain(says);
   });
-  test('without a word of it in the ledger only what is certain is written', () => {
+  test('without a recorded move, only sets with an unambiguous target are restored', () => {
     expect(planRecordRestore([alias(standby.target)], [], back).moves).toMatchObject([
       { after: { AliasTarget: { DNSName: home.target } } },
     ]);
@@ -148,7 +148,7 @@ describe('back home', () => {
     const newer = { before: { ...before, Weight: 1 }, after: { ...after, Weight: 1 } };
     expect(listNewestRecordMoves([[newer], kept])).toEqual([newer]);
   });
-  test('sets with other members differ', () => {
+  test('sets differ by their weight, but not by the case of their name', () => {
     expect(isSameRecordSet(before, { ...before, Weight: 99 })).toBe(false);
     expect(isSameRecordSet(before, { ...before, Name: 'Blog.example.com' })).toBe(true);
   });
@@ -159,7 +159,7 @@ describe('after home’s load balancer was rebuilt', () => {
   const rebuilt = { ...traffic, home: next };
   const kept = { Weight: 100, SetIdentifier: 'home', HealthCheckId: 'hc' };
   const after = { ...alias(standby.target, kept), AliasTarget: THERE };
-  test('the old set leads to the new one, and is otherwise as it was', () => {
+  test('the restored set points to the new load balancer, and keeps its other fields', () => {
     const AliasTarget = { DNSName: next.target, HostedZoneId: 'ZNEXT', EvaluateTargetHealth: true };
     const before = alias(home.target, kept);
     expect(rebaseMoveOnCurrentHome({ before, after }, home, rebuilt)).toEqual({
@@ -167,7 +167,7 @@ describe('after home’s load balancer was rebuilt', () => {
       after,
     });
   });
-  test('so does a CNAME', () => {
+  test('a restored CNAME points to the new load balancer', () => {
     const before = { Name: 'blog.example.com.', Type: 'CNAME', TTL: 7, ResourceRecords: [{ Value: home.target }] };
     expect(rebaseMoveOnCurrentHome({ before, after }, home, rebuilt).before).toEqual({
       ...before,
@@ -177,7 +177,7 @@ describe('after home’s load balancer was rebuilt', () => {
   test.each([
     ['led to another load balancer of home', alias('green.elb.us-east-1.amazonaws.com'), rebuilt],
     ['leads to the one of muster.yaml', alias(home.target), traffic],
-  ])('a set stays whole that %s', (_, before, now) => {
+  ])('a set is restored unchanged if it %s', (_, before, now) => {
     expect(rebaseMoveOnCurrentHome({ before, after }, home, now)).toEqual({ before, after });
   });
 });
@@ -215,7 +215,7 @@ describe('after people gave home’s set weight 0', () => {
     [100, 0],
     [10, 90],
     [0, 0],
-  ])('the weights %i and %i end the fault, and stay', async (Weight, standbyWeight) => {
+  ])('the weights %i and %i clear the fault, and are left unchanged', async (Weight, standbyWeight) => {
     const { fault, setsToDestination } = await preview(weigh(Weight, standbyWeight));
     expect([fault, setsToDestination]).toEqual([undefined, [{ ...homeSet, Weight }]]);
   });

@@ -28,7 +28,7 @@ describe('the names of snapshots', () => {
       'muster-stale-shop-use1-failback-shop-20261120-2314-7f3a-2',
     );
   });
-  test('match the pattern of the right to them, wherever they are cut', () => {
+  test('match the pattern in the IAM policy, wherever they are truncated', () => {
     for (let length = 1; length <= 63; length += 1) {
       const beginning = `muster-stale-${'a-'.repeat(40).slice(0, length).replace(/-$/, 'b')}-`;
       const pattern = getSnapshotNamePattern(beginning);

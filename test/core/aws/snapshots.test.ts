@@ -45,7 +45,7 @@ test('a snapshot with a similar name is no rescue snapshot', () => {
   expect(idsOf([...others.map((id) => seen(id, '25')), older])).toEqual([older.id, undefined]);
 });
 
-test('another cluster’s rescue snapshot and copy are not this one’s, whatever begins with its name', () => {
+test('the rescue snapshot and copy of another cluster are ignored, even if the names share a prefix', () => {
   const foreign = ['blog-use1', 'shop-use10', 'old-shop-use1'].flatMap((cluster) => [
     seen(`${RESCUE_SNAPSHOT_PREFIX}${cluster}-9`, '28', { cluster }),
     seen(`${RESCUE_COPY_PREFIX}${cluster}-9`, '28', { cluster }),

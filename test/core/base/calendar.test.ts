@@ -14,7 +14,7 @@ const at = (iso: string, zone: string) => {
   return `${day} ${time}`;
 };
 
-describe('the time on the wall', () => {
+describe('local time', () => {
   test('skips an hour in spring, and shows one twice in autumn', () => {
     expect(at('2027-03-28T00:59:00Z', 'Europe/Berlin')).toBe('2027-03-28 01:59');
     expect(at('2027-03-28T01:00:00Z', 'Europe/Berlin')).toBe('2027-03-28 03:00');
@@ -22,19 +22,19 @@ describe('the time on the wall', () => {
     expect(at('2027-10-31T01:30:00Z', 'Europe/Berlin')).toBe('2027-10-31 02:30');
   });
 
-  test('begins a day that has no midnight at one', () => {
+  test('starts the day at 01:00 if daylight saving skips midnight', () => {
     expect(at('2027-04-22T21:59:00Z', 'Africa/Cairo')).toBe('2027-04-22 23:59');
     expect(at('2027-04-29T22:00:00Z', 'Africa/Cairo')).toBe('2027-04-30 01:00');
   });
 
-  test('has zones of quarter hours, and of another day', () => {
+  test('supports zones with quarter-hour offsets or a different date', () => {
     expect(at('2027-01-01T00:00:00Z', 'Asia/Kathmandu')).toBe('2027-01-01 05:45');
     expect(at('2027-01-01T00:00:00Z', 'Pacific/Kiritimati')).toBe('2027-01-01 14:00');
     expect(at('2027-01-01T00:00:00Z', 'America/Los_Angeles')).toBe('2026-12-31 16:00');
   });
 });
 
-test('a time zone is a name of the IANA database: an offset knows no summer', () => {
+test('a time zone must be an IANA name, because an offset ignores daylight saving', () => {
   expect(['Europe/Lisbon', 'UTC', 'America/Argentina/Buenos_Aires'].filter(isTimeZone)).toHaveLength(3);
   expect(['Mars/Olympus', '+02:00', '', 'Lisbon'].filter(isTimeZone)).toEqual([]);
 });
@@ -47,7 +47,7 @@ test('days are counted by the calendar, over months, leap days and changes of th
   expect(['2028-02-29', '2027-02-29', '2027-13-01', '27-01-01', ''].filter(isDay)).toEqual(['2028-02-29']);
 });
 
-test('quiet hours go over midnight or not, and the same time twice is none', () => {
+test('quiet hours may span midnight, and are empty if start and end are equal', () => {
   const late = { from: '18:00', to: '09:00' };
   expect(['17:59', '18:00', '00:00', '08:59', '09:00'].map((time) => isInQuietHours(late, time))).toEqual([
     false,

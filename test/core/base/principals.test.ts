@@ -10,7 +10,7 @@ test.each([
   ['a role that enforces its sessions’ names', session('on-call'), undefined],
   ['any other role', session('admin'), 'admin'],
   ['a role that only begins like one', session('on-call-2'), 'on-call-2'],
-])('%s', (_, principal, role) => {
+])('whether an AWS principal proves a person’s identity: %s', (_, principal, role) => {
   expect(findUnprovenSessionRole(NAMED, principal)).toBe(role);
 });
 

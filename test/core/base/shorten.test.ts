@@ -6,7 +6,7 @@ const CALLER = 'User: arn:aws:sts::111122223333:assumed-role/muster-step-promote
 const GLOBAL = 'arn:aws:rds::111122223333:global-cluster:shop';
 const REFUSED = 'AWS refused to make the cluster shop-usw2 the writer of shop:';
 
-describe('a refusal of AWS that is cut keeps its cause', () => {
+describe('a truncated AWS error keeps its cause', () => {
   test.each([
     [
       `${CALLER} is not authorized to perform: rds:FailoverGlobalCluster on resource: ${GLOBAL} with an explicit deny in a service control policy`,
@@ -35,7 +35,7 @@ describe('a refusal of AWS that is cut keeps its cause', () => {
   });
 });
 
-test('a first sentence begins behind the code of an error, and names the cause', () => {
+test('the first sentence of an error omits the error code and names the cause', () => {
   expect(quoteFirstSentence('DisabledException: arn:aws:kms:us-west-2:1:key/mrk-1 is disabled. Enable it', 90)).toBe(
     'DisabledException: mrk-1 is disabled',
   );
@@ -69,7 +69,7 @@ test.each([
     'The record of the approvals is not genuine.',
   ],
   ['a'.repeat(50), 20, `${'a'.repeat(17)}...`],
-])('what is said in short ends with a whole sentence or clause, and one full stop: %s', (text, limit, shown) => {
+])('a shortened text ends with a whole sentence or clause, and one full stop: %s', (text, limit, shown) => {
   expect(withFullStop(shortenToSentences(text, limit))).toBe(shown);
 });
 

@@ -5,7 +5,7 @@ test.each([
   [3, [0, 0, 0, 0, 3]],
   [12, [5, 2, 0, 0, 5]],
   [100, [20, 20, 20, 20, 20]],
-])('each of %i applications has one turn in a cycle', (count, countsByMinute) => {
+])('each of %i applications is scheduled exactly once in a cycle', (count, countsByMinute) => {
   const names = Array.from({ length: count }, (_, nth) => `app${nth}`);
   const config = { applications: Object.fromEntries(names.map((name) => [name, {}])) };
   const turns = [0, 1, 2, 3, 4].map((minute) =>

@@ -28,10 +28,10 @@ test.each([
   ['the applied manifest lacks the count', ['muster'], recordApply({}), /^$/],
   ['the count was handed over', ['muster', 'keep-replicas'], {}, /^$/],
   ['the team declares it ignored', ['kustomize-controller'], { 'muster/gitops-ignores-counts': 'true' }, /^$/],
-])('the warning about a GitOps tool when %s', (_, owners, annotations, expected) => {
+])('readiness decides whether to warn of a GitOps tool when %s', (_, owners, annotations, expected) => {
   expect(listControllerWarnings(buildWorkload(owners, annotations)).join()).toMatch(expected);
 });
 
-test('the last writer of the count is named, and a tool in doubt is not', () => {
+test('the last manager that wrote the replica count is named, but an uncertain GitOps tool is not', () => {
   expect([['helm'], ['muster']].map((owners) => findManagingTool(buildWorkload(owners)))).toEqual(['Helm', undefined]);
 });

@@ -29,7 +29,7 @@ test.each([
   ['the Job web', ownedBy('Job', 'web')],
   ['the CronJob report', ownedBy('Job', 'report-29970720')],
   ['the StatefulSet cache', ownedBy('StatefulSet', 'cache')],
-])('pods of %s hold no fence, and readiness names them once', (name, metadata) => {
+])('pods of %s do not delay the fence, and readiness names them once', (name, metadata) => {
   expect(observe({ pods: [createPod(metadata), createPod(metadata)] })).toMatchObject({
     present: 0,
     neighbours: [name],
@@ -43,7 +43,7 @@ test.each([
   ['a ReplicaSet and no hash', ownedBy('ReplicaSet', 'old-5d8f')],
   ['a ReplicaSet that is not named after its hash', { ...ownedBy('ReplicaSet', 'old'), labels: HASH }],
   ['an owner of an unknown kind', { ...ownedBy('CloneSet', 'other-5d8f'), labels: HASH }],
-])('a pod with %s holds the fence, and readiness says so', (_, metadata) => {
+])('a pod with %s keeps the fence unconfirmed, and readiness says so', (_, metadata) => {
   expect(observe({ pods: [createPod(metadata)] })).toMatchObject({
     present: 1,
     warnings: [expect.stringContaining('no fence is confirmed')],
@@ -56,12 +56,12 @@ test.each([3, 253])('a Deployment with a name of %i letters recognises its own p
   expect(observe({ deployment: createDeployment({ name }), pods })).toMatchObject({ present: 1, warnings: [] });
 });
 
-test('a neighbour that has ended, or that muster.yaml names, is no finding', () => {
+test('another workload’s pod is no finding if it has ended or muster.yaml names the workload', () => {
   const pods = [createPod(ofDeployment('jobs')), createPod(ownedBy('Job', 'migrate'), { phase: 'Succeeded' })];
   expect(observe({ pods, namedDeployments: ['web', 'jobs'] })).toMatchObject({ present: 0, warnings: [] });
 });
 
-test('a neighbour that cannot start is not given as the cause of a slow start', () => {
+test('another workload’s pod that cannot start is not blamed for a slow start', () => {
   const pods = [createPod(ofDeployment('other'), { conditions: [{ reason: 'Unschedulable' }] })];
   expect(observe({ pods }, 2).startFailure).toBeUndefined();
 });
@@ -80,13 +80,13 @@ test('readiness warns of an operator that owns the Deployment', () => {
 
 const RESTING = service({ min: 0, restingMin: 3, desired: 0, max: 8 });
 
-test('a resting minimum needs no stop, and a start does not lower it', () => {
+test('an autoscaler at zero replicas needs no stop, and a start does not lower its minimum', () => {
   expect(planServiceStop(RESTING, [])).toBeUndefined();
   expect(planCapacityRaise(RESTING, { min: 0, desired: 0, max: 8 })).toBeUndefined();
   expect(planCapacityRaise(RESTING, { min: 2, desired: 2, max: 2 })).toEqual({ min: 3, desired: 3, max: 8 });
 });
 
-test('a report does not take a stopped Deployment with its old bounds for one that is set back', () => {
+test('a report does not treat a stopped Deployment as restored just because it has its old bounds', () => {
   expect(isSameResourceValue({ min: 3, desired: 4, max: 8 }, toCapacity(RESTING))).toBe(false);
 });
 
@@ -98,7 +98,7 @@ test.each([{ desired: 1 }, { min: 1 }, { max: 2 }])('a driver’s resting minimu
   ]);
 });
 
-test('Flagger’s copy is a problem and holds the fence, unless muster.yaml names it', () => {
+test('Flagger’s copy of a Deployment is a problem and delays the fence, unless muster.yaml names it', () => {
   const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web-primary' }, maxReplicas: 4 };
   const scaledBy = (metadata: object) => ({
     primaryAutoscalers: [v.parse(AutoscalerSchema, { metadata: { name: 'web-primary', ...metadata }, spec })],
@@ -111,7 +111,7 @@ test('Flagger’s copy is a problem and holds the fence, unless muster.yaml name
   expect(observe(scaledBy({}))).toMatchObject({ present: 0, problems: [] });
 });
 
-test('a driver that means something else by managedBy or neighbours still answers', () => {
+test('a driver’s response is accepted even if managedBy or neighbours has an unexpected type', () => {
   const counts = { desired: 1, ready: 1, present: 1 };
   const answer = { ...counts, managedBy: { team: 'pay' }, neighbours: 3 };
   expect(v.parse(COUNT_OBSERVATION_FORMAT.schema, answer)).toEqual({ ...counts, managedBy: '', neighbours: [] });

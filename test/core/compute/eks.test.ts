@@ -108,4 +108,6 @@ test.each([
   [{ min: 6 }, { minReplicas: 6, maxReplicas: 6 }],
   [{ max: 0 }, { minReplicas: 1, maxReplicas: 1 }],
   [{ min: 2, max: 3 }, undefined],
-])('the bounds %j become %j', (wanted, written) => expect(planBounds(autoscaler, wanted)).toEqual(written));
+])('the requested autoscaler bounds %j become %j', (wanted, written) =>
+  expect(planBounds(autoscaler, wanted)).toEqual(written),
+);

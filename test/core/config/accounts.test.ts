@@ -91,7 +91,7 @@ const cases: readonly [string, (raw: ReturnType<typeof parse>) => void, string, 
     /applications\.shop, which lives in another/,
   ],
 ];
-test.each(cases)('%s', (_, change, key, fix) => {
+test.each(cases)('an invalid account setting is refused with its key and fix: %s', (_, change, key, fix) => {
   const problem = problemsOf(elsewhere(change)).find((one) => one.key === key);
   expect(problem?.fix).toMatch(fix);
 });
@@ -99,15 +99,15 @@ test.each(cases)('%s', (_, change, key, fix) => {
 describe('an external id', () => {
   const withId = (externalId: unknown): readonly string[] =>
     problemsOf(elsewhere((r) => (r.applications.shop.account.externalId = externalId))).map((one) => one.fix);
-  test.each(['x', 'with space', 'ü-7f3a', 'a'.repeat(1225)])('STS would not take %s', (id) => {
+  test.each(['x', 'with space', 'ü-7f3a', 'a'.repeat(1225)])('is refused if STS would reject it: %s', (id) => {
     expect(withId(id).join()).toMatch(/2 to 1224 letters/);
   });
-  test.each(['ab', 'A.b_c+d=e,f@g:h/i-0', 'a'.repeat(1224)])('STS takes %s', (id) => {
+  test.each(['ab', 'A.b_c+d=e,f@g:h/i-0', 'a'.repeat(1224)])('is accepted if STS accepts it: %s', (id) => {
     expect(withId(id).join()).not.toMatch(/2 to 1224 letters/);
   });
 });
 
-test.each([111122223333, '11112222333', '1111-2222-3333'])('%s is no account', (id) => {
+test.each([111122223333, '11112222333', '1111-2222-3333'])('%s is refused as an account id', (id) => {
   const problems = problemsOf(elsewhere((r) => (r.applications.shop.account.id = id)));
   expect(problems.map((one) => one.fix).join()).toMatch(/12 digits, in quotation marks/);
 });

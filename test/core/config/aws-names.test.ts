@@ -142,7 +142,7 @@ function texts(schema: Schema, path = ''): readonly (readonly [path: string, kin
 }
 const oneSide = (path: string): string => path.replace(/\.(\d+)/g, '[]').replace(/\.standby\b/, '.home');
 
-describe('an ARN where a name belongs', () => {
+describe('an ARN in place of a resource name', () => {
   const named = parseConfig(written('name'));
 
   test('is the same as the name, in every key', () => {
@@ -152,7 +152,7 @@ describe('an ARN where a name belongs', () => {
     expect(asArns).toEqual(named);
   });
 
-  test.each(OTHER_STRATEGIES)('is the same in %s with %j', (file, traffic, rows) => {
+  test.each(OTHER_STRATEGIES)('is equivalent to the name in %s with %j', (file, traffic, rows) => {
     const [asNames, asArns] = ([1, 2] as const).map((column) => {
       const raw = parse(readFileSync(new URL(`../../../examples/configs/${file}`, import.meta.url), 'utf8'));
       const [app = { traffic: {} }] = Object.values<{ traffic: object }>(raw.applications);
@@ -164,7 +164,7 @@ describe('an ARN where a name belongs', () => {
     expect(asArns).toEqual(asNames);
   });
 
-  test('is tried here for every key that takes a name of AWS', () => {
+  test('is covered by these tests for every key that takes an AWS name', () => {
     const kinds = new Map(texts(ConfigSchema as unknown as Schema).map(([path, kind]) => [path, kind]));
     const ofAws = [...kinds].filter(([, kind]) => kind !== 'other' && kind !== 'region').map(([path]) => oneSide(path));
     const tried = [...NAMED, ...OTHER_STRATEGIES.flatMap(([, , rows]) => rows)].map(

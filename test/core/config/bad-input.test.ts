@@ -105,7 +105,7 @@ const SLIPS: readonly (readonly [what: string, from: string, to: string, says: s
   ],
 ];
 
-describe('a slip is named with its line, its value and the fix, and nothing else is', () => {
+describe('a mistake gives exactly one error, with its line, its value and the fix', () => {
   const yaml = SLIPS.reduce((text, [, from, to]) => changed(text, from, to), YAML);
   const problems = problemsOf(parseConfig(yaml));
 
@@ -114,7 +114,7 @@ describe('a slip is named with its line, its value and the fix, and nothing else
     expect(problems).toContain(`muster.yaml:${lineOf(yaml, text)}: ${says}`);
   });
 
-  test('all of them at once, in the order of the file', () => {
+  test('several mistakes are reported together, in the order of the file', () => {
     expect(problems).toHaveLength(SLIPS.length);
     const lines = problems.map((problem) => Number(problem.split(':')[1]));
     expect(lines).toEqual(lines.toSorted((a, b) => a - b));

@@ -35,7 +35,7 @@ describe('a wrong value is named with its key, value, line and fix', () => {
   });
 });
 
-describe('a word where a number or a switch belongs is named', () => {
+describe('a string in place of a number or boolean is reported', () => {
   const unlike = all.filter(({ kind, value }) => kind === 'value' && typeof value !== 'string');
   const mistake = mistakes(whole, unlike, (document, path) => void document.setIn(path, `word ${markAt(path)}`));
   test.each(unlike.map(({ path }) => [named(path), `word ${markAt(path)}`] as const))('%s', (key, word) => {
@@ -45,7 +45,7 @@ describe('a word where a number or a switch belongs is named', () => {
   });
 });
 
-describe('an empty text is named', () => {
+describe('an empty string is reported', () => {
   const texts = all.filter(({ kind, value }) => kind === 'value' && typeof value === 'string');
   const mistake = mistakes(whole, texts, (document, path) => void document.setIn(path, ''));
   test.each(texts.map(({ path }) => named(path)))('%s', (key) => {
@@ -56,7 +56,7 @@ describe('an empty text is named', () => {
   });
 });
 
-describe('a key that is missing is asked for by name, on the line of what it belongs to', () => {
+describe('a missing key is reported by name, on the line of its parent', () => {
   const optional =
     /\.(services|ttl_s|zoneId|resolvers|interval_s|threshold|account|prewarm|restartTasks|listener|fence|workers|worker|approver|targetGroupArn|stuckAfter_minutes|writesThrough|writeUrl|inARow|every_s|within_minutes|alarms|bus|group|requesterCounts|expires_minutes|page_minutes|approverGroup|prewarmKept_minutes|infrastructureCode|variables|plans|drill|smokeTests|contains|within_ms)$|\.drill\.record$|\.variables\.\w+$|^paging$|^deployment\b|^approvals(\.\w+|\.promote\.people)?$|^drills\b|^people\.(dee|\w+\.(slack|aws))\b|^(people|applications)\.\w+$/;
   const keys = all.filter(({ path }) => typeof path.at(-1) === 'string');
@@ -271,7 +271,7 @@ test('all problems are listed at once', () => {
 test.each([
   ['a tab', 'version: 1\n\tslack: {}\n', 2],
   ['an open bracket', 'version: [1\n', 2],
-])('what is not YAML is said with its line: %s', (_, yaml, line) => {
+])('a YAML syntax error is reported with its line: %s', (_, yaml, line) => {
   const [problem] = problemsOf(yaml);
   expect(problem).toMatchObject({ key: '(the file)' });
   expect(problem?.line).toBeLessThanOrEqual(line);

@@ -15,7 +15,7 @@ describe('missing settings have safe defaults', () => {
     });
   });
 
-  test('a rule that names the number of people alone keeps the rest', () => {
+  test('an approval rule that sets only the number of people keeps the other defaults', () => {
     expect(approvals({ promote: { people: 3 } }).promote).toEqual({
       people: 3,
       requesterCounts: true,
@@ -25,7 +25,7 @@ describe('missing settings have safe defaults', () => {
     });
   });
 
-  test('a person is no approver', () => {
+  test('a person is not an approver by default', () => {
     expect(config().people['dee']).toMatchObject({ approver: false });
   });
 
@@ -40,7 +40,7 @@ describe('missing settings have safe defaults', () => {
   });
 });
 
-test('workers say where each of them is, in both regions', () => {
+test('a worker must be identified in both regions', () => {
   const workers = shop(
     config((raw) => {
       raw.applications.shop['workers'] = [

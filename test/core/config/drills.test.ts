@@ -43,7 +43,7 @@ test('an application can have an interval of its own', () => {
   expect(getRehearsalInterval(written, 'blog').every_days).toBe(90);
 });
 
-describe('is refused, with what to write instead', () => {
+describe('an invalid drill setting is refused with its fix', () => {
   test.each([
     ['an unknown time zone', { timeZone: 'Mars/Olympus' }, 'drills.timeZone', /IANA/],
     ['an offset, which has no summer time', { timeZone: '+02:00' }, 'drills.timeZone', /Europe\/Lisbon/],

@@ -19,7 +19,7 @@ test('`database: none` is short for `kind: none`', () => {
   expect(result).toMatchObject({ value: { config: { applications: { shop: { database: { kind: 'none' } } } } } });
 });
 
-test('another kind in the place of a mapping is asked for its keys', () => {
+test('any other database kind given as a string gets an error that asks for its keys', () => {
   const text = changed((raw) => Object.assign(raw.applications.shop, { database: 'aurora-global' }));
   expect(problemsOf(text)).toContain('database.maxLoss_s is (missing): add this key, such as `maxLoss_s: 30`');
 });
@@ -46,7 +46,7 @@ test.each([
   ['drill', false, 'is false: remove this key'],
   ['drill.isolate', true, 'such as `{ subnets: [subnet-0a1b2c3d] }`'],
   ['database.addInstance', 'db.r6g.large', 'such as `{ class: db.r6g.2xlarge }`'],
-])('%s: %j is told what to write in its place', (key, value, says) => {
+])('%s: %j gets an error that says what to write instead', (key, value, says) => {
   const document = parseDocument(YAML);
   document.setIn(['applications', 'shop', ...key.split('.')], value);
   expect(problemsOf(String(document)).split('\n')).toEqual([expect.stringContaining(says)]);
@@ -79,15 +79,17 @@ test.each([
   expect(parseWith(['x']).ok).toBe(false);
 });
 
-describe('a file beyond the limits is refused with the limit', () => {
+describe('the limits on muster.yaml', () => {
   const nested = (inner: string): string => `${'['.repeat(60)}${inner}${']'.repeat(60)}`;
   test.each([
     ['its size', `a: ${'x'.repeat(2 * 2 ** 20)}`, /larger than 2 MB/],
     ['brackets', `version: 1\na: ${'['.repeat(50_000)}`, /^muster.yaml:2: .* more than 100 levels/],
     ['dashes', `a:\n${'- '.repeat(50_000)}x`, /more than 100 levels/],
     ['anchors', `a: &a ${nested('x')}\nb: ${nested('*a')}`, /more than 100 levels/],
-  ])('by %s', (_, text, says) => expect(problemsOf(text)).toMatch(says));
+  ])('a file that exceeds a limit is refused with that limit: %s', (_, text, says) =>
+    expect(problemsOf(text)).toMatch(says),
+  );
 
-  test('and 100 levels are read', () =>
+  test('a file that is nested 100 levels deep is accepted', () =>
     expect(problemsOf(`a: ${'['.repeat(99)}x${']'.repeat(99)}`)).not.toContain('levels'));
 });

@@ -17,7 +17,7 @@ test('only changes since the deployment are named', () => {
   expect(listChangedSections(undefined, config())).toBeUndefined();
 });
 
-test('fits into the environment of a function however many applications there are', () => {
+test('the configuration stamp fits into a function’s environment for any number of applications', () => {
   const base = config();
   const many = (count: number, bake_minutes: number) => ({
     ...base,

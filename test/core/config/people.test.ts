@@ -26,6 +26,6 @@ test.each([
   ]);
 });
 
-test('a session counts where the role enforces its name, and muster.yaml says so', () => {
+test('a role session is accepted as an identity if muster.yaml says that the role enforces session names', () => {
   expect(problemsOf([ROLE], { rolesWithNamedSessions: ['admin'] })).toEqual([]);
 });

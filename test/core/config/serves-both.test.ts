@@ -34,9 +34,11 @@ test.each<[string, Path, unknown]>([
     ['other'],
     parseDocument(EXAMPLE.replaceAll('cart', 'other')).toJS().applications.other,
   ],
-])('%s is refused', (key, path, value) => expect(listRefusedKeys(path, value)).toContain(key));
+])('with serves: both, an invalid %s is refused', (key, path, value) =>
+  expect(listRefusedKeys(path, value)).toContain(key),
+);
 
-test('another strategy than record is refused', () => {
+test('serves: both refuses any strategy other than record', () => {
   const document = parseDocument(YAML);
   document.setIn(['applications', 'shop', 'serves'], 'both');
   expect(problemsOf(String(document)).map(({ key }) => key)).toContain('applications.shop.traffic.strategy');

@@ -78,7 +78,7 @@ test.each<[string, Change, string, RegExp, string?]>([
     /may miss what it writes there\. Replicate/,
   ],
 ])(
-  '%s that two applications name is warned of, with both keys, the harm and the fix',
+  '%s that two applications share gets a warning with both keys, the harm and the fix',
   (_, change, key, says, first = key) => {
     const warnings = warningsOf(change);
     expect(warnings).toEqual([expect.stringContaining(`applications.other.${key} is `)]);
@@ -98,7 +98,7 @@ test.each<[string, Change, string, string]>([
     'traffic.home.target',
     'traffic.home.target',
   ],
-])('a fenced application without target groups is warned of behind a shared %s', (_, share, key, others) => {
+])('a fenced application without target groups gets a warning if it shares a %s', (_, share, key, others) => {
   const warnings = warningsOf((shop, other) => {
     shop.fence = { listeners: [LISTENER] };
     for (const service of shop.services) delete service.home.targetGroupArn;
@@ -118,7 +118,7 @@ test('applications with target groups of their own share a load balancer without
     }),
   ).toEqual([]));
 
-test('the same name in another account is another thing', () =>
+test('resources with the same name in different accounts are not shared', () =>
   expect(
     warningsOf((shop, other) => {
       other.database.home = shop.database.home;

@@ -28,7 +28,7 @@ test.each([
   expect(load(withHome(target))).toMatchObject({ warnings: [], app: { traffic: { home: { zoneId } } } }),
 );
 
-test('the zone of another name is asked for', () =>
+test('the hosted zone is required if it cannot be derived from the target’s name', () =>
   expect(problemsOf(withHome('ireland.example.com'))).toMatchObject([
     { key: 'applications.api.traffic.home.zoneId', value: '(missing)', fix: expect.stringContaining('hostedZoneId') },
   ]));
@@ -39,7 +39,7 @@ test('a zone of another region keeps its value, with a warning', () =>
     warnings: [{ fix: expect.stringMatching(/belongs to us-east-1.*Z32O12XQLNTSW2/) }],
   }));
 
-test('`armed: false` is the same file as none', () =>
+test('`armed: false` is equivalent to omitting the key', () =>
   expect(load(`${FILE}    armed: false\n`)).toStrictEqual(load(FILE)));
 
 test('a flat group is one wave, and a mistake is named where it was typed', () => {

@@ -8,7 +8,7 @@ const [ACCELERATOR, NAME] = [read('accelerator'), read('database-name')];
 const FUNCTION_SWITCH = '      - { kind: function, name: uploads, function: { observe: look, set: turn } }\n';
 const addSwitch = (line: string): string => NAME.replace('    switches:\n', `$&${line}`);
 
-test('a team’s switch knows its application, whatever the file says', () => {
+test('the parser adds the application’s name and regions to a team’s switch', () => {
   const result = parseConfig(addSwitch(FUNCTION_SWITCH));
   expect(result.ok && result.value.config.applications['tasks']?.switches?.[0]).toMatchObject({
     function: { observe: 'look', set: 'turn', application: 'tasks', regions: ['eu-west-1', 'eu-central-1'] },
@@ -64,7 +64,7 @@ test.each([
     ),
   ],
   ['switches', 'at most 10', addSwitch(FUNCTION_SWITCH.repeat(10))],
-])('%s is refused: %s', (key, fix, text) => {
+])('an invalid %s is refused with the fix "%s"', (key, fix, text) => {
   const result = parseConfig(text);
   expect(result.ok ? [] : result.failure).toContainEqual(
     expect.objectContaining({

@@ -16,7 +16,7 @@ function warningsOf(change: (shop: Raw, file: Raw) => void): readonly string[] {
 
 test('the example has no warning', () => expect(warningsOf(() => undefined)).toEqual([]));
 
-test('typographic quotation marks around a text are warned of: they are part of it', () => {
+test('typographic quotation marks around a value get a warning, because they become part of it', () => {
   const warnings = warningsOf((shop) => {
     shop.traffic.flag.key = '“shop/active”';
     shop.drill.smokeTests[0].contains = 'The “Shop”';
@@ -26,7 +26,7 @@ test('typographic quotation marks around a text are warned of: they are part of 
   ]);
 });
 
-test('an active region without tasks is warned of, if the idle one has some', () => {
+test('an active capacity of zero gets a warning if the idle capacity is higher', () => {
   const [warning, ...others] = warningsOf((shop) => {
     shop.services[0].active = { min: 0, desired: 0, max: 4 };
     shop.services[1].active = { min: 0, desired: 0, max: 4 };
@@ -37,7 +37,7 @@ test('an active region without tasks is warned of, if the idle one has some', ()
   expect(others).toEqual([]);
 });
 
-test('with two approvers no approver could ask for a deletion, which two others must approve', () => {
+test('a list of two approvers gets a warning, because a deletion needs two besides the requester', () => {
   const [warning, ...others] = warningsOf((_, file) => {
     delete file.people.chen.approver;
   });

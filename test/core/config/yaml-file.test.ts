@@ -40,7 +40,7 @@ describe('the file as it was saved', () => {
     ]);
   });
 
-  test('a character that an earlier program lost is to be typed again', () => {
+  test('a replacement character left by another program gets an error that asks to retype it', () => {
     const [problem] = problemsOf(parseConfig(bytes(changed('Ana Souza', 'Jos\ufffd Souza'))));
     expect(problem).toMatch(new RegExp(`^muster\\.yaml:${ANA}: .* type it again`));
   });
@@ -98,7 +98,7 @@ describe('anchors, aliases and merge keys', () => {
     });
   });
 
-  test('merge keys are merged, and the own keys go before', () => {
+  test('merge keys are merged, and a mapping’s own keys take precedence', () => {
     const read = parseConfig(changed(IDLE, 'idle: { <<: *small, desired: 2 }', anchored));
     const idle = read.ok ? read.value.config.applications['shop']?.services[1]?.idle : undefined;
     expect(idle).toEqual({ min: 1, desired: 2, max: 2 });

@@ -12,7 +12,7 @@ const rules = (...changes: Partial<ReplicationRule>[]) => ({
 });
 const Bucket = 'arn:aws:s3:::photos-usw2';
 
-describe('a bucket', () => {
+describe('the replication verdict on a bucket', () => {
   test.each<[string, Partial<BucketObserved>, keeps: string, hasAll: string]>([
     ['with nothing on its way', {}, 'yes', 'yes'],
     ['with an object on its way', { metrics: metrics({ pendingObjects: [at(1), at(0)] }) }, 'yes', 'no'],
@@ -64,7 +64,7 @@ test('a planned move says how far a bucket is behind, as S3 measured it', () => 
   });
 });
 
-describe('what a bucket loses with home', () => {
+describe('a bucket’s data loss when home is lost', () => {
   const lost = (change: Partial<BucketObserved>) => estimateBucketLoss(bucket(change), { ...way, isForced: true });
 
   test('is the age of the newest data point and the largest lag, whatever the newest value shows', () => {
@@ -91,7 +91,7 @@ describe('what a bucket loses with home', () => {
   });
 });
 
-describe('what the rules leave out', () => {
+describe('objects that the replication rules exclude', () => {
   const kms = { SourceSelectionCriteria: { SseKmsEncryptedObjects: { Status: 'Enabled' } } };
   const archive = { Destination: { Bucket, StorageClass: 'DEEP_ARCHIVE', Metrics: { Status: 'Enabled' } } };
   const under = (Prefix: string) => ({ Filter: { Prefix } });
@@ -133,7 +133,7 @@ describe('what the rules leave out', () => {
   });
 });
 
-describe('a fault that was known before', () => {
+describe('a previously recorded replication fault', () => {
   const lost = { rules: unknown('silent'), usesKms: unknown('silent'), failedCopies: unknown('silent') };
   const lossWith = (kind: 'failed' | 'kms', change: Partial<BucketObserved>) =>
     estimateBucketLoss(bucket(change), { ...way, isForced: true }, [{ kind, says: 'as the watch saw' }]);
@@ -144,7 +144,7 @@ describe('a fault that was known before', () => {
   test('of a rule ends when the rule is right', () => {
     expect(lossWith('kms', {}).loss).toBe('up-to');
   });
-  test('of failed copies ends with a job, and not when CloudWatch has forgotten them', () => {
+  test('of failed copies is cleared by a batch job, and not by the expiry of CloudWatch’s metrics', () => {
     expect(lossWith('failed', {}).loss).toBe('not-measured');
     expect(lossWith('failed', { failedCopies: failed(0, true) }).loss).toBe('up-to');
   });

@@ -20,7 +20,9 @@ test.each([
   ['db.z1d.large', undefined],
   ['db.r6i.metal', undefined],
   ['db.r6i.constructor', undefined],
-])('%s has %s GiB', (name, memory_GiB) => expect(findMemory_GiB(toInstanceSize(name, 128))).toBe(memory_GiB));
+])('the instance class %s has %s GiB of memory', (name, memory_GiB) =>
+  expect(findMemory_GiB(toInstanceSize(name, 128))).toBe(memory_GiB),
+);
 
 test.each([
   ['db.r7g.large', 128, 'db.r7g.8xlarge'],
@@ -56,7 +58,7 @@ describe('a promote', () => {
     ['smaller than the class, beside an unknown home', [own('db.r6g.large')], undefined, 'after-move'],
     ['as large as home', [own('db.r6g.large')], 'db.x2g.medium', undefined],
     ['as large as the class', [own('db.x2g.xlarge')], 'db.r6g.8xlarge', undefined],
-  ])('to a standby that is %s', (_, instances, home, when) =>
+  ])('plans whether and when to add an instance to a standby that is %s', (_, instances, home, when) =>
     expect(plan(withKey, instances, home).planFields.addInstance?.when).toBe(when),
   );
 
@@ -67,7 +69,7 @@ describe('a promote', () => {
     });
   });
 
-  test('warns of less memory than at home, and adds nothing without the key', () => {
+  test('warns of less memory than at home, and adds no instance without addInstance', () => {
     expect(plan(withoutKey, [own('db.r6g.large')], 'db.x2g.large')).toEqual({
       planFields: {},
       notices: [expect.stringMatching(/has 16 GiB \(db.r6g.large\) of memory, and home’s has 32 GiB/)],
@@ -86,7 +88,7 @@ test.each([
   expect(JSON.stringify(parseConfig(stringify(raw)))).toContain(fix);
 });
 
-test('a promote to a headless standby without the key is refused with the command and the key', () => {
+test('a promote to a headless standby without addInstance is refused, and names the command and that key', () => {
   const cluster = {
     arn: STANDBY_CLUSTER,
     status: 'available',

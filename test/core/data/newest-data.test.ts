@@ -72,7 +72,7 @@ test.each<[string, string, State]>([
   ['the tag was removed', 'disputed', { lastWriter: FAILED_BACK }],
   ['a later replica was promoted by hand', 'unproven', { lastWriter: FAILED_BACK, standby: NEW }],
   ['Muster never moved it', 'unproven', {}],
-])('the newest data if %s: %s', (_, holder, state) => {
+])('which database has the newest data if %s: %s', (_, holder, state) => {
   expect(findNewestData(APP, observe(state)).holder).toBe(holder);
 });
 
@@ -92,7 +92,10 @@ test.each<[string, Side, State, RegExp]>([
   ['keep shop-use1', 'home', { lastWriter: UNFENCED, home: 'lost' }, /does not show it/],
   ['keep shop-usw2', 'standby', { source: 'home' }, /nothing to choose/],
   ['keep shop-usw2', 'standby', { standby: TAGGED, home: 'gone' }, /remove-tags-from-resource/],
-])('the reason "%s" for a move to %s (%#)', (reason, side, state, expected) => {
-  const facts = { ...observe(state), keptDatabase: parseKeptDatabase(APP, reason) };
-  expect(JSON.stringify(settleDispute(APP, facts, side))).toMatch(expected);
-});
+])(
+  'the reason "%s" is checked as a choice between disputed databases in a move to %s (%#)',
+  (reason, side, state, expected) => {
+    const facts = { ...observe(state), keptDatabase: parseKeptDatabase(APP, reason) };
+    expect(JSON.stringify(settleDispute(APP, facts, side))).toMatch(expected);
+  },
+);

@@ -46,7 +46,7 @@ const fault = (change: Partial<RegionCapabilities> = {}) =>
   findRecreateBlocker(shape, '16.6', 'us-east-1', { ...WHOLE, ...change });
 
 describe('a cluster can be recreated', () => {
-  test('where the region has everything that it is made of', () => expect(fault()).toBeUndefined());
+  test('if the region offers everything that the cluster needs', () => expect(fault()).toBeUndefined());
   test.each<[string, Partial<RegionCapabilities>, RegExp]>([
     ['not in a region without the engine version', { parameterGroupFamily: undefined }, /aurora-postgresql 16\.6/],
     ['not in a region without the instance class', { instanceOffers: [] }, /db\.r6g\.large/],
@@ -127,6 +127,6 @@ test.each([
   [{ AllocatedStorage: 90 }, { AllocatedStorage: 40 }, /GiB of storage .* by 50\./],
   [{ DBInstances: 0 }, { DBInstances: 0, DBClusters: -1 }, /^fits$/],
   [{ DBInstances: 2 }, {}, /^fits$/],
-])('a new database that needs %j more, where %j is free', (growth, freeQuotas, words) => {
+])('the quota check compares a new database’s need of %j with the free quota %j', (growth, freeQuotas, words) => {
   expect(findQuotaBlocker(growth, 'us-east-1', { freeQuotas }) ?? 'fits').toMatch(words);
 });

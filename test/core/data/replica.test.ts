@@ -62,7 +62,7 @@ function observed(instance: RdsInstance, lagPoints = points(1, 1), homeInstance?
 const plan = (verdict: HomeVerdict, database: DatabaseObserved, more: Partial<Topology> = {}, choice?: MethodChoice) =>
   planPromote('shop', APP, topology(verdict, { database: known(database), ...more }), choice);
 
-describe('the loss', () => {
+describe('a read replica’s data loss', () => {
   test('takes the newest valid point, and the largest value of the 30 minutes before it', () => {
     const lag = toLossBoundingLag(points(-1, 2, 40, ...Array(30).fill(1), 900));
     expect(lag).toEqual(known({ age_s: 120, lag_ms: 40_000, newest_ms: 2_000 }));
@@ -95,7 +95,7 @@ describe('a planned move', () => {
     ['PostgreSQL has replayed a commit from after the stop', POSTGRES, points(20), true],
     ['PostgreSQL is idle since before the stop', POSTGRES, points(120), false],
     ['PostgreSQL shows -1', POSTGRES, points(-1), false],
-  ])('calls only with a proof: %s', (_, instance, lags, isDue) => {
+  ])('promotes the replica only with proof that it has caught up: %s', (_, instance, lags, isDue) => {
     expect(findObstacle(observed(instance, lags), later(-150)) === undefined).toBe(isDue);
   });
 
@@ -110,12 +110,12 @@ describe('a planned move', () => {
     expect([replicatedUntil_ms(POSTGRES), replicatedUntil_ms(REPLICA)]).toEqual([940_000, 0]);
   });
 
-  test('asks about a forced one if the fence is not confirmed', () => {
+  test('asks to approve a forced move if the fence is not confirmed', () => {
     expect(findObstacle(observed(REPLICA, points(0)), undefined)).toMatchObject({ isPermanent: true });
     expect(result.ok && getMoveRules(result.value.plan).fallback?.method).toBe('detach');
   });
 
-  test('says that the way home takes hours', () => {
+  test('says that the failback takes hours', () => {
     expect(result.ok && result.value.facts.warnings?.join()).toContain('hours');
   });
 });
@@ -193,7 +193,7 @@ test('a promote never advises deleting a tagged instance while users are sent to
 test.each([
   ['available', ['pass', 'warn: tagged-as-stale']],
   ['modifying', ['pass']],
-])('readiness finds the tag on a writer whose replica is %s', async (DBInstanceStatus, expected) => {
+])('readiness checks for the stale tag on a writer whose replica is %s', async (DBInstanceStatus, expected) => {
   const home = { DBInstanceArn: HOME_ARN, TagList: [{ Key: SUCCESSOR_TAG, Value: STANDBY_ARN }] };
   const answers = {
     'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
@@ -204,7 +204,7 @@ test.each([
   expect(await verdicts(getReadinessCheck('read-replica'), answers, APP)).toEqual(expected);
 });
 
-test('an old promoted replica is adopted for the resolvers’ answer, unless they answer by their location', () => {
+test('a replica promoted long ago is adopted if DNS points to it, unless routing depends on location', () => {
   const traffic = known({ answer: 'standby', addresses: [] } as const);
   const facts = topology('healthy', { database: known(observed(PROMOTED, [])), traffic });
   const byLatency = {

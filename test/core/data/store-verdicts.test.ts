@@ -35,7 +35,7 @@ describe('a bucket', () => {
     ['that is behind, and whose rules are unknown', { ...lags([at(901)]), rules: unread }, 'no'],
     ['of unknown encryption, whose rules all copy KMS objects', { ...rules(kms), usesKms: unread }, 'yes'],
     ['of unknown encryption, of whose rules one does', { ...rules(kms, under('x/')), usesKms: unread }, 'unknown'],
-  ])('keeps up or not: one %s', (_, change, follows) => {
+  ])('is judged on whether replication keeps up: one %s', (_, change, follows) => {
     expect(evaluateBucketReplication(bucket(change), way).follows).toBe(follows);
   });
 
@@ -51,11 +51,11 @@ describe('a bucket', () => {
       'unknown',
     ],
     ['not, if an object of the second rule waits', pending([at(0), at(0, 120)], [at(0), at(1, 120)]), 'no'],
-  ])('is complete %s', (_, change, follows) => {
+  ])('is judged on whether replication is complete %s', (_, change, follows) => {
     expect(evaluateBucketReplication(bucket(change), way, true).follows).toBe(follows);
   });
 
-  test('without metrics is told how to turn them on at the source', () => {
+  test('without metrics gets advice on enabling them at the source', () => {
     expect(evaluateBucketReplication(bucket(lags()), way)).toMatchObject({
       fix: expect.stringContaining('put-bucket-replication --region us-east-1 --bucket a '),
     });
@@ -79,7 +79,7 @@ describe('a bucket', () => {
     });
   });
 
-  test('that keeps deleted objects has no bound, and says what it knows of new ones', () => {
+  test('that keeps deleted objects has no loss bound, but reports the state of new objects', () => {
     const lose = (change: Partial<BucketObserved>) =>
       estimateBucketLoss(bucket({ ...rules(keepsDeleted), ...change }), { ...way, isForced: true });
     expect(lose({ metrics: metrics() })).toMatchObject({
@@ -97,7 +97,7 @@ describe('a bucket', () => {
   });
 });
 
-describe('the faults of a copy', () => {
+describe('a bucket’s replication faults', () => {
   const storedIn = (StorageClass: string) => rules({ Destination: { Bucket: 'arn:aws:s3:::b', StorageClass } });
   test.each<[string, Partial<BucketObserved>, string[]]>([
     ['in GLACIER', storedIn('GLACIER'), ['archive']],
@@ -120,19 +120,19 @@ describe('the faults of a copy', () => {
       rules(...['v', 'w', 'x', 'y', 'z'].map(under)),
       'only objects under v or under w or under x or in 2 more parts are copied to b',
     ],
-  ])('say what is selected (%#)', (change, says) => {
+  ])('name the objects that the rules do or do not select (%#)', (change, says) => {
     expect(listCopyFaults(bucket(change))).toEqual([{ kind: 'unselected', says }]);
   });
 
   test.each([
     ['kms', ['kms']],
     ['archive', []],
-  ] as const)('take an unknown encryption for KMS only after such a fault: %s', (kind, kinds) => {
+  ] as const)('assume KMS for an unknown encryption only after an earlier KMS fault: %s', (kind, kinds) => {
     expect(listCopyFaults(bucket({ usesKms: unread }), [{ kind, says: '' }]).map((fault) => fault.kind)).toEqual(kinds);
   });
 });
 
-describe('a table', () => {
+describe('the replication verdict on a table', () => {
   const third = { region: 'eu-west-1', status: 'ACTIVE' };
   const replicas = (...list: (typeof third)[]) => ({ description: known({ ...ACTIVE, replicas: list }) });
   const measured = (latency: MetricPoint[], writes: MetricPoint[]) => ({ metrics: known({ latency, writes }) });
@@ -156,12 +156,12 @@ describe('a table', () => {
 
   const carts = { kind: 'dynamodb-table', name: 'carts' } as const;
   const files = { kind: 's3-bucket', home: 'carts', standby: 'carts-usw2' } as const;
-  test('stops the old region only if it says that one region writes', () => {
+  test('requires stopping the old region only with `writes: one-region`', () => {
     expect(listSingleWriterTables({ data: [carts, files, { ...carts, name: 'bills', writes: 'one-region' }] })).toEqual(
       ['bills'],
     );
   });
-  test('is another store than a bucket of its name', () => {
+  test('is distinct from a bucket of the same name', () => {
     expect(listStores({ data: [carts, files] })).toEqual([carts, files]);
   });
 });

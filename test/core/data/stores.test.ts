@@ -49,6 +49,6 @@ test.each([
   ['a store twice', [table, table], /shop\.data\.1\.name .*it is there twice/],
   ['a bucket that is its own copy', [{ ...bucket, standby: 'carts-use1' }], /name the bucket that home’s is copied to/],
   ['an unknown kind', [{ kind: 'efs', name: 'x' }], /write 'dynamodb-table' or 's3-bucket'/],
-])('%s is refused', (_, data, says) => {
+])('a `data` list with %s is refused', (_, data, says) => {
   expect(() => config((raw) => Object.assign(raw.applications.shop, { data }))).toThrow(says);
 });

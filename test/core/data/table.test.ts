@@ -5,7 +5,7 @@ import { estimateTableLoss, evaluateTableReplication } from '../../../core/data/
 import { ACTIVE, at, table } from './tables.ts';
 
 const way = { from: 'us-east-1', to: 'us-west-2' };
-describe('a table follows', () => {
+describe('whether a table’s replication keeps up', () => {
   test.each<[string, Partial<TableObserved>, string, RegExp]>([
     ['while it is a second behind', {}, 'yes', /^900 ms behind/],
     ['while nothing is written', { metrics: known({ latency: [], writes: [] }) }, 'yes', /nothing was written/],
@@ -51,7 +51,7 @@ describe('a table follows', () => {
   });
 });
 
-test('a lost home leaves only a strongly consistent table without a loss', () => {
+test('when home is lost, only a strongly consistent table loses no data', () => {
   const strong = table({ description: known({ ...ACTIVE, isStronglyConsistent: true }) });
   expect(estimateTableLoss(strong, { ...way, isForced: true })).toMatchObject({ loss: 'none', rpo_s: 0 });
   expect(estimateTableLoss(table(), { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });

@@ -68,7 +68,7 @@ describe('the state in which a failback begins', () => {
 });
 
 describe('the plan of a failback', () => {
-  test('moves the writer by a switchover that the standby is asked for, and gives up nothing', () => {
+  test('moves the writer by a switchover called in the standby region, without data loss', () => {
     const { plan, facts } = plannedHome();
     expect(plan).toMatchObject({ kind: 'failback', from: STANDBY, to: HOME, forced: false, maxLoss_s: 0 });
     expect(plan.database).toEqual({
@@ -124,7 +124,7 @@ describe('the plan of a failback', () => {
       { database: known(moved({ status: 'switching-over', failover: { status: 'switching-over', toArn: THIRD } })) },
       'database-not-ready',
     ],
-  ])('is missing if %s', (_, change, code) => {
+  ])('is refused if %s', (_, change, code) => {
     const result = planFailback('shop', shop(), seenForHome(change));
     expect(result.ok ? 'a plan' : result.failure.code).toBe(code);
   });

@@ -35,16 +35,16 @@ test.each([
   { ...COUNTS, problems: 'one' },
   { ...COUNTS, error: 'broken' },
   { error: { kind: 'sleepy' } },
-])('%j is failing, and no count', (answer) => expect(parse(answer)).toEqual(INVALID));
+])('the driver response %j is a failure, and not a count', (answer) => expect(parse(answer)).toEqual(INVALID));
 
-test('a failure keeps its kind, also beside counts', () => {
+test('a driver’s failure keeps its kind, even if the response also has counts', () => {
   expect(parse({ ...COUNTS, error: { kind: 'silent', detail: 'the cluster' } })).toEqual({
     ok: false,
     failure: { kind: 'silent', detail: 'look got no answer: the cluster' },
   });
 });
 
-test('a throw is failing, with its message', () => {
+test('a driver’s exception is reported as a failure with its message', () => {
   const thrown = { body: JSON.stringify({ errorMessage: 'boom', trace: ['at x'] }), hasThrown: true };
   expect(parseDriverAnswer('set', thrown, ACCEPTED_FORMAT)).toEqual({
     ok: false,

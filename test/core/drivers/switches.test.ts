@@ -22,7 +22,7 @@ test.each<[TrafficObserved['answer'], string[] | undefined, object | undefined]>
   ['neither', [STANDBY], { answer: 'standby', isIncomplete: true }],
   ['neither', [], { answer: 'neither' }],
   ['neither', undefined, undefined],
-])('the header says %s, and the switch leads to %j', (answer, leadsTo, expected) => {
+])('the region header %s is combined with a switch that leads to %j', (answer, leadsTo, expected) => {
   const combined = combineWithSwitch(
     known({ answer, addresses: [] }),
     leadsTo ? known({ leadsTo }) : unknown('silent'),
@@ -34,7 +34,7 @@ test.each<[TrafficObserved['answer'], string[] | undefined, object | undefined]>
 test.each([
   ['failing', { known: true, value: [] }],
   ['ok', { known: false }],
-] as const)('no header rules a region out, and the users’ check is %s', (result, dns) => {
+] as const)('without a region header, the users’ location depends on their health check: %s', (result, dns) => {
   const parsed = parseConfig(
     readFileSync(new URL('../../../examples/configs/accelerator.yaml', import.meta.url), 'utf8'),
   );
@@ -45,7 +45,7 @@ test.each([
   expect(toRoutingPlacement({ ...traffic, at }, { ...known({ result, detail: '' }), at }, app).dns).toMatchObject(dns);
 });
 
-describe('endpoint groups', () => {
+describe('Global Accelerator’s endpoint groups', () => {
   const group = (EndpointGroupRegion: string, TrafficDialPercentage: number, Weight = 1) => ({
     EndpointGroupRegion,
     TrafficDialPercentage,
@@ -87,7 +87,7 @@ describe('endpoint groups', () => {
       { answer: 'standby', addresses: [], isIncomplete: true },
     ],
     ['a name that leads past them wins', 100, { answer: 'home' }, { answer: 'home', isAgainstSwitch: true }],
-  ])('without a region header: %s', (_, dial_percent, resolved, expected) => {
+  ])('show where users are without a region header: %s', (_, dial_percent, resolved, expected) => {
     const observed = known(
       evaluateEndpointGroups({ home: group(HOME, 0), standby: group(STANDBY, dial_percent) }, REGIONS),
     );
@@ -96,11 +96,11 @@ describe('endpoint groups', () => {
       known({ addresses, ...expected }),
     );
   });
-  test('that are exchanged are not set', () => {
+  test('are a fault if home and standby are swapped', () => {
     const observed = evaluateEndpointGroups({ home: group(STANDBY, 0), standby: group(HOME, 100) }, REGIONS);
     expect(findSwitchFault(observed)).toContain('correct traffic.endpointGroups');
   });
-  test('without a weighted endpoint have a problem that keeps no user at home', () => {
+  test('report a missing weighted endpoint at home as a problem that does not block a move', () => {
     const observed = evaluateEndpointGroups({ home: group(HOME, 100, 0), standby: group(STANDBY, 0) }, REGIONS);
     expect([observed.problems, findSwitchFault(observed)]).toEqual([
       [expect.stringContaining('weight above 0')],
@@ -109,7 +109,7 @@ describe('endpoint groups', () => {
   });
 });
 
-describe('a name', () => {
+describe('a DNS name as a switch', () => {
   const cname = (Value: string, more = {}) => ({ Type: 'CNAME', TTL: 30, ResourceRecords: [{ Value }], ...more });
 
   test.each([

@@ -22,11 +22,11 @@ const createStream = (events: readonly NewEvent[]) => toEvents(chain(`abort#us-w
 const foldAll = (...events: readonly NewEvent[]) => foldAbort(createStream(events));
 const SEEN: Act = { kind: 'writer-seen', region: 'us-west-2' };
 
-test('an abort takes a place in the order, and no other vote does', () => {
+test('an abort is the only vote that is written to the abort stream', () => {
   expect((['approve', 'decline', 'abort', 'retry', 'skip'] as const).filter(usesAbortStream)).toEqual(['abort']);
 });
 
-test('the first abort stands, and all that follows gives way to it', () => {
+test('the first abort wins over all later aborts and points of no return', () => {
   expect(foldAll(abortBy('bo'), pass(FAILOVER), abortBy('chen'), pass(END, 'ended'))).toEqual({
     abort: { identity: 'bo', slackUser: 'U0bo', reason: 'wrong one', clickId: 'click of bo', at: later(0) },
     standingNoReturns: [],
@@ -52,7 +52,7 @@ test('an abort that came too late does not count once the call is withdrawn', ()
   expect(foldAll(pass(FAILOVER), abortBy('bo'), withdraw(FAILOVER)).abort).toBeUndefined();
 });
 
-test('each point of no return stands once, with the time of its first try', () => {
+test('each point of no return is recorded once, with the time of its first attempt', () => {
   expect(foldAll(pass(FAILOVER), pass(FAILOVER), pass(SEEN, 'seen'), pass(END, 'ended'))).toEqual({
     standingNoReturns: [
       { how: 'called', act: FAILOVER, at: later(0) },
@@ -64,7 +64,7 @@ test('each point of no return stands once, with the time of its first try', () =
   });
 });
 
-test('the time of the newest call outlasts its withdrawal', () => {
+test('the time of the latest irreversible call is kept after the call is withdrawn', () => {
   expect(foldAll(pass(FAILOVER), pass(DETACH), withdraw(DETACH)).lastCalledAt).toBe(later(1));
 });
 

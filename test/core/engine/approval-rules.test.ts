@@ -54,7 +54,7 @@ function judge(operation: Operation, slackUser: string, change: Partial<VoteRequ
   return result.accepted ? 'accepted' : result.refusal.code;
 }
 
-describe('the rule', () => {
+describe('the approval rule', () => {
   const getRule = (plan: Plan, terms: Terms) => getApprovalRule({ plan, request: { terms } });
 
   test.each([
@@ -68,7 +68,7 @@ describe('the rule', () => {
     expect(formatSingleApproverWarning({ ...TERMS.rule, people: 1 })).toMatch(/ALONE.*the requester counts/);
     expect(formatSingleApproverWarning(TERMS.rule)).toBeUndefined();
   });
-  test('needs two people for the choice of a database, however long one waits', () => {
+  test('needs two people to choose a database, however long the request has waited', () => {
     if (PLAN.database.method === 'none') expect.unreachable();
     const plan = { ...PLAN, database: { ...PLAN.database, choice: { kept: 'a', givenUp: 'b' } } };
     expect(getRule(plan, withRule({ people: 1 })).people).toBe(2);
@@ -114,12 +114,15 @@ describe('the request as a vote', () => {
 });
 
 describe('a vote', () => {
-  test.each(['extend', 'retry', 'skip'] as const)('to %s is no approval, and does not use one up', (choice) => {
-    const operation = request([], [vote('bo', choice, 50, PLAN)]);
-    const remaining = listRemainingApprovers(createVotingContext(CONFIG, operation), getLastRound(operation));
-    expect([count(operation).state, judge(operation, 'U0BO')]).toEqual(['pending', 'accepted']);
-    expect(remaining.map(({ id }) => id)).toEqual(['bo', 'chen']);
-  });
+  test.each(['extend', 'retry', 'skip'] as const)(
+    'to %s is not an approval, and the voter can still approve',
+    (choice) => {
+      const operation = request([], [vote('bo', choice, 50, PLAN)]);
+      const remaining = listRemainingApprovers(createVotingContext(CONFIG, operation), getLastRound(operation));
+      expect([count(operation).state, judge(operation, 'U0BO')]).toEqual(['pending', 'accepted']);
+      expect(remaining.map(({ id }) => id)).toEqual(['bo', 'chen']);
+    },
+  );
   test('may extend a request twice, which leaves approving possible', () => {
     const extend = (seconds: number) => vote('bo', 'extend', seconds, PLAN);
     const twice = request([], [extend(50), extend(51)]);
@@ -149,7 +152,7 @@ describe('a vote', () => {
   });
 });
 
-describe('one person alone', () => {
+describe('a solo approver', () => {
   const SOLO = withRule({ alone_after_minutes: 5 });
   const ALONE = { choice: 'approve-alone' } as const;
 
@@ -167,14 +170,14 @@ describe('one person alone', () => {
     expect(judge(operation, 'U0BO', ALONE, allowed_s - 1)).toBe('alone-too-early');
     expect(judge(operation, 'U0BO', ALONE, allowed_s)).toBe('accepted');
   });
-  test('has waited as long when the votes are counted again later', () => {
+  test('has the same waiting period when the votes are recounted later', () => {
     const operation = request([APPROVED, ask(2, 70)], [], SOLO);
     expect(operation.rounds.map((round) => getSoloApprovalAllowedAt(SOLO.rule, operation, round))).toEqual([
       later(306),
       later(370),
     ]);
   });
-  test('is the only one who approved', () => {
+  test('is recorded as the only approver', () => {
     const alone = request([], [vote('bo', 'approve-alone', 306, PLAN)], SOLO);
     expect(count(alone)).toEqual({ state: 'approved', by: ['bo'], at: later(306) });
   });
@@ -229,7 +232,7 @@ test.each([
   expect(checkTypedConfirmation(input, confirmation)?.code).toBe(code);
 });
 
-describe('a decision about a pause', () => {
+describe('a Retry or Skip of a paused step', () => {
   const RETRY = { choice: 'retry', step: 'verify' } as const;
   const SKIP = { ...RETRY, choice: 'skip' } as const;
 
@@ -267,7 +270,7 @@ describe('a decision about a pause', () => {
 describe('the gate', () => {
   const pass = (operation: Operation, step: StepId) => evaluateGate(CONFIG, operation, step, later(600)).do;
 
-  test('stays shut for another plan than the approved one', () => {
+  test('blocks any plan other than the approved one', () => {
     expect(pass({ ...request([APPROVED], [BO]), planHash: 'other' }, 'fence')).toBe('stop');
   });
   test('counts the votes of the newest approval, and not those of an earlier one', () => {
@@ -276,7 +279,7 @@ describe('the gate', () => {
     expect(pass(request(events, [BO, ...votes.slice(0, 1)]), 'fence')).toBe('stop');
     expect(pass(request(events, [BO, ...votes]), 'fence')).toBe('run');
   });
-  test('shuts after an abort, although the approval stays proven', () => {
+  test('blocks steps after an abort, although the approval is still valid', () => {
     const aborted = request([APPROVED], [BO, vote('chen', 'abort', 70, PLAN)]);
     expect([pass(aborted, 'fence'), hasQuorum(CONFIG, aborted)]).toEqual(['stop', true]);
     expect(pass(aborted, 'close')).toBe('run');

@@ -122,7 +122,7 @@ describe('the quorum', () => {
   });
 });
 
-describe('a request', () => {
+describe('a vote', () => {
   const request = (slackUser: string, change: Partial<VoteRequest> = {}): VoteRequest => ({
     slackUser,
     choice: 'approve',
@@ -323,7 +323,7 @@ describe('a request', () => {
   });
 });
 
-describe('an account', () => {
+describe('a Slack account', () => {
   const account = { userId: 'U0BO', teamIds: ['T0MUSTER1'], isDeactivated: false, isBot: false, isGuest: false };
   test('that is active, in the team and owned by a person is accepted', () =>
     expect(checkSlackAccount(CONFIG, account)).toBeUndefined());
@@ -372,7 +372,7 @@ test('an operation uses the rule of its kind, or else the rule for promote', () 
   );
 });
 
-test('those who can still approve are named', () => {
+test('the approvers who have not yet voted are listed', () => {
   const operation = asked(vote('bo', 'approve', 50, plan));
   const round = getCurrentRound(operation);
   expect(round && formatRemainingApprovers({ config: CONFIG, rule: rule(), operation }, round)).toBe('Chen Wei');

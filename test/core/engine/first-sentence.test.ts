@@ -15,6 +15,6 @@ test.each([
     'the target was shop-usw2, and is gone',
   ],
   ['web 1.2.3 (of yesterday (UTC)) runs there: one task', 'web 1.2.3 runs there'],
-])('%s is short, and keeps what is wrong', (text, short) => {
+])('the first sentence of "%s" is short, and still names the problem', (text, short) => {
   expect(quoteFirstSentence(text, 80)).toBe(short);
 });

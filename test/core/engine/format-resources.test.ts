@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { formatAdjustment, formatFailedAdjustment } from '../../../core/engine/format/resources.ts';
 
-test('record sets that were rolled back are told in words', () => {
+test('rolled-back record sets are described in plain words', () => {
   const adjustment = {
     resource: { kind: 'record', name: 'shop.example.com' },
     region: 'global',

@@ -42,11 +42,11 @@ describe('without the quorum', () => {
     };
     expect(go(fold([...opening(plan, facts), timed(answer, 60)]), 'preflight').do).toBe('stop');
   });
-  test('preflight that died once it had asked people leads to them, and ends nothing', () => {
+  test('a preflight that crashed after requesting approval resumes the request instead of stopping', () => {
     expect(go(fold(opening(plan, facts)), 'preflight').do).toBe('ask');
     expect(go(fold(opening(plan, facts).slice(0, 2)), 'preflight').do).toBe('stop');
   });
-  test('preflight does not run where people said no to what it asked again', () => {
+  test('preflight does not run if its repeated request was declined', () => {
     const again: NewEvent = {
       type: 'approval-asked',
       by: 'step:preflight',
@@ -68,10 +68,10 @@ describe('with the quorum', () => {
   test.each(mutating)('%s runs', (step) => {
     expect(go(approvedOperation(), step)).toEqual({ do: 'run' });
   });
-  test('it runs long after the deadline of the approval', () => {
+  test('a step runs long after the deadline of the approval', () => {
     expect(go(approvedOperation(), 'switch-traffic', later(90_000))).toEqual({ do: 'run' });
   });
-  test('it runs on under the old plan while people are asked about another', () => {
+  test('a step continues under the approved plan while a new plan awaits approval', () => {
     const data = {
       round: 2,
       planHash: 'x',
@@ -94,7 +94,7 @@ describe('a step', () => {
     const failed = approvedOperation([timed(done('scale-out', 'failed'), 80)]);
     expect(go(failed, 'switch-traffic').do).toBe('stop');
   });
-  test('runs although another has failed, once nothing brings the old state back', () => {
+  test('runs although another has failed, after the point of no return', () => {
     const moved = timed(
       {
         type: 'step-acting',
@@ -116,7 +116,7 @@ describe('a step', () => {
     for (const step of mutating) expect(go(over, step).do).toBe('stop');
     expect(go(over, 'close')).toEqual({ do: 'done' });
   });
-  test('does not run after an abort, and close does', () => {
+  test('does not run after an abort, except for the step close', () => {
     const from = planned();
     const aborted = fold(opening(from.plan, from.facts), [vote('bo', 'abort', 20, from.plan)]);
     expect(go(aborted, 'prewarm').do).toBe('stop');
@@ -141,7 +141,7 @@ describe('a paused step', () => {
     expect(go(paused(), 'verify', later(500))).toEqual({ do: 'wait' });
     expect(go(paused(), 'verify', later(501))).toEqual({ do: 'give-up' });
   });
-  test('waits for people without an end behind the point of no return', () => {
+  test('waits for a decision indefinitely after the point of no return', () => {
     const moved = timed(
       {
         type: 'step-acting',

@@ -85,7 +85,7 @@ describe('the intent of a move', () => {
     const aborted = { ...adopted, abort: { identity: 'bo' } as Operation['abort'] };
     expect([findIntentHolder([aborted]), findFenceHolder([aborted])]).toEqual([undefined, undefined]);
   });
-  test('is the steps’ business from the last check to the end', () => {
+  test('counts as under way from the end of preflight until the operation ends', () => {
     const checked = [...approvedBy(60), ended('preflight', 62)];
     const phases = [approvedBy(60), checked, [...checked, end('failed', 90)]];
     expect(phases.map((events) => isMoveUnderWay(operationWith(events, approvals)))).toEqual([false, true, false]);
@@ -125,7 +125,7 @@ describe('users who are seen at home', () => {
   const switched = operationWith([acted('switch-traffic', PUT_FLAG, 100)]);
   const at = (operation: Operation, seconds: number) =>
     hasTrafficPropagated(operation, shop(), Date.parse(later(seconds)));
-  test('are there to stay once a change of it would have reached them', () => {
+  test('count as staying there only once any traffic change has had time to propagate', () => {
     expect([at(switched, 200), at(switched, 500)]).toEqual([false, true]);
     expect(at(cut, 10)).toBe(true);
   });
@@ -178,14 +178,14 @@ describe('home serves users while people are asked how to continue', () => {
     expect(isHomeNeededToServe(of(...approvedBy(60), settled(STANDBY), paused('promote-database')))).toBe(false);
     expect(isHomeNeededToServe(of(...approvedBy(60), paused('promote-database')))).toBe(false);
   });
-  test('and the steps do not decide meanwhile what runs there', () => {
+  test('the steps do not control what runs at home during that time', () => {
     const begun = [fenceStep('fenced', 70), ...cancelled];
     expect([isMoveUnderWay(of(...begun)), isMoveUnderWay(of(...begun, paused('promote-database')))]).toEqual([
       true,
       false,
     ]);
   });
-  test('until the move is called again: then its fence stands again', () => {
+  test('until the database move is retried, which reinstates the fence', () => {
     const again = of(...cancelled, paused('promote-database'), lifted(220), noReturn(400));
     expect(again.home.fenceLifted).toBeUndefined();
     expect(findFenceHolder([again])).toBe(again);
@@ -278,14 +278,17 @@ test('a fence that was lifted, raised by a newer call and lifted again is lifted
 test.each([
   [4, undefined],
   [3, later(220)],
-])('in a ledger of version %i, a later try that does not stand leaves the lift at %s', (v, liftedAt) => {
-  const { plan, facts } = planned();
-  const records = chain(`op#${STANDBY}#${ID}`, [
-    ...opening(plan, facts),
-    ...approvedBy(60),
-    lifted(220),
-    noReturn(400),
-  ]);
-  const events = records.map(({ event }) => ({ ...event, v }));
-  expect(foldOperation(ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
-});
+])(
+  'in a ledger of version %i, a later unconfirmed point of no return leaves the fence’s lift time at %s',
+  (v, liftedAt) => {
+    const { plan, facts } = planned();
+    const records = chain(`op#${STANDBY}#${ID}`, [
+      ...opening(plan, facts),
+      ...approvedBy(60),
+      lifted(220),
+      noReturn(400),
+    ]);
+    const events = records.map(({ event }) => ({ ...event, v }));
+    expect(foldOperation(ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
+  },
+);

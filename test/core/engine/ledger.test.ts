@@ -13,8 +13,8 @@ const records = chain(`op#us-west-2#${ID}`, opening(plan, facts));
 const replaced = (index: number, change: (record: LedgerRecord) => LedgerRecord): LedgerRecord[] =>
   records.map((record, at) => (at === index ? change(record) : record));
 
-describe('the chain', () => {
-  test('is whole as it was written', () => {
+describe('the ledger’s hash chain', () => {
+  test('verifies if no event was altered', () => {
     expect(findChainFault(records)).toBeUndefined();
     expect(records.map(({ event }) => event.seq)).toEqual([1, 2, 3]);
     expect(findChainFault([])).toBeUndefined();
@@ -40,13 +40,13 @@ describe('the chain', () => {
   });
 });
 
-test('canonical text knows no order of keys and leaves out what is undefined', () => {
+test('canonical JSON ignores the order of keys and omits undefined values', () => {
   expect(toCanonicalJson({ b: 1, a: [{ d: null, c: undefined }] })).toBe('{"a":[{"d":null}],"b":1}');
   expect(toCanonicalJson({ a: 'ü"\n' })).toBe(JSON.stringify({ a: 'ü"\n' }));
   expect(toCanonicalJson([undefined, 1])).toBe('[null,1]');
 });
 
-describe('the fold', () => {
+describe('folding ledger events into an operation', () => {
   const acting = (act: Act, noReturn = false) =>
     ({
       type: 'step-acting',
@@ -54,7 +54,7 @@ describe('the fold', () => {
       data: { step: 'promote-database', act, noReturn },
     }) as const;
 
-  test('knows nothing of a stream that does not begin with a draft', () => {
+  test('gives no operation for a stream that does not begin with a draft', () => {
     const events = chain(`op#us-west-2#${ID}`, opening(plan, facts)).map(({ event }) => event);
     expect(foldOperation(ID, events, [], [])?.application).toBe('shop');
     expect(foldOperation(ID, events.slice(1), [], [])).toBeUndefined();
@@ -63,7 +63,7 @@ describe('the fold', () => {
     const operation = approvedOperation([timed(acting(PUT_FLAG), 70), timed(acting(FAILOVER, true), 80)]);
     expect(operation.noReturn).toEqual({ how: 'called', act: FAILOVER, at: later(80) });
   });
-  test('is before the point of no return again when that very call was refused for certain', () => {
+  test('withdraws the point of no return if AWS definitely refused that call', () => {
     const refused = { step: 'promote-database', act: FAILOVER, error: 'no' } as const;
     const operation = approvedOperation([
       timed(acting(FAILOVER, true), 80),

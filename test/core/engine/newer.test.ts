@@ -22,15 +22,15 @@ const ended = (outcome: 'succeeded' | 'declined'): NewEvent => ({
 });
 const unknown = { type: 'weather-observed', by: 'muster', data: {} } as unknown as NewEvent;
 
-test('an operation that is open cannot be judged', () => {
+test('an open operation with an event from a newer version cannot be read', () => {
   expect(foldWith([unknown])).toBeInstanceOf(Error);
 });
 
-test('an operation that may have moved the application cannot end so either', () => {
+test('an ended operation with an event from a newer version cannot be read if it may have moved the application', () => {
   expect(foldWith([ended('succeeded'), unknown])).toBeInstanceOf(Error);
 });
 
-test('one that came to nothing, and a rehearsal, hinder nothing once they are over', () => {
+test('an event from a newer version is tolerated in an ended drill, or an operation that moved nothing', () => {
   expect(foldWith([ended('declined'), unknown])).toMatchObject({ ended: { outcome: 'declined' } });
   expect(foldWith([ended('succeeded'), unknown], DRILL_ID)).toMatchObject({ ended: { outcome: 'succeeded' } });
 });

@@ -86,11 +86,14 @@ describe('an approver of another team', () => {
   });
 });
 
-test.each(['U0DEE', 'U0NOBODY'])('%s, who is no approver, reads only the application’s approvers', (user) => {
-  expect(judge(user, 'approve')).toMatchObject({ next: expect.not.stringContaining('Bo') });
-});
+test.each(['U0DEE', 'U0NOBODY'])(
+  'the refusal for %s, who is no approver, names only the application’s approvers',
+  (user) => {
+    expect(judge(user, 'approve')).toMatchObject({ next: expect.not.stringContaining('Bo') });
+  },
+);
 
-test('an operation keeps the list that it began with', () => {
+test('an operation keeps the list of approvers that it began with', () => {
   const today = withList(['ana', 'bo']);
   expect(listEligibleApprovers(today, request()).map(({ id }) => id)).toEqual(['ana', 'chen']);
   expect([judge('U0CHEN', 'approve', today), judge('U0BO', 'approve', today)]).toMatchObject([
@@ -105,7 +108,7 @@ test.each([
   [['ana', 'dee'], ['approvers', 1], /`approver: true` under people\.dee/],
   [['ana', 'ana'], ['approvers', 1], /twice/],
   [['ana'], ['approvers'], /needs 2 approvals .* name 1 more approver$/],
-])('the list %j is refused by its key', (approvers, path, fix) => {
+])('the approvers %j are refused, and the error names the key', (approvers, path, fix) => {
   expect(checkOwnApprovers({ ...shop(), approvers }, config())).toMatchObject([
     { path, fix: expect.stringMatching(fix) },
   ]);
@@ -116,7 +119,7 @@ test.each([
   [['ana', 'bo'], { people: 3, requesterCounts: true }, /Muster refuses a failback/],
   [['ana', 'bo'], { people: 2, requesterCounts: true }, /^$/],
   [['ana', 'bo', 'chen'], { people: 2, requesterCounts: false }, /^$/],
-])('the list %j and the rule %j for a deletion', (approvers, rule, warning) => {
+])('the approvers %j get a warning only if they are too few for the deletion rule %j', (approvers, rule, warning) => {
   const { approvals, ...rest } = config();
   const changed = { ...rest, approvals: { ...approvals, delete: { ...approvals.delete, ...rule } } };
   expect(findOwnApproverWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
@@ -126,8 +129,11 @@ test.each([
   [['ana', 'bo'], false, /too few can approve a request by a person in this list/],
   [['ana', 'bo'], true, /^$/],
   [['ana', 'bo', 'chen'], false, /^$/],
-])('the list %j for a promote, with requesterCounts: %s', (approvers, requesterCounts, warning) => {
-  const { approvals, ...rest } = config();
-  const changed = { ...rest, approvals: { ...approvals, promote: { ...approvals.promote, requesterCounts } } };
-  expect(findOwnRequesterWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
-});
+])(
+  'the approvers %j get a warning only if they are too few for a promote with requesterCounts: %s',
+  (approvers, requesterCounts, warning) => {
+    const { approvals, ...rest } = config();
+    const changed = { ...rest, approvals: { ...approvals, promote: { ...approvals.promote, requesterCounts } } };
+    expect(findOwnRequesterWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
+  },
+);

@@ -12,7 +12,7 @@ import {
 const ELB_S = 10;
 const ROUTE_53_S = 10;
 
-describe('the pace of looks', () => {
+describe('the polling interval', () => {
   test.each([
     [1, 1, 1],
     [8, 1, 1],
@@ -22,11 +22,11 @@ describe('the pace of looks', () => {
     [10, 2, 2.5],
     [100, 2, 25],
     [100, 4, 40],
-  ])('%i operations, %i calls a look: %f s apart', (inFlight, calls, apart_s) => {
+  ])('with %i operations and %i calls per poll is %f s', (inFlight, calls, apart_s) => {
     expect(getMinPollInterval_s(inFlight, calls)).toBe(apart_s);
   });
 
-  test.each([1, 10, 100])('%i at once stay under the rates of one account', (inFlight) => {
+  test.each([1, 10, 100])('keeps %i concurrent operations under one account’s rate limits', (inFlight) => {
     const told = roundUpToPowerOfTwo(inFlight);
     // All of them at the same step: each waits for its database, for its services, or for Route 53.
     for (const services of [1, 2, 3]) {
@@ -35,7 +35,7 @@ describe('the pace of looks', () => {
     expect(inFlight / getMinPollInterval_s(told)).toBeLessThanOrEqual(ROUTE_53_S);
   });
 
-  test('one alone looks every second, whatever its services', () => {
+  test('is one second for a single operation, however many services it has', () => {
     for (const services of [1, 3, 8]) expect(getMinPollInterval_s(1, services)).toBe(1);
   });
 });
@@ -47,12 +47,12 @@ test('each throttled call waits longer, with random spread, and never more than 
   expect([1, 2, 50].map((inARow) => getThrottleBackoff_s(inARow, 1, true))).toEqual([2.5, 5, 5]);
 });
 
-test('the ledger is gone by for 2 s while an abort may come, and for longer behind the point of no return', () => {
+test('a ledger read is reused for 2 s while an abort is possible, and longer after the point of no return', () => {
   expect(getLedgerCacheTtl_s({ standingNoReturns: [] })).toBe(2);
   expect(getLedgerCacheTtl_s({ standingNoReturns: [{}] })).toBe(5);
 });
 
-test('a similar number is not reported; a higher one is at once, a lower one if it is less than half', () => {
+test('the count of running operations is reported again only if it rises or falls below half', () => {
   expect([1, 2, 3, 5, 100].map(roundUpToPowerOfTwo)).toEqual([1, 2, 4, 8, 128]);
   expect(findInFlightCountToRecord(1, 1)).toBeUndefined();
   expect(findInFlightCountToRecord(1, 2)).toBe(2);
@@ -63,7 +63,7 @@ test('a similar number is not reported; a higher one is at once, a lower one if 
   expect(findInFlightCountToRecord(128, 1)).toBe(1);
 });
 
-test('a step that waits tells of itself twice a minute in the first half hour, and never often with many in flight', () => {
+test('a waiting step reports progress twice a minute for half an hour, and less often with many operations', () => {
   expect([0, 60, 1_800].map((waited_s) => getProgressInterval_s(1, waited_s))).toEqual([30, 30, 30]);
   expect(getProgressInterval_s(1, 6 * 3600)).toBe(360);
   // chat.update: about 50 a minute for all of them.

@@ -9,8 +9,8 @@ const passed: NewEvent = { type: 'lock-passed', by: 'ana', data: { operation: 'p
 
 const said = (locks: readonly PersonLock[]) => locks.map(({ by, reason }) => `${by}: ${reason}`);
 
-describe('the locks of people', () => {
-  test('say at most a thousand characters each, however much was stored', () => {
+describe('locks set by people', () => {
+  test('show at most 1,000 characters each, however much was stored', () => {
     expect(locked(set('ana', 'x'.repeat(105_000)))[0]?.reason).toHaveLength(1000);
   });
   test.each<[string, readonly NewEvent[], readonly string[]]>([
@@ -42,7 +42,7 @@ describe('the locks of people', () => {
     ['chen', '', undefined],
     ['ana', 'chen', undefined],
     ['ana', 'an', undefined],
-  ])('%s lifts with "%s" that of %s', (own, named, whose) => {
+  ])('an unlock by %s with the name "%s" removes the lock of %s', (own, named, whose) => {
     const two = locked(set('ana', 'freeze'), set('bo', 'patches'));
     expect(findLockToRemove(two, own, named)?.by).toBe(whose);
   });
@@ -51,6 +51,6 @@ describe('the locks of people', () => {
 test.each([
   [{ 'override-2': ' home is gone ' }, { blockId: 'override-2', seq: 2, reason: 'home is gone' }],
   [{ reason: 'gone' }, undefined],
-])('the dialog %j passes locks with %j', (values, expected) => {
+])('the dialog values %j are parsed as the lock override %j', (values, expected) => {
   expect(parseLockOverride(values)).toEqual(expected);
 });

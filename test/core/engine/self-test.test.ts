@@ -8,7 +8,7 @@ const CONFIG = config();
 describe('the requests that the self-test’s key allows', () => {
   const id = 'self-test-20261121-0917-7f3a';
   const approval = (operation: string) => ({ callbackId: 'confirm', choice: 'approve', operation });
-  test('itself, and its own approval', () => {
+  test('are the self-test and its approval', () => {
     expect(parseSelfTestRequest(SELF_TEST_USER, { commandText: 'self-test', triggerId: 't' })).toEqual({
       kind: 'start',
       triggerId: 't',
@@ -28,19 +28,19 @@ describe('the requests that the self-test’s key allows', () => {
     ['another operation', SELF_TEST_USER, approval('promote-shop-20261121-0917-7f3a')],
     ['an operation that begins like it', SELF_TEST_USER, approval('self-tests-1')],
     ['no operation', SELF_TEST_USER, approval('')],
-  ])('not %s', (_, user, sent) => {
+  ])('exclude %s', (_, user, sent) => {
     expect(parseSelfTestRequest(user, sent)).toBeUndefined();
   });
 });
 
-test('its configuration has no application and no person but its own user', () => {
+test('the self-test’s configuration has no application, and only the self-test user', () => {
   const rules = getOperationConfig(CONFIG, 'self-test-20261121-0917-7f3a');
   expect(rules.applications).toEqual({});
   expect(Object.values(rules.people).flatMap((person) => person.slack)).toEqual([SELF_TEST_USER]);
   expect(getOperationConfig(CONFIG, 'promote-shop-20261121-0917-7f3a')).toBe(CONFIG);
 });
 
-test('its message goes where the configuration says', () => {
+test('the self-test’s message goes to the configured channel', () => {
   const id = 'self-test-20261121-0917-7f3a';
   const quiet = { ...CONFIG, slack: { ...CONFIG.slack, selfTestChannel: 'C0QUIET' } };
   expect(getOperationConfig(quiet, id).slack.channel).toBe('C0QUIET');

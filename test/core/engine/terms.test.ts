@@ -81,7 +81,7 @@ describe('a decision stays valid', () => {
   });
 });
 
-describe('while people are asked', () => {
+describe('while a request awaits approval', () => {
   test('the rule at the time of the request holds', () => {
     expect(getApprovalRule(asked()).people).toBe(2);
     expect(state(asked(vote('bo', 'approve', 50, plan)), oneMore).state).toBe('approved');

@@ -91,7 +91,7 @@ describe('a rollback', () => {
       'service web home idle',
     ]);
   });
-  test('of a rehearsal deletes its name, and has left no region whose changes it would take back', () => {
+  test('of a drill deletes its test record, and leaves the reconciler’s changes alone', () => {
     const drill = operationWith([
       byStep('test-record', 70, changeOf('test-record drill.example', STANDBY)),
       byReconciler(80, changeOf('ecs web', STANDBY)),
@@ -145,7 +145,7 @@ describe('once the application is back where it belongs', () => {
       'worker nightly standby active',
     ]);
   });
-  test('those that were dealt with the last time do not, and the acts of a fence still stand', () => {
+  test('workers handled at an earlier return are not restarted, and the fence’s changes stay in force', () => {
     const backBefore = { ...operation, home: { ...operation.home, intentMetAt: later(510) } };
     expect(format(planWorkerRestart(backBefore, app))).toEqual(['service orders standby active']);
     expect(listFenceActsInForce(backBefore).map(({ at }) => at)).toEqual([500, 520, 530].map(later));

@@ -66,11 +66,11 @@ test.each<[string, string, Partial<VerdictRecords>]>([
   ['a denied region', 'unknown', refuse(HOME, 'AccessDeniedException')],
   ['a failed self-test', 'not-ready', { selfTest: { at: now, outcome: 'failed', why: 'fence' } }],
   ['an overdue self-test', 'unknown', { selfTest: { at: later(-27 * 3600), outcome: 'succeeded', why: '' } }],
-])('%s gives %s', (_, answer, records) => {
+])('%s gives the readiness verdict %s', (_, answer, records) => {
   expect(judge(records).answer).toBe(answer);
 });
 
-test('what the set-up rules out is not checked, and leaves "ready"', () => {
+test('a check that the set-up makes impossible is listed as not checked, and the verdict stays "ready"', () => {
   const services = app.services.map((service) => ({ ...service, idle: { min: 0, desired: 0, max: 4 } }));
   const verdicts = [
     judge(watch(empty), { services }),
@@ -82,7 +82,7 @@ test('what the set-up rules out is not checked, and leaves "ready"', () => {
   ]);
 });
 
-test('no ledger is no reason, and a silent one is', () => {
+test('an unreachable ledger counts against the verdict, but having no ledger does not', () => {
   expect(judgeReadiness(app, { now, readiness, placement: placementOf() })).toMatchObject({
     answer: 'ready',
     notChecked: expect.arrayContaining(['the daily self-test']),

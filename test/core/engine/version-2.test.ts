@@ -60,7 +60,7 @@ test.each<[string, Act]>([
   ['the writer is in us-west-2', { kind: 'writer-seen', region: 'us-west-2' }],
   ['the operation ended', { kind: 'end-operation' }],
   ['something else', { kind: 'unknown', words: 'something else' }],
-])('"%s" is an act', (action, act) => {
+])('the version 2 text "%s" is upgraded to a structured act', (action, act) => {
   expect(newer('no-return', { step: 'verify', action, how: 'called' })).toEqual({ step: 'verify', act, how: 'called' });
 });
 
@@ -77,7 +77,7 @@ test.each<[string, Note]>([
     { kind: 'move-refused', method: 'failover', code: 'Busy', says: 'Busy: later' },
   ],
   ['it is slow', { kind: 'unknown', words: 'it is slow' }],
-])('"%s" is a remark', (words, note) => {
+])('the version 2 text "%s" is upgraded to a structured note', (words, note) => {
   expect(newer('step-noted', { step: 'verify', note: words })).toEqual({ step: 'verify', note });
 });
 
@@ -120,7 +120,7 @@ test('undone and remaining changes are lists of resources', () => {
   });
 });
 
-test('an event of today is read as it is', () => {
+test('an event of the current version is read unchanged', () => {
   const event = { v: 3, type: 'step-noted', data: { step: 'verify', note: { kind: 'capacity-kept' } } };
   expect(parseStoredEvent(JSON.stringify(event))).toEqual(event);
 });
@@ -157,6 +157,6 @@ test.each([
     },
     { report: { toDo: ['the database endpoint changed: ...'] } },
   ],
-])('%s of the first days has all that an event has now', (type, data, now) => {
+])('an early %s event is upgraded with all current fields', (type, data, now) => {
   expect(newer(type, data)).toMatchObject(now);
 });

@@ -15,7 +15,7 @@ import { plannedHome } from '../way-home.ts';
 const ms = (seconds: number): number => Date.parse(later(seconds));
 const HOUR_S = 3_600;
 
-test('a waiting step looks often at first, less often the longer it takes, and at least every 20 s', () => {
+test('a waiting step polls often at first, then backs off to at most 20 s', () => {
   const waits = Array.from({ length: 360 }, (_, tens) => getPollInterval_s(tens * 10));
   expect(waits[0]).toBeLessThanOrEqual(2);
   expect(waits).toEqual([...waits].sort((a, b) => a - b));
@@ -61,7 +61,7 @@ describe('the least time between two calls', () => {
   });
 });
 
-test('steps that are open at once share the history: beyond two of them each is called rarer', () => {
+test('with more than two open steps, each is invoked less often to save execution history', () => {
   const { plan, facts } = planned();
   const begun = (...steps: readonly ('fence' | 'scale-out' | 'verify' | 'switch-traffic')[]) =>
     fold([
@@ -76,20 +76,20 @@ test('steps that are open at once share the history: beyond two of them each is 
   expect([1, 60, 600].map((wait_s) => scaleWaitByOpenSteps_s(wait_s, four))).toEqual([1, 120, 1_200]);
 });
 
-describe('the history events of an operation', () => {
+describe('the age and retry count that pace an operation', () => {
   const resumed = (step: 'verify' | 'scale-out', seconds: number) =>
     timed(
       { type: 'step-resumed', by: 'chen', data: { step, choice: 'retry', by: 'chen' } } satisfies NewEvent,
       seconds,
     );
 
-  test('counts from the request until people have approved, and then from the first approval', () => {
+  test('the age counts from the request until the first approval, and then from that approval', () => {
     const { plan, facts } = planned();
     expect(getAgeAndRetries(fold(opening(plan, facts)), ms(105)).age_s).toBe(100);
     expect(getAgeAndRetries(approvedOperation(), ms(160)).age_s).toBe(100);
   });
 
-  test('is not forgotten when people approve once more, or say Retry', () => {
+  test('the age is not reset by another approval or a Retry', () => {
     const { plan, facts } = planned();
     const ask = { round: 2, planHash: 'x', deadline: later(9_000), why: 'stuck', plan, facts, nonce: 'n' };
     const again = approvedOperation([
@@ -107,7 +107,7 @@ describe('the history events of an operation', () => {
     expect(getAgeAndRetries(again, ms(6_160))).toEqual({ age_s: 6_100, retryCount: 1 });
   });
 
-  test('in the hour after the approval from which on users notice a way home, it counts from there, and then as before', () => {
+  test('the age counts from a failback’s final approval for one hour, and then from the first approval again', () => {
     const { plan, facts } = plannedHome();
     const ask = { round: 2, planHash: 'x', deadline: later(99_999), why: 'home is ready', plan, facts, nonce: 'n' };
     const ready = 20 * HOUR_S;
@@ -126,7 +126,7 @@ describe('the history events of an operation', () => {
     expect(getAgeAndRetries(again, ms(ready + 600 + HOUR_S)).age_s).toBe(ready + 540 + HOUR_S);
   });
 
-  test('counts every Retry, of every step', () => {
+  test('the retry count includes every Retry of every step', () => {
     const pressed = [resumed('verify', 70), resumed('verify', 80), resumed('scale-out', 90)];
     expect(getAgeAndRetries(approvedOperation(pressed), ms(100)).retryCount).toBe(3);
   });

@@ -51,7 +51,7 @@ test.each<[string, string, readonly RecordedPlacement[]]>([
   ['move', 'follow an older one after a gap', [silentCheck(-900), ...ROW]],
   ['move', 'have one in which only the APIs could be asked', ROW.with(2, withoutFrontDoor(true))],
   ['home-answers', 'have one in which no resolver answered either', ROW.with(2, withoutFrontDoor(false))],
-])('the decision is %s if the silent checks %s', (expected, _, placements) => {
+])('the armed decision is %s if the silent checks %s', (expected, _, placements) => {
   expect(decide({ placements })).toBe(expected);
 });
 
@@ -60,7 +60,7 @@ test.each([
   ['move', 'unknown', -100],
   ['not-ready', 'unknown', -101],
 ] as const)(
-  'the decision is %s with the verdict %s since second %i, if home was lost at -100',
+  'the armed decision is %s with the verdict %s since second %i, if home was lost at second -100',
   (expected, verdict, since_s) => {
     const findings = [{ checks: [], verdict, id: 'x', what: '', fix: '', since: later(since_s) }];
     const placements = ROW.map((check) => (check === ROW.at(-1) ? check : { ...check, lostSince: {} }));
@@ -68,7 +68,7 @@ test.each([
   },
 );
 
-test('the limit of the loss is the application’s own, and a proposal to stay goes to people', () => {
+test('an armed promote uses the application’s own loss limit, and is left to people if the plan advises staying', () => {
   const app = { ...APP, armed: { veto_s: 900, maxLoss_s: 10 } };
   expect([10, 11].map((loss_s) => decide({ app }, { expectedLoss_s: known(loss_s) }))).toEqual([
     'move',
@@ -77,7 +77,7 @@ test('the limit of the loss is the application’s own, and a proposal to stay g
   expect(decide({}, { stay: 'users are served' })).toBe('needs-people');
 });
 
-test('only the witnesses and a running operation may change within minutes', () => {
+test('an armed hold is transient only if home answers, the checkers disagree or an operation is running', () => {
   expect(HOLD_REASONS.filter((why) => isTransientHold(createArmedHold(why, '')))).toEqual([
     'home-answers',
     'checkers-disagree',
@@ -86,7 +86,7 @@ test('only the witnesses and a running operation may change within minutes', () 
   expect(isTransientHold({ does: 'move' })).toBe(false);
 });
 
-test('no lasting reason is named while home answers the newest check', () => {
+test('no permanent hold reason is given while home answers the newest check', () => {
   const hold = createArmedHold('home-answers', 'it answers');
   const placements = ROW.with(-1, { ...silentCheck(0), lostSince: {} });
   expect(withLastingHoldText(hold, { ...FACTS, placements, readinessCheckedAt: undefined })).toEqual(hold);

@@ -86,7 +86,7 @@ const finding = (verdict: 'fail' | 'warn' | 'unknown', since_s = 0) => ({
   },
 });
 
-describe('the decision', () => {
+describe('the decision to promote an armed application', () => {
   test.each<[string, string, Partial<ArmedFacts>]>([
     ['move', 'every condition holds', {}],
     ['move', 'readiness only warns', finding('warn')],
@@ -132,7 +132,7 @@ describe('the decision', () => {
     ['in the last 24 hours', { operations: [ended(MUSTER_IDENTITY, 'expired', -10)] }],
     ['always needs people', { app: replicaApp }],
     ['prove nothing', { placements: row(0, { ...check(-3, 'silent', leadingTo(HOME)), routedWhileUp: [] }) }],
-  ])('while resolvers lead home, people read the reason that lasts: %s', (says, change) => {
+  ])('gives the permanent hold reason while DNS still points home: %s', (says, change) => {
     const facts = factsAt(0, { placements: row(0, check(-3, 'silent', leadingTo(HOME))), ...change });
     const decision = decideArmedPromote(facts, PLANNED);
     expect(isTransientHold(decision) && withLastingHoldText(decision, facts)).toEqual({
@@ -186,7 +186,7 @@ describe('the decision', () => {
     ).toBe('move');
   });
 
-  test('resolvers are a witness only for a region to which they led while it served', () => {
+  test('uses resolvers as evidence only for a region that they pointed to while it served', () => {
     const next = (last: readonly string[], { placement }: RecordedPlacement) =>
       listRegionsRoutedWhileUp({ ...check(0), routedWhileUp: last }, placement).includes(HOME);
     expect(next([], check(0, 'ok', leadingTo(HOME)))).toBe(true);
@@ -250,13 +250,13 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
     ]);
   });
 
-  test('its message names the second, and offers no extension', () => {
+  test('is announced with its exact end, and without an Extend button', () => {
     const message = renderRootMessage(open, CONFIG, later(8));
     expect(message.text).toContain('Muster moves shop to us-west-2 at 23:15:10 UTC. Press Decline to prevent it.');
     expect(JSON.stringify(message.blocks)).not.toContain('"extend"');
   });
 
-  test('a hold closes it, is shown, and pages people again', () => {
+  test('is closed by a hold, which is shown and pages the approvers again', () => {
     const paged = timed({ type: 'approval-paged', by: 'x', data: { round: 1, stage: 1, stages: 3, why: '' } }, 6);
     const events = [...requestBy(MUSTER_IDENTITY), paged, ANNOUNCED];
     const held = fold(events, [
@@ -271,7 +271,7 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
   });
 });
 
-describe('the gate', () => {
+describe('the gate of an armed promote', () => {
   const decided = (round: number): NewEvent => ({
     type: 'approval-decided',
     by: 'muster',
@@ -330,7 +330,7 @@ describe('the gate', () => {
   });
 });
 
-describe('the permission', () => {
+describe('the setting `armed`', () => {
   test('has defaults', () => {
     expect(APP.armed).toEqual({ veto_s: 60, maxLoss_s: 300 });
   });

@@ -49,7 +49,7 @@ test('a drill is due only if the mode allows one', () => {
   expect(getRehearsalInterval(withMode('drill'), 'shop').every_days).toBe(90);
 });
 
-test('a move by hand counts only below move, and once both users and the writer have moved', () => {
+test('a manual move counts only in observe or drill mode, and once both users and the writer have moved', () => {
   const app = { ...shop(), mode: 'observe' } as const;
   const moved = placementOf({ writer: STANDBY, dns: [STANDBY] });
   expect(findRegionChosenByHand(app, moved)).toBe(STANDBY);

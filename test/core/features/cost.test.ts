@@ -28,7 +28,7 @@ const YEARS: CostFigures = {
   avoided: 0.95,
 };
 
-test('a known outage costs what a calculator says', () => {
+test('the cost of a known outage matches a manual calculation', () => {
   expect(computeOutageCost(OUTAGE)).toEqual({
     direct: 4_566.21,
     recovery: 3_652.97,
@@ -40,7 +40,7 @@ test('a known outage costs what a calculator says', () => {
   expect(computeStandbyBusinessCase(OUTAGE)).toBeUndefined();
 });
 
-test('a standby is judged by what it avoids, not by what outages cost anyway', () => {
+test('a standby’s value is the cost that it avoids, not the total cost of outages', () => {
   expect(computeStandbyBusinessCase(YEARS)).toEqual({
     avoidedOutages: 4.275,
     avoidedCost: 1_180_836.99,
@@ -53,7 +53,7 @@ test('a standby is judged by what it avoids, not by what outages cost anyway', (
   });
 });
 
-describe('figures that cannot be reckoned with are named', () => {
+describe('invalid cost figures are reported', () => {
   test.each<[string, CostFigures, readonly string[]]>([
     ['nothing at all', {}, ['annualRevenue', 'incidentHours']],
     ['hours without revenue', { incidentHours: 4 }, ['annualRevenue']],
@@ -69,7 +69,7 @@ describe('figures that cannot be reckoned with are named', () => {
   });
 });
 
-test('whatever figures pass, the parts sum to the total and every answer is a finite number', () => {
+test('for any valid figures, the parts sum to the total and every result is finite', () => {
   const any = fc.record(
     Object.fromEntries(
       COST_FIGURE_NAMES.map((name) => [name, fc.double({ min: 0, max: COST_FIGURES[name].max, noNaN: true })]),

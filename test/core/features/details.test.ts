@@ -54,7 +54,7 @@ test.each<[StepId, string, RegExp]>([
   expect(listStepLinks(operation, operation.steps.get(step) ?? expect.unreachable())[0]?.url).toMatch(url);
 });
 
-test('a page of the manual is named where the team has it, and a person’s own path stays', () => {
+test('references to the manual use the team’s location for it, and paths typed by a person stay unchanged', () => {
   const text = withInstalledManual('see docs/operate.md, section "Alarms", and docs/README.md');
   expect(text).toBe('see node_modules/muster/docs/operate.md, section "Alarms", and docs/README.md');
   expect(withInstalledManual(text)).toBe(text);

@@ -38,7 +38,7 @@ const fold = (...events: readonly NewEvent[]) =>
   );
 
 describe('the findings in the ledger', () => {
-  test('each has the owner and the day that were said last, and its end', () => {
+  test('each has its latest owner, due date and closure', () => {
     expect(fold(opened('a'), opened('b'), taken('a', 'ana'), taken('a'), closed('a'))).toEqual([
       {
         id: 'a',
@@ -73,13 +73,13 @@ describe('findings of a live drill', () => {
   const app = { ...shop, targets: { rto_minutes: 5, rpo_s: 30 } };
   const ended = over({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag' });
 
-  test('a target that was missed, with what was measured; the same ids whenever it is asked', () => {
+  test('include a missed target with its measurement, and have stable ids', () => {
     const shown = deriveDrillFindings(drill(ended.operation()), app);
     expect(shown).toEqual([{ finding: `${ID}-1`, operation: ID, what: expect.stringMatching(/6 min 12 s.*5 min/) }]);
     expect(deriveDrillFindings(drill(ended.operation()), app)).toEqual(shown);
   });
 
-  test('a step that people skipped', () => {
+  test('include a skipped step', () => {
     const skipped = underWay()
       .done('promote-database', 'Bo Larsen: it is there', 'skipped')
       .op('operation-ended', { outcome: 'failed', why: '' });
@@ -88,13 +88,13 @@ describe('findings of a live drill', () => {
     ]);
   });
 
-  test('nothing before it has ended, and nothing at all when it was real', () => {
+  test('are empty before the drill ends, and for a real move', () => {
     expect(deriveDrillFindings(drill(underWay().operation()), app)).toEqual([]);
     expect(deriveDrillFindings(ended.operation(), app)).toEqual([]);
   });
 });
 
-describe('in Slack', () => {
+describe('findings in Slack', () => {
   const LONG = `${'&<>`*_~ 🚨 <!channel> '.repeat(60)}end`;
   const operation = over().operation();
   const many = fold(...Array.from({ length: 45 }, (_, n) => opened(`f${n}`, LONG)), closed('f1', LONG));
@@ -107,7 +107,7 @@ describe('in Slack', () => {
     expect(JSON.stringify(message)).not.toContain('<!channel>');
   });
 
-  test('each button has its dialog, which fits too', () => {
+  test('each button opens a dialog within Slack’s limits', () => {
     for (const action of FINDING_ACTIONS) {
       const view = renderFindingModal(action, operation, action === 'add' ? undefined : many[0], config, '2026-12-18');
       expect(complaintsOfView(view, 'modal'), action).toEqual([]);

@@ -105,14 +105,14 @@ describe('a later wave', () => {
     expect(decide(ended('succeeded'))).toBe('pause');
   });
 
-  test('pauses when one fails or is paused, and after ten minutes in which none got to serve', () => {
+  test('pauses if an earlier move fails or pauses, or none starts serving for ten minutes', () => {
     expect(decide(ended('failed'))).toBe('pause');
     expect(decide(pause(underWay(), 'scale-out'))).toBe('pause');
     expect(decide(underWay(), 590)).toBe('wait');
     expect(decide(underWay(), 601)).toBe('pause');
   });
 
-  test('goes by observation only where no verify will tell', () => {
+  test('observes an earlier application itself only if no verify step will report on it', () => {
     const own = toMember(asked().approve(), 'shop', group);
     const listEarlier = (identity: Streams) => [toMember(identity, 'identity', group), toMember(over(), 'mail', group)];
     expect(listUnverifiedApplications(own, listEarlier(pause(underWay(), 'scale-out')))).toEqual([]);
@@ -157,7 +157,7 @@ describe('a later wave', () => {
   });
 });
 
-test('an application has a message of its own only for a decision of its own', () => {
+test('a group member gets its own message only if it needs a separate decision', () => {
   const group = createGroup(['shop']);
   const needs = (streams: Streams) => needsOwnMessage(toMember(streams, 'shop', group));
   expect([asked(), underWay(), over(), pause(asked().approve(), 'preflight', true)].some(needs)).toBe(false);
@@ -183,7 +183,7 @@ describe('commands', () => {
     expect(parse('promote shop all tasks fail')).toMatchObject({ application: 'shop', reason: 'all tasks fail' });
   });
 
-  test.each(['drill', 'unfence', 'lock'])('%s takes none', (command) => {
+  test.each(['drill', 'unfence', 'lock'])('%s does not accept a group', (command) => {
     expect(parse(`${command} all for now`)).toMatchObject({ code: 'group-not-taken' });
   });
 
@@ -194,7 +194,7 @@ describe('commands', () => {
   });
 });
 
-test('the end counts an application as moved if it failed after its writer and its users had moved', () => {
+test('a group’s summary counts a member as moved if it failed after its writer and users had moved', () => {
   const group = { ...createGroup(['shop']), leftOut: [] };
   const renderFailed = (streams: Streams) => {
     const members = [toMember(streams.op('operation-ended', { outcome: 'failed', why: '' }), 'shop', group)];
@@ -234,7 +234,7 @@ describe('a hundred applications that need people', () => {
     return listGroupNotices(group, members, notifiedKeys, config);
   };
 
-  test('are one mention after three minutes without Route 53’s API', () => {
+  test('cause one mention after three minutes without Route 53’s API', () => {
     const step = 'switch-traffic';
     const wait = (span_s: number): Streams =>
       underWay().start(step).pass(span_s).op('step-looked', { step, says: 'no answer', waitsFor: 'route53-api' });
@@ -248,7 +248,7 @@ describe('a hundred applications that need people', () => {
     expect(renderGroupMessage({ group, members, config, now: wait(180).now }).text).toContain('Waiting for Route 53');
   });
 
-  test('are one mention for each wave, and a line for each new address', () => {
+  test('cause one mention for each wave, with a line for each new address', () => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone: true };
     const streams = underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
     const first = listNotices(streams, 2);

@@ -115,7 +115,7 @@ test('a stale standby gets the button of the reprotect', () => {
   expect(listRows({ ...overviewOf('shop', {}), followUps })[0]?.button.action_id).toBe('modal:open-reprotect');
 });
 
-test('a record that the watch should have replaced says nothing about users', () => {
+test('a row makes no claim about users if the watch’s record is stale', () => {
   const [row] = listRows(overviewOf('shop', {}, [], later(3_600)));
   expect(row?.text).toContain('no recent record of its users');
   expect(row?.text).not.toContain('serves users');

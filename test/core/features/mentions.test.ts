@@ -24,12 +24,12 @@ test.each([
   ['failover shop', '`/dr promote shop`'],
   ['STOP!', '`/dr abort`'],
   ['good morning <!channel>', 'any other command'],
-])('"%s" is told that nothing was done, and to type %s', (text, command) => {
+])('the mention "%s" gets a reply that nothing was done, and to type %s', (text, command) => {
   expect(read(text).notice).toMatch(/^\*Nothing was done\./);
   expect(read(text).notice).toContain(command);
 });
 
-test('no command but the status and the help is ever run', () => {
+test('a mention runs no command except status and help', () => {
   const texts = COMMANDS.flatMap(({ name }) => [name, `${name} shop`, `shop ${name}`, `status ${name} shop`]);
   expect(new Set(texts.map((text) => read(text).commandText.split(' ')[0]))).toEqual(new Set(['status', 'help']));
 });

@@ -9,7 +9,7 @@ import { asked, config, underWay } from '../messages-world.ts';
 const withGroup = { ...config, slack: { ...config.slack, onCallGroup: 'S0ONCALL' } };
 const FIRST = /<!subteam\^S0ONCALL> <@U/;
 
-test('the request of a promote mentions the group before the approvers, and differs in nothing else', () => {
+test('a promote request mentions the on-call group before the approvers, and is otherwise unchanged', () => {
   const streams = asked();
   const message = renderRootMessage(streams.operation(), withGroup, streams.now);
   expect([message.text, JSON.stringify(message.blocks)]).toEqual([
@@ -23,7 +23,7 @@ test('the request of a promote mentions the group before the approvers, and diff
 test.each<[string, Partial<Plan>]>([
   ['a failback', { kind: 'failback' }],
   ['a live drill', { forced: false, drill: { isLive: true } }],
-])('the request of %s does not wake the group', (_, change) => {
+])('the request of %s does not mention the on-call group', (_, change) => {
   const streams = asked();
   const known = streams.operation();
   const plan = { ...known.plan, ...change };
@@ -31,7 +31,7 @@ test.each<[string, Partial<Plan>]>([
   expect(renderRootMessage(operation, withGroup, streams.now).text).toMatch(/^APPROVAL NEEDED[^<]*<@U/);
 });
 
-test('a running promote does not mention the group', () => {
+test('a running promote does not mention the on-call group', () => {
   const streams = underWay();
   expect(JSON.stringify(renderRootMessage(streams.operation(), withGroup, streams.now))).not.toContain('subteam');
 });

@@ -44,7 +44,7 @@ test('a step that changes what another application uses names that application',
   expect(formatPlanPreview(choices(HEALTHY), AT, terms)).not.toContain('Shared');
 });
 
-test('programs get the plan that is hashed, its steps with their calls, and what it costs', () => {
+test('the JSON output has the hashed plan, its steps with their calls, and its cost', () => {
   const data = buildPlanData('shop', shop, { at: AT, kind: 'promote', choices: ok(choices({})) });
   expect(data.refusal).toBeNull();
   const [first] = data.choices;

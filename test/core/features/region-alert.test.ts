@@ -70,7 +70,7 @@ test('an outage shares no alert with a failing part, or with an outage in anothe
   expect(keys.map((key) => key === keys[0])).toEqual([true, true, false, false]);
 });
 
-test('a list has a row for each state, and buttons only where a move helps', () => {
+test('a region’s alert has a row for each state, and buttons only where a move helps', () => {
   const members = [
     toMember('shop'),
     toMember('cart'),
@@ -111,7 +111,7 @@ test.each([1, 100])('100 applications in %i states are all named within Slack’
   expect(names.filter((name) => !readable(message).includes(name))).toEqual([]);
 });
 
-test('an application that joins a list notifies its own approvers, unless the list has mentioned them', () => {
+test('an application that joins a region’s alert notifies its approvers, unless they were already mentioned', () => {
   const applications = {
     shop: { ...APP, approvers: ['ana', 'bo'] },
     pay: { ...APP, approvers: ['bo', 'chen'] },
@@ -137,7 +137,7 @@ test('the explorer reads the claim of the row that names an application', () => 
   expect(['shop', 'shop-2', 'pay', 'users'].map(read)).toEqual(['none', 'all', 'none', undefined]);
 });
 
-test('a list whose failures are no longer in the history blames no rights', () => {
+test('a region’s alert does not blame permissions once its failures have left the history', () => {
   const members = ['shop', 'blog'].map((name) => toMember(name, { service: 'served' }));
   expect(renderAlert(CONFIG, members).text).toMatch(/^Failed checks of 2 applications in us-east-1\. /);
 });

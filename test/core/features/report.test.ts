@@ -97,7 +97,7 @@ describe('the report of an operation', () => {
     for (const [section, said] of asks) expect(words[section], section).toContain(said);
   });
 
-  test('says "not measured" where nothing was, and never a zero', () => {
+  test('says "not measured" instead of zero for a missing measurement', () => {
     const failed = underWay().pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided in time' });
     const report = reported(failed, { app: withTargets(5, 30) });
     expect(report.criteria.map(({ measured, verdict }) => [measured, verdict])).toEqual([
@@ -176,7 +176,7 @@ describe('a bound is not shown as a measurement', () => {
     expect(renderReportHtml(report)).toContain('<strong>at most 54 s</strong><span>not proven');
   });
 
-  test('the watch’s time is not counted as people’s', () => {
+  test('detection time is not counted as people’s response time', () => {
     expect(formatReportSummary(reported(ended(0)), ended(0).operation(), undefined)).toContain(
       'Noticing 45 s, People 1 min,',
     );
@@ -237,11 +237,11 @@ describe('text that people wrote', () => {
   });
 });
 
-describe('the page', () => {
+describe('the HTML report', () => {
   const past = [run('2026-05-01', 460), run('2026-08-01', null), run('2026-11-20', 284)];
   const page = renderReportHtml(reported(over(), { past }));
 
-  test('needs nothing from anywhere', () => {
+  test('loads no external resources', () => {
     expect(page).toContain('default-src &#39;none&#39;');
     expect(page).not.toMatch(/<script|<link|<img|url\(|@import|https?:\/\//);
   });

@@ -42,7 +42,7 @@ test('a planned move of workers alone has no empty scale-out', () => {
   expect(page.slice(page.indexOf('## By hand, planned'))).not.toContain('Scale out');
 });
 
-test('the page expects a write only if it has a command that writes', () => {
+test('the runbook expects a successful write only if it has a command that writes', () => {
   const { writeUrl: _, ...verify } = shop().verify;
   expect(renderRunbookPage('shop', shop())).toContain('a write that is taken');
   expect(renderRunbookPage('shop', { ...shop(), verify })).not.toContain('a write that is taken');

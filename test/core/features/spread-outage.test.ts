@@ -20,7 +20,7 @@ const find = (scenes: readonly Scene[], reported: object = {}, isPosted = true) 
     HOME,
   );
 
-test('an outage of some users that reaches all of them is news after five checks', () => {
+test('a partial outage that spreads to all users is reported after five checks', () => {
   expect(find([DOWN, DOWN, DOWN, DOWN])).toBe('again');
   const change = find([DOWN, DOWN, DOWN, DOWN, DOWN]);
   expect(change).toMatchObject({
@@ -36,10 +36,10 @@ test.each([
   ['some users can write in one check', [DOWN, PARTIAL], {}],
   ['people know that all are affected', [DOWN], { users: { canWrite: 'none' } }],
   ['the outage is damped, because it gets its own alert once it lasts', [DOWN], { isDamped: true }],
-])('it is no news if %s', (_, scenes, reported) => {
+])('a partial outage is not reported as total if %s', (_, scenes, reported) => {
   expect(find(scenes, reported)).toBeUndefined();
 });
 
-test('it waits until Slack has taken the alert that it replaces', () => {
+test('the alert about a spreading outage waits until Slack has accepted the alert that it replaces', () => {
   expect(find([DOWN], {}, false)).toBeUndefined();
 });

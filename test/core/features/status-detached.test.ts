@@ -44,6 +44,9 @@ test.each([
   ['people have detached it', [], 'unknown'],
   ['a promote has only asked the health page', [createDetach(null)], 'unknown'],
   ['a promote has written', [createDetach(later(299))], 'all'],
-])('users of a detached standby, if %s', (_, recent, canWrite) => {
-  expect(statusOf({ topology: detachStandby(), recent }, GLOBAL_ENDPOINT).users.canWrite).toBe(canWrite);
-});
+])(
+  'the status says that users can write to a detached standby only after a verified write: %s',
+  (_, recent, canWrite) => {
+    expect(statusOf({ topology: detachStandby(), recent }, GLOBAL_ENDPOINT).users.canWrite).toBe(canWrite);
+  },
+);

@@ -20,7 +20,7 @@ test('26 applications fit on one page, with the answer first', () => {
   expect(text).not.toContain('Page');
 });
 
-test('100 are paged evenly, and every page says how to read the next', () => {
+test('100 applications are split evenly into pages, and each says how to get the next', () => {
   const pages = [1, 2, 3, 4].map((page) => formatStatusList(fleet(100, 2), page));
   expect(pages.map(bullets)).toEqual([25, 25, 25, 25]);
   expect(pages[0]).toContain('Page 1 of 4, worst first. `/dr status 2` shows the next.');
@@ -29,7 +29,7 @@ test('100 are paged evenly, and every page says how to read the next', () => {
   expect(formatStatusList(fleet(100, 2), 9)).toBe(pages[3]);
 });
 
-test.each([26, 100])('no page of %i lost homes is longer than people and Slack take', (count) => {
+test.each([26, 100])('each status page for %i lost homes stays readable and within Slack’s limits', (count) => {
   const seen = new Set<string>();
   for (let page = 1; page <= count; page += 1) {
     const text = formatStatusList(fleet(count, count), page);

@@ -9,7 +9,7 @@ const ended = (hours: number, outcome: 'succeeded' | 'failed', why = ''): Operat
   ({ ended: { outcome, why, at: hoursAgo(hours), report: undefined } }) as Operation;
 const running = { ended: undefined } as Operation;
 
-describe('the line of /dr status', () => {
+describe('the self-test line of /dr status', () => {
   test.each<readonly [string, readonly Operation[], RegExp]>([
     ['none yet', [], /none has run yet/],
     ['the first runs', [running], /first one is running/],

@@ -18,7 +18,7 @@ const said = (status: ApplicationStatus, selfTest = PASSED): string =>
   formatShortStatus(status, config, selfTest).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
 const read = (given: StatusScene = {}): string => said(statusOf(given, config));
 
-test('on a quiet day it has the answer, what a move costs, and both regions', () => {
+test('the short status of a healthy application has the verdict, the cost of a move, and both regions', () => {
   const lines = read({ scene: HEALTHY }).split('\n');
   expect(lines).toEqual([
     '*shop serves users from us-east-1,* its home.',
@@ -36,7 +36,7 @@ test('an outage comes first, with the loss in one figure', () => {
   expect(words).toContain('of downtime');
 });
 
-test('has one more line when much is left to do: the most urgent in words, the others counted', () => {
+test('the short status names the most urgent follow-up in one extra line, and counts the others', () => {
   const quiet = statusOf({ scene: HEALTHY }, config);
   const lock = { seq: 1, by: 'bo', at: quiet.at, reason: 'the zone is being moved.' };
   const drills = {
@@ -63,7 +63,7 @@ test('has one more line when much is left to do: the most urgent in words, the o
   expect(last).toBe('*To do:* shop has not passed a drill yet. Run `/dr drill shop` by Friday 4 December.');
 });
 
-test('says what is under way, and where users are sent', () => {
+test('the short status names the running operation, and where users are sent', () => {
   const streams = underWay().pass(30);
   const [, second, ...rest] = read({ recent: [streams.operation()], now: streams.now }).split('\n');
   expect(second).toMatch(
@@ -77,7 +77,7 @@ const away = (scene: Scene): ApplicationStatus => ({
   users: { canWrite: 'all', regions: ['us-west-2'], outageSince: null },
 });
 
-test('after a forced move it has three lines: the users, home, and what to avoid', () => {
+test('after a forced move the short status has three lines: the users, home, and what to avoid', () => {
   expect(said(away({})).split('\n')).toEqual([
     '*shop serves users from us-west-2,* its standby, since 23:20 UTC.',
     'us-east-1 does not answer.',
@@ -85,7 +85,7 @@ test('after a forced move it has three lines: the users, home, and what to avoid
   ]);
 });
 
-test('does not say that a moved application serves users unless that was observed', () => {
+test('the short status says that a moved application serves users only if that was observed', () => {
   const words = read({ topology: topologyOf({ writer: 'standby', traffic: 'standby' }), recent: [over().operation()] });
   expect(words).toMatch(/^\*Muster cannot tell whether shop serves users\.\*\n.*shop was moved to us-west-2/);
 });
@@ -105,7 +105,7 @@ const answer = (status: ApplicationStatus, earlier?: ApplicationStatus) =>
     earlier,
   );
 
-test('a second check of a home that users have left is told only if it has news', () => {
+test('the second check of a home that users have left is posted only if it finds something new', () => {
   const firstCheck = { ...away({}), home: { ...away({}).home, isUnconfirmed: true } } as const;
   expect(answer(away({}), firstCheck).updateText).toBe('');
   expect(answer(away(HEALTHY), firstCheck).updateText).toBe('Checked again. us-east-1 is healthy.');
@@ -117,13 +117,13 @@ test.each<[string, () => ApplicationStatus, string]>([
   ['a move under way', () => statusOf({ recent: [underWay().operation()] }, config), 'Details'],
   ['a lost home that users have left', () => away({}), 'Details'],
   ['a home that is back', () => away(HEALTHY), 'Open failback ...'],
-])('the first button for %s', (_, getStatus, label) => {
+])('the status offers the fitting first button for %s', (_, getStatus, label) => {
   const { buttons = [], text } = answer(getStatus());
   expect([buttons[0]?.text.text, buttons.at(-1)?.text.text]).toEqual([label, 'Share in the channel']);
   expect(text).toMatch(/\nAll facts: `\/dr status shop details`$/);
 });
 
-test('says how old a lag is that CloudWatch no longer measures', () => {
+test('the status gives the age of a lag that CloudWatch no longer measures', () => {
   expect(read({ scene: { lag: { lag_ms: 138, age_s: 1_560 } } })).toContain('replica 138 ms behind 26 min ago');
 });
 
@@ -133,7 +133,7 @@ function reprotect(region: string): Operation {
   return { ...operation, plan: { ...operation.plan, kind: 'reprotect', from: region, to: region, database } };
 }
 
-test('offers the promote if home is lost during a reprotect, and only then', () => {
+test('during a reprotect, the status offers a promote only if home is lost', () => {
   const recent = [reprotect('us-west-2')];
   const lost = statusOf({ recent }, config);
   expect(said(lost)).toMatch(

@@ -13,8 +13,8 @@ const read = (given: StatusScene = {}): string =>
   formatStatusDetails(statusOf(given)).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
 const first = (given: StatusScene = {}): readonly string[] => read(given).split('\n').slice(0, 2);
 
-describe('the first lines', () => {
-  test('say who serves, and that all is ready', () => {
+describe('the top of the status', () => {
+  test('says which region serves, and that everything is ready', () => {
     expect(first({ scene: HEALTHY })).toEqual([
       '*shop serves users from us-east-1,* its home.',
       'us-east-1 is healthy. shop is ready to promote to us-west-2.',
@@ -24,7 +24,7 @@ describe('the first lines', () => {
     );
   });
 
-  test('begin with the users if home is lost', () => {
+  test('begins with the effect on users if home is lost', () => {
     expect(first()).toEqual([
       '*shop does not serve users.*',
       'us-east-1 does not answer. shop is ready to promote to us-west-2. Users are sent to us-east-1.',
@@ -35,7 +35,7 @@ describe('the first lines', () => {
     );
   });
 
-  test('asks for a write where the health page passes and AWS’s APIs fail', () => {
+  test('asks for a test write if the health endpoint passes and AWS’s APIs fail', () => {
     const parts = { controlPlane: 'lost', database: 'unknown', capacity: 'unknown' } as const;
     expect(first({ scene: { parts } })[1]).toMatch(
       /^Parts of us-east-1 fail\. Try a write yourself before you move\. \*shop is NOT ready to promote:\* Users could not follow/,
@@ -61,7 +61,7 @@ describe('the first lines', () => {
     );
   });
 
-  test('says that it was promoted and when, that there is no standby, and not that a lost region catches up', () => {
+  test('after a promote gives its time, says that there is no standby, and claims no catch-up of a lost region', () => {
     const moved = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
     moved.op('fence-observed', { fence: 'fenced', detail: 'nothing runs in us-east-1' });
     const scene: Scene = { writer: 'standby', traffic: 'standby' };
@@ -119,7 +119,7 @@ test('a home without its fence comes first, after any operation, with the way to
   expect(read({ recent: recent() })).not.toContain('unfence');
 });
 
-test('gives the evidence and its age', () => {
+test('the status gives the evidence and its age', () => {
   const words = read();
   expect(words).toMatch(
     /\*Failed in us-east-1:\* no AWS API answers, since .* RDS in us-east-1: no answer within 3 s\./,
@@ -129,7 +129,7 @@ test('gives the evidence and its age', () => {
   expect(words).toContain('no move was measured yet');
 });
 
-test('a move that was measured says how long the next one takes', () => {
+test('the status estimates the duration of the next move from a measured one', () => {
   const { measured } = statusOf({ recent: [over().operation()] });
   expect(measured).toEqual({ runs: 1, p50_s: 311, p95_s: 311 });
 });

@@ -46,14 +46,17 @@ test.each<[string, LedgerEvent[], LaggingReplica[], boolean, unknown]>([
     { laggingReplicas: [], messageToEdit: { channel: 'C1', ts: '1.2', isOver: false } },
   ],
   ['a new fault later', [read(carts), told(), read(), told(true)], [photos], true, undefined],
-])('%s', (_, history, behind, isLaggingListChanged, notification) => {
-  expect(findReplicationUpdate(history, behind, Date.parse(AT) + 300_000)).toEqual({
-    isLaggingListChanged,
-    notification,
-  });
-});
+])(
+  'the watch decides whether to record and report lagging replicas: %s',
+  (_, history, behind, isLaggingListChanged, notification) => {
+    expect(findReplicationUpdate(history, behind, Date.parse(AT) + 300_000)).toEqual({
+      isLaggingListChanged,
+      notification,
+    });
+  },
+);
 
-test('a read of yesterday does not count as the one before', () => {
+test('a lag reading from yesterday does not count as the previous reading', () => {
   const news = findReplicationUpdate([read(carts)], [carts], Date.parse(AT) + 86_400_000);
   expect(news).toEqual({ isLaggingListChanged: true, notification: undefined });
 });

@@ -37,7 +37,7 @@ test('an alert about two regions says in which one each part is', () => {
   `);
 });
 
-test('so does the message that both are healthy again', () => {
+test('the recovery message about two regions says in which one each part is', () => {
   expect(listEvidenceLines(toChange('served', BOTH), partlyDown)).toMatchInlineSnapshot(`
     [
       "*Works:* users; in us-east-1: application, ECS (web); in us-west-2: application, ECS (web)",
@@ -99,15 +99,18 @@ test.each<[string, Scene, string]>([
   }
 });
 
-test.each(['silent', 'api-silent'] as const)('a standby of which a part answers (%s) keeps the button', (standby) => {
-  const change = toChange('not-served', { home: 'lost', standby });
-  expect(readable(renderWatchMessage(config(), 'shop', shop(), change))).toContain('Open promote');
-});
+test.each(['silent', 'api-silent'] as const)(
+  'the alert keeps the promote button if part of the standby answers (%s)',
+  (standby) => {
+    const change = toChange('not-served', { home: 'lost', standby });
+    expect(readable(renderWatchMessage(config(), 'shop', shop(), change))).toContain('Open promote');
+  },
+);
 
 test.each<['ok' | 'failing', boolean]>([
   ['ok', false],
   ['failing', true],
-])('if DNS leads to neither region and the standby is %s, the advice of a failback is %s', (standby, isAdvised) => {
+])('if DNS leads to neither region and the standby is %s, the alert advises a failback: %s', (standby, isAdvised) => {
   const scene: Scene = { dns: [], users: 'silent', writer: STANDBY, standby };
   const placement = placementOf(scene);
   const evidence = collectWatchEvidence(placement, shop(), STANDBY);
@@ -127,7 +130,7 @@ test('a standby whose load balancer was not seen to answer is not said to work',
   expect(formatOutagePagerText('shop', change, shop())).toContain('/dr failback shop');
 });
 
-test('an alert about a failing share claims what its headline says, also if its last check has passed', () => {
+test('an alert about a partial outage records the claim of its headline, even if the last check passed', () => {
   const change = { ...toChange('at-risk', {}), users: summarizeUsers(placementOf()), isPartial: true } as const;
   const { blocks } = renderWatchMessage(config(), 'shop', shop(), change);
   expect(readMessageClaims(blocks).users?.canWrite).toBe('some');

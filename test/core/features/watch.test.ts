@@ -23,7 +23,7 @@ import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
 
 const AWAY = { dns: [STANDBY], writer: STANDBY };
 
-test('a detached standby is told as a broken replication, not as failing writes', () => {
+test('a detached standby is reported as broken replication, not as failing writes', () => {
   const listFailures = (scene: Scene) => collectWatchEvidence(placementOf(scene), shop(), HOME).fails;
   expect(listFailures({ writer: STANDBY, oldRegion: HOME })).toEqual([
     `replication in ${HOME}: the database in ${STANDBY} is detached and gets none of the writes`,
@@ -31,7 +31,7 @@ test('a detached standby is told as a broken replication, not as failing writes'
   expect(listFailures({ writer: STANDBY })).toEqual([`writes in ${HOME}: the database’s writer is in ${STANDBY}`]);
 });
 
-describe('a check that tells nothing', () => {
+describe('an inconclusive check of the watch', () => {
   const DOWN: Scene = { home: 'lost', dns: [STANDBY] };
   const UNKNOWN: Scene = { ...DOWN, writer: 'unknown' };
   /** The earlier run was a minute before. */
@@ -56,7 +56,7 @@ describe('a check that tells nothing', () => {
   });
 });
 
-describe('one check says', () => {
+describe('the availability that one check shows', () => {
   test.each<[string, Availability | undefined, Scene, string]>([
     ['that all is well', 'served', {}, HOME],
     ['nothing against an API that is throttled', undefined, { home: 'api-throttled' }, HOME],
@@ -112,7 +112,7 @@ function judged(
   throw new Error(`not sure after ${looks.length} looks`);
 }
 
-describe('people are told', () => {
+describe('the availability that the watch reports after several checks', () => {
   const [ok, risk, down] = AVAILABILITIES;
   test.each<[string, Availability, readonly Availability[], Availability, number]>([
     ['nothing while all is well, after one look', ok, [ok, ok, ok, ok, ok], ok, 1],
@@ -149,7 +149,7 @@ describe('people are told', () => {
   });
 });
 
-describe('where people hear of a change', () => {
+describe('a change of availability is posted', () => {
   const at = (minute: number): string => new Date(Date.parse('2026-11-20T03:00:00Z') + minute * 60_000).toISOString();
   const evidence = { fails: [], works: [], looked: '' };
   const changed = (minute: number, service: Availability, was: Availability): LedgerEvent =>
@@ -166,15 +166,15 @@ describe('where people hear of a change', () => {
     expect(chooseWatchMessageDestination(change('not-served'), [], now(0))).toBe('channel');
     expect(chooseWatchMessageDestination(change('not-served'), outage, now(20))).toBe('channel');
   });
-  test('in the thread while home comes and goes', () => {
+  test('in the thread while home is flapping', () => {
     expect(chooseWatchMessageDestination(change('served'), outage, now(5))).toMatchObject({ ts: '1.1' });
     expect(chooseWatchMessageDestination(change('not-served'), outage, now(10))).toMatchObject({ ts: '1.1' });
   });
-  test('in the channel where it is worse than they know', () => {
+  test('in the channel if it is worse than the last report', () => {
     const risk = [changed(0, 'at-risk', 'served'), told(0, 'at-risk')];
     expect(chooseWatchMessageDestination(change('not-served'), risk, now(5))).toBe('channel');
   });
-  test('later where Slack did not take it, and an outage however late', () => {
+  test('later if Slack refused it, with no time limit for an outage', () => {
     expect(findUnpostedWatchEvent(outage, now(1))).toBeUndefined();
     expect(findUnpostedWatchEvent(outage.slice(0, 1), now(1))).toMatchObject({ service: 'not-served' });
     expect(findUnpostedWatchEvent(outage.slice(0, 1), now(11))).toMatchObject({ service: 'not-served' });
@@ -187,7 +187,7 @@ describe('where people hear of a change', () => {
       'channel',
     );
   });
-  test('an outage that lasts was noticed at its first look', () => {
+  test('and an ongoing outage is dated from its first failed check', () => {
     expect(findDetectedOutage(outage, at(5))).toEqual({ since: at(-1), notifiedAt: at(0) });
     expect(findDetectedOutage([...outage, changed(3, 'served', 'not-served')], at(5))).toBeUndefined();
     expect(findDetectedOutage(outage, at(-3))).toBeUndefined();

@@ -61,7 +61,7 @@ describe('the table of functions', () => {
   });
 
   test.each(ALL_STEPS)(
-    'the function of %s runs this step, looks for 50 s and a little more, and is never called again by Lambda',
+    'the function of %s runs that step, polls for about 50 s, and is never retried by Lambda',
     (id) => {
       const spec = MAIN_FUNCTIONS.find(({ name }) => name === `step-${id}`);
       const environment = { MUSTER_STEP: id };
@@ -81,7 +81,7 @@ describe('the table of functions', () => {
     });
   });
 
-  test('leaves out the webhook, which few have, and of which two run at once', () => {
+  test('leaves out the optional webhook, which has a concurrency of two', () => {
     expect(MAIN_FUNCTIONS).not.toContain(WEBHOOK_FUNCTION);
     expect(limitsOf(WEBHOOK_FUNCTION)).toEqual({
       timeout_s: 10,

@@ -25,7 +25,7 @@ import {
 const idsOf = (steps: readonly { readonly id: string }[]): string[] => steps.map(({ id }) => id);
 
 describe('the parts of every operation', () => {
-  test('there are these kinds, each with a flow', () => {
+  test('every kind of operation has a flow', () => {
     expect(OPERATION_KINDS).toEqual([
       'promote',
       'failback',
@@ -48,7 +48,7 @@ describe('the parts of every operation', () => {
     expect(idsOf(STEP_DEFINITIONS)).toEqual(ALL_STEPS);
   });
 
-  test('a kind asks people if its flow does', () => {
+  test('a kind needs approval if its flow has an approval step', () => {
     const asking = OPERATION_KINDS.filter((kind) => idsOf(listSteps(kind)).includes('request-approval'));
     expect(OPERATION_KINDS.filter((kind) => KIND_TRAITS[kind].needsApproval)).toEqual(asking);
   });
@@ -57,17 +57,17 @@ describe('the parts of every operation', () => {
     for (const step of STEP_DEFINITIONS) expect(step).toMatchObject(getStepRules(step.id));
   });
 
-  test('only these steps run before people have approved', () => {
+  test('only the listed steps run before the approval', () => {
     expect(idsOf(STEP_DEFINITIONS.filter(({ runsWithoutApproval }) => runsWithoutApproval)).sort()).toEqual(
       [...UNAPPROVED_STEPS].sort(),
     );
   });
 
-  test('people follow these', () => {
+  test('a promote shows the expected steps to people', () => {
     expect(idsOf(listVisibleSteps('promote'))).toEqual(SHOWN_STEPS);
   });
 
-  test('the writer and the check before it cannot be skipped', () => {
+  test('the database promotion and preflight cannot be skipped', () => {
     const never = STEP_DEFINITIONS.filter(({ noSkipReason }) => noSkipReason !== undefined);
     expect(idsOf(never).sort()).toEqual([
       'await-sync',
@@ -82,7 +82,7 @@ describe('the parts of every operation', () => {
     ]);
   });
 
-  test('the steps that ask and end are called again when they crash; people are asked about all others', () => {
+  test('approval and closing steps are retried after a crash; all other steps pause', () => {
     const again = STEP_DEFINITIONS.filter(({ afterCrash }) => afterCrash === 'call-again');
     expect(idsOf(again).sort()).toEqual([
       'clean-up',
@@ -94,7 +94,7 @@ describe('the parts of every operation', () => {
     ]);
   });
 
-  test('an early end undoes the changes of these steps', () => {
+  test('an early end rolls back the changes of the listed steps', () => {
     expect(idsOf(STEP_DEFINITIONS.filter(({ isRolledBack }) => isRolledBack))).toEqual([
       'prewarm',
       'fence',
@@ -136,7 +136,7 @@ describe('the description of a step in a plan', () => {
     expect(does('prewarm', plan, { ...app, services })).toMatchObject({ applies: false });
   });
 
-  test('a planned move leaves the fence to the switchover, a forced one stops everything of ours', () => {
+  test('a planned move leaves fencing to the switchover, and a forced move stops the whole application', () => {
     expect(does('fence', plan, { ...app, services: app.services.slice(0, 1) })).toMatchObject({ applies: false });
     expect(does('fence', lost.plan)).toMatchObject({
       applies: true,
@@ -153,7 +153,7 @@ describe('the description of a step in a plan', () => {
     expect(idsOf(last)).toEqual(['promote-database', 'unfence']);
   });
 
-  test('only the steps with a call that nothing brings back may verify votes, and preflight for a move without one', () => {
+  test('only steps with an irreversible call may verify votes, and preflight for a move without such a call', () => {
     const steps = STEP_DEFINITIONS.filter(({ permissions }) => permissions.includes('verify-votes'));
     expect(idsOf(steps)).toEqual(['preflight', 'promote-database', 'delete-stale', 'unfence', 'set-rotation']);
     const calling = STEP_DEFINITIONS.filter(({ id, ownStepPoint: point }) =>

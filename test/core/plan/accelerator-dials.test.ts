@@ -23,7 +23,7 @@ function listDialWarnings(home_percent: number, standby_percent: number, to = ST
   return warnings.filter((warning) => warning.includes('dial'));
 }
 
-test('a failback names the dials that the promote found, unless it ends at the same', () => {
+test('a failback names the dial settings from before the promote, unless it restores exactly those', () => {
   expect(listDialWarnings(80, 20)).toEqual([expect.stringContaining(`dial 80 in ${HOME}, dial 20 in ${STANDBY}`)]);
   expect(listDialWarnings(100, 0)).toEqual([]);
   expect(listDialWarnings(0, 100, HOME)).toEqual([]);

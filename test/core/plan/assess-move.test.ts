@@ -38,7 +38,7 @@ test.each([
   expect(listCodes(countedPlacement(home, standby))).toEqual(fails ? ['target-fails'] : []);
 });
 
-test('recent checks tell a better target from a lucky sample', () => {
+test('recent checks distinguish a healthier target from a lucky sample', () => {
   const listAfter = (home: number, standby: number) =>
     listCodes(countedPlacement(4, 7), {
       earlier: {
@@ -93,7 +93,7 @@ describe('a failing standby', () => {
     expect([failing, countedPlacement(10, 10), withoutTasks].map(listAfter)).toEqual([['target-fails'], [], []]);
   });
 
-  test('is found behind a page that answers 200', () => {
+  test('is detected even behind a maintenance page that answers 200', () => {
     const answer = { ...known({ result: 'failing', detail: 'HTTP 503', checks: { ok: 0, of: 10 } } as const), at };
     expect(listCodes(withRegion(behindPage, STANDBY, { behindPage: answer }))).toEqual(['target-fails']);
   });
@@ -120,7 +120,7 @@ test('Route 53’s silence matters only while it has users to move', () => {
   expect(listCodes(placementOf(), { ...options, recordSets: unknown('busy', 'throttled') })).toEqual([]);
 });
 
-test('readiness speaks for records only while they cannot be read', () => {
+test('readiness’s finding on record sets is used only while they cannot be read', () => {
   const earlier = { recordsProblem: 'no such record' };
   expect(listCodes(placementOf(), { earlier, recordSets: unknown('no answer') })).toEqual(['records-not-movable']);
   expect(listCodes(placementOf(), { earlier, recordSets: known([]) })).toEqual([]);
@@ -131,7 +131,7 @@ test.each([
   ['ok', 'api-silent', false],
   ['lost', 'api-silent', false],
   ['api-throttled', 'api-throttled', false],
-] as const)('a needed API of a home that was %s and is %s objects: %s', (before, now, objects) => {
+] as const)('a needed API of a home that was %s and is %s raises an objection: %s', (before, now, objects) => {
   const options = {
     needs: [{ region: HOME, api: 'compute' }],
     earlier: { placements: [placementOf({ home: before })] },
@@ -161,7 +161,7 @@ test('a region that answers one request is not silent, and a short wait proves n
   expect(mergeAnswers([silent, silent], doChecksPass, 1_200)).toMatchObject(silent);
 });
 
-test('a standby that passes some checks does not lack the writer, so the others count', () => {
+test('a standby’s failed checks are not blamed on the missing writer if some checks pass', () => {
   expect(listCodes(countedPlacement(7, 4), { earlier: {} })).toEqual(['target-fails']);
 });
 
@@ -195,7 +195,7 @@ describe('a switch driver', () => {
     ['function', { trafficSwitchFailure: silent }, /^Users .* the traffic driver does not answer/],
     ['stop', { switches: { db: silent } }, /^The switch db .* the Route 53 API does not answer/],
     ['arc', { switches: { uploads: silent } }, /^The switch uploads .* its driver does not answer/],
-  ] as const)('objects while it is silent for the second time: %s, %j', (strategy, failure, pattern) => {
+  ] as const)('raises an objection only when silent for the second time: %s, %j', (strategy, failure, pattern) => {
     expect(listSentences(failure, failure, strategy)).toEqual([expect.stringMatching(pattern)]);
     expect([listSentences(failure, {}, strategy), listSentences({}, failure, strategy)]).toEqual([[], []]);
   });

@@ -13,19 +13,19 @@ const plan = (verdict: 'healthy' | 'lost', change: Partial<Topology>, planned = 
 const failing = countedPlacement(10, 0);
 const frontDoors = { users: failing.users, standby: { frontDoor: getRegionPlacement(failing, STANDBY).frontDoor } };
 
-test('a failing standby makes Muster stay, and refuses a live drill', () => {
+test('with a failing standby, Muster advises staying and refuses a live drill', () => {
   const result = plan('healthy', { frontDoors });
   expect(result).toHaveProperty('value.facts.stay', expect.stringContaining('fails in us-west-2'));
   expect(markAsLiveDrill(result)).toHaveProperty('failure.sentence', expect.stringContaining('fails in us-west-2'));
 });
 
-test('after a total loss it is only a warning', () => {
+test('a failing standby is only a warning after a total loss of home', () => {
   const result = plan('lost', { frontDoors });
   expect(result).not.toHaveProperty('value.facts.stay');
   expect(result).toHaveProperty('value.facts.warnings.0', expect.stringContaining('fails in us-west-2'));
 });
 
-test('if only a failover needs nothing that fails, Muster names it, and still proposes to lose no data', () => {
+test('if only a failover avoids the failing APIs, Muster mentions it but still proposes no data loss', () => {
   const result = plan(
     'healthy',
     {
@@ -49,7 +49,7 @@ test('a flag needs Route 53 only after the application was forced home', () => {
   expect(plan('lost', afterScript)).toHaveProperty('value.facts.warnings.0', expect.stringContaining('force-home.sh'));
 });
 
-test('while most checks pass, a plan says for how long the failures must last for the move to pay', () => {
+test('while most checks pass, a plan says how long the failures must last for the move to be worthwhile', () => {
   const listWarnings = (ok: number) => {
     const { home } = topology('healthy');
     const probes = home.probes.map((probe) =>

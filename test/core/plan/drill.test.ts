@@ -79,7 +79,7 @@ describe('the plan of a rehearsal', () => {
     expect(orientAppForMove(app, result.value.plan)).toBe(app);
   });
 
-  test('there is none where the application runs in the standby', () => {
+  test('is refused if the application runs in the standby', () => {
     const atStandby = topology('healthy', { traffic: known({ answer: 'standby', addresses: [] }) });
     expect(planDrill('shop', app, atStandby)).toMatchObject({ ok: false, failure: { code: 'no-standby-to-rehearse' } });
   });

@@ -25,12 +25,15 @@ test('each unknown fact comes from the later check, and each known one stays', (
   });
 });
 
-test.each([LATE, known({ lag: LATE })])('a lag that is read later proves no more than it did then', (database) => {
-  const later = seen(6, { database: known({ lag: lag(90) }) });
-  expect(copied(fillUnknownFacts(seen(0, { database }), later))).toEqual(copied(later));
-  const newest = seen(6, { database: known({ lag: lag(1) }) });
-  expect(copied(fillUnknownFacts(seen(2, { database }), newest))).toEqual(known(at(0)));
-});
+test.each([LATE, known({ lag: LATE })])(
+  'a lag from a later check proves replication only up to its own data point',
+  (database) => {
+    const later = seen(6, { database: known({ lag: lag(90) }) });
+    expect(copied(fillUnknownFacts(seen(0, { database }), later))).toEqual(copied(later));
+    const newest = seen(6, { database: known({ lag: lag(1) }) });
+    expect(copied(fillUnknownFacts(seen(2, { database }), newest))).toEqual(known(at(0)));
+  },
+);
 
 test('a later check without a lag keeps the earlier one, which has aged', () => {
   const first = seen(0, { database: known({ lag: lag(90) }) });

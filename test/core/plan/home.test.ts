@@ -17,7 +17,7 @@ import { proposeMethod, type ReplicationState } from '../../../core/plan/proposa
 import { database, later, planned, START } from '../fixture.ts';
 import { HOMES, homeOf, probesOf } from '../homes.ts';
 
-describe('home is judged', () => {
+describe('the verdict on home', () => {
   const probe = (result: Probe['result'], part: HomePart = 'controlPlane'): Probe => ({
     part,
     what: 'x',
@@ -39,7 +39,7 @@ describe('home is judged', () => {
   ] as const)('%j is %s', (results, verdict) => {
     expect(evaluateHomeProbes(results.map((result) => probe(result)))).toBe(verdict);
   });
-  test('by the answers, however much runs there', () => {
+  test('depends on its responses, not on how much capacity runs there', () => {
     expect(evaluateHomeProbes([probe('ok'), probe('stopped', 'capacity')])).toBe('healthy');
     expect(evaluateHomeProbes([probe('silent'), probe('stopped', 'capacity')])).toBe('lost');
   });
@@ -102,7 +102,7 @@ describe('each part has a verdict of its own', () => {
     const probes = results.map((result): Probe => ({ part, what: 'x', result, detail: '' }));
     expect(evaluateHomeSamples([{ at: START, probes }]).parts[part]).toBe(verdict);
   });
-  test('people read since which check', () => {
+  test('records since which check the part has failed', () => {
     const facts = toHomeFacts(evaluateHomeSamples([look('healthy', 0), look('impaired', 8), look('impaired', 16)]));
     expect(facts.lookedAt).toEqual([later(0), later(8), later(16)]);
     expect(facts.parts.find(({ part }) => part === 'frontDoor')).toMatchObject({
@@ -160,7 +160,7 @@ describe('database, control plane, front door and capacity decide what is propos
       expect(proposeMethod({ verdict: 'lost', parts }, state)).toBe('failover');
     }
   });
-  test('every state of a database that copies is in the table', () => {
+  test('the table covers every state of a replicating database', () => {
     for (const parts of ALL) {
       const rules = RULES.filter(
         ([rule, state]) => state === 'copies' && HOME_PARTS.every((part) => rule[part]?.includes(parts[part]) ?? true),
@@ -195,22 +195,22 @@ describe('the plan', () => {
     expect(facts.verdict).toBe('impaired');
     expect(facts.stay).toBeUndefined();
   });
-  test('APIs that fail in part while the database answers: the same', () => {
+  test('is a switchover if some APIs fail while the database answers', () => {
     expect(at({ controlPlane: 'impaired' }).plan).toMatchObject({ forced: false, database: { method: 'switchover' } });
   });
-  test('only APIs are dead: not to move is proposed, and a failover is what a person may choose', () => {
+  test('proposes staying if only APIs are down, and offers a failover as a choice', () => {
     const { plan, facts } = at({ controlPlane: 'lost', database: 'unknown', capacity: 'unknown' });
     expect(facts.stay).toEqual(expect.any(String));
     expect(plan).toMatchObject({ forced: true, database: { method: 'failover' } });
   });
-  test('a database that copies nothing any more is not left by a switchover', () => {
+  test('is no switchover if the database has stopped replicating', () => {
     const stalled = { database: known(database({ lag: known({ lag_ms: 100, age_s: 181 }) })) };
     expect(at({ frontDoor: 'impaired' }, stalled).plan.database.method).toBe('failover');
     // CloudWatch that does not answer says nothing of it.
     const unread = { database: known(database({ lag: unknown('no answer') })) };
     expect(at({ frontDoor: 'impaired' }, unread).plan.database.method).toBe('switchover');
   });
-  test('a standby that is resynchronising cannot be switched to: a home that is not well is left all the same', () => {
+  test('still leaves an unhealthy home if the standby is resynchronising, but not by switchover', () => {
     const members = database().members.map((one) =>
       one.isWriter ? one : { ...one, synchronization: 'pending-resync' },
     );

@@ -16,7 +16,7 @@ const sampled = (count: number, more = {}) => ({
 const running = (desired: number) => ({ homeServices: [known(service({ region: HOME, desired }))] });
 const plan = (change: Partial<Topology>) => planned('lost', { topology: change });
 
-describe('the count of a plan', () => {
+describe('the task count of a plan', () => {
   test.each([
     ['a sample', sampled(20), 20, 'web: 20 tasks, the peak of 24 hours (muster.yaml: 6).'],
     ['home', { ...sampled(9), ...running(12) }, 12, 'web: 12 tasks, the count in us-east-1 (muster.yaml: 6).'],
@@ -100,7 +100,7 @@ describe('the minimum returns to active.min', () => {
   });
 });
 
-describe('samples', () => {
+describe('load samples', () => {
   const fleet = { shop: shop() };
   const sample = (before: readonly ApplicationLoad[], hour: number, count: number | 'silent') => {
     const read = (async ({ region }) => {
@@ -111,7 +111,7 @@ describe('samples', () => {
   };
   const countsOf = (load: readonly ApplicationLoad[]) => load[0]?.services[0]?.counts;
 
-  test('have the larger region, one for each hour, and 24 at most', async () => {
+  test('record the region with the higher count, once an hour, and 24 at most', async () => {
     let load = await sample(await sample([], 0, 20), 0.1, 6);
     expect(countsOf(load)).toEqual([20]);
     for (let hour = 1; hour <= 24; hour += 1) load = await sample(load, hour, 0);

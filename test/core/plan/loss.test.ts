@@ -26,35 +26,35 @@ const second = (
   lag,
 });
 
-describe('the copied data', () => {
-  test('is everything from before the data point, less its lag', () => {
+describe('the time up to which data is replicated', () => {
+  test('is the time of the data point minus its lag', () => {
     expect(getReplicatedUntil(point(1_500, 40), later(100))).toEqual(known(later(58.5)));
     expect(getReplicatedUntil(unknown('no data point'), START)).toEqual(unknown('no data point'));
   });
-  test('stays copied: the latest of several looks, and one that saw nothing takes nothing back', () => {
+  test('is the latest of several checks, and a failed check does not reset it', () => {
     expect(pickLatestReplicatedUntil(known(later(10)), known(later(70)), known(later(40)))).toEqual(known(later(70)));
     expect(pickLatestReplicatedUntil(known(later(10)), unknown('silent'))).toEqual(known(later(10)));
     expect(pickLatestReplicatedUntil(unknown('silent'), known(later(10)))).toEqual(known(later(10)));
   });
-  test('after the last write leaves no loss, and never less', () => {
+  test('gives a loss of zero, never a negative one, if it is after the last write', () => {
     expect(computeLossBound_s(known(later(10)), later(5))).toEqual(known(0));
   });
 });
 
-describe('a plan', () => {
-  test('of a silent home bounds the loss by lag, age and the look itself', () => {
+describe('the loss bound in a plan', () => {
+  test('for a silent home adds the lag, the data point’s age and the duration of the check', () => {
     expect(estimateForcedLoss_s('lost', point(1_500, 90), START)).toEqual(known(94.5));
   });
-  test('of a home that answers leaves the minute until the next data point', () => {
+  test('for a home that answers adds the minute until the next data point', () => {
     expect(estimateForcedLoss_s('impaired', point(1_500, 90), START)).toEqual(known(151.5));
   });
-  test('of a home that answers and sends no data points any more leaves the time that people take', () => {
+  test('for a home that answers but sends no data points adds time for the approval', () => {
     expect(estimateForcedLoss_s('impaired', point(1_500, 181), START)).toEqual(known(482.5));
   });
 });
 
 describe('after the approval', () => {
-  test('a home that is silent again has written until the first look, however long people thought', () => {
+  test('a home that is still silent counts as writing only until the first check, however long the approval took', () => {
     expect(findHomeSilentSince(lost, second(600, 'silent'))).toBe(later(3));
     expect(computeCurrentLossBound_s(lost, second(600, 'silent'))).toEqual(
       estimateForcedLoss_s('lost', lost.lag, START),
@@ -64,17 +64,17 @@ describe('after the approval', () => {
     expect(findHomeSilentSince(lost, second(600, home))).toBeUndefined();
     expect(computeCurrentLossBound_s(lost, second(600, home))).toEqual(known(691.5));
   });
-  test('a home that answered at first fixes nothing by being silent later', () => {
+  test('a home that answered at first gets no start of silence from a later silent check', () => {
     expect(findHomeSilentSince(impaired, second(600, 'silent'))).toBeUndefined();
   });
-  test('a data point from after the first look was sent by a home that was back', () => {
+  test('a data point after the first check shows that home was back', () => {
     expect(findHomeSilentSince(lost, second(600, 'silent', point(200, 500)))).toBeUndefined();
     expect(computeCurrentLossBound_s(lost, second(600, 'silent', point(200, 500)))).toEqual(known(500.2));
   });
-  test('a data point from after it that only says how far behind the copy is by now proves nothing', () => {
+  test('a later data point that only shows a growing lag does not prove that home was back', () => {
     expect(findHomeSilentSince(lost, second(600, 'silent', point(120_000, 500)))).toBe(later(3));
   });
-  test('a data point from before it is only late, and shortens the bound', () => {
+  test('a late data point from before the first check shortens the bound', () => {
     expect(findHomeSilentSince(lost, second(60, 'silent', point(200, 90)))).toBe(later(3));
     expect(computeCurrentLossBound_s(lost, second(60, 'silent', point(200, 90)))).toEqual(known(33.2));
   });
@@ -90,7 +90,7 @@ describe('after the approval', () => {
   });
 });
 
-describe('a replica’s lag, which goes on without its source', () => {
+describe('a replica’s lag metric, which continues after its source is lost', () => {
   const idle = known({ lag_ms: 0, age_s: 60, newest_ms: 0 });
   test('does not shorten the bound of a home that was lost', () => {
     expect(computeCurrentLossBound_s(lost, second(600, 'silent', idle))).toEqual(known(94.5));
@@ -115,7 +115,7 @@ describe('a home that the watch lost a minute before the plan', () => {
   });
 });
 
-describe('a report', () => {
+describe('the data loss in a report', () => {
   const move: ForcedMoveFacts = {
     from: 'us-east-1',
     replicatedUntil: known(START),
@@ -128,24 +128,24 @@ describe('a report', () => {
     expect(computeReportedLoss({ ...move, silentSince: later(90) })).toMatchObject({ rpo_s: 90 });
     expect(computeReportedLoss({ ...move, fencedAt: later(40) })).toMatchObject({ rpo_s: 40 });
   });
-  test('says of a home that answered and was not seen to stop that nothing bounds it', () => {
+  test('has no bound if home answered and was not seen to stop', () => {
     expect(computeReportedLoss(move)).toEqual({
       rpo_s: null,
       isUnbounded: true,
       how: 'not bounded: us-east-1 was alive, and was not seen to stop writing',
     });
   });
-  test('does not take a fence at home for an end where the standby may write there', () => {
+  test('does not end at home’s fence if the standby can still write to home’s database', () => {
     const { rpo_s, isUnbounded } = computeReportedLoss({ ...move, fencedAt: later(40), whyCrossRegionWrites: across });
     expect(rpo_s).toBeNull();
     expect(isUnbounded).toBe(true);
   });
-  test('of a silent home does not ask who may write to it', () => {
+  test('of a silent home does not depend on which clients can write to it', () => {
     expect(computeReportedLoss({ ...move, silentSince: later(90), whyCrossRegionWrites: across })).toMatchObject({
       rpo_s: 90,
     });
   });
-  test('without a data point has measured nothing, and says why', () => {
+  test('is not measured without a data point, and the report says why', () => {
     expect(computeReportedLoss({ ...move, replicatedUntil: unknown('no data point'), silentSince: later(9) })).toEqual({
       rpo_s: null,
       how: 'not measured: no data point',

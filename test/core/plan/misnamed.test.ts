@@ -22,8 +22,8 @@ const atBoth = (change: Partial<DatabaseObserved>): Partial<Topology> => ({
   homeDatabase: known(movedAtHome(change)),
 });
 
-describe('cluster names that are not those of the region', () => {
-  test('exchanged ones are refused by name on the way home, with what to correct', () => {
+describe('cluster names that do not match their region', () => {
+  test('a failback refuses swapped names, and says what to correct', () => {
     const result = planFailback('shop', EXCHANGED, seenForHome(atBoth(absent)));
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
     if (result.ok) return;
@@ -31,26 +31,23 @@ describe('cluster names that are not those of the region', () => {
     expect(result.failure.next).toContain('database.home');
   });
 
-  test('home’s alone is refused there too: a cluster of that name would be made', () => {
+  test('a failback refuses a wrong name for home, because it would create a cluster of that name', () => {
     const seen = seenForHome({ homeDatabase: known(movedAtHome(absent)) });
     const result = planFailback('shop', naming('shop-use2', 'shop-usw2'), seen);
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
   });
 
-  test.each(['healthy', 'lost'] as const)(
-    'exchanged ones are refused by name on the way out of a %s home',
-    (verdict) => {
-      const result = planPromote('shop', EXCHANGED, topology(verdict, { database: known(database(absent)) }));
-      expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
-      expect(result.ok ? '' : result.failure.sentence).toContain('shop-use1');
-    },
-  );
+  test.each(['healthy', 'lost'] as const)('a promote from a %s home refuses swapped names', (verdict) => {
+    const result = planPromote('shop', EXCHANGED, topology(verdict, { database: known(database(absent)) }));
+    expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
+    expect(result.ok ? '' : result.failure.sentence).toContain('shop-use1');
+  });
 
-  test('home’s alone does not keep anybody in a lost region', () => {
+  test('a wrong name for home alone does not block a promote from a lost region', () => {
     expect(planPromote('shop', naming('shop-use2', 'shop-usw2'), topology('lost')).ok).toBe(true);
   });
 
-  test('case is no difference, and a region without a member has no name to compare', () => {
+  test('the comparison ignores case, and skips a region without a member', () => {
     expect(planFailback('shop', naming('Shop-USE1', 'Shop-USW2'), seenForHome()).ok).toBe(true);
     const homeOnly = known(database({ ...absent, members: members('home').slice(0, 1) }));
     const result = planPromote('shop', shop(), topology('lost', { database: homeOnly }));

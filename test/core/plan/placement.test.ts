@@ -53,7 +53,7 @@ describe('whether users can write', () => {
   });
 });
 
-test('a static page in place of the application serves no user, although it answers 200', () => {
+test('a maintenance page serves no user, although it answers 200', () => {
   const both = placementOf({ dns: [], users: 'ok', home: 'lost', writer: 'none' });
   const answer = (signature: string) =>
     ({ at: both.at, known: true, value: { result: 'ok', detail: '', signature } }) as const;
@@ -69,7 +69,7 @@ test('a region is lost only if its load balancer and all its APIs are silent', (
   expect(isRegionLost(placementOf({ dns: 'unknown' }), HOME)).toBe(false);
 });
 
-describe('the history', () => {
+describe('the placement history', () => {
   const play = (...scenes: readonly Scene[]): RecordedPlacement =>
     scenes.reduce<RecordedPlacement | undefined>(
       (last, one) => createNextPlacementRecord(last, placementOf(one)),
@@ -98,7 +98,7 @@ describe('the history', () => {
     expect(isRecorded({}, { standby: 'api-silent', seconds: 60 })).toBe(true);
     expect([isRecorded(lost(0), lost(60)), isRecorded(lost(60), lost(0))]).toEqual([true, false]);
   });
-  test('stands until the watch should have replaced it', () => {
+  test('stays valid until the watch’s next record is overdue', () => {
     expect([1_000, 1_100].map((seconds) => isPlacementCurrent(play({}), later(seconds)))).toEqual([true, false]);
   });
 });
@@ -112,7 +112,7 @@ describe('the loss bound of a plan', () => {
     expect(bound_s(plan(undefined)) - bound_s(plan(later(-5)))).toBeCloseTo(5);
     expect(plan(later(-5)).lostSince).toBe(later(-5));
   });
-  test('does not rely on that if home answers, or if the standby has a later write', () => {
+  test('ignores the watch’s record if home answers, or if the standby has a later write', () => {
     expect(plan(later(-5), 'impaired').lostSince).toBeUndefined();
     expect(plan(later(-3_600)).lostSince).toBeUndefined();
     expect(bound_s(plan(later(-3_600)))).toBe(bound_s(plan(undefined)));

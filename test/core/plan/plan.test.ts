@@ -42,8 +42,8 @@ const refusal = (verdict: 'lost' | 'healthy', change: Parameters<typeof topology
   return result.ok ? undefined : result.failure;
 };
 
-describe('the method', () => {
-  test('a healthy home is left by switchover, asked of home, with a failover declared as its fallback', () => {
+describe('the method of the database move', () => {
+  test('for a healthy home is a switchover, called at home, with a failover as its fallback', () => {
     const { plan } = planned('healthy');
     expect(plan).toMatchObject({ forced: false, maxLoss_s: 0, from: HOME, to: STANDBY });
     expect(plan.database).toMatchObject({ method: 'switchover', fallback: 'failover', callRegion: HOME });
@@ -52,7 +52,7 @@ describe('the method', () => {
     ['lost', 60],
     // It may go on writing until the next data point.
     ['impaired', 71],
-  ] as const)('a home that is %s is left by failover, asked of the standby', (verdict, maxLoss_s) => {
+  ] as const)('for a home that is %s is a failover, called in the standby', (verdict, maxLoss_s) => {
     const { plan } = planned(verdict);
     expect(plan).toMatchObject({ forced: true, maxLoss_s });
     expect(plan.database).toMatchObject({ method: 'failover', fallback: 'detach', callRegion: STANDBY });
@@ -124,7 +124,7 @@ describe('there is no plan', () => {
   ] as const)('for %s', (_, change, code) => {
     expect(refusal('lost', change)?.code).toBe(code);
   });
-  test('for what is already where it should be', () => {
+  test('for an application that is already in the target region', () => {
     const there = {
       ...seeing({ members: members('standby') }),
       standbyServices: [
@@ -139,7 +139,7 @@ describe('there is no plan', () => {
   });
 });
 
-describe('statuses are open sets: they are shown, and stop nothing', () => {
+describe('unusual RDS statuses are shown, and do not block the plan', () => {
   test.each(['backing-up', 'modifying', 'upgrading', 'renaming', 'a-status-of-next-year'])('%s', (status) => {
     for (const verdict of ['healthy', 'lost'] as const) {
       const { facts } = planned(verdict, { topology: seeing({ standbyCluster: cluster({ status }) }) });
@@ -153,7 +153,7 @@ describe('statuses are open sets: they are shown, and stop nothing', () => {
     expect(plan.database.method).toBe('failover');
     expect(facts.notices.join()).toContain('shop-usw2-1 storage-optimization');
   });
-  test('but no switchover goes to a standby that is resynchronising, and a failover to it has an unknown loss', () => {
+  test('a resynchronising standby is the exception: no switchover, and a failover has an unknown loss', () => {
     const behind = members('home').map((one) => (one.isWriter ? one : { ...one, synchronization: 'pending-resync' }));
     expect(refusal('healthy', seeing({ members: behind }))?.sentence).toContain('pending-resync');
     const { plan, facts } = planned('lost', { topology: seeing({ members: behind }) });
@@ -162,7 +162,7 @@ describe('statuses are open sets: they are shown, and stop nothing', () => {
   });
 });
 
-describe('the writer’s region is where the writer is', () => {
+describe('the plan uses the writer’s actual region', () => {
   const third = `${HOME_CLUSTER.replace(HOME, 'eu-west-1')}`;
   const elsewhere = [
     { clusterArn: third, region: 'eu-west-1', isWriter: true, synchronization: 'connected' },
@@ -191,14 +191,14 @@ describe('a standby that is in no global cluster', () => {
         .database.method,
     ).toBe('adopt');
   });
-  test('is refused where home is well, and where nothing says that it is new', () => {
+  test('is refused if home is healthy, or if nothing shows that the detach is recent', () => {
     expect(refusal('healthy', alone)?.code).toBe('standby-not-a-member');
     const old = seeing({ members: homeAlone, standbyCluster: detached, lag: unknown('no data point') });
     const impaired = planPromote('shop', shop(), topology('impaired', old));
     expect(impaired).toMatchObject({ ok: false, failure: { code: 'standby-not-a-member' } });
     expect(planned('impaired', { topology: alone }).plan.database.method).toBe('adopt');
   });
-  test('is what users write to where the traffic is there', () => {
+  test('is adopted if users are already routed to it', () => {
     const led = { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) };
     expect(planned('healthy', { topology: led }).plan.database.method).toBe('adopt');
   });
@@ -228,7 +228,7 @@ describe('a writer that was moved before the request was moved by force', () => 
     ['connected', false],
     ['pending-resync', true],
     [undefined, true],
-  ])('unless the old one follows it again (%s): %s', (synchronization, forced) => {
+  ])('unless the old writer replicates from the new one (%s): %s', (synchronization, forced) => {
     const there = seeing({ members: joined(synchronization) });
     expect(planned('healthy', { topology: there }).plan.forced).toBe(forced);
   });
@@ -240,7 +240,7 @@ describe('a writer that was moved before the request was moved by force', () => 
     const underWay = seeing({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } });
     expect(planned('healthy', { topology: underWay }).plan).toMatchObject({ forced, database: { method: 'adopt' } });
   });
-  test('one that is on its way home is adopted only if home is lost', () => {
+  test('a writer that is moving back home is adopted only if home is lost', () => {
     const leaving = seeing({
       members: members('standby'),
       failover: { status: 'switching-over', toArn: HOME_CLUSTER },
@@ -249,7 +249,7 @@ describe('a writer that was moved before the request was moved by force', () => 
     expect(planPromote('shop', shop(), topology('impaired', leaving)).ok).toBe(false);
     expect(planned('lost', { topology: leaving }).plan.database.method).toBe('adopt');
   });
-  test('a move that AWS is taking back is no move', () => {
+  test('a move that AWS is cancelling is not adopted', () => {
     const cancelling = seeing({ failover: { status: 'cancelling', toArn: STANDBY_CLUSTER } });
     expect(planned('lost', { topology: cancelling }).plan.database.method).toBe('failover');
   });
@@ -296,7 +296,7 @@ describe('a service that was not seen in the standby', () => {
   const seeingAll = (...codes: readonly string[]) => ({
     standbyServices: codes.map((code) => unknown('so AWS says', code)),
   });
-  test('may exist: that is the first note beside the plan', () => {
+  test('may still exist, and the plan’s first note says so', () => {
     const { facts, plan } = planned('lost', { topology: seeingAll('silent') });
     expect(facts.notices[0]).toContain('AWS says');
     expect(plan.without).toBeUndefined();
@@ -306,15 +306,15 @@ describe('a service that was not seen in the standby', () => {
     expect(facts.notices[0]).toContain('web');
     expect([plan.without, plan.capacity.map(({ service }) => service)]).toEqual([['web'], ['orders']]);
   });
-  test('refuses the move only where AWS knows none of them: nothing could serve', () => {
+  test('blocks the move only if AWS knows none of the services', () => {
     const ask = (code: string) => planPromote('shop', shop(), topology('lost', seeingAll(...services.map(() => code))));
     expect(ask('ServiceNotFoundException')).toMatchObject({ ok: false, failure: { code: 'nothing-to-run' } });
     expect(ask('silent')).toMatchObject({ ok: true });
   });
 });
 
-describe('the loss', () => {
-  test('of a lost home is at most the last lag, the age of that data point and the look itself', () => {
+describe('the planned data loss', () => {
+  test('of a lost home is at most the last lag, plus that data point’s age and the duration of the check', () => {
     const seen = seeing({ lag: known({ lag_ms: 1500, age_s: 40 }) });
     expect(planned('lost', { topology: seen }).facts.expectedLoss_s).toEqual(known(44.5));
   });
@@ -337,7 +337,7 @@ describe('the loss', () => {
     for (const status of ['enabled', 'enabling', 'disabling', 'unknown'])
       expect(writing('cluster', status)).toEqual([expect.stringContaining(status), true]);
   });
-  test('that could not be measured is not zero, and people accept just that', () => {
+  test('that could not be measured is approved as unknown, not as zero', () => {
     const { plan, facts } = planned('lost', { topology: seeing({ lag: unknown('no data point') }) });
     expect(plan.maxLoss_s).toBeNull();
     expect(facts.expectedLoss_s).toEqual(unknown('no data point'));
@@ -348,7 +348,7 @@ describe('the loss', () => {
   });
 });
 
-describe('the hash', () => {
+describe('the plan’s hash', () => {
   const hash = (plan: Plan): string => hashPlan(plan, digest);
   test('is the same for the same intent under other measurements', () => {
     const later = planned('lost', {
@@ -356,7 +356,7 @@ describe('the hash', () => {
     });
     expect(hash(later.plan)).toBe(hash(planned('lost').plan));
   });
-  test('is another for every other intent', () => {
+  test('differs for every different intent', () => {
     const { plan } = planned('lost');
     const others: Plan[] = [
       { ...plan, to: 'eu-west-1' },
@@ -387,7 +387,7 @@ describe('scaling in the standby that works against the plan', () => {
   test('a scheduled action that sets less than the plan needs is named', () => {
     expect(notices({ standbySchedules: known([nightly]) })).toEqual([expect.stringContaining(nightly.when)]);
   });
-  test('one that leaves what the plan needs is not', () => {
+  test('a scheduled action that keeps enough capacity is not named', () => {
     expect(notices({ standbySchedules: known([{ ...nightly, min: 2, max: 30 }]) })).toEqual([]);
     expect(notices({ standbySchedules: known([{ ...nightly, service: 'another' }]) })).toEqual([]);
   });

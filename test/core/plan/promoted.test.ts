@@ -6,7 +6,7 @@ import { findLastMove } from '../../../core/steps/switch-traffic/moved.ts';
 import { config, shop, topology } from '../fixture.ts';
 import { over, underWay } from '../messages-world.ts';
 
-test('users whom Route 53 has moved since its check of home failed are not promoted: it moves them back', () => {
+test('users moved by a failed Route 53 health check do not count as promoted, because it can move them back', () => {
   const app = { ...shop(), services: [], database: { kind: 'none' as const } };
   if (app.traffic.strategy !== 'stop') throw new Error('shop has a flag');
   const checked = { ...app, traffic: { ...app.traffic, homeCheckId: 'own' } };
@@ -16,7 +16,7 @@ test('users whom Route 53 has moved since its check of home failed are not promo
   expect(isPromoteComplete(checked, seen('healthy'))).toBe(true);
 });
 
-test('users whom only Route 53 has moved are not promoted: its record sets still lead home', () => {
+test('users moved only by Route 53 do not count as promoted while the record sets lead home', () => {
   const { blog } = config().applications;
   if (blog === undefined) throw new Error('muster.yaml has no blog');
   const app = { ...blog, services: [], database: { kind: 'none' as const } };

@@ -140,7 +140,7 @@ describe('the strategy stop', () => {
   const ask = (...sets: readonly ReturnType<typeof set>[]) =>
     planPromote('shop', shop(), topology('lost', { recordSets: known(sets) }));
 
-  test('moves its pair, also one that doctor has something to say about', () => {
+  test('moves its failover pair, even if doctor has a finding about the pair', () => {
     expect(ask(set('PRIMARY'), set('SECONDARY'))).toMatchObject({ ok: true });
     expect(ask(set('PRIMARY', { evaluatesHealth: true }), set('SECONDARY', { healthCheckId: 'x' })).ok).toBe(true);
   });

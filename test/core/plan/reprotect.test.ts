@@ -121,7 +121,7 @@ describe('a reprotect', () => {
   });
 });
 
-test('the steps see the standby as home, and never run home’s infrastructure code for it', () => {
+test('a reprotect’s steps treat the standby as home, and never run home’s infrastructure code for it', () => {
   const recreate = { terraform: { project: 'home-database', region: HOME } };
   const app = { ...APP, database: { ...APP.database, recreate } } as ApplicationConfig;
   const planned = requirePlan(plan(STALE, { app }));
@@ -130,7 +130,7 @@ test('the steps see the standby as home, and never run home’s infrastructure c
   expect(orientAppForRebuild(oriented, planned)).toBe(oriented);
 });
 
-test('people get the settings that only a modification could give the new standby', () => {
+test('a reprotect lists the settings that people must apply to the new standby by modifying it', () => {
   const created = { ...UNTAGGED, Engine: 'postgres', PreferredBackupWindow: '03:00-04:00' };
   const old = toReplicaShape({ ...created, DBParameterGroups: [{ DBParameterGroupName: 'tuned' }] });
   const shape = leaveLaterSettings(old, toReplicaShape(created));
@@ -142,7 +142,7 @@ describe('with mayDelete: false', () => {
   const app = withoutDeletion(withReplica(shop()));
   const PROVEN: Seen = { ...AWAY, app, lastWriter: { side: 'standby', at: '2026-11-20T20:00:00Z' } };
 
-  test('the refusal has the deletion of home’s instance, and the plan comes when it is gone', () => {
+  test('the refusal prints the command to delete home’s instance, and a plan is made once that is gone', () => {
     expect(readRefusal(plan(UNTAGGED, PROVEN))).toMatch(
       /grep db-H && aws rds delete-db-instance --region us-east-1 .*--final-db-snapshot.*\/dr reprotect shop/s,
     );

@@ -46,7 +46,7 @@ test('served users are no objection to a move that loses nothing', () => {
   expect(findServedByTarget(app, planned('healthy').plan, writing, undefined)).toBeUndefined();
 });
 
-test('a set with the weight 0 shares no users', () => {
+test('a record set with weight 0 gets no share of the users', () => {
   expect(['weight 0', 'weight 1'].map((routing) => mayShareUsers(app.traffic, buildSets({}, routing)))).toEqual([
     false,
     true,
@@ -67,8 +67,11 @@ test.each<['latency' | 'weighted', Partial<Placement>, boolean, boolean]>([
   ['latency', { resolvedTo: [STANDBY] }, false, false],
   ['latency', { isStandbyOut: true }, false, false],
   ['latency', {}, true, false],
-])('with %s records, %o and a take-out (%s), a resolver speaks for home: %s', (routing, seen, wasTakenOut, speaks) => {
-  const earlier = { placements: [{ ...moved(), resolvedTo: [HOME, STANDBY], ...seen }] };
-  const observed = topology('lost', { earlier, rotationHistory: { wasTakenOut, hasRaisedCounts: false } });
-  expect(hasResolverNearHome({ ...app, traffic: { ...recordTraffic(app.traffic), routing } }, observed)).toBe(speaks);
-});
+])(
+  'with %s records, %o and a take-out (%s), a resolver counts as near home: %s',
+  (routing, seen, wasTakenOut, speaks) => {
+    const earlier = { placements: [{ ...moved(), resolvedTo: [HOME, STANDBY], ...seen }] };
+    const observed = topology('lost', { earlier, rotationHistory: { wasTakenOut, hasRaisedCounts: false } });
+    expect(hasResolverNearHome({ ...app, traffic: { ...recordTraffic(app.traffic), routing } }, observed)).toBe(speaks);
+  },
+);

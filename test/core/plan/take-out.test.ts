@@ -83,7 +83,7 @@ describe('right before the pin changes', () => {
     ['home fails far less than the standby', { home: passing(7), standby: passing(0) }, undefined],
     ['the writer has left home', { database: writerInStandby }, 'the database’s writer is not in us-east-1'],
     ['the standby’s RDS is silent', { database: unknown('silent') }, undefined],
-  ])('a take-out is judged if %s', (_, change, obstacle) => {
+  ])('a take-out is checked for obstacles: %s', (_, change, obstacle) => {
     expect(findRotationObstacle(app, true, { ...well, ...change })).toBe(obstacle);
   });
 
@@ -106,7 +106,7 @@ describe('right before the pin changes', () => {
       { database: known(database({ standbyCluster: stopped })) },
       'the database in us-west-2 does not work (stopped)',
     ],
-  ])('a put-back is judged if %s', (_, change, obstacle) => {
+  ])('a put-back is checked for obstacles: %s', (_, change, obstacle) => {
     expect(findRotationObstacle(app, false, { ...well, ...change })).toBe(obstacle);
   });
 });

@@ -25,7 +25,7 @@ test('the region that takes over is called "standby", in either direction', () =
   expect([home.standby, home.traffic.standby.target]).toEqual([HOME, target]);
 });
 
-test('a rehearsal leads no user anywhere, and wants what a promote wants', () => {
+test('a drill routes no users, and has the same targets as a promote', () => {
   const traffic = { strategy: 'none', record: '', target: '' } as const;
   expect(applyPlanToApp({ ...plan, from: STANDBY, to: STANDBY, capacity: [], traffic }, shop())).toEqual(shop());
 });

@@ -19,7 +19,7 @@ test.each<[Where, string | null | undefined]>([
   [{ writer: 'none', users: [HOME] }, `users are led to ${HOME}`],
   [{ writer: 'none', users: [HOME, STANDBY] }, undefined],
   [{ writer: 'none', users: 'unknown' }, undefined],
-])('after users were moved, %j shows: %s', (where, sign) => {
+])('after users were moved, the placement %j gives this sign of the application at home: %s', (where, sign) => {
   expect(findSignOfAppAtHome(routed, placed(where), false)).toBe(sign);
 });
 
@@ -27,6 +27,6 @@ test('a standby that names itself as the writer proves nothing against home', ()
   expect(findSignOfAppAtHome(routed, placed(AWAY), true)).toBe(`${HOME} names itself as the writer`);
 });
 
-test('without a database, a home that answers counts until users were moved', () => {
+test('without a database, a home that answers is a sign of the application there until users were moved', () => {
   expect(findSignOfAppAtHome(early, placed({ writer: 'none', users: [STANDBY] }), false)).toBe(`${HOME} answers`);
 });

@@ -43,7 +43,7 @@ describe('an operation is stuck', () => {
     expect(findStuckReason(operation, at_ms(3.1), at_ms(2.5))).toBeUndefined();
   });
 
-  test('when a running step has asked them again, until it ends by itself', () => {
+  test('when a running step waits for another approval, until the step ends by itself', () => {
     const data = { round: 2, planHash: 'x', deadline: later(9_999), why: 'it takes too long', nonce: 'n' };
     const asked: NewEvent = { type: 'approval-asked', by: `step:${STEP}`, data };
     expect(findStuckReason(operationWith([started, 60], [asked, 120]), at_ms(4.9))).toBeUndefined();
@@ -65,7 +65,7 @@ describe('an operation is stuck', () => {
     expect(findStuckReason(operationWith([sync, 60]), at_ms(24 * 60 + 2))).toEqual(naming('await-sync', 1440));
   });
 
-  test('but not while people are asked, and their time does not count', () => {
+  test('but not while it waits for approval, and that time does not count', () => {
     const data = { round: 2, planHash: 'x', deadline: later(9_999), why: 'home is ready', nonce: 'n' };
     const check: NewEvent = { type: 'step-started', by: 'x', data: { step: 'preflight', region: 'us-east-1' } };
     const asked: NewEvent = { type: 'approval-asked', by: 'step:preflight', data };

@@ -153,7 +153,7 @@ describe('the vote of one person alone', () => {
 test.each([
   ['without paging, no one would be told', 20, /^paging:\n(?: .*\n)+/m, /configure paging/],
   ['after the last request there is nothing left to approve', 30, undefined, /write less than 30/],
-])('muster.yaml must make sense: %s', (_, minutes, without, fix) => {
+])('invalid settings for solo approval are refused: %s', (_, minutes, without, fix) => {
   const text = YAML.replace('promote: { people: 2,', `promote: { people: 2, alone_after_minutes: ${minutes},`);
   const result = parseConfig(without === undefined ? text : text.replace(without, ''));
   expect(result.ok ? '' : result.failure.map((one) => formatConfigProblem(one)).join('\n')).toMatch(fix);

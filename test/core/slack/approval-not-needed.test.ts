@@ -33,7 +33,7 @@ const voteOf = (choice: 'approve' | 'extend') => ({
   reason: undefined,
 });
 
-test('a question about a step is over with the step', () => {
+test('an approval request about a step closes when the step ends', () => {
   const streams = endedByItself();
   const operation = streams.operation();
   expect(getCurrentRound(operation)?.decision?.outcome).toBe('not-needed');
@@ -46,11 +46,14 @@ test('a question about a step is over with the step', () => {
   expect(evaluateGate(config, operation, 'switch-traffic', streams.now)).toEqual({ do: 'run' });
 });
 
-test.each(['approve', 'extend'] as const)('%s does not count any more, and says so', (choice) => {
-  const streams = endedByItself();
-  const judged = evaluateVote(createVotingContext(config, streams.operation()), voteOf(choice), streams.now);
-  expect(judged).toMatchObject({ accepted: false, refusal: { code: 'request-not-needed' } });
-});
+test.each(['approve', 'extend'] as const)(
+  'a vote to %s is refused with its reason once approval is no longer needed',
+  (choice) => {
+    const streams = endedByItself();
+    const judged = evaluateVote(createVotingContext(config, streams.operation()), voteOf(choice), streams.now);
+    expect(judged).toMatchObject({ accepted: false, refusal: { code: 'request-not-needed' } });
+  },
+);
 
 test('an approval that was written too late leaves the plan in force as it is', () => {
   const streams = endedByItself();

@@ -30,7 +30,7 @@ const skip = (streams: Streams, step: StepId, why: string): Streams =>
 
 const abort = (streams: Streams): Streams => streams.op('operation-ended', { outcome: 'aborted', why: 'aborted' });
 
-test('the last message says where the things to do are that it has no room for', () => {
+test('the final message says where to find the follow-ups that do not fit', () => {
   const toDo = ['disable one', 'disable two', 'disable three'];
   const streams = over({}, { toDo });
   const operation = streams.operation();
@@ -189,7 +189,7 @@ test.each([
   [HOME, false],
   [STANDBY, true],
 ])(
-  'the writer is moved back after a Skip of the traffic, with users in %s: they are apart is %s',
+  'if the writer moves back after traffic was skipped, users in %s are reported as apart from it: %s',
   (region, areApart) => {
     const streams = underWay().pass(200).done('promote-database', 'the writer is in us-west-2');
     skip(streams, 'switch-traffic', 'Route 53 refuses');

@@ -42,7 +42,7 @@ const request = (slackUser: string, choice: 'extend' | 'approve') => ({
   reason: undefined,
 });
 
-describe('an extension', () => {
+describe('an extension of a request', () => {
   test('moves the deadline by fifteen minutes, twice, and never a third time', () => {
     expect(deadline(asked())).toBe(later(900));
     expect(deadline(asked([extend('bo', 100)]))).toBe(later(1_800));
@@ -73,7 +73,7 @@ describe('an extension', () => {
     });
   });
 
-  test('is refused when two were given, and when it comes too late', () => {
+  test('is refused after two extensions, or after the deadline', () => {
     const twice = asked([extend('bo', 100), extend('bo', 200)]);
     expect(
       evaluateVote({ config: base, rule, operation: twice }, request('U0CHEN', 'extend'), later(300)),
@@ -99,7 +99,7 @@ describe('an extension', () => {
 describe('a requester outside the Slack group that narrows the approvers', () => {
   const outside = asked([], 'not in the group');
 
-  test('asks without approving', () => {
+  test('can make a request, which does not count as an approval', () => {
     const round = getCurrentRound(outside);
     if (round === undefined) throw new Error('people are asked');
     expect(evaluateQuorum({ config: base, rule, operation: outside }, round, later(60))).toMatchObject({
@@ -109,7 +109,7 @@ describe('a requester outside the Slack group that narrows the approvers', () =>
     expect(listPendingApprovers(outside, base, round).map((person) => person.id)).toEqual(['ana', 'bo', 'chen']);
   });
 
-  test('may still approve once the look-up says otherwise', () => {
+  test('may approve once Slack lists them in the group', () => {
     expect(
       evaluateVote({ config: base, rule, operation: outside }, request('U0ANA', 'approve'), later(60)).accepted,
     ).toBe(true);

@@ -14,7 +14,7 @@ function formatLastChange(times_s: readonly number[]): string | undefined {
   return formatFenceChange(events.at(-1) ?? expect.unreachable(), HOME, events);
 }
 
-test('a fence that becomes unknown again is news only after 30 minutes', () => {
+test('a fence that becomes unknown again is reported only after 30 minutes', () => {
   expect(formatLastChange([0, 60])).toContain('NOT fenced (unknown)');
   expect(formatLastChange([0, 60, 120, 1_799])).toBeUndefined();
   expect(formatLastChange([0, 60, 120, 1_800])).toContain('NOT fenced (unknown)');

@@ -30,7 +30,7 @@ describe('a name typed on a phone', () => {
     // A Cyrillic letter that looks like ours.
     ['us-w\u0435st-2', 'character 5 is "\u0435 (U+0435)", it should be "e"'],
     ['', 'it ends where "u" should come (character 1)'],
-  ])('%j is not: %s', (typed, where) => {
+  ])('%j is not accepted as us-west-2: %s', (typed, where) => {
     expect(describeNameMismatch(typed, 'us-west-2')).toBe(where);
     expect(checkTypedConfirmation(typed, buildTargetRegionConfirmation({ to: 'us-west-2' }))?.sentence).toContain(
       where,

@@ -15,7 +15,7 @@ const rescue = (state: EventData['rescue-observed']['state']) =>
   later({ type: 'rescue-observed', by, data: { state, snapshot: 'muster-rescue-1', says: '' } });
 const kindsOf = (...newestFirst: readonly Operation[]) => listFollowUps(newestFirst).map(({ kind }) => kind);
 
-test('each entry ends when the reconciler observes that it is done', () => {
+test('each follow-up ends when the reconciler observes that it is done', () => {
   const after = (...more: readonly ReturnType<typeof later>[]) =>
     kindsOf(promoted('unreachable', [failedOver, unpinned, ...more]));
   expect(after()).toEqual(['fence', 'code', 'snapshot', 'pin']);
@@ -39,12 +39,12 @@ test('each entry ends when the reconciler observes that it is done', () => {
   expect(after(lifted(900))).toEqual(['code', 'snapshot', 'pin']);
 });
 
-test('a request that moved nothing leaves nothing, and hides nothing of the move before it', () => {
+test('a request that moved nothing adds no follow-ups, and hides none of the previous move', () => {
   expect(kindsOf(operationWith())).toEqual([]);
   expect(kindsOf({ ...operationWith(), id: 'newer' }, promoted('fenced'))).toEqual(['code']);
 });
 
-test('a dismissal ends the entry of that operation alone', () => {
+test('a dismissal ends only that operation’s follow-up', () => {
   const dismissal = (operation: string) => [
     { type: 'follow-up-dismissed', data: { kind: 'code', operation } } as LedgerEvent,
   ];

@@ -23,7 +23,7 @@ test('a forced promote leaves three warnings, one line of Muster’s own work, a
   });
 });
 
-test('people stop what Muster cannot, and read once that the old database takes writes', () => {
+test('people are asked to stop resources that Muster cannot, and warned once that the old database takes writes', () => {
   const standby: FollowUp = { ...left, kind: 'standby', hasOldWriter: true };
   expect(format([{ ...left, kind: 'fence', isLeftToPeople: true }, standby])).toMatchObject({
     doNow: '*Do this now:* stop whatever writes in us-east-1. Its database still takes writes, and they would be lost.',
@@ -44,7 +44,7 @@ test('several tasks are numbered, and skipped capacity is Muster’s own work', 
   });
 });
 
-test('at home, nothing waits for a failback, and lost rows are the promote’s', () => {
+test('back at home, no follow-up mentions a failback, and lost rows are attributed to the promote', () => {
   const followUps: readonly FollowUp[] = [
     { ...left, kind: 'code' },
     { ...left, kind: 'snapshot', snapshot: 'muster-rescue-1' },

@@ -103,7 +103,7 @@ describe.each(STATES)('%s', (_, state) => {
     expect([...words.matchAll(/plan `([0-9a-f]{12})`/g)].map(([, hash]) => hash)).toEqual([votedOn]);
   });
 
-  test('so does the confirmation, which alone carries the nonce of the round', () => {
+  test('the confirmation shows the hash and the plan, and is the only view with the round’s nonce', () => {
     const view = renderApprovalModal(operation, config, streams.now);
     const words = readable(view);
     expect(words).toContain(`this plan only: \`${votedOn}\`, round ${round.round}, `);
@@ -119,7 +119,7 @@ describe.each(STATES)('%s', (_, state) => {
     expect(JSON.stringify(renderRootMessage(operation, config, streams.now))).not.toContain(round.nonce);
   });
 
-  test('and the page, the line for a terminal and the thread', () => {
+  test('the page, the terminal summary and the thread show the plan that is voted on', () => {
     const line = formatPlainSummary(operation, config, streams.now);
     expectAsked(line);
     expectAsked(formatApprovalPage(operation, config, line, 'no approver answered').text);
@@ -137,7 +137,7 @@ test('one place alone makes an Approve button, for the root message and the Home
   expect(files.map(({ path }) => path)).toEqual(['core/slack/messages/root-buttons.ts']);
 });
 
-test('says what each answer does to a call that is stuck', () => {
+test('the request about a stuck call explains the effect of each answer', () => {
   const stuck = askedAbout(
     asked(HEALTHY).pass(60).approve().done('preflight', 'x'),
     'failover',

@@ -130,7 +130,7 @@ test('a failed move whose database came back says so, and that the stopped tasks
   expect(words).not.toContain('Users are not served');
 });
 
-test('an abort that moved nothing does not keep people from home', () => {
+test('an abort that moved nothing does not warn people against using home', () => {
   const end = { outcome: 'aborted', why: 'aborted by Bo Larsen: home is back' } as const;
   const web = {
     resource: { kind: 'ecs', name: 'web' },

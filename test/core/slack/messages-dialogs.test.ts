@@ -31,7 +31,7 @@ const readWithAllSteps = (streams: Streams, operation = streams.operation()): st
     .map(readable)
     .join('\n');
 
-describe('the dialog', () => {
+describe('the plan’s dialog', () => {
   test('shows, before anything is asked, each step with its region and its calls', () => {
     const streams = new Streams().draft();
     const view = renderPlanModal(streams.operation(), config, streams.now, 'home is dark');
@@ -49,7 +49,7 @@ describe('the dialog', () => {
     expect(view.callback_id).toBe('promote');
   });
 
-  test('and every message that asks warn loudly where one person decides alone, and only there', () => {
+  test('and every approval request warn prominently if, and only if, one person can decide alone', () => {
     const alone = {
       ...config,
       approvals: { ...config.approvals, promote: { ...config.approvals.promote, people: 1 } },
@@ -115,7 +115,7 @@ describe('the dialog', () => {
       expect(readable(show(under.operation(), config, under.now))).toContain('*Muster proposes not to move.*');
   });
 
-  test('and the message that asks name what failed, since when, and what still works', () => {
+  test('and the approval request name what failed, since when, and what still works', () => {
     const streams = asked({ parts: { frontDoor: 'impaired' } });
     for (const show of [renderRootMessage, renderApprovalModal]) {
       const words = readable(show(streams.operation(), config, streams.now));
@@ -147,7 +147,7 @@ describe('the dialog', () => {
     expect(words).toContain('*Data loss:* none: a switchover waits until us-west-2 has everything');
   });
 
-  test('a dialog for words carries ids alone and says what the decision does', () => {
+  test('that asks for a reason carries only ids, and explains the decision’s effect', () => {
     const view = renderReasonModal('abort', asked().operation(), 2);
     expect(view.callback_id).toBe('reason');
     expect(JSON.parse(view.private_metadata)).toEqual({ operation: ID, kind: 'abort', round: 2 });
@@ -206,7 +206,7 @@ describe('the dialog', () => {
 describe('the steps of a plan', () => {
   const does = (plan: Plan, id: string) => describeSteps(plan, shop).find(({ step }) => step.id === id)?.description;
 
-  test('says of a switchover that it is asked of the region being left', () => {
+  test('say that a switchover is called in the region being left', () => {
     const [choice] = choicesOf(HEALTHY);
     if (choice === undefined) throw new Error('no plan');
     const step = does(choice.plan, 'promote-database');
@@ -215,7 +215,7 @@ describe('the steps of a plan', () => {
     expect(formatSourceRegionDependencies(choice.plan)).toContain('RDS');
   });
 
-  test('needs nothing of home for a forced move with the strategy stop', () => {
+  test('need nothing from home for a forced move with the strategy stop', () => {
     const [choice] = choicesOf();
     if (choice === undefined) throw new Error('no plan');
     const plan = { ...choice.plan, traffic: { ...choice.plan.traffic, strategy: 'stop' } } as const;
@@ -237,7 +237,7 @@ describe('the steps of a plan', () => {
   });
 });
 
-describe('words', () => {
+describe('formatting', () => {
   test.each([
     [0, '0 s'],
     [0.04, '40 ms'],

@@ -148,7 +148,7 @@ describe.each(SCENES.map((scene, n) => ({ scene, n })))('with words that are too
   });
 });
 
-test('refusals and dialogs for words are within Slack’s limits', () => {
+test('refusals and reason dialogs are within Slack’s limits', () => {
   viewFits(renderRefusalModal({ ...refuse('draft-gone', { why: LONG, application: 'shop' }) }));
   for (const kind of ['decline', 'abort'] as const) viewFits(renderReasonModal(kind, underWay().operation(), 3));
   for (const step of PROMOTE_STEPS) {
@@ -165,7 +165,7 @@ describe('a reason', () => {
   // What Slack sends as `&lt;` is `<` when it is read, and then it is a character like any other.
   const reason = `lag < 5 s & rising: ${'home answers one request in five; '.repeat(60)}`;
 
-  test('longer than its place is cut where its place ends, not at the first sign that looks like markup', () => {
+  test('that is too long is truncated at its limit, not at the first character that looks like markup', () => {
     const view = renderPlanModal(asked().operation(), config, '2026-11-20T23:14:10.000Z', reason);
     const typed = view.blocks.flatMap((block) =>
       block.type === 'input' && block.block_id === 'reason' && block.element.type === 'plain_text_input'
@@ -179,7 +179,7 @@ describe('a reason', () => {
   });
 });
 
-describe('cutting', () => {
+describe('truncation', () => {
   test('never splits a character, an entity, a mention or a date', () => {
     const pieces = ['🚨🚨', '&amp;&lt;', '<@U0ANA>', '<!date^1^{time_secs}|x>'];
     for (const piece of pieces) {

@@ -16,7 +16,7 @@ describe('an approver of an application that people have locked', () => {
   const operation = () => streams.operation();
   const passed = /Locked by\* Bo Larsen since .*: the zone is being moved\n.*Requested anyway:\* users are down/;
 
-  test('reads so in the channel, in the notification, in the confirmation and in the thread', () => {
+  test('sees the lock in the channel, the notification, the confirmation and the thread', () => {
     const message = renderRootMessage(operation(), config, streams.now);
     expect(message.text).toContain('Locked by Bo Larsen: the zone is being moved. Requested anyway: users are down.');
     const short = '*Locked by Bo Larsen*: the zone is being moved. Requested anyway: users are down.';
@@ -37,7 +37,7 @@ describe('an approver of an application that people have locked', () => {
     );
   });
 
-  test('finds it among the deviations of the report', () => {
+  test('finds the lock among the report’s deviations', () => {
     expect(listDeviations(streams.operation())).toEqual([
       'bo had locked the application (the zone is being moved); it was asked for all the same: users are down',
       'chen locked the application since it was asked for (freeze)',
@@ -46,9 +46,9 @@ describe('an approver of an application that people have locked', () => {
   });
 });
 
-describe('a dialog of what is locked', () => {
+describe('the dialog for a locked application', () => {
   const locks = locked(set('ana', 'freeze'), set('bo', '*now* <!channel> `x`\nand more'));
-  test('says by whom and why, without notifying anyone by the reason, and asks why it is to move all the same', () => {
+  test('shows who locked it and why, without mentions, and asks for a reason to override', () => {
     const words = readable({ text: '', blocks: renderLockOverride(config, locks) });
     expect(words).toContain('*Locked by* Ana Souza since');
     expect(words).toContain('&lt;!channel&gt;');
@@ -56,7 +56,7 @@ describe('a dialog of what is locked', () => {
     expect(words).toContain('Why move it although it is locked?');
     expect(renderLockOverride(config, [])).toEqual([]);
   });
-  test('of 30 people with 4,000 characters each is still one that Slack takes', () => {
+  test('stays within Slack’s limits with 30 locks of 4,000 characters each', () => {
     const many = Array.from({ length: 30 }, (_, nth) => ({
       seq: nth + 1,
       by: `p${nth}`,

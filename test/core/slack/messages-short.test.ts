@@ -49,7 +49,7 @@ const AGAIN = [
 ] as const;
 
 test.each(CASES.flatMap((one) => AGAIN.map((again) => ({ ...one, ...again }))))(
-  'people can read at once what they are asked again: $people people, $method, $warnings',
+  'a repeated request is short enough to read at a glance: $people people, $method, $warnings',
   ({ people, data, warnings, why, method, more }) => {
     const promote = { ...config.approvals.promote, people, requesterCounts: people > 1 };
     const ours = { ...config, approvals: { ...config.approvals, promote } };
@@ -92,7 +92,7 @@ test.each(CASES.flatMap((one) => AGAIN.map((again) => ({ ...one, ...again }))))(
 );
 
 test.each(['await-sync', 'stop-writes', 'scale-out', 'switch-traffic', 'verify'] as const)(
-  'people can read at once what they decide about a paused %s',
+  'the message about a paused %s is short enough to read at a glance',
   (step) => {
     const why = `${'no more words fit '.repeat(6)}. Then press Retry`;
     const streams = new Streams()

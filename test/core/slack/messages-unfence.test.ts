@@ -37,7 +37,7 @@ test('if home is the only writer, one approver is enough, and there is no warnin
   expect(JSON.stringify(renderApprovalModal(operation, two, NOW))).not.toMatch(/To confirm, type|DECIDES ALONE/);
 });
 
-test('its message names the risk while people are asked, and no writer or recovery time at its end', () => {
+test('an unfence’s message names the risk before approval, and no writer or recovery time at the end', () => {
   expect(renderRootMessage(asked('standby'), two, NOW).text).toMatch(/^APPROVAL NEEDED: .*TWO REGIONS MAY WRITE/);
   const ended = timed(
     { type: 'operation-ended', by: 'step:unfence', data: { outcome: 'succeeded', why: 'Home is not kept quiet' } },

@@ -169,7 +169,7 @@ const REQUESTS: readonly (readonly [string, Operation, readonly Change[], readon
 ];
 
 test.each(TEAMS.flatMap(([size, team]) => REQUESTS.map((request) => ({ size, team, name: request[0], request }))))(
-  '$name fits with all that can come on top, for $size',
+  '$name fits with every optional addition, for $size',
   ({ team, request: [, request, changes, kept] }) => {
     for (const operation of combine(askTeam(team)(request), changes)) {
       for (const message of [renderRootMessage(operation, team, NOW), renderApprovalReply(operation, team, NOW)]) {
@@ -181,7 +181,7 @@ test.each(TEAMS.flatMap(([size, team]) => REQUESTS.map((request) => ({ size, tea
   },
 );
 
-test('a request counts the locks and the advice that gave way, and its dialog has them', () => {
+test('a request counts the locks and warnings that do not fit, and its dialog shows them', () => {
   const operation = chain(beginAsDrill, changePlan({}, { method: 'detach' }), ...FORCED)(askAgain('approved'));
   expect(renderMessage(toMessage(renderRootMessage(operation, LARGE_TEAM, NOW)))).toContain('shows 7 more warnings');
   expect(JSON.stringify(renderApprovalModal(operation, LARGE_TEAM, NOW))).toMatch(
@@ -251,7 +251,7 @@ test.each(TEAMS.flatMap(([size, team]) => PAUSES.map(([step, begin]) => ({ size,
   },
 );
 
-test('locks that would hide the first field of a plan’s dialog follow it', () => {
+test('locks are listed below the first field of a plan’s dialog if they would hide it', () => {
   const dialog = renderPlanModal(new Streams().draft().operation(), config, NOW, '', [LOCK, LOCK, LOCK]);
   expect(listDialogFaults(dialog)).toEqual([]);
   expect(JSON.stringify(dialog).match(/Locked by/g)).toHaveLength(3);

@@ -29,7 +29,7 @@ const thread = (streams: Streams, told = { opSeq: 0, voteSeq: 0 }) =>
     { phase: getPhase(streams.operation(), config, streams.now), postedAt_ms: 0 },
   );
 
-describe('the request', () => {
+describe('the approval request’s message', () => {
   test('leads with the answer: approval is needed, it is real, what moves from where to where', () => {
     const [first] = root(asked()).blocks;
     expect(first).toMatchObject({
@@ -38,7 +38,7 @@ describe('the request', () => {
     });
   });
 
-  test('has its state as an id, which no other words change', () => {
+  test('carries its state as an id that does not depend on the wording', () => {
     const idOf = (streams: Streams) => JSON.parse(root(streams).blocks[0]?.block_id ?? '');
     expect(idOf(asked())).toMatchObject({ operation: ID, phase: 'asking', round: 1, missing: 1 });
     expect(idOf(underWay())).toMatchObject({ phase: 'running', steps: expect.stringMatching(/^[wrpdsnuf-]+$/) });
@@ -192,7 +192,7 @@ describe('buttons', () => {
   });
 });
 
-describe('under way', () => {
+describe('the message of a running operation', () => {
   test('says what runs now, since when, and that no action is needed', () => {
     const { text } = root(underWay());
     expect(text).toContain('RUNNING: REAL promote of shop');
@@ -200,7 +200,7 @@ describe('under way', () => {
     expect(text).toContain('Stay close: Muster may need you. Abort is no longer possible.');
   });
 
-  test('writes the application as it is called', () => {
+  test('spells the application’s name as configured', () => {
     expect(root(over()).text).toMatch(/ shop serves users from us-west-2\. /);
   });
 
@@ -238,7 +238,7 @@ describe('under way', () => {
   });
 });
 
-describe('the end', () => {
+describe('the final message', () => {
   test('says where users are served, what it cost, and what to avoid', () => {
     const streams = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
     const message = renderRootMessage(streams.operation(), config, streams.now, renderAddFindingButton);
@@ -336,7 +336,7 @@ describe('text that people or AWS wrote', () => {
     }
   });
 
-  test('are themselves again in a terminal', () => {
+  test('appears unescaped in a terminal', () => {
     const streams = new Streams().draft().request('a < b & c').ask();
     expect(formatPlainSummary(streams.operation(), config, streams.now)).toContain('by Ana Souza: a < b & c.');
   });
@@ -361,7 +361,7 @@ describe('the thread', () => {
     expect(thread(asked().vote('chen', 'abort', { reason: 'no' })).notification?.seq).toBeUndefined();
   });
 
-  test('tells only what is new, and where it stands then', () => {
+  test('posts only new events, and returns its new position', () => {
     const streams = asked();
     const { cursor } = thread(streams);
     expect(thread(streams, cursor).lines).toEqual([]);

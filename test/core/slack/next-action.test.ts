@@ -94,15 +94,18 @@ describe('after a detach', () => {
     [true, 'healthy', /must first rebuild the database in us-east-1/, false],
     [false, 'healthy', /Move back to us-east-1 needs approvals/, true],
     [false, 'lost', /Muster keeps trying. • Skip/, false],
-  ] as const)('the way back of a stuck move (detached: %s, home %s)', (isDetached, verdict, text, hasButton) => {
-    const streams = promote(isDetached).pass(60).op('home-observed', { verdict, says: '' });
-    streams.op('step-paused', { step: 'verify', why: 'HTTP 503', nonce: NONCE, deadline: '2027', isStalled: true });
-    const root = renderRootMessage(streams.operation(), config, streams.now);
-    expect(root.text).toMatch(text);
-    expect(JSON.stringify(root.blocks).includes('modal:move-back')).toBe(hasButton);
-  });
+  ] as const)(
+    'a stuck move explains whether and how to move back (detached: %s, home %s)',
+    (isDetached, verdict, text, hasButton) => {
+      const streams = promote(isDetached).pass(60).op('home-observed', { verdict, says: '' });
+      streams.op('step-paused', { step: 'verify', why: 'HTTP 503', nonce: NONCE, deadline: '2027', isStalled: true });
+      const root = renderRootMessage(streams.operation(), config, streams.now);
+      expect(root.text).toMatch(text);
+      expect(JSON.stringify(root.blocks).includes('modal:move-back')).toBe(hasButton);
+    },
+  );
 
-  test('a writer that stays in its global cluster needs none', () => {
+  test('a writer that stays in its global cluster needs no new address', () => {
     expect([listNotices(promote(false)), readRoot(promote(false))]).toEqual([[], expect.stringContaining(STAY_CLOSE)]);
   });
 });
@@ -137,7 +140,7 @@ describe('after people skipped the move of the users', () => {
     expect(readRoot(streams.done('verify', 'served'))).toContain(STAY_CLOSE);
   });
 
-  test('a long reason gives way, so that the buttons stay on a phone’s first screen', () => {
+  test('a long reason is shortened, so that the buttons stay on a phone’s first screen', () => {
     const why = `not finished after 10 min: https://shop.example.com/healthz at 198.51.100.10: ${'no answer '.repeat(9)}`;
     const streams = skip();
     const operation = streams

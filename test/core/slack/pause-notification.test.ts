@@ -35,14 +35,14 @@ test('a pause notifies people after an earlier one has ended because its region 
 test.each([
   ['pause', pauseForLostHome],
   ['question', askForLostHome],
-])('a pause behind a %s notifies people when that ends because its region answers again', (_, begin) => {
+])('a pause queued behind a %s notifies people once the region answers again and ends the first', (_, begin) => {
   const streams = pause(begin(), 'scale-out');
   expect(isPauseNotified(streams)).toBe(false);
   expect(isPauseNotified(observeHome(streams, false))).toBe(true);
   expect(isPauseNotified(streams.pass(60).op('reconciler-ran', {}))).toBe(false);
 });
 
-test('a pause behind a question notifies people when that expires', () => {
+test('a pause queued behind an approval request notifies people when the request expires', () => {
   const expiry = { round: 2, decision: 'expired' as const, by: [], votes: { seq: 0, mac: '' } };
   expect(isPauseNotified(pause(askForLostHome(), 'scale-out').op('approval-decided', expiry))).toBe(true);
 });

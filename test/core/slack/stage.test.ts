@@ -23,10 +23,13 @@ test('the last approval of a failback calls home ready only if people skipped no
 test.each([
   ['expired', /moves users.*may not be ready.*What changed:\* it is asked again/s],
   ['approved', /^\*What changed:\* it is asked again/m],
-] as const)('the question after a last approval that was %s', (decision, text) => {
-  const streams = askToMoveUsers('skipped')
-    .op('approval-decided', { round: 2, decision, by: [], votes: { seq: 0, mac: '' } })
-    .ask('it is asked again');
-  expect(formatDecisionLines(toFailback(streams), config).join('\n')).toMatch(text);
-  expect(getApprovalStage(toFailback(streams)) !== undefined).toBe(decision === 'expired');
-});
+] as const)(
+  'a repeated request is shown as a failback’s final approval unless that was given: it was %s',
+  (decision, text) => {
+    const streams = askToMoveUsers('skipped')
+      .op('approval-decided', { round: 2, decision, by: [], votes: { seq: 0, mac: '' } })
+      .ask('it is asked again');
+    expect(formatDecisionLines(toFailback(streams), config).join('\n')).toMatch(text);
+    expect(getApprovalStage(toFailback(streams)) !== undefined).toBe(decision === 'expired');
+  },
+);

@@ -15,7 +15,7 @@ const parsed = (typed: string, applications = ONE) => {
 const NAMES = COMMANDS.map(({ name }) => name).filter((name) => name !== 'help');
 const WITH_REASON = NAMES.filter((name) => Object.hasOwn(Object(parsed(`${name} shop it is late`)), 'reason'));
 
-describe('over the table of commands', () => {
+describe('for every command', () => {
   const applications = fc.uniqueArray(fc.constantFrom('shop', 'blog', 'billing-eu', 'api'), { minLength: 1 });
   const rest = fc
     .array(fc.constantFrom('is', 'down', 'now', 'shop', '42'), { maxLength: 3 })
@@ -69,7 +69,7 @@ test.each([
   ['lock shop deploying with --force', 'deploying with --force'],
   ['lock shop shop is frozen', 'shop is frozen'],
   ['abort promote-shop-20261120-0300-7f3a shop is back', 'shop is back'],
-])('%j keeps its reason', (typed, reason) => expect(parsed(typed)).toMatchObject({ reason }));
+])('the command %j keeps its reason', (typed, reason) => expect(parsed(typed)).toMatchObject({ reason }));
 
 test.each([
   ['lock shop blog', TWO, 'understood `/dr lock shop`, with a reason that begins with the application blog'],

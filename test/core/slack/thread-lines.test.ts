@@ -186,7 +186,7 @@ describe('the thread says', () => {
       expect(said).not.toContain('Abort');
     }
   });
-  test('of home what was true at the time, however late the line is posted', () => {
+  test('what was true of home at the time, however late the line is posted', () => {
     const back = of('home-observed', { verdict: 'impaired', says: 'x' });
     const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop-global', target: 'shop-west' } as const;
     const called = of('step-acting', { step: 'promote-database', act, noReturn: true });
@@ -233,10 +233,10 @@ describe('the thread says', () => {
     const arePosted = events.map((event, nth) => line(event, timedEvents.slice(0, nth)) !== undefined);
     expect(arePosted).toEqual([true, true, true, false, false, false, true, true]);
   });
-  test('of a forced move not that it is planned', () => {
+  test('nothing that calls a forced move planned', () => {
     expect(line(of('region-observed', { region: 'us-east-1', isLost: false }))).toMatch(/The forced move continues$/);
   });
-  test('nothing of tokens and starts', () => {
+  test('nothing about task tokens or step starts', () => {
     expect(line(of('approval-waiting', { round: 1, token: 'secret' }))).toBeUndefined();
     expect(line(of('step-started', { step, region: 'us-west-2' }))).toBeUndefined();
   });
@@ -264,7 +264,7 @@ describe('the thread says', () => {
   });
 });
 
-describe('the thread repeats', () => {
+describe('a repeated event in the thread', () => {
   const acting = of('step-acting', { step, act: said('move it') });
   const refused = of('step-refused', { step, act: said('move it'), error: 'Busy' });
   const paged = of('approval-paged', { round: 1, stage: 1, stages: 2, why: 'x' });
@@ -280,25 +280,25 @@ describe('the thread repeats', () => {
     ['that AWS gave up after another call', of('step-cancelled', { step, act: said('move it'), why: 'x' }), acting],
     ['a page after its failure', paged, pageFailed],
     ['a state after another', baked('Busy'), baked('Denied')],
-  ])('%s, and only then', (_, event, between) => {
+  ])('is posted again only as %s', (_, event, between) => {
     expect(line(event, timeEach(event, between))).toBe(line(event));
     expect(
       line(event, timeEach(event, of('step-resumed', { step: 'fence', choice: 'retry', by: 'bo' }))),
     ).toBeUndefined();
   });
   test.each([pageFailed, of('operation-revived', { why: 'x' }), of('application-locked', { reason: 'x' }, 'bo')])(
-    'no $type',
+    'is not posted again if it is $type',
     (event) => {
       expect(line(event)).toBeDefined();
       expect(line(event, timeEach(event, acting))).toBeUndefined();
     },
   );
-  test('a pause, unless two runs of the step wrote it at once', () => {
+  test('is posted again for a pause, unless two runs of the step wrote it at once', () => {
     const paused = of('step-paused', { step, why: 'x', deadline: later(9_000), nonce: 'n' });
     expect(line(paused, timeEach(paused))).toBeDefined();
     expect(line(paused, [timed(paused, 100)])).toBeUndefined();
   });
-  test('a deployment with its count', () => {
+  test('shows the count for a deployment', () => {
     const deployed = of('deploy-forced', { stack: 's' });
     expect(line(deployed)).toContain('*Muster was deployed during this operation*');
     expect(line(deployed, timeEach(deployed))).toContain('*Muster was deployed 2 times during this operation*');
@@ -308,7 +308,7 @@ describe('the thread repeats', () => {
   const [round] = operation.rounds;
   const { event } = vote('bo', 'approve', 50, plan);
   if (round === undefined || event.type !== 'vote') throw new Error('it is a vote of a round');
-  test('an extension with the deadline that it set', () => {
+  test('shows the new deadline for an extension', () => {
     const extensions = [50, 60].map((at_s) => timed({ ...event, data: { ...event.data, choice: 'extend' } }, at_s));
     const votes = chain(`vote#us-west-2#${ID}`, extensions).map((record) => record.event);
     const extended = { ...operation, rounds: votes.reduce((rounds, one) => foldVote(one, rounds), operation.rounds) };
@@ -322,7 +322,7 @@ describe('the thread repeats', () => {
       [900, 1_800].map((seconds) => formatSlackDateTime(addSeconds(round.deadline, seconds))),
     );
   });
-  test('a late or refused vote with its round', () => {
+  test('shows the round for a late or refused vote', () => {
     const askedAgain = { ...operation, rounds: [{ ...round, round: 2 }] };
     expect(
       formatUncountedVote({ ...event.data, round: 2 }, addSeconds(round.deadline, 1), askedAgain, config()),

@@ -38,7 +38,7 @@ const back: Operation = {
   ended: undefined,
 };
 
-test('begins with the operation that moved users away, whatever failed since', () => {
+test('a failback’s summary begins with the operation that moved users away, despite later failed ones', () => {
   const declined: Operation = { ...back, id: 'failback-shop-0', noReturn: undefined };
   expect(listOperationsSinceMoveAway([back, declined, away], back).map(({ id }) => id)).toEqual([
     'promote-shop-1',
@@ -47,7 +47,7 @@ test('begins with the operation that moved users away, whatever failed since', (
   expect(listOperationsSinceMoveAway([back], back)).toEqual([]);
 });
 
-test('tells the time without a standby, what was lost and which snapshot is kept', () => {
+test('a failback’s summary gives the time without a standby, the data loss and the kept snapshot', () => {
   const kept: Operation = {
     ...away,
     home: {

@@ -64,6 +64,6 @@ test.each([
   ['the same writer, with what else was noted', { writer: 'a', copied: 1 }, { writer: 'a' }, true],
   ['another writer', { writer: 'a' }, { writer: null }, false],
   ['a worker’s state in other letters', 'ENABLED', 'Enabled', true],
-])('%s: as before is %s', (_, before, now, same) => {
+])('drift detection treats %s as unchanged: %s', (_, before, now, same) => {
   expect(isSameResourceValue(before, now)).toBe(same);
 });

@@ -46,7 +46,7 @@ describe('users are moved before the writer', () => {
     expect(findUnmetEarlyTrafficCondition(operation(), silent, failingOver)).toBeUndefined();
   });
 
-  test('at once if the standby shows them a page, and only if home is silent', () => {
+  test('at once if the standby shows a maintenance page, and only if home is silent', () => {
     const writes = { ...facts({ writesAcross: 'the global writer endpoint' }), steps: new Map() };
     expect(findUnmetEarlyTrafficCondition(writes, silent, undefined, true)).toBeUndefined();
     expect(findUnmetEarlyTrafficCondition(writes, undefined, undefined, true)).toBeDefined();

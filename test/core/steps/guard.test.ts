@@ -144,14 +144,14 @@ describe('a fence', () => {
       ]);
       expect([fence(runs, home), fence(cut, home)]).toEqual(['allowed', 'users-there']);
     });
-    test('closes it under users whom record sets still lead there, unless Muster stood still', () => {
+    test('closes a region that record sets still send users to, unless Muster was interrupted', () => {
       const left = ended('switch-traffic', 100, 'adopted', { pinned: false, recordsLeft: true });
       const ran = operationWith([...approvedBy(60), ended('preflight', 62), left, end('succeeded', 120)], approvals);
       const holder: Operation = { ...ran, plan: { ...ran.plan, database: { method: 'none' } } };
       const watched = { ...holder, activity: { lastEventAt: later(4_950) } };
       expect([fence(watched, home), fence(holder, home)]).toEqual(['allowed', 'users-there']);
     });
-    test('gives users 6 minutes to follow people who have opened it', () => {
+    test('gives users 6 minutes to arrive after people have reopened the region', () => {
       const holders = [
         withVerdict('fenced', [], 500),
         ...[4_700, 4_600].map((at) => withVerdict('unknown', ['moved'], at)),
@@ -211,14 +211,14 @@ describe('a fence', () => {
 });
 
 describe('another operation', () => {
-  test('that waits for people holds up only what would lower the region that it moves to', () => {
+  test('that awaits approval blocks only changes that would lower its target region’s capacity', () => {
     const of = { holder: plannedMove, running: turned(asking) };
     expect(verdict({ kind: 'lower-capacity', region: HOME }, AWAY, of)).toBe('in-use');
     expect(verdict({ kind: 'lower-capacity', region: HOME }, AWAY, { ...of, running: asking })).toBe('allowed');
     expect(verdict({ kind: 'keep-capacity', region: HOME }, AWAY, of)).toBe('allowed');
     expect(verdict({ kind: 'route-users', region: STANDBY }, AWAY, of)).toBe('allowed');
   });
-  test('that moves holds up everything but the stop of a worker in the region that it leaves', () => {
+  test('that is moving blocks every change except stopping a worker in the region that it leaves', () => {
     const of = { running: moving };
     for (const kind of ['keep-capacity', 'route-users', 'lower-capacity'] as const) {
       expect(verdict({ kind, region: HOME }, AT_HOME, of)).toBe('in-use');
@@ -258,13 +258,13 @@ describe('a move outside Muster', () => {
   ])('is not %j', (where) => {
     expect(moved(where, forced)).toBeUndefined();
   });
-  test('is not what Muster itself left unfinished', () => {
+  test('is not reported for a move that Muster itself left unfinished', () => {
     expect(moved(AT_HOME, undefined)).toBeUndefined();
     expect(moved(AT_HOME, operationWith([...approvedBy(60), noReturn(80), end('failed', 400)]))).toBeUndefined();
     expect(moved(usersHome, promoted('fenced', [ended('switch-traffic', 300, 'skipped')]))).toBeUndefined();
     expect(moved(usersHome, promoted('fenced', [acted('switch-traffic', PUT_FLAG, 4_900), ...steps]))).toBeUndefined();
   });
-  test('is not what Route 53 does by a health check of home', () => {
+  test('is not reported when Route 53 moves users by a health check of home', () => {
     const left = promoted('fenced', [ended('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true })]);
     expect(moved(usersHome, left)).toBeUndefined();
     const checked = { ...app, traffic: { ...app.traffic, homeCheckId: 'h' } };
@@ -307,11 +307,11 @@ test.each([
   'runs-elsewhere',
   'unobserved',
   'deferred',
-])('people must not make by hand what was held back as %s', (code) => {
+])('people are warned not to make a change by hand that the guard refused as %s', (code) => {
   expect(isRefusedByGuard(notAdjusted('ecs web', code))).toBe(true);
 });
 
-test('what AWS refused is not the guard’s refusal', () => {
+test('a refusal by AWS is not reported as a refusal by the guard', () => {
   const failed = notAdjusted('ecs web');
   expect([isRefusedByGuard(failed), isRefusedByGuard({ ...failed, why: { code: 'users-there', says: '' } })]).toEqual([
     false,

@@ -19,7 +19,7 @@ const noted = (note: Note) =>
 const left = ended('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true });
 const succeeded = end('succeeded', 400);
 
-describe('what switch-traffic left to the reconciler', () => {
+describe('the traffic change that switch-traffic left to the reconciler', () => {
   test.each([
     ['is not touched while the operation runs', [left], false, false],
     ['is due once it has ended', [left, succeeded], true, true],

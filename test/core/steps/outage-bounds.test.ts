@@ -27,7 +27,7 @@ function measure(streams: Streams, scenes: readonly Scene[] = [], hasHomeAnswere
 
 const approvePlannedMove = (): Streams => new Streams().draft({ verdict: 'healthy' }).request().ask().approve();
 
-describe('an upper bound', () => {
+describe('the upper bound of the downtime', () => {
   test.each([
     ['at the call if users were served just before it', true, 40, 90],
     ['at the last observation that saw them served if they were not', false, 40, 40 + 90],
@@ -77,7 +77,7 @@ test('users are checked before the first call that stops them, unless they are k
   expect(shouldCheckUsersBefore(asked().approve().operation(), 'promote-database')).toBe(false);
 });
 
-describe('the range holds the true downtime, at whichever second the watch looks', () => {
+describe('the reported range contains the true downtime, whenever the watch checks', () => {
   type Story = readonly (readonly [from_s: number, scene: Scene])[];
   const lost: Scene = { home: 'lost' };
   const moving: Scene = { home: 'lost', writer: null };

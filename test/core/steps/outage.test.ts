@@ -147,7 +147,7 @@ test('an upper bound includes an outage between the plan and the first change, a
   expect([bound_s(false), bound_s(true)]).toEqual([90, 105 + 240 + 90]);
 });
 
-test('where no write was seen to be served, nothing is measured', () => {
+test('downtime is not measured if no successful write was observed', () => {
   expect(measureOutage(asked().pass(60).approve().operation())).toBeNull();
 });
 
@@ -165,7 +165,7 @@ test('an outage that Route 53 had ended before the request is measured only by t
   expect([outage?.bound, outage && getTotalOutage_s(outage)]).toEqual(['seen', 180]);
 });
 
-describe('what is said', () => {
+describe('the report’s wording', () => {
   const base = { since: '2026-11-20T03:00:10.000Z', until: '2026-11-20T03:08:36.000Z' };
   const outage = { ...base, deciding_s: 152, approval_s: 54, muster_s: 300 };
   const plan = { ...asked().operation().plan, forced: true };

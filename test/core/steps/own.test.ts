@@ -36,7 +36,7 @@ test.each([
   });
 });
 
-test('a changed step changes the plan’s hash, and a file without steps has no such key', () => {
+test('a changed team step changes the plan’s hash, and a configuration without team steps omits their key', () => {
   const files = [
     config(),
     ...[PODS, { ...PODS, function: 'other' }, { ...PODS, undo: true }].map((capacity) => withSteps({ capacity })),

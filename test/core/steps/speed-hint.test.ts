@@ -25,7 +25,7 @@ test('a forced promote and a rehearsal name both ways to save the wait for DNS',
   );
 });
 
-test('behind a listener only the page helps', () => {
+test('with a listener, the speed hint suggests only a maintenance page', () => {
   expect(hint({ listener: {} })).toMatch(/listener\.page in muster\.yaml\)\.$/);
 });
 
@@ -37,6 +37,6 @@ test.each<[string, object, Parameters<typeof hint>[1]?]>([
   ['a record whose API is in home', { traffic: { ...APP.traffic, strategy: 'record' } }],
   ['a planned move', {}, { method: 'switchover' }],
   ['users who were there already', {}, { waited_s: 5 }],
-])('there is no hint with %s', (_, app, run) => {
+])('there is no speed hint with %s', (_, app, run) => {
   expect(hint(app, run)).toBeUndefined();
 });

@@ -55,13 +55,13 @@ describe('a cluster is idle', () => {
     expect(findReason(17 * 60 + 1)).toBeUndefined();
   });
 
-  test('or else people read the peak of its clients, and when the last was seen', () => {
+  test('or else the reason gives the peak number of clients, and when the last was seen', () => {
     const samples = [0, 1, 5, 2].map((count, index) => ({ count, age_s: 110 + 60 * index }));
     expect(findReasonClusterNotIdle(samples)).toMatch(/up to 5 clients were connected .* the last 3 min ago/);
   });
 });
 
-test('one data point with a client after the snapshot outdates it', () => {
+test('a snapshot is outdated by one later data point that shows a client', () => {
   const wasConnected = (count: number) =>
     wasClientConnectedSince(later(0), [...listIdleMinutes(3), { count, age_s: 240 }], Date.parse(later(600)));
   expect([0, 1].map(wasConnected)).toEqual([false, true]);
@@ -184,11 +184,11 @@ test.each<[TrafficObserved['answer'] | undefined, number, string | undefined]>([
   expect(describeHomeWriteRisk({ traffic, homeServices })).toBe(risk);
 });
 
-test('a cluster to come has the account of its sibling, and a name in lower case', () => {
+test('the ARN of a cluster not yet created uses the other cluster’s account, and a lower-case name', () => {
   expect(toClusterArn(STANDBY_CLUSTER, HOME, 'Shop-USE1')).toBe(HOME_CLUSTER);
 });
 
-test('a part that is still on its way has not failed', () => {
+test('a transitional RDS status does not count as failed', () => {
   const failed = ['failed', 'inaccessible-encryption-credentials', 'incompatible-network'];
   expect([...failed, 'creating', 'available', 'failing-over'].filter(isFailedStatus)).toEqual(failed);
 });

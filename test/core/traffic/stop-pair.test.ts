@@ -21,7 +21,7 @@ test.each<[string, RecordSet[]]>([
     [to('home'), { Name: 'www.example.com.', Type: 'A', AliasTarget: { DNSName: traffic.record } }],
   ],
   ['weighted sets', [to('home', { SetIdentifier: 'a', Weight: 9 }), to('standby', { SetIdentifier: 'b', Weight: 0 })]],
-])('the pair may replace %s', (_, sets) => {
+])('the failover pair may replace %s', (_, sets) => {
   expect(listFailoverPairBlockers(sets, traffic)).toEqual([]);
 });
 
@@ -35,11 +35,11 @@ test.each<[string, RecordSet[]]>([
   ['users are in the standby', [to('home', { Weight: 0 }), to('standby', { Weight: 1 })]],
   ['traffic.ipv6', [to('home'), to('home', { Type: 'AAAA' })]],
   ['traffic policy', [to('home', { TrafficPolicyInstanceId: 'p' })]],
-])('it replaces nothing if: %s', (why, sets) => {
+])('the failover pair replaces no record if: %s', (why, sets) => {
   expect(listFailoverPairBlockers(sets, traffic)).toEqual([expect.stringContaining(why)]);
 });
 
-test('a new check changes PRIMARY alone', () => {
+test('a new health check changes only the PRIMARY record', () => {
   const changes = diffRecordSets(buildFailoverPairSets(configured, 'old'), buildFailoverPairSets(configured, 'new'));
   expect(changes.map(({ Action, ResourceRecordSet: set }) => [Action, set.HealthCheckId])).toEqual([
     ['DELETE', 'old'],

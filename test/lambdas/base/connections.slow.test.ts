@@ -61,7 +61,7 @@ test('a silent server ends a call at its limit', async () => {
   expect(await tryCall(createCall(url, 30)())).toMatchObject({ ok: false, failure: { kind: 'silent' } });
 });
 
-test('the function’s own work uses up no limit', async () => {
+test('time that the function spends computing does not count against a call’s timeout', async () => {
   const { url } = await serve((_, response) => {
     work(2_500);
     setImmediate(() => response.end('{}'));

@@ -28,6 +28,6 @@ test.each([
   ],
   ['a failure of the service', fails('Down'), 'failing', 'Down: AWS says Down'],
   ['a refusal', no('AccessDenied'), 'refused', 'AccessDenied: AWS says AccessDenied'],
-])('%s', (_, error, kind, text) => {
+])('a failed call is classified by kind and text: %s', (_, error, kind, text) => {
   expect(toCallFailure(error)).toMatchObject({ kind, text });
 });

@@ -57,7 +57,7 @@ const settled = async (): Promise<void> => {
 };
 
 describe('credentials of another account', () => {
-  test('are those of the function’s own role there, asked at the standby’s STS, by the external id', async () => {
+  test('come from assuming the function’s role there, through the standby’s STS, with the external id', async () => {
     const calls = fakeAws({ AssumeRole: gives('one') });
     expect(await (await fresh()).ask()).toBe('one');
     expect(calls).toMatchObject([
@@ -72,7 +72,7 @@ describe('credentials of another account', () => {
       },
     ]);
   });
-  test('are asked for once, by however many calls, and kept', async () => {
+  test('are requested once for any number of calls, and cached', async () => {
     const calls = fakeAws({ AssumeRole: gives('one') });
     const { ask } = await fresh();
     expect(await Promise.all([ask(), ask(), ask()])).toEqual(['one', 'one', 'one']);
@@ -90,7 +90,7 @@ describe('credentials of another account', () => {
     await settled();
     expect([calls.length, await ask()]).toEqual([1, 'two']);
   });
-  test('that end in a moment are not used any more', async () => {
+  test('are not used when they are about to expire', async () => {
     fakeAws({ AssumeRole: gives('one') });
     const { ask } = await fresh();
     await ask();
@@ -98,7 +98,7 @@ describe('credentials of another account', () => {
     fakeAws({ AssumeRole: gives('two') });
     expect(await ask()).toBe('two');
   });
-  test('whose renewal fails stay good, and STS is left alone for half a minute', async () => {
+  test('stay in use if their renewal fails, and STS is not retried for 30 s', async () => {
     fakeAws({ AssumeRole: gives('one') });
     const { ask, refused } = await fresh();
     await ask();
@@ -115,7 +115,7 @@ describe('credentials of another account', () => {
     expect(calls).toHaveLength(2);
   });
 
-  test('that STS refuses are refused in words, with what to do; the first ones that it gives end that', async () => {
+  test('that STS refuses give an error with the next action, until STS grants them again', async () => {
     fakeAws({ AssumeRole: no('AccessDenied') });
     const { ask, refused, refusedAccess } = await fresh();
     expect(await ask()).toMatch(/^NoAccess: .*222233334444/);
@@ -127,7 +127,7 @@ describe('credentials of another account', () => {
     expect([await ask(), refused()]).toEqual(['one', undefined]);
   });
   test.each([silence(), fails(), no('RegionDisabledException')])(
-    'are not refused because STS does not give them (%s)',
+    'do not count as refused if STS is only unavailable (%s)',
     async (error) => {
       fakeAws({ AssumeRole: error });
       const { ask, refused } = await fresh();
@@ -135,7 +135,7 @@ describe('credentials of another account', () => {
       expect(refused()).toBeUndefined();
     },
   );
-  test('that come late are not waited for longer than the caller has', async () => {
+  test('are awaited only within the caller’s time limit', async () => {
     fakeAws({ AssumeRole: () => new Promise<object>(() => undefined) });
     const { ask } = await fresh();
     const late = ask(3_000);
@@ -146,7 +146,7 @@ describe('credentials of another account', () => {
 });
 
 describe('the environment of a function', () => {
-  test('is read by its own names', async () => {
+  test('is read from the expected variables', async () => {
     const { readEnvironment } = await import('../../../lambdas/base/environment.ts');
     expect(readEnvironment()).toEqual({
       prefix: 'muster',
@@ -159,7 +159,7 @@ describe('the environment of a function', () => {
     });
   });
   test.each(['MUSTER_TABLE', 'MUSTER_MAC_KEY_ID', 'MUSTER_SIGNING_SECRET_ID', 'MUSTER_MACHINES'])(
-    'is named where it is missing: %s',
+    'gives an error that names a missing variable: %s',
     async (name) => {
       vi.stubEnv(name, '');
       const { readEnvironment } = await import('../../../lambdas/base/environment.ts');

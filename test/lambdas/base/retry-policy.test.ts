@@ -26,7 +26,7 @@ async function triesOf(
 }
 
 /** Written out, not derived: how long and how often a call is tried, on which the minutes of a promote hang. */
-test('a needed call is tried four times, and a throttled one eight; a best-effort one once, and says that it is one', async () => {
+test('a standard call has four attempts, or eight if throttled; a best-effort call has one, and is marked as such', async () => {
   expect(STANDARD_RETRY).toEqual({ timeout_ms: 10_000, attempts: 4, throttledAttempts: 8, isBestEffort: false });
   expect(createBestEffortRetry(3_000)).toEqual({ timeout_ms: 3_000, attempts: 1, isBestEffort: true });
   setUserAgentTag('test');
@@ -48,7 +48,7 @@ test('a needed call is tried four times, and a throttled one eight; a best-effor
   expect(needed).not.toHaveProperty('credentials');
 });
 
-test('a client that is throttled for long goes on trying as often as at first', async () => {
+test('a client keeps its full number of retries during long throttling', async () => {
   vi.spyOn(Math, 'random').mockReturnValue(0);
   const settings = createClientConfig('us-west-2', STANDARD_RETRY);
   const tries = [];
@@ -56,7 +56,7 @@ test('a client that is throttled for long goes on trying as often as at first', 
   expect(new Set(tries)).toEqual(new Set([8]));
 });
 
-test('a client is kept for its region, retry policy and account, and a best-effort one never', () => {
+test('clients are cached by region, retry policy and account, except best-effort ones', () => {
   const make = cachePerRegion((region, how: RetryPolicy) => ({ region, how }));
   const of = (id: string) => ({
     ...STANDARD_RETRY,

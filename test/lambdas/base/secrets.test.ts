@@ -22,7 +22,7 @@ const later = (minutes: number): void => {
   vi.setSystemTime(Date.now() + minutes * 60_000);
 };
 
-test('a hiccup of Secrets Manager serves the last value, however old, and the next answer counts again', async () => {
+test('the last value of a secret is used while Secrets Manager fails, until it answers again', async () => {
   answer = async () => ({ SecretString: 'first' });
   expect(await read()).toBe('first');
   later(6);
@@ -36,12 +36,12 @@ test('a hiccup of Secrets Manager serves the last value, however old, and the ne
   expect(await read()).toBe('second');
 });
 
-test('without an earlier value the failure is thrown', async () => {
+test('a failed read of a secret throws if no value is cached', async () => {
   answer = () => Promise.reject(new Error('ServiceUnavailable'));
   await expect(read()).rejects.toThrow('ServiceUnavailable');
 });
 
-test('a silent Secrets Manager is asked once, and the last value serves', async () => {
+test('a silent Secrets Manager is called once, and the cached value is used', async () => {
   answer = async () => ({ SecretString: 'first' });
   await read();
   later(1);

@@ -135,7 +135,7 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     expect(await observe()).toEqual(before);
   });
 
-  test('is left until all that it ran has ended, although AWS counts none as running', async () => {
+  test('counts as stopped only once all its tasks or instances have ended, even if AWS counts none as running', async () => {
     const { client } = await create('stopping');
     const countLeft = async () => [
       (await client.observe('left')).running,

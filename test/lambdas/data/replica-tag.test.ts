@@ -58,6 +58,6 @@ test.each([
   ['only a second attempt is refused', no('AccessDenied', 2), ['available']],
   ['another call has begun the promotion', no(BUSY), ['available', 'modifying']],
   ['RDS does not show yet why it is busy', no(BUSY), ['available']],
-])('the tag stays if %s', async (_, error, statuses) => {
+])('the writer keeps the stale tag if %s', async (_, error, statuses) => {
   expect(await isTaggedAfter(error, statuses)).toBe(true);
 });

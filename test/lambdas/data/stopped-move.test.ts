@@ -26,11 +26,11 @@ const decide = (fence: string, obstacle?: CallObstacle) => {
   return decidePromotion(before, at(130, events, healthy));
 };
 
-test('a planned move stops every service if the kind asks for it', () => {
+test('a planned move stops every service if the database kind requires it', () => {
   expect(listServicesToFence(healthy.plan, shop())).toEqual(shop().services);
 });
 
-test('the call waits for the kind, which knows since when home is stopped', () => {
+test('the promotion waits until the database kind allows it, given the time at which home stopped', () => {
   expect(decide('fenced', { why: 'still copying', isPermanent: false })).toEqual({
     do: 'wait',
     why: 'still copying',

@@ -123,11 +123,11 @@ test.each([
     { MultiRegionConsistency: 'EVENTUAL', Replicas: [{ RegionName: HOME }] },
     { isStronglyConsistent: false, status: 'unknown', replicas: [{ region: HOME, status: 'unknown' }] },
   ],
-])('a table is no better than DynamoDB says: %j', async (Table, description) => {
+])('a table’s observation claims only what DynamoDB reports: %j', async (Table, description) => {
   expect(await observeOne(CARTS, { DescribeTable: { Table } })).toMatchObject({ description: known(description) });
 });
 
-describe('a bucket', () => {
+describe('the observation of a bucket', () => {
   test.each<[string, Record<string, Answer>, object]>([
     [
       'without replication has no rules',

@@ -37,14 +37,17 @@ async function answerWith(...answers: readonly object[]) {
   return invocations;
 }
 
-test.each(['silent', 'throttled', 'failing', 'refused'])('a driver’s %s arrives as that', async (kind) => {
-  const invocations = await answerWith({ error: { kind, detail: 'why' } });
-  const failure = await observeCountDriver(reach(2), SERVICE).catch(toCallFailure);
-  expect(failure).toMatchObject({ kind, text: expect.stringMatching(/^look .*: why$/) });
-  expect(invocations.map(({ name }) => name)).toEqual(kind === 'refused' ? ['look'] : ['look', 'look']);
-});
+test.each(['silent', 'throttled', 'failing', 'refused'])(
+  'a driver’s error of the kind %s keeps that kind',
+  async (kind) => {
+    const invocations = await answerWith({ error: { kind, detail: 'why' } });
+    const failure = await observeCountDriver(reach(2), SERVICE).catch(toCallFailure);
+    expect(failure).toMatchObject({ kind, text: expect.stringMatching(/^look .*: why$/) });
+    expect(invocations.map(({ name }) => name)).toEqual(kind === 'refused' ? ['look'] : ['look', 'look']);
+  },
+);
 
-test('each try of a set has a deadline of its own', async () => {
+test('each attempt of a `set` request has its own deadline', async () => {
   const invocations = await answerWith({ error: { kind: 'throttled' } }, {});
   await setDriver(reach(4), { ...SERVICE, desired: 0 });
   const event = { version: 1, do: 'set', ...SERVICE, desired: 0, notAfter: expect.any(String) };
@@ -54,11 +57,14 @@ test('each try of a set has a deadline of its own', async () => {
   expect(second).toBeLessThanOrEqual(Date.now() + STANDARD_RETRY.timeout_ms);
 });
 
-test.each(['silent', 'throttled', 'failing'])('one %s is no verdict, even with a single attempt', async (kind) => {
-  const count = { desired: 0, ready: 0, present: 0 };
-  await answerWith({ error: { kind } }, count);
-  expect(await observeCountDriver(reach(1), SERVICE)).toEqual(count);
-});
+test.each(['silent', 'throttled', 'failing'])(
+  'one %s response of a driver is retried, even if the caller allows a single attempt',
+  async (kind) => {
+    const count = { desired: 0, ready: 0, present: 0 };
+    await answerWith({ error: { kind } }, count);
+    expect(await observeCountDriver(reach(1), SERVICE)).toEqual(count);
+  },
+);
 
 test.each([
   ['failing', 3],

@@ -152,7 +152,7 @@ describe('a stream that was read before', () => {
 });
 
 describe('an append to a known stream', () => {
-  test('needs no read: the condition on the place proves that nothing came between', async () => {
+  test('needs no read, because the conditional write detects other writers', async () => {
     const ledger = createLedger(ENVIRONMENT);
     await ledger.readAll(three(ledger));
     expect(await costOf(() => say(ledger, 'one'))).toEqual(['GenerateMac', 'PutItem']);

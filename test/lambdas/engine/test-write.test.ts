@@ -48,7 +48,7 @@ test.each([
   ['a time-out', createTimeoutError('no answer from 127.0.0.1 within 3 s'), 3_000, 'none'],
   ['a short time-out', createTimeoutError('no answer from 127.0.0.1 within 0.6 s'), 600, 'unknown'],
   ['a bad certificate', Object.assign(new Error('expired'), { code: 'CERT_HAS_EXPIRED' }), 3_000, 'unknown'],
-])('%s of the test write', async (_, error, timeout_ms, canWrite) => {
+])('whether users can write after %s of the test write', async (_, error, timeout_ms, canWrite) => {
   send.mockRejectedValue(error);
   expect(summarizeUsers(await addTestWrite(silentRds, shop(), AT_REST, timeout_ms)).canWrite).toBe(canWrite);
 });
@@ -66,7 +66,7 @@ test.each<[string, Placement, number, string]>([
   ['a switch leads elsewhere', withSwitch([STANDBY]), 1, 'all'],
   ['a switch leads nowhere, without a database', withSwitch([], { writer: 'none' }), 1, 'all'],
   ['a switch is unread', withSwitch('unread'), 1, 'all'],
-])('test writes if %s', async (_, placement, count, canWrite) => {
+])('a test write is sent only when needed: %s', async (_, placement, count, canWrite) => {
   expect(summarizeUsers(await addTestWrite(placement, shop(), AT_REST)).canWrite).toBe(canWrite);
   expect(send).toHaveBeenCalledTimes(count);
 });
@@ -90,7 +90,7 @@ test.each<[string, Scene, string | undefined]>([
   ['a region can write', { standby: 'failing' }, undefined],
   ['both load balancers are closed to Muster', { home: 'silent', standby: 'silent', users: 'ok' }, undefined],
   ['only resolvers and APIs are silent', { home: 'api-silent', dns: 'unknown' }, undefined],
-])('the watch does not know where users are, and %s', (_, scene, availability) => {
+])('the watch judges availability without knowing where users are, if %s', (_, scene, availability) => {
   const placement = placementOf(scene);
   const dns = { ...unknown('the switch is silent'), at: placement.at };
   expect(evaluateAvailability({ ...placement, dns }, shop(), HOME)).toBe(availability);

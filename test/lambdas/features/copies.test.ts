@@ -69,20 +69,23 @@ describe('the watch', () => {
     [[900, 900, 1, 1, 1, 900, 900], true],
     [[900, 900, 900, 900, 900, 1, 1], true],
     [[900, 900, 900, 900, 900, 900, 1], undefined],
-  ])('tells a second peak of Aurora from a lag that has lasted since the read before: %j', async (lags_s, isNew) => {
-    const Timestamps = lags_s.map((_, index) => new Date(Date.now() - (index + 2) * 60_000));
-    fakeAws({ GetMetricData: results({ Id: 'm0', Values: lags_s.map((lag_s) => lag_s * 1000), Timestamps }) });
-    const now_ms = Date.now();
-    const [metric] = getDatabaseClient(shop()).lagMetrics;
-    const clientOptions = getClientOptions(shop(), STANDARD_RETRY);
-    const series = await readMetricSeries(
-      getMetricsClient(app.standby, clientOptions),
-      metric?.selectors ?? [],
-      now_ms,
-    );
-    const finding = await metric?.evaluate(series, clientOptions);
-    expect([finding?.says, finding?.isNew]).toEqual([expect.stringContaining('of writes are not in'), isNew]);
-  });
+  ])(
+    'distinguishes a second lag spike of Aurora from a lag that has lasted since the previous read: %j',
+    async (lags_s, isNew) => {
+      const Timestamps = lags_s.map((_, index) => new Date(Date.now() - (index + 2) * 60_000));
+      fakeAws({ GetMetricData: results({ Id: 'm0', Values: lags_s.map((lag_s) => lag_s * 1000), Timestamps }) });
+      const now_ms = Date.now();
+      const [metric] = getDatabaseClient(shop()).lagMetrics;
+      const clientOptions = getClientOptions(shop(), STANDARD_RETRY);
+      const series = await readMetricSeries(
+        getMetricsClient(app.standby, clientOptions),
+        metric?.selectors ?? [],
+        now_ms,
+      );
+      const finding = await metric?.evaluate(series, clientOptions);
+      expect([finding?.says, finding?.isNew]).toEqual([expect.stringContaining('of writes are not in'), isNew]);
+    },
+  );
 
   test('neither begins nor ends an alert while CloudWatch fails', async () => {
     fakeAws({ GetMetricData: results({ Id: 'm0', StatusCode: 'InternalError' }) });

@@ -41,7 +41,7 @@ async function asked(ledger: MemoryLedger, figures: object = { ...OUTAGE, ...STA
   throw new Error('it answers');
 }
 
-test('while users are not served it says what is lost so far, what each hour costs, and what to do', async () => {
+test('during an outage, the cost report gives the loss so far, the cost per hour, and the next action', async () => {
   const { data, text } = await asked(seen('not-served', '2026-11-20T02:30:00.000Z'));
   expect(data).toMatchObject({
     applications: [{ application: 'shop', perHour: 1_000, now: { soFar: 1_500, move_s: null } }],
@@ -49,14 +49,14 @@ test('while users are not served it says what is lost so far, what each hour cos
   expect(text).toContain('1,500');
 });
 
-test('on quiet days it says what the standby is worth', async () => {
+test('without an outage, the cost report says what the standby is worth', async () => {
   const { data, text } = await asked(seen('served', '2026-11-20T02:30:00.000Z'));
   expect(data).toMatchObject({ applications: [{ now: null, standby: { recommendation: 'invest' } }] });
   expect(text).toContain('4,000');
   expect(text).toContain('Muster knows of no outage.');
 });
 
-test('figures that are missing or absurd are refused where the configuration is read', () => {
+test('missing or implausible cost figures are refused when the configuration is loaded', () => {
   const fixes = (figures: object) =>
     findConfigContradictions(withFigures(figures)).flatMap(({ path, fix }) =>
       path[2] === 'cost' ? [`${String(path[3])} ${fix}`] : [],

@@ -341,7 +341,7 @@ describe('the entrance', () => {
     expect(await asked({ config })).toMatchObject({ Status: 'SUCCESS' });
   });
 
-  test('is free at the first deployment', async () => {
+  test('can be chosen freely at the first deployment', async () => {
     receiver = Object.assign(new Error('no function'), {
       name: 'ResourceNotFoundException',
       $metadata: { httpStatusCode: 404 },

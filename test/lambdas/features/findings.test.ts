@@ -117,7 +117,7 @@ describe('the buttons of a finding', () => {
   });
 });
 
-describe('their message', () => {
+describe('the message with the findings', () => {
   let world: NotifyWorld;
   beforeEach(() => {
     world = new NotifyWorld(over());
@@ -172,7 +172,7 @@ describe('their message', () => {
     expect(open()).toEqual([0]);
   });
 
-  test('an older state drawn over a newer one is put right', async () => {
+  test('is corrected if an older state overwrote a newer one', async () => {
     await world.draw();
     say('finding-opened', `${ID}-2`);
     let reads = 0;
@@ -184,7 +184,7 @@ describe('their message', () => {
     expect(open()).toEqual([1]);
   });
 
-  test('gets a successor after a person deleted it', async () => {
+  test('is posted again after a person has deleted it', async () => {
     await world.draw();
     const [first] = shown();
     if (first === undefined) throw new Error('it was not posted');

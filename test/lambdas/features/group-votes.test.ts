@@ -63,7 +63,7 @@ function requestGroup(eventCounts: Record<string, number> = {}, ruleChange = {})
 }
 
 describe('an approval is bound to the members that its dialog shows', () => {
-  test('one that begins to ask after the dialog opened gets no vote', async () => {
+  test('a member whose request opens after the dialog gets no vote', async () => {
     const { ask, openDialog, submit, listVoted } = requestGroup({ blog: 2 });
     const { text, proof } = await openDialog();
     expect(text).not.toContain('blog');
@@ -72,7 +72,7 @@ describe('an approval is bound to the members that its dialog shows', () => {
     expect(listVoted()).toEqual(['identity', 'shop']);
   });
 
-  test('one that asks, but on which the vote would not count, is neither shown nor voted on', async () => {
+  test('a member for which the vote would not count is neither shown nor voted on', async () => {
     const { ask, openDialog, submit, listVoted } = requestGroup({ blog: 2 });
     ask('blog', 1, '2026-11-20T23:14:00.000Z');
     const { text, proof } = await openDialog();
@@ -93,7 +93,7 @@ describe('an approval is bound to the members that its dialog shows', () => {
 });
 
 describe('an approval that counts for some members only', () => {
-  test('names those whose request expired while the dialog was open', async () => {
+  test('names the members whose request expired while the dialog was open', async () => {
     const { ask, openDialog, submit } = requestGroup({ shop: 2, blog: 2 });
     for (const name of ['shop', 'blog']) ask(name, 1, '2026-11-20T23:20:00.000Z');
     const { proof } = await openDialog();
@@ -106,7 +106,7 @@ describe('an approval that counts for some members only', () => {
     });
   });
 
-  test('names those that have stopped asking, once for each reason, and writes them no vote', async () => {
+  test('names the members that no longer await approval, grouped by reason, and records no vote for them', async () => {
     const { ask, openDialog, submit, listVoted } = requestGroup();
     const { proof } = await openDialog();
     for (const name of ['shop', 'blog']) ask(name, 2);

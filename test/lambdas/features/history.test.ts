@@ -70,7 +70,7 @@ test('each operation shows requester, approvers, duration and refused votes', as
   expect(text).toContain(`\`/dr report ${idOf(1)}\``);
 });
 
-test('marks in a person’s name are no markup', async () => {
+test('special characters in a person’s name are not rendered as markup', async () => {
   const usual = config();
   const ana = { name: 'x *y* z', slack: [], approver: true };
   const { text } = await asked(ledgerWith(1), 1, 'shop', { ...usual, people: { ...usual.people, ana } });
@@ -114,7 +114,7 @@ test('an empty ledger is no failure', async () => {
   expect((await asked(empty, 1, null)).data).toMatchObject({ application: null, total: 0 });
 });
 
-test('without a name the newest of all applications come together', async () => {
+test('without an application’s name, the history merges the newest operations of all applications', async () => {
   const ledger = ledgerWith(3);
   const started = { type: 'operation-started', by: 'ana', data: { operation: idOf(1), by: 'ana' } } as const;
   ledger.put(ledger.app('blog'), started);

@@ -29,13 +29,13 @@ test.each<[string, Parameters<typeof found>[0], readonly string[], readonly stri
     /us-east-1.*\/dr unfence shop/,
   ],
   ['two have locked it', [end('declined', 100)], ['ana', 'bo'], ['lock', 'lock'], /Ana Souza.*\n.*Bo Larsen/],
-])('not while %s', async (_, events, locks, because, text) => {
+])('may-deploy answers no while %s', async (_, events, locks, because, text) => {
   expect(await asked(events, locks)).toMatchObject({ answer: 'no', because, text: expect.stringMatching(text) });
 });
 
 test.each<[string, Parameters<typeof found>[0]]>([
   ['nothing came of the last request', [end('declined', 100)]],
   ['the fence was lifted', [...moved, end('failed', 400), lifted(450)]],
-])('again once %s', async (_, events) => {
+])('may-deploy answers yes again once %s', async (_, events) => {
   expect(await asked(events)).toMatchObject({ answer: 'yes', because: [] });
 });

@@ -76,7 +76,7 @@ test.each([
 });
 
 test.each([1, 5, 10])(
-  'a reader of %i recent operations finds the fence, however far the index is',
+  'a read of %i recent operations finds the fence, however far indexing has progressed',
   async (initialCount) => {
     const { add, index, load, ledger } = createHistory();
     const findFence = async () => findFenceHolder(await load(undefined, { initialCount }))?.id;
@@ -132,7 +132,7 @@ test('a move of a newer Muster still stops a reader', async () => {
   expect(await index()).toContain(id);
 });
 
-test('a run without time leaves the rest to the next, and a run without news writes nothing', async () => {
+test('indexing that runs out of time continues in the next run, and writes nothing if nothing changed', async () => {
   const { add, index, load, ledger } = createHistory();
   add(DECLINED, 20);
   const id = add(FENCING);

@@ -49,7 +49,7 @@ test('a message that Slack refuses for one application reaches people for the ot
   expect(typesOf('blog')).toEqual(['reminder-begun', 'reminder-refused']);
 });
 
-test('a matter that changed since it was read is left to the next run', async () => {
+test('a reminder whose state changed since it was read is left to the next run', async () => {
   const { of, ledger, typesOf } = sender(async (channel) => ({ ok: true, value: { channel, ts: '1.0' } }));
   const { seen, told } = due('shop');
   const snoozed = { ...told, isRehearsalDue: false };

@@ -51,7 +51,7 @@ describe('over many runs', () => {
     },
   );
 
-  test('failures of one in 100 requests are no news', async () => {
+  test('failures of one in 100 requests are not reported', async () => {
     expect([await listPagedMinutes(0, 40, 1), listChanges()]).toEqual([[], []]);
   });
 
@@ -95,7 +95,7 @@ describe('an outage soon after a recovery', () => {
     expect([...(await runAt(0, 503)), ...(await runAt(2, 200))]).toEqual([1, 1, 0, 0]);
   });
 
-  test('is a page and a new alert after 3 minutes, once', async () => {
+  test('causes one page and one new alert after 3 minutes', async () => {
     expect([...(await runAt(4, 503)), ...(await runAt(6, 503))]).toEqual([0, 0, 0, 0]);
     expect(await runAt(7.1, 503)).toEqual([1, 1]);
     expect(slack.posted.map((body) => new URLSearchParams(body).get('text'))).toEqual([
@@ -105,7 +105,7 @@ describe('an outage soon after a recovery', () => {
     expect([...(await runAt(8, 503)), ...(await runAt(20, 503))]).toEqual([0, 0, 0, 0]);
   });
 
-  test('stays in the thread while it comes and goes', async () => {
+  test('stays in the thread while it is flapping', async () => {
     for (const minute of [4, 8, 12])
       expect([...(await runAt(minute, 503)), ...(await runAt(minute + 3, 200))]).toEqual([0, 0, 0, 0]);
   });

@@ -27,7 +27,7 @@ test('a service that works is reported to no one', async () => {
   expect([run.failure, pages, slack.posted, types()]).toEqual([undefined, [], [], []]);
 });
 
-test('users who are not served are a page and a message, once', async () => {
+test('an outage causes one page and one message', async () => {
   net.ask = () => ({ status: 503 });
   expect((await watched()).pages).toHaveLength(1);
   expect([slack.posted.length, types()]).toEqual([1, ['service-changed', 'watch-told']]);
@@ -64,7 +64,7 @@ describe('applications of a group that fail together', () => {
     return watched(answers, undefined, { ...CONFIG, applications, groups: { two: [['blog', 'wiki']], all: [NAMES] } });
   };
 
-  test('are one page, which names the largest group. One outside it has its own', async () => {
+  test('cause one page that names the largest group, while an application outside it gets its own', async () => {
     const { run, pages } = await failTogether([...NAMES, 'admin']);
     expect([run.failure, pages.length]).toEqual([undefined, 2]);
     expect(JSON.stringify(pages)).toContain('ALARM: Muster: users of admin are not served"');
@@ -79,7 +79,7 @@ describe('applications of a group that fail together', () => {
     [120, '1.2', 'true'],
     [901, null, null],
   ])(
-    'and one that is found %i s later is announced in the channel, from the thread %s',
+    'a member that fails %i s later is announced in the channel, from the thread %s',
     async (after_s, thread, broadcast) => {
       useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
       await failTogether(['shop']);
@@ -92,7 +92,7 @@ describe('applications of a group that fail together', () => {
     },
   );
 
-  test('and one that cannot join a deleted alert gets a new one', async () => {
+  test('a member gets a new alert if the shared one was deleted', async () => {
     await failTogether(['shop']);
     vi.mocked(fetch).mockResolvedValueOnce(Response.json({ ok: false, error: 'message_not_found' }));
     await failTogether(['shop', 'wiki']);
@@ -102,7 +102,7 @@ describe('applications of a group that fail together', () => {
   test.each([
     [120, 0],
     [301, 1],
-  ])('and one that follows %i s later: %i pages more', async (after_s, count) => {
+  ])('a member that fails %i s later causes %i more pages', async (after_s, count) => {
     useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
     await failTogether(['shop', 'blog']);
     expect((await failTogether(NAMES)).pages).toHaveLength(count);
@@ -134,7 +134,7 @@ test('the run ends only after the page was sent, and fails with it', async () =>
   expect(String(run.failure)).toContain('SNS does not take it');
 });
 
-test('an outage of a part of the requests is a page too', async () => {
+test('a partial outage causes a page', async () => {
   let nth = 0;
   net.ask = ({ host }) => {
     if (host !== USERS) return { status: 200 };
@@ -148,12 +148,12 @@ test('an outage of a part of the requests is a page too', async () => {
   });
 });
 
-test('a part of home that fails behind users who are served is a message, and no page', async () => {
+test('a failing part of home causes a message but no page while users are served', async () => {
   expect((await watched({ DescribeServices: silence() })).pages).toEqual([]);
   expect(types()).toEqual(['service-changed', 'watch-told']);
 });
 
-test('a message that Slack refuses is not told, and is sent by the next run without a second page', async () => {
+test('a message that Slack refuses is sent by the next run, without a second page', async () => {
   net.ask = () => ({ status: 503 });
   slack.answer = { ok: false, error: 'channel_not_found' };
   const { pages, run } = await watched();
@@ -165,7 +165,7 @@ test('a message that Slack refuses is not told, and is sent by the next run with
   expect(types()).toEqual(['service-changed', 'watch-told']);
 });
 
-test('a database that is stopped behind a healthy page is an outage', async () => {
+test('a stopped database is an outage even if the health endpoint passes', async () => {
   expect((await watched({ DescribeDBClusters: clusters('stopped') })).pages).toHaveLength(1);
 });
 
@@ -183,7 +183,7 @@ test('users whom Route 53 has moved to a standby that cannot write stay reported
   expect(types()).toEqual(['service-changed', 'watch-told']);
 });
 
-test('an application that is being moved is recorded and not reported, and one that was moved is', async () => {
+test('the watch only records an application during its move, and reports on it again afterwards', async () => {
   net.ask = () => ({ status: 503 });
   const begun = [...approvedBy(60), fenceStep('fenced', 70), noReturn(80)];
   useLedger((await found(begun, 600)).ledger);
@@ -208,7 +208,7 @@ test('each approver gets the alert if the channel is archived', async () => {
   ]);
 });
 
-test('an outage is reported while people think about a planned move, but not about one that it caused', async () => {
+test('an outage is reported while a planned move awaits approval, but not while a move for that outage does', async () => {
   net.ask = () => ({ status: 503 });
   useLedger((await found([], 60, [], planned('lost'))).ledger);
   expect((await watched()).pages).toEqual([]);
@@ -249,7 +249,7 @@ const DETACHED = {
   DescribeGlobalClusters: writerIn('us-east-1', ['us-east-1']),
 };
 
-test('a copy that does not follow is told, but not beside the outage that is its cause', async () => {
+test('broken replication is reported, but not during the outage that causes it', async () => {
   useLedger(memoryLedger({ now: () => new Date(Date.now()).toISOString() }));
   const first_ms = Math.ceil(Date.parse(later(0)) / FIVE_MINUTES_MS) * FIVE_MINUTES_MS;
   const read = async (nth: number) => {

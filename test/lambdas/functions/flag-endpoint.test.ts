@@ -11,7 +11,7 @@ afterEach(() => {
 const status = (httpStatusCode: number, name = 'X') =>
   Object.assign(new Error('no'), { name, $metadata: { httpStatusCode } });
 
-test('the flag’s endpoint holds users in the standby while S3 fails, unless the flag was gone or it was not asked for long', async () => {
+test('the flag’s endpoint keeps users in the standby while S3 fails, unless its last read found no flag or is old', async () => {
   vi.useFakeTimers({ toFake: ['Date'] });
   vi.stubEnv('AWS_REGION', 'us-west-2');
   vi.stubEnv('FLAG_BUCKET', 'flags');

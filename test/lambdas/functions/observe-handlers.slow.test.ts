@@ -75,7 +75,7 @@ describe('the flag’s endpoint', () => {
     ['answered with a failure', status(500), 503],
     ['answered with a redirect', status(301), 503],
     ['not answered', silence(), 503],
-  ])('of a flag that is %s', async (_, answer, code) => {
+  ])('answers with the right status for a flag that is %s', async (_, answer, code) => {
     const calls = fakeAws({ HeadObject: answer });
     const { statusCode, headers } = await handlers.flag({ rawPath: `/${process.env['FLAG_KEY']}` });
     expect([statusCode, headers['cache-control']]).toEqual([code, 'no-store']);
@@ -124,7 +124,7 @@ describe('an execution that ended', () => {
     await handlers.released({ detail: { ...detail, ...change } } as unknown as Parameters<typeof handlers.released>[0]);
     return { told: told(), set: inputsOf(calls, 'UpdateService').length };
   };
-  test('by itself releases its lock, with its reason, and sets back what was begun', async () => {
+  test('by itself releases its lock, records the reason, and rolls back its changes', async () => {
     vi.useFakeTimers({ now: Date.parse(later(500)), toFake: ['Date'] });
     const { told, set } = await released({});
     expect(told.map(({ type }) => type)).toEqual(['operation-ended', 'operation-undone']);
@@ -134,7 +134,7 @@ describe('an execution that ended', () => {
     });
     expect(set).toBe(1);
   });
-  test.each(['TIMED_OUT', 'ABORTED'])('as %s releases it, too', async (status) => {
+  test.each(['TIMED_OUT', 'ABORTED'])('as %s releases its lock', async (status) => {
     expect((await released({ status })).told[0]).toMatchObject({ type: 'operation-ended' });
   });
   test.each<[string, object]>([
@@ -150,7 +150,7 @@ describe('an execution that ended', () => {
   test('after its operation ended is not reported again', async () => {
     expect((await released({}, [end('declined', 400)])).told).toEqual([]);
   });
-  test('behind the point of no return sets nothing back', async () => {
+  test('after the point of no return rolls nothing back', async () => {
     const { told, set } = await released({}, [prewarmed(10), ...approvedBy(60), noReturn(80)], approvals);
     expect(told.map(({ type }) => type)).toEqual(['operation-ended']);
     expect(set).toBe(0);
@@ -174,7 +174,7 @@ describe('the reconciler', () => {
     await expect(handlers.reconciler()).rejects.toThrow(AggregateError);
     expect(counted('OperationStuck')).toMatchObject([{ operation: ID, OperationStuck: 1 }]);
   });
-  test('looks after every application and the self-test, though one cannot be read; and says that it could not', async () => {
+  test('handles all other applications and the self-test if one cannot be read, and reports the failure', async () => {
     const { ledger } = await found([], 60, []);
     const table = tableOf(ledger);
     const calls = fakeAws({
@@ -227,14 +227,14 @@ describe('the archive', () => {
     await handlers.archive({ Records: [...Records] });
     return calls;
   };
-  test('keeps each new event, once, and tells of nothing', async () => {
+  test('stores each new event once, and raises no alarm', async () => {
     const calls = await run([record('INSERT', OP, 7)]);
     expect(inputsOf(calls, 'PutObject')).toMatchObject([
       { Bucket: 'archive', Key: `op/us-west-2/${ID}/000007-insert.json`, IfNoneMatch: '*' },
     ]);
     expect(counted('LedgerChanged')).toEqual([]);
   });
-  test.each(['MODIFY', 'REMOVE'] as const)('tells of an event that was changed: %s', async (how) => {
+  test.each(['MODIFY', 'REMOVE'] as const)('reports an event that was changed: %s', async (how) => {
     const calls = await run([record(how, OP, 7), record(how, 'op#us-east-1#x', 1)]);
     expect(counted('LedgerChanged')).toMatchObject([
       { LedgerChanged: 2, where: [`${how} ${OP} 7`, `${how} op#us-east-1#x 1`] },
@@ -248,7 +248,7 @@ describe('the archive', () => {
   });
   const taken = Object.assign(new Error('taken'), { name: 'PreconditionFailed' });
   const putOnce: Answer = ({ IfNoneMatch }: { IfNoneMatch?: string }) => (IfNoneMatch === undefined ? {} : taken);
-  test('takes what comes a second time for the same', async () => {
+  test('treats a second delivery as the same event', async () => {
     const tag = createHash('md5')
       .update(toArchiveObject(record('INSERT', OP, 7)).body)
       .digest('hex');
@@ -260,7 +260,7 @@ describe('the archive', () => {
     expect(counted('LedgerChanged')).toEqual([]);
   });
   test.each([{ Contents: [{ ETag: '"other"' }] }, {}])(
-    'tells of another event at a place that is taken (%j), and keeps it beside',
+    'reports a different event with a used sequence number (%j), and stores both',
     async (list) => {
       const calls = await run([record('INSERT', OP, 7)], { PutObject: putOnce, ListObjectsV2: list });
       expect(inputsOf(calls, 'PutObject')[1]).toMatchObject({ Key: `op/us-west-2/${ID}/000007-insert-again-e1.json` });
@@ -270,7 +270,7 @@ describe('the archive', () => {
     },
   );
   test.each([fails(), silence(), no('AccessDenied')])(
-    'that S3 does not take is not kept: the batch comes again (%s)',
+    'fails the batch if S3 does not accept an event, so that it is delivered again (%s)',
     async (error) => {
       await expect(run([record('INSERT', OP, 7)], { PutObject: error })).rejects.toBe(error);
     },
@@ -280,7 +280,7 @@ describe('the archive', () => {
     expect(inputsOf(await run([record('INSERT', OP, 7, 'step-noted')]), 'ListObjectsV2')).toEqual([]);
   });
 
-  test('finds what is missing at the end of a stream, and of the votes that a decision speaks of', async () => {
+  test('detects events missing at the end of a stream, and missing votes that a decision refers to', async () => {
     const { ledger } = await found([], 60, []);
     const list = (Contents: object[]) =>
       fakeAws({
@@ -348,7 +348,7 @@ describe('the self-test at the receiver', () => {
     vi.stubGlobal('fetch', sent);
     return { says: await sendSelfTestCommand(entrance, 1_000, 'trigger'), sent };
   };
-  test('signs as Slack does, and says whose it is', async () => {
+  test('signs its request as Slack does, and identifies it as the self-test’s', async () => {
     const { says, sent } = await asked(async () => new Response(''));
     expect(says).toBeUndefined();
     const [url, init] = sent.mock.calls[0] ?? [];

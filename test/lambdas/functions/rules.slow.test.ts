@@ -149,14 +149,14 @@ function reset(config: Config, fresh: Config): void {
 const RUNS = Number(process.env['RULES_RUNS'] ?? 600);
 const SEED = Number(process.env['RULES_SEED'] ?? 20261128);
 
-test(`over ${RUNS} drawn interleavings each person has one vote, no call lacks its quorum, and an abort holds`, async () => {
+test(`in ${RUNS} random interleavings each person has one vote, no call lacks its quorum, and an abort holds`, async () => {
   await fc.assert(property(WAYS, anyMoves), { numRuns: RUNS, seed: SEED });
   await fc.assert(property(['failback'], afterSecondApproval), { numRuns: Math.ceil(RUNS / 6), seed: SEED });
   // A stand-in that no longer fits would stop a way early, and every rule would hold.
   expect(movedWays).toEqual(new Set(WAYS));
 });
 
-describe('the property finds what is planted', () => {
+describe('the property test detects a planted defect', () => {
   test.each(Object.entries(DEFECTS))('%s', async (_, { way, from, ...defect }) => {
     planted.by = defect;
     const drawn = property(way === undefined ? WAYS : [way], from === undefined ? anyMoves : STARTS[from]);

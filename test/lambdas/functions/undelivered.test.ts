@@ -52,12 +52,12 @@ test.each([
   ['with another secret', { secret: 'a guess' }],
   ['for another app', { app: 'A0OTHER' }],
   ['long before', { after_s: 601 }],
-])('a request that was signed %s is not told', async (_, change) => {
+])('an undelivered request that was signed %s is not reported', async (_, change) => {
   await handler(givenUp(change));
   expect(posted).toEqual([]);
 });
 
-test('Lambda sends it again if Slack did not take the message', async () => {
+test('the report of an undelivered command is retried by Lambda if Slack did not accept it', async () => {
   answer = { ok: false, error: 'is_archived' };
   await expect(handler(givenUp())).rejects.toThrow(/is_archived/);
 });

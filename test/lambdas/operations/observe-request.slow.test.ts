@@ -73,7 +73,7 @@ describe('a signed request', () => {
   };
   const selfTest = typed({ user_id: 'self-test', text: 'self-test' });
 
-  test('of Slack’s is opened; the self-test’s key is not even read', async () => {
+  test('from Slack is accepted without reading the self-test’s key', async () => {
     const { payload, selfTest, calls } = await open(signed(typed()));
     expect([payload?.user, selfTest]).toEqual(['U0ANA', undefined]);
     expect(inputsOf(calls, 'GetSecretValue')).toEqual([{ SecretId: 's' }, { SecretId: 'b' }]);
@@ -95,18 +95,18 @@ describe('a signed request', () => {
     ['in another form', signed('nonsense'), /does not know/],
     ['by the self-test, and asking for something else', signed(typed(), OWN_KEY), /no self-test/],
     ['by the self-test, in a person’s name', signed(typed({ text: 'self-test' }), OWN_KEY), /no self-test/],
-  ])('%s is not opened', async (_, request, why) => {
+  ])('%s is rejected', async (_, request, why) => {
     const { payload, why: said } = await open(request);
     expect([payload, said]).toEqual([undefined, expect.stringMatching(why)]);
   });
-  test('of the self-test’s is opened as such, and is none by Slack’s key', async () => {
+  test('from the self-test is accepted as such, but not if it is signed with Slack’s key', async () => {
     expect((await open(signed(selfTest, OWN_KEY))).selfTest).toMatchObject({ kind: 'start' });
     expect((await open(signed(selfTest))).selfTest).toBeUndefined();
   });
-  test('five minutes ago is opened', async () => {
+  test('from five minutes ago is accepted', async () => {
     expect((await open(signed(typed(), SLACK_KEY, NOW_S - 300))).payload?.user).toBe('U0ANA');
   });
-  test('is opened without a bot token, and not without the signing secret', async () => {
+  test('can be verified without the bot token, but not without the signing secret', async () => {
     const without =
       (id: string): Answer =>
       ({ SecretId }: { SecretId: string }) =>
@@ -118,7 +118,7 @@ describe('a signed request', () => {
   });
 });
 
-describe('who asks', () => {
+describe('the check of the caller', () => {
   const well: SlackAccount = {
     userId: 'U0BO',
     teamIds: ['T0MUSTER1'],
@@ -163,7 +163,7 @@ describe('who asks', () => {
     expect(codeOf(await identifyPerson(of, user, role))).toBe(expected);
     expect(slack.readAccount).toHaveBeenCalledTimes(lookUps);
   });
-  test('is believed for a minute, and a refusal is not', async () => {
+  test('is cached for a minute if it passes, and not if it refuses', async () => {
     vi.useFakeTimers({ now: NOW_S * 1000, toFake: ['Date'] });
     let info: SlackResult<SlackAccount> = { ok: false, failure: down };
     const { slack, context: of } = context(() => info);
@@ -190,7 +190,7 @@ describe('who asks', () => {
       { ok: false, failure: { kind: 'rejected', code: 'no_such_subteam', why: '' } },
       'person-unverified',
     ],
-  ])('of a group of approvers %s', async (_, members, expected) => {
+  ])('against a Slack group of approvers %s', async (_, members, expected) => {
     const { context: of } = context(
       () => ok(well),
       () => members,
@@ -237,7 +237,7 @@ describe('the lock of an application', () => {
     };
     return { ledger, context, held, started, request };
   };
-  test('is taken once, however often', async () => {
+  test('is taken only once by a repeated request', async () => {
     const { context, started } = world();
     expect([
       await acquireLockOrFindHolder(context, 'shop', ID, 'ana'),
@@ -247,7 +247,7 @@ describe('the lock of an application', () => {
     expect((await findLockHolder(context, 'shop'))?.id).toBe(ID);
     expect(await findLockHolder(context, 'blog')).toBeUndefined();
   });
-  test('is not taken while another operation runs, and is once that ended', async () => {
+  test('cannot be taken until the running operation has ended', async () => {
     const { context, started, held, ledger } = world();
     held(ID);
     expect((await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
@@ -273,7 +273,7 @@ describe('the lock of an application', () => {
     expect((await acquireLockOrFindHolder(of.context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
     expect([isDone, of.started()]).toEqual([true, [ID]]);
   });
-  test('comes before the request, and the request before the execution', async () => {
+  test('is taken before the request is written, which precedes the execution', async () => {
     const { request, started, ledger } = world();
     ledger.streams.set(ledger.op(ID), (ledger.streams.get(ledger.op(ID)) ?? []).slice(0, 1));
     const order: unknown[] = [];
@@ -314,7 +314,7 @@ describe('the lock of an application', () => {
     });
     expect(calls).toEqual([]);
   });
-  test('of an execution that has ended is not said to be started', async () => {
+  test('does not make a request count as started if its execution has already ended', async () => {
     fakeAws({ StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } });
     expect(await world().request(ID)).toMatchObject({ kind: 'refused', refusal: { code: 'draft-gone' } });
   });
@@ -336,7 +336,7 @@ describe('the lock of an application', () => {
     fakeAws({ StartExecution: {} });
     expect(await request(OTHER, { override })).toEqual({ kind: 'started' });
   });
-  test('is started again only where it was requested', async () => {
+  test('leads to a restart of the execution only if the operation was requested', async () => {
     const { context, held } = world();
     held(ID);
     const calls = fakeAws({ StartExecution: {} });

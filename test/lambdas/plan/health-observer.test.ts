@@ -130,7 +130,7 @@ describe.each([403, 'drop'] as const)('with load balancers that are closed by %s
   });
 });
 
-test('a cached pass of the front hides no unhealthy targets', async () => {
+test('a cached success from the CDN does not hide unhealthy targets', async () => {
   const { standby } = await observe({ home: 403, name: 'cached', routedTo: 'standby', standbyTargets: ['unhealthy'] });
   expect(standby).toMatchObject({ value: { result: 'failing', detail: '0 of 1 targets healthy' } });
 });

@@ -111,14 +111,17 @@ test('an answer that repeats the headers is not quoted', async () => {
   expect(JSON.stringify(await checkWrite(app, 1_000))).not.toContain('hush');
 });
 
-test.each(UNUSABLE_SECRETS)('a refused write says of the secret that %s, and quotes nothing', async (reason, text) => {
-  secret = text;
-  net.ask = () => ({ status: 401 });
-  const result = await checkWrite(app, 1_000);
-  expect(result).toEqual({
-    ok: false,
-    isTurnedAway: true,
-    failure: expect.stringContaining(`cannot be used: ${reason}`),
-  });
-  expect(JSON.stringify([result, net.sent, vi.mocked(console.warn).mock.calls])).not.toMatch(/hush/i);
-});
+test.each(UNUSABLE_SECRETS)(
+  'the error of a refused write says that %s, without quoting the secret',
+  async (reason, text) => {
+    secret = text;
+    net.ask = () => ({ status: 401 });
+    const result = await checkWrite(app, 1_000);
+    expect(result).toEqual({
+      ok: false,
+      isTurnedAway: true,
+      failure: expect.stringContaining(`cannot be used: ${reason}`),
+    });
+    expect(JSON.stringify([result, net.sent, vi.mocked(console.warn).mock.calls])).not.toMatch(/hush/i);
+  },
+);

@@ -81,7 +81,7 @@ test.each<[string, Setting]>([
   ['while the guard refuses', { refusal: { code: 'failing', says: 'no' } }],
   ['while it starts', { events: withNotes(REQUESTED), status: 'creating' }],
   ['while an earlier one is being deleted', { status: 'deleting' }],
-])('nothing is created or said %s', async (_, setting) => {
+])('no instance is created or reported %s', async (_, setting) => {
   expect(await reconcile(setting)).toMatchObject({ created: [], notes: [] });
 });
 
@@ -102,12 +102,12 @@ test.each([
   ['no taken name at first', no('DBInstanceAlreadyExists'), 899, []],
   ['a busy cluster after 15 minutes', no('InvalidDBClusterStateFault'), 900, ['InvalidDBClusterStateFault']],
   ['a taken name after 15 minutes', no('DBInstanceAlreadyExists'), 900, ['DBInstanceAlreadyExists']],
-])('Muster reports %s', async (_, CreateDBInstance, waited_s, codes) => {
+])('when adding an instance fails, Muster reports %s', async (_, CreateDBInstance, waited_s, codes) => {
   const setting = { events: withNotes(REQUESTED), at_s: 300 + waited_s, answers: { CreateDBInstance } };
   expect((await reconcile(setting)).notes).toMatchObject(codes.map((code) => ({ kind: 'instance-refused', code })));
 });
 
-test('after a reported refusal Muster tries again, and does not report a passing one', async () => {
+test('after a reported refusal Muster retries, and does not report a transient refusal', async () => {
   const events = withNotes(REQUESTED, { kind: 'instance-refused', instance, code: 'InstanceQuotaExceeded', says: '' });
   const result = await reconcile({ events, at_s: 2_000, answers: { CreateDBInstance: silence() } });
   expect(result).toMatchObject({ created: [{ DBInstanceIdentifier: instance }], notes: [] });

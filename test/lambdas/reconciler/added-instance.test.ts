@@ -15,7 +15,7 @@ test.each([
   ['that is being deleted', { DBInstanceStatus: 'deleting', TagList }, 0, undefined],
   ['that people created', { DBInstanceStatus: 'available' }, 0, 'failing'],
   ['of another name', { DBInstanceIdentifier: 'shop-usw2-1', DBInstanceStatus: 'available', TagList }, 0, undefined],
-])('the rollback of an instance %s', async (_, instance, deletions, code) => {
+])('a rollback decides whether to delete an instance %s', async (_, instance, deletions, code) => {
   const DeleteDBInstance = vi.fn(() => ({}));
   fakeAws({
     DescribeDBClusters: { DBClusters: [{ DBClusterArn: 'arn' }] },

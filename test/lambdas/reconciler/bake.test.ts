@@ -44,7 +44,7 @@ async function minute(
   return { calls: calls.length, regions: [...regions], set: set.toSorted(), told: told().map(({ data }) => data) };
 }
 
-test('it is left alone until the bake is over, and then goes to its idle capacity, once told', async () => {
+test('the old region keeps its capacity until the bake ends, then scales to idle, which is reported once', async () => {
   expect(await minute(29)).toMatchObject({ calls: 0, told: [] });
   const { regions, set, told } = await minute(30);
   expect(regions).toEqual([HOME]);
@@ -52,7 +52,7 @@ test('it is left alone until the bake is over, and then goes to its idle capacit
   expect(told).toEqual([{ region: HOME, done: [expect.any(Object), expect.any(Object)], left: [] }]);
 });
 
-test('nothing is raised that people have set lower', async () => {
+test('the end of a bake does not raise capacity that people have lowered', async () => {
   expect((await minute(30, { DescribeServices: running(0) })).set).not.toContain('web 1');
 });
 
@@ -61,7 +61,7 @@ test.each<[string, Where]>([
   ['no-follower', { ...AWAY, hasNoFollower: true }],
   ['users-there', { ...AWAY, users: [HOME, 'us-west-2'] }],
   ['unobserved', { ...AWAY, writer: 'unknown' }],
-])('it keeps every task, a worker’s too, if the guard says %s', async (code, where) => {
+])('the old region keeps every task, including workers, if the guard says %s', async (code, where) => {
   expect(await minute(30, {}, false, where)).toMatchObject({
     set: [],
     told: [{ done: [], left: [{ why: { code } }, { why: { code } }] }],
@@ -86,14 +86,14 @@ test('where no database follows any more, people are told to lower the capacity,
   });
 });
 
-test('nothing is set where a newer operation has taken the lock meanwhile', async () => {
+test('the end of a bake changes nothing if a newer operation has taken the lock', async () => {
   expect(await minute(30, {}, true)).toMatchObject({ set: [], told: [] });
 });
 
 test.each<[string, Readonly<Record<string, Answer>>, string]>([
   ['gives no answer', { DescribeServices: silence() }, 'silent'],
   ['refuses the change', { UpdateService: no('AccessDeniedException') }, 'AccessDeniedException'],
-])('what %s is said to be left', async (_, answers, code) => {
+])('a service that %s is reported as not scaled in after the bake', async (_, answers, code) => {
   const { told } = await minute(30, answers);
   expect(told).toMatchObject([{ region: HOME, done: [], left: [{ why: { code } }, { why: { code } }] }]);
 });
@@ -101,30 +101,33 @@ test.each<[string, Readonly<Record<string, Answer>>, string]>([
 test.each([
   [AT_HOME, 1],
   [{ ...AT_HOME, users: [HOME, STANDBY] }, 0],
-])('after a failback the standby’s listener shows its page again, unless users are there: %j', async (where, times) => {
-  const page = { Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503', MessageBody: 'Back soon' } };
-  const opened = acted('switch-listener', { kind: 'forward-listener', listener: 'l', targetGroup: 'g' }, 300, {
-    resource: { kind: 'listener', name: 'l' },
-    region: STANDBY,
-    before: 'fixed-response 503',
-    after: 'forward to g',
-    listenerAction: page,
-  });
-  const { run, watch } = await found([opened], 400 + 30 * 60);
-  const signIn = { Type: 'authenticate-cognito', Order: 1 };
-  const DescribeListeners = { Listeners: [{ DefaultActions: [signIn, { Type: 'forward', Order: 2 }] }] };
-  const calls = fakeAws({ ...ANSWERS, DescribeListeners, ModifyListener: {} });
-  place(where);
-  await run(endBake, {
-    operations: [{ ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } }],
-    app: { ...watch.app, bake_minutes: 30, listener: { arn: 'l', activeTargetGroupArn: 'g' } },
-  });
-  expect(inputsOf(calls, 'ModifyListener')).toEqual(
-    Array(times).fill({ ListenerArn: 'l', DefaultActions: [signIn, { ...page, Order: 2 }] }),
-  );
-});
+])(
+  'after a failback the standby’s listener shows its maintenance page again, unless users are there: %j',
+  async (where, times) => {
+    const page = { Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503', MessageBody: 'Back soon' } };
+    const opened = acted('switch-listener', { kind: 'forward-listener', listener: 'l', targetGroup: 'g' }, 300, {
+      resource: { kind: 'listener', name: 'l' },
+      region: STANDBY,
+      before: 'fixed-response 503',
+      after: 'forward to g',
+      listenerAction: page,
+    });
+    const { run, watch } = await found([opened], 400 + 30 * 60);
+    const signIn = { Type: 'authenticate-cognito', Order: 1 };
+    const DescribeListeners = { Listeners: [{ DefaultActions: [signIn, { Type: 'forward', Order: 2 }] }] };
+    const calls = fakeAws({ ...ANSWERS, DescribeListeners, ModifyListener: {} });
+    place(where);
+    await run(endBake, {
+      operations: [{ ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } }],
+      app: { ...watch.app, bake_minutes: 30, listener: { arn: 'l', activeTargetGroupArn: 'g' } },
+    });
+    expect(inputsOf(calls, 'ModifyListener')).toEqual(
+      Array(times).fill({ ListenerArn: 'l', DefaultActions: [signIn, { ...page, Order: 2 }] }),
+    );
+  },
+);
 
-test('it waits for the rollback of a newer pre-warm, which would raise the capacity again', () => {
+test('the end of a bake waits for the rollback of a newer pre-warm, which would raise the capacity again', () => {
   const failback = { ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } };
   const expired = [prewarmed(500), end('expired', 2_300)];
   const findDue = (events: readonly Timed[]) => findDueScaleIn([operationWith(events), failback], shop(), at_ms(9_000));
@@ -132,7 +135,7 @@ test('it waits for the rollback of a newer pre-warm, which would raise the capac
   expect(findDue([...expired, undone([], 5_900)])).toBe(failback);
 });
 
-test('a refusal stands while the region cannot be seen, so that people do not read it twice', async () => {
+test('a reported refusal is kept while the region cannot be observed, so that it is not posted twice', async () => {
   place(AWAY);
   fakeAws({ ...ANSWERS, DescribeServices: silence() });
   const why = { code: 'moved', says: 'so it is' };

@@ -96,7 +96,7 @@ test.each<[string, readonly Operation[]]>([
   ],
   ['a newer request that changed nothing', [operationWith([end('declined', 500)]), drill()]],
   ['a newer request that is rolled back', [operationWith([end('declined', 500), undone([], 501)]), drill()]],
-])('%s does not keep its tasks', async (_, newestFirst) => {
+])('%s does not prevent the clean-up of a drill’s tasks', async (_, newestFirst) => {
   expect((await cleaned(newestFirst)).counts).toEqual([1]);
 });
 

@@ -12,7 +12,7 @@ test.each([
   ['users who were moved without the writer', HOME, STANDBY, 'connected', false],
   ['users in the standby', STANDBY, HOME, 'connected', false],
 ])(
-  'tells whether the writer is disputed: %s',
+  'the reconciler detects whether the writer is disputed: %s',
   async (_, users, writerInHomeView, SynchronizationStatus, isDisputed) => {
     fakeAws({
       DescribeGlobalClusters: (_input: never, { region }: Call) => ({

@@ -101,7 +101,7 @@ describe('the promote that owns home’s fence', () => {
   const declined = operationWith([end('declined', 500)]);
   const running = operationWith([...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)], approvals);
 
-  test('a forced one keeps home fenced, and says so until the fence is seen', () => {
+  test('keeps home fenced if it was forced, and says so until the fence is confirmed', () => {
     expect(lacksConfirmedFence(promoted('unreachable'))).toBe(true);
     expect(lacksConfirmedFence(promoted('fenced'))).toBe(false);
     const observed = timed(
@@ -133,18 +133,18 @@ describe('the promote that owns home’s fence', () => {
     ]);
   });
 
-  test('while it runs, from its point of no return on', () => {
+  test('owns it while running, from its point of no return on', () => {
     expect(findFenceHolder([running])).toBe(running);
     expect(findFenceHolder([operationWith([...approvedBy(60), fenceStep('draining', 70)], approvals)])).toBeUndefined();
   });
 
-  test.each(['failed', 'aborted'] as const)('if it %s after something moved', (outcome) => {
+  test.each(['failed', 'aborted'] as const)('owns it if it %s after something moved', (outcome) => {
     const over = operationWith([...approvedBy(60), noReturn(80), end(outcome, 400)], approvals);
     expect(findFenceHolder([over])).toBe(over);
     expect(lacksConfirmedFence(over)).toBe(true);
   });
 
-  test('not if it ended before anything moved, nor if AWS refused the move', () => {
+  test('does not own it after ending before anything moved, or if AWS refused the move', () => {
     const refused = { step: 'promote-database' as const, act: FAILOVER, error: 'no' };
     const takenBack = timed({ type: 'step-refused', by: 'step:promote-database', data: refused }, 85);
     expect(isFencing(operationWith([...approvedBy(60), end('failed', 400)], approvals))).toBe(false);
@@ -153,7 +153,7 @@ describe('the promote that owns home’s fence', () => {
     );
   });
 
-  test('a forced one stays the owner after failed requests and during a new one', () => {
+  test('stays the owner after failed requests and during a new one, if it was forced', () => {
     const moved = promoted('unreachable');
     expect(findDecidingOperation([declined, moved])).toBe(moved);
     expect(findFenceHolder([declined, moved])).toBe(moved);
@@ -162,7 +162,7 @@ describe('the promote that owns home’s fence', () => {
     expect(findFenceHolder([promoted('fenced'), moved])).not.toBe(moved);
   });
 
-  test('a failback that is under way ends it, once it starts home’s services', () => {
+  test('loses it once a running failback starts home’s services', () => {
     const moved = promoted('unreachable');
     const back = { ...operationWith(), plan: { ...moved.plan, from: moved.plan.to, to: moved.plan.from } };
     expect(findFenceHolder([back, moved])).toBe(moved);

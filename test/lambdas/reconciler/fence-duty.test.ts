@@ -30,7 +30,7 @@ const past = [...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)];
 const over = [...past, end('failed', 400)];
 
 describe('the fence of home', () => {
-  test('stops what runs there, and says so before', async () => {
+  test('records each stop before it stops the resource', async () => {
     const { run, types } = await found(past, 200);
     const order: EventType[] = [];
     const calls = fakeAws({
@@ -81,13 +81,13 @@ describe('the fence of home', () => {
   test.each([
     ['while the operation runs: it is left alone', past, []],
     ['after the operation has ended: it is disabled', over, [{ Name: 'nightly' }]],
-  ])('meets a cron that muster.yaml got since the approval, %s', async (_, events, disabled) => {
+  ])('handles a cron that was added to muster.yaml after the approval, %s', async (_, events, disabled) => {
     const { run } = await found(events, 600);
     const calls = fakeAws({ ...running, ...sets, DescribeRule: { State: 'ENABLED' }, DisableRule: {} });
     await run(enforceFence, { app: withWorkers() });
     expect(inputsOf(calls, 'DisableRule')).toMatchObject(disabled);
   });
-  test('says a change once, and tries it again', async () => {
+  test('records a change once, and retries it', async () => {
     const { run, runAgain, types } = await found(past, 200);
     fakeAws({ ...running, RegisterScalableTarget: silence(), UpdateService: silence() });
     await run(enforceFence);
@@ -192,7 +192,7 @@ describe('the fence of home', () => {
         .map(({ type }) => type),
     ).toEqual(['fence-observed']);
   });
-  test('is not lifted by who no longer has the lock', async () => {
+  test('is not lifted by an operation that no longer holds the lock', async () => {
     const { run, types, taken } = await found(over, 600);
     place(AT_HOME);
     fakeAws({ ...running, DescribeGlobalClusters: homeWrites });
@@ -200,7 +200,7 @@ describe('the fence of home', () => {
     await run(enforceFence);
     expect(types()).toEqual([]);
   });
-  test('is news once: a home that stays silent is not told again', async () => {
+  test('is reported only once for a home that stays silent', async () => {
     const { run, types } = await found(
       [
         ...past,

@@ -61,7 +61,7 @@ const of = (probes: readonly Probe[], part: Probe['part']): string[] =>
   probes.filter((one) => one.part === part).map(({ result }) => result);
 
 describe('a check of home', () => {
-  test('at which all is well asks home’s own region, and its own address', async () => {
+  test('calls home’s own region and address if all is well', async () => {
     const { calls, verdict, parts } = await look();
     expect([verdict, parts]).toEqual([
       'healthy',
@@ -76,7 +76,7 @@ describe('a check of home', () => {
       Array(10).fill({ method: 'GET', host: HOME_IP, path: '/healthz', servername: 'shop.example.com' }),
     );
   });
-  test('at which nothing answers finds it lost', async () => {
+  test('finds home lost if nothing answers', async () => {
     net.ask = () => 'silence';
     const { verdict, parts } = await look(Object.fromEntries(Object.keys(WELL).map((name) => [name, silence()])));
     expect(verdict).toBe('lost');
@@ -92,7 +92,7 @@ describe('a check of home', () => {
     ['breaks off', new Error('ECONNRESET'), 'silent'],
     ['never answers', 'silence', 'silent'],
     ['is closed by Muster’s own rule', { status: 503, body: 'closed (muster-fence)' }, 'fenced'],
-  ])('whose application %s', async (_, reply, result) => {
+  ])('judges an application that %s', async (_, reply, result) => {
     net.ask = () => reply;
     expect(of((await look()).probes, 'frontDoor')).toEqual([result]);
   });
@@ -102,7 +102,7 @@ describe('a check of home', () => {
     ['users have left, and ECS does not say', 'standby', fails(), 'failing'],
     ['some users are, and no task is wanted', 'mixed', service(0, 0), 'failing'],
     ['users are, and no task is wanted', 'home', service(0, 0), 'failing'],
-  ])('a 503 where %s', async (_, answer, DescribeServices, result) => {
+  ])('judges a 503 if %s', async (_, answer, DescribeServices, result) => {
     net.ask = () => ({ status: 503 });
     fakeAws({ ...WELL, DescribeServices });
     const led = { known: true, value: { answer, addresses: [] } } as const;
@@ -111,14 +111,14 @@ describe('a check of home', () => {
     if (result === 'fenced') expect(verdict).toBe('healthy');
   });
   test.each([undefined, new Error('SERVFAIL')])(
-    'whose name one resolver does not tell (%s) asks it where another says',
+    'uses another resolver’s address if one cannot resolve home’s name (%s)',
     async (answer) => {
       net.resolve = (resolver) => (resolver === '1.1.1.1' ? answer : [HOME_IP]);
       expect(of((await look()).probes, 'frontDoor')).toEqual(['ok']);
     },
   );
   test.each([undefined, new Error('SERVFAIL')])(
-    'whose name is not told (%s) finds its front silent',
+    'finds the load balancer silent if no resolver can resolve its name (%s)',
     async (answer) => {
       net.resolve = () => answer;
       expect(of((await look()).probes, 'frontDoor')).toEqual(['silent']);
@@ -151,7 +151,7 @@ describe('a check of home', () => {
     ['cannot be asked, since RDS is silent', silence(), 'silent', 'untold'],
     ['cannot be asked, since RDS fails', fails(), 'failing', 'untold'],
     ['is left out of the answer', { DBClusters: [] }, 'failing', 'untold'],
-  ])('whose database %s', async (_, answer, api, itself) => {
+  ])('judges a database that %s', async (_, answer, api, itself) => {
     const { probes } = await look({ DescribeDBClusters: answer });
     expect([of(probes, 'controlPlane')[0], of(probes, 'database')[0]]).toEqual([api, itself]);
   });
@@ -184,13 +184,13 @@ describe('a check of home', () => {
     ['cannot be seen', { DescribeServices: silence() }, 'silent', 'untold'],
     ['may not be seen', { DescribeServices: no('AccessDenied') }, 'refused', 'untold'],
     ['cannot be seen, since ECS throttles', { DescribeServices: no('ThrottlingException') }, 'throttled', 'untold'],
-  ])('whose tasks %s', async (_, answers, api, capacity) => {
+  ])('judges tasks that %s', async (_, answers, api, capacity) => {
     const { probes } = await look(answers);
     expect([of(probes, 'controlPlane')[1], of(probes, 'capacity')[0]]).toEqual([api, capacity]);
   });
 });
 
-describe('both regions', () => {
+describe('an observation of both regions', () => {
   const GLOBAL = {
     GlobalClusters: [
       {
@@ -202,7 +202,7 @@ describe('both regions', () => {
       },
     ],
   };
-  test('each part as it answered: what did not is unknown, with why', async () => {
+  test('has each part’s response, or marks the part as unknown with the reason', async () => {
     fakeAws({
       ...WELL,
       DescribeGlobalClusters: GLOBAL,
@@ -235,7 +235,7 @@ describe('both regions', () => {
     expect([...seen.standbyServices, ...seen.homeServices].every((one) => !one.known)).toBe(true);
     expect(seen.standbySchedules?.known).toBe(false);
   });
-  test('the record sets of the strategy record, too', async () => {
+  test('includes the record sets with the strategy record', async () => {
     const { blog } = config().applications;
     if (blog === undefined) throw new Error('muster.yaml has no application blog');
     const answers = { ...WELL, DescribeGlobalClusters: GLOBAL, GetMetricData: {}, DescribeScheduledActions: {} };
@@ -313,7 +313,7 @@ describe('preflight, after the approval', () => {
       data: { home: 'silent', silentSince: '2026-11-20T23:14:03.000Z' },
     });
   });
-  test('of a home that serves again is bounded by now: people are asked once more when that is over what they accepted', async () => {
+  test('bounds the loss by the present time if home serves again, and asks again if that exceeds the approved loss', async () => {
     net.ask = () => ({ status: 200 });
     expect((await go(database('home'), {}, 45)).seen).toMatchObject({ data: { home: 'answered', silentSince: null } });
     expect((await go(database('home'), {}, 70)).decision).toMatchObject({
@@ -321,7 +321,7 @@ describe('preflight, after the approval', () => {
       why: expect.stringContaining('60 s'),
     });
   });
-  test('takes a home that was seen back by the reconciler for one that answered, and asks nothing of it', async () => {
+  test('treats home as having answered if the reconciler saw it back, and does not check it', async () => {
     const back = timed({ type: 'home-observed', by: 'muster:reconciler', data: { verdict: 'healthy', says: '' } }, 40);
     const { calls, seen } = await go(database('home'), { events: [back] }, 45);
     expect(seen).toMatchObject({ data: { home: 'answered', silentSince: null } });
@@ -357,7 +357,7 @@ describe('home, checked every minute', () => {
     await played(recordPlacementChanges(seen, world));
     return told().filter(({ type }) => type === 'home-observed');
   };
-  test('that answers again is news, once', async () => {
+  test('is reported once when it answers again', async () => {
     expect(await watch()).toMatchObject([
       { type: 'home-observed', data: { verdict: 'healthy', says: expect.stringContaining('RDS') } },
     ]);

@@ -10,7 +10,7 @@ const over = (outcome: Parameters<typeof end>[0], more: Parameters<typeof operat
   operationWith([...approvedBy(60), noReturn(80), ...more, end(outcome, 400)], approvals);
 
 test.each(['succeeded', 'failed', 'aborted'] as const)(
-  'users who were led away are kept there when it %s',
+  'users who were moved are pinned to the standby after the operation %s',
   (outcome) => {
     expect(lacksConfirmedPin(over(outcome))).toBe(true);
   },

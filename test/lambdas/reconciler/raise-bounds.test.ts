@@ -62,7 +62,7 @@ describe('the scaling bounds that a move could not set', () => {
     await run(retryScalingBounds);
     expect([inputsOf(calls, 'RegisterScalableTarget'), types()]).toEqual([[], []]);
   });
-  test('that AWS refuses while it changes them are no news', async () => {
+  test('are not reported if AWS refuses them only during another update', async () => {
     const { run, types } = await found(lacking, 460, approvals);
     world(1, { RegisterScalableTarget: no('ConcurrentUpdateException') });
     await run(retryScalingBounds);
@@ -78,7 +78,7 @@ describe('the scaling bounds that a move could not set', () => {
       { note: { kind: 'scaling-bounds-refused', service: 'orders' } },
     ]);
   });
-  test('are nothing to set where none is missing, nor for a newer operation', async () => {
+  test('are left alone if none is missing, or if a newer operation exists', async () => {
     const whole = await found(moved([]), 460, approvals);
     expect(world(1)).toEqual([]);
     await whole.run(retryScalingBounds);
@@ -90,7 +90,7 @@ describe('the scaling bounds that a move could not set', () => {
   });
 });
 
-describe('the minimum that a move held at the count', () => {
+describe('the minimum capacity that a move raised to the task count', () => {
   const raised = (from: number, to = 6) =>
     acted('prewarm', setCapacity('ecs web', 'us-west-2', [to, 6, 24]), 10, {
       resource: resource('ecs web'),
@@ -106,7 +106,7 @@ describe('the minimum that a move held at the count', () => {
     expect(inputsOf(calls, 'UpdateService')).toEqual([]);
     return [inputsOf(calls, 'RegisterScalableTarget').map(({ MinCapacity }) => MinCapacity), types().length];
   };
-  test('is given back once, 15 minutes after the verification, and no count is sent', async () => {
+  test('is restored once, 15 minutes after the verification, without setting the count', async () => {
     expect(await release(raised(1), 390 + 899)).toEqual([[], 0]);
     expect(await release(raised(1), 390 + 900)).toEqual([[4], 1]);
   });
@@ -115,7 +115,7 @@ describe('the minimum that a move held at the count', () => {
     expect(await release(raised(6), 1_400)).toEqual([[], 0]);
     expect(await release(raised(1), 1_400, 10)).toEqual([[], 1]);
   });
-  test('is nothing to give back after a move of an older version', async () => {
+  test('is not restored after a move by an older version of Muster', async () => {
     expect(await release(raised(1, 4), 1_400)).toEqual([[], 0]);
   });
   test('is tried again if AWS does not take it', async () => {

@@ -52,7 +52,7 @@ async function stage(events: readonly Timed[] = moved, seconds = 5_000) {
   return { ...of, minute, messages };
 }
 
-describe('a worker that runs twice', () => {
+describe('a worker that runs in both regions', () => {
   test.each<[Where, string | undefined]>([
     [AWAY, HOME],
     [AT_HOME, STANDBY],
@@ -84,7 +84,7 @@ describe('a worker that runs twice', () => {
     await minute({ ...AWAY, standby: WORKING });
     expect(listNotes()).toEqual([{ kind: 'old-worker-disabled', worker: 'nightly' }]);
   });
-  test('is not one that is stopping, that runs once, or that only one observation showed', async () => {
+  test('is left alone if it is stopping, runs in one region after all, or was observed only once', async () => {
     const { minute } = await stage();
     expect(await minute({ ...AWAY, standby: WORKING, home: { orders: [0, 3] } })).toEqual([]);
     expect(await minute({ ...AWAY, home: WORKING })).toEqual([]);
@@ -108,7 +108,7 @@ describe('a worker that runs twice', () => {
 });
 
 describe('a move outside Muster', () => {
-  test('is told once, with what Muster did and the next command', async () => {
+  test('is reported once, with what Muster did and the next command', async () => {
     const { minute, messages } = await stage();
     const after = { ...AT_HOME, home: WORKING };
     await minute(twice(AT_HOME), twice(AT_HOME), after);
@@ -143,7 +143,7 @@ describe('a move outside Muster', () => {
     await minute(leftBehind, leftBehind, AT_HOME);
     expect(messages()).toEqual([expect.stringContaining('are stopped, and not all run in us-east-1.')]);
   });
-  test('into a lost region is none: the workers go on, and no one is sent there', async () => {
+  test('into a lost region is ignored: the workers keep running, and no one is sent there', async () => {
     const { minute, messages } = await stage();
     expect(await minute({ writer: 'none', users: [HOME], home: 'lost', standby: WORKING })).toEqual([]);
     expect(messages()).toEqual([]);
@@ -222,13 +222,13 @@ describe('a refusal of the guard', () => {
     ['unobserved', 341, [`${says} /dr status shop`]],
     ['users-there', 340, []],
     ['AccessDenied', 341, []],
-  ])('is told once, when users have had time to travel: %s at second %i', async (code, seconds, expected) => {
+  ])('is reported once, after DNS has had time to propagate: %s at second %i', async (code, seconds, expected) => {
     const { minute, messages } = await stage(refused(code), seconds);
     await minute(AT_HOME);
     await minute(AT_HOME);
     expect(messages()).toEqual(expected);
   });
-  test('is not told once a later move has decided what runs where', () => {
+  test('is not reported once a later move has decided what runs where', () => {
     const declined = operationWith(refused('users-there'));
     const moved = promoted('fenced');
     const laterMove = { ...moved, request: { ...moved.request, draftedAt: later(200) } };

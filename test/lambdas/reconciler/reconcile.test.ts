@@ -40,13 +40,13 @@ describe('a lock that is held', () => {
   });
 });
 
-test('the words about a dead way home lead home', () => {
+test('the message about a failback’s dead execution advises another failback', () => {
   const { plan, ...operation } = operationWith();
   const home = { ...operation, plan: { ...plan, kind: 'failback' as const } };
   expect(formatDeadExecution(home, 'FAILED', undefined)).toContain('/dr failback shop');
 });
 
-test('the words about a dead execution name the next command, and say when nothing is rolled back', () => {
+test('the message about a dead execution names the next command, and says if nothing is rolled back', () => {
   const early = formatDeadExecution(operationWith(), 'TIMED_OUT', 'a day passed');
   expect(early).toMatch(/TIMED_OUT.*\/dr promote shop/);
   const late = operationWith([...approvedBy(60), noReturn(80)], approvals);

@@ -17,7 +17,7 @@ const seen = (verdict: 'lost' | 'impaired' | 'healthy', seconds: number) =>
 const changes = (scene: Scene, operation = operationWith()) =>
   listPlacementEvents(operation, shop(), placementOf({ seconds: 200, ...scene }));
 
-test('nothing is recorded while home is as lost as the plan says', () => {
+test('no placement is recorded while home is still lost, as the plan assumed', () => {
   expect(changes({ home: 'lost', takesRemoteWrites: true })).toEqual([]);
 });
 
@@ -87,7 +87,7 @@ describe('an outage that was recorded at second 100', () => {
   });
 });
 
-test('that home answered once is kept, whatever is seen afterwards', () => {
+test('the record that home answered once survives later observations', () => {
   expect(operationWith([seen('impaired', 60), seen('lost', 120)]).home.answeredAt).toBe(later(60));
   expect(operationWith([seen('lost', 60)]).home.answeredAt).toBeUndefined();
 });

@@ -7,7 +7,7 @@ const op = chain(`op#us-west-2#${ID}`, [...opening(lost.plan, lost.facts), end('
 const told = (opSeq: number) =>
   chain(`view#us-west-2#${ID}`, [timed({ type: 'thread-told', by: 'muster', data: { opSeq, voteSeq: 0 } }, 1_001)]);
 
-test('a message that tells everything is not drawn again', () => {
+test('an up-to-date message is not redrawn', () => {
   expect(isMessageStale(op, [], told(4), at_ms(5_000))).toBe(false);
 });
 

@@ -56,7 +56,7 @@ async function looks(
   return { copies, states: told().map(({ data }) => (data as { state?: string }).state) };
 }
 
-test('it is copied when it appears, even days later, and the copy is reported once it is there', async () => {
+test('the rescue snapshot is copied when it appears, even days later, and the finished copy is reported', async () => {
   const seen = await looks(
     movedBy('failover'),
     [1_000, []],
@@ -69,7 +69,7 @@ test('it is copied when it appears, even days later, and the copy is reported on
   expect(seen).toEqual({ copies: [COPY], states: ['copying', 'kept'] });
 });
 
-test('if it never appears, that is reported once, after home has answered for the configured time', async () => {
+test('a missing rescue snapshot is reported once, after home has answered for the configured time', async () => {
   const home = [seenAt('unreachable', 450), seenAt('fenced', 5 * DAY_S)];
   const seen = await looks(
     [...movedBy('failover'), ...home],
@@ -89,12 +89,12 @@ test('a silent home is not reported as a home without a snapshot', async () => {
   expect(types()).toEqual([]);
 });
 
-test('while the move still runs, nothing is copied', async () => {
+test('the reconciler copies no rescue snapshot while the move still runs', async () => {
   const running = movedBy('failover').slice(0, -1);
   expect(await looks(running, [1_000, [snapshot(RESCUE)]])).toEqual({ copies: [], states: [] });
 });
 
-test.each(['detach', 'switchover'])('after a %s Aurora takes none, and RDS is not asked', async (by) => {
+test.each(['detach', 'switchover'])('after a %s there is no rescue snapshot, and RDS is not called', async (by) => {
   const { world, watch } = await found(movedBy(by), 500);
   const calls = fakeAws({});
   await preserveRescueSnapshot(watch, { ...world, now_ms: lookingAt(1_000) });
@@ -182,7 +182,7 @@ test.each([
   expect(calls).toMatchObject([call, call]);
 });
 
-test('the days that Muster looks count from home’s return, or from the move if its fence was lifted', async () => {
+test('the search period for the snapshot starts at home’s return, or at the move if the fence was lifted', async () => {
   const silent = [...movedBy('failover'), seenAt('unreachable', 450)];
   expect((await looks([...silent, seenAt('fenced', 5 * DAY_S)], [12 * DAY_S - 1_000, []])).states).toEqual([]);
   expect((await looks([...silent, lifted(460)], [8 * DAY_S, []])).states).toEqual(['never-came']);
@@ -191,7 +191,7 @@ test('the days that Muster looks count from home’s return, or from the move if
 test.each([
   ['has taken no snapshot', []],
   [`left the snapshot ${RESCUE} failed`, [snapshot(RESCUE, 'failed')]],
-])('in the end people read that Aurora %s', async (words, DBClusterSnapshots) => {
+])('when the search ends, the message says that Aurora %s', async (words, DBClusterSnapshots) => {
   const { world, watch, told } = await found(movedBy('failover'), 500);
   fakeAws({ DescribeDBClusterSnapshots: { DBClusterSnapshots } });
   await preserveRescueSnapshot(watch, { ...world, now_ms: lookingAt(8 * DAY_S) });

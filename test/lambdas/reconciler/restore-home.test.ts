@@ -26,7 +26,7 @@ const foundStopped = (seconds: number) =>
 const moved = (...more: ReturnType<typeof timed>[]) =>
   operationWith([...approvedBy(60), noReturn(80), end('failed', 400), ...more], approvals);
 
-test('home gets back what was there before the first of the operations that adopted one another', () => {
+test('home is restored to its state before the first of several operations that adopted each other’s work', () => {
   const [first, second, last] = [
     moved(homeStopped(70)),
     moved(foundStopped(500)),
@@ -39,7 +39,7 @@ test('home gets back what was there before the first of the operations that adop
   expect(before([last, second, moved(foundStopped(90), lifted(100)), first])).toEqual([NOTHING_RUNS]);
 });
 
-test('users who moved early are led home with it, unless the move has kept them in the standby since', () => {
+test('restoring home also routes back users who moved early, unless the move has since kept them in the standby', () => {
   const flag = {
     resource: { kind: 'flag', name: 'f' },
     region: 'us-west-2',
@@ -54,7 +54,7 @@ test('users who moved early are led home with it, unless the move has kept them 
   expect([listKinds(), listKinds(switched)]).toEqual([['traffic'], []]);
 });
 
-test('a fence is remembered past many requests that came to nothing', async () => {
+test('a fence is found behind many requests that moved nothing', async () => {
   let now = later(0);
   const ledger = memoryLedger({ now: () => now });
   const put = (id: string, events: readonly ReturnType<typeof timed>[]): void => {
@@ -76,7 +76,7 @@ test('a fence is remembered past many requests that came to nothing', async () =
   expect(findFenceHolder((await loadOperationsBackTo(ledger, 'shop')).operations)?.id).toBe(owner);
 });
 
-test('behind years of rehearsals it is found without reading them', async () => {
+test('a fence is found behind years of drills without reading them', async () => {
   const ledger = memoryLedger({ now: () => later(0) });
   const start = (id: string) =>
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: id, by: 'ana' } });

@@ -33,7 +33,7 @@ async function startedAt(seconds: number, events: readonly Timed[], minutes: rea
   return [...changes.map(({ region, input }) => `${region} ${input['Name'] ?? input['desiredCount']}`), ...types()];
 }
 
-test('workers that a move went on without are started, until they were seen switched on', async () => {
+test('the reconciler starts the workers that a move left off, until it has seen them enabled', async () => {
   expect(await started(GAVE_UP, AWAY, { ...AWAY, standby: WORKING }, AWAY)).toEqual([
     'us-west-2 nightly',
     'us-west-2 3',
@@ -45,7 +45,7 @@ test.each<[string, Timed, Where]>([
   ['it still runs at home', GAVE_UP, { ...AWAY, home: WORKING }],
   ['people have moved the application back', GAVE_UP, AT_HOME],
   ['the step saw it start', ended('switch-workers', 300, 'unconfirmed', { stranded: [], idle: [] }), AWAY],
-])('none is started if %s', async (_, step, where) => {
+])('no worker is started late if %s', async (_, step, where) => {
   expect(await started(step, where)).toEqual([]);
 });
 
@@ -56,7 +56,7 @@ test('only the workers that the step left idle are started', async () => {
   expect(await started(leftIdle('removed-since'), AWAY)).toEqual(['step-noted']);
 });
 
-test('a worker that was seen switched on stays off, also while another does not start', async () => {
+test('a worker that was once seen enabled is not enabled again, even while another fails to start', async () => {
   expect(await started(GAVE_UP, { ...AWAY, standby: { nightly: true } }, AWAY)).toEqual([
     'us-west-2 3',
     'us-west-2 3',
@@ -97,7 +97,7 @@ test.each<[string, Where, readonly string[]]>([
   expect(await started(GAVE_UP, where)).toEqual(expected);
 });
 
-test('a service that was seen running stays off, also while a rule does not start', async () => {
+test('a service that was once seen running is not started again, even while a rule fails to start', async () => {
   expect(await started(GAVE_UP, { ...AWAY, standby: { orders: [3, 3] } }, AWAY)).toEqual([
     'us-west-2 nightly',
     'us-west-2 nightly',

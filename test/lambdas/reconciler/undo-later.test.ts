@@ -30,13 +30,13 @@ describe('the reconciler undoes', () => {
     expect(findDueRollback([expired], app, at_ms(1_000 + HOUR))).toBe(expired);
   });
 
-  test('it after the configured time', () => {
+  test('the pre-warm after the configured time', () => {
     const terms = termsWith({ ...app, prewarmKept_minutes: 5 });
     const short = { ...expired, request: { ...expired.request, terms } };
     expect(findDueRollback([short], app, at_ms(1_301))).toBe(short);
   });
 
-  test('it at once if the operation died before anything moved', () => {
+  test('the pre-warm at once if the operation died before anything moved', () => {
     expect(findDueRollback([failed], app, at_ms(1_001))).toBe(failed);
   });
 
@@ -45,7 +45,7 @@ describe('the reconciler undoes', () => {
     expect(findDueRollback([fenced], app, at_ms(1_001))).toBe(fenced);
   });
 
-  test('what could not be undone again, for a day', () => {
+  test('changes whose rollback failed, retrying for a day', () => {
     const left = operationWith([prewarmed(10), undone([notAdjusted('ecs web')], 990), end('declined', 1_000)]);
     expect(findDueRollback([left], app, at_ms(1_060))).toBe(left);
     expect(findDueRollback([left], app, at_ms(1_000 + 24 * HOUR))).toBe(left);

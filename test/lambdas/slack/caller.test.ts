@@ -21,7 +21,7 @@ const signed = (id: string, body = 'approve', at_s = AT_S): Promise<SignedReques
   return signAsCaller(body, REGION, credentials, at_s);
 };
 
-test.each(Object.entries(KEYS))('AWS says whose keys %s are', async (id, { arn }) => {
+test.each(Object.entries(KEYS))('STS identifies the caller from the keys %s', async (id, { arn }) => {
   expect(await verifyCaller(await signed(id), REGION, AT_S + 2)).toBe(arn);
 });
 
@@ -35,14 +35,14 @@ test.each<[string, (of: SignedRequest) => SignedRequest | Promise<SignedRequest>
   await expect(verifyCaller(await forge(await signed('AKIAANA')), REGION, AT_S + 2)).rejects.toThrow();
 });
 
-test('nor does one that covers no request, such as that of an overheard GetCallerIdentity: AWS is not even asked', async () => {
+test('a signature that covers no request, such as an intercepted GetCallerIdentity, is refused without calling AWS', async () => {
   const { signature, ...rest } = await signed('AKIAANA');
   const overheard = { ...rest, signature: signature.replace(';x-muster-request', '') };
   await expect(verifyCaller(overheard, REGION, AT_S)).rejects.toThrow();
   expect(network).not.toHaveBeenCalled();
 });
 
-test('one of the last five minutes is taken, an older one is not, whatever AWS would say', async () => {
+test('a signature is accepted only within five minutes, whatever AWS would say', async () => {
   const request = await signed('AKIAANA');
   expect(await verifyCaller(request, REGION, AT_S + 300)).toContain('user/ana');
   network.mockClear();
@@ -50,7 +50,7 @@ test('one of the last five minutes is taken, an older one is not, whatever AWS w
   expect(network).not.toHaveBeenCalled();
 });
 
-test('AWS is asked once more where it fails, and not where it refuses', async () => {
+test('the call to STS is retried once after a failure, and not after a refusal', async () => {
   network.mockResolvedValueOnce(new Response('', { status: 503 }));
   expect(await verifyCaller(await signed('AKIAANA'), REGION, AT_S)).toContain('user/ana');
   expect(network).toHaveBeenCalledTimes(2);
@@ -77,7 +77,7 @@ test.each([
   );
 });
 
-test('nor is its silence', async () => {
+test('a timeout of STS is not blamed on the credentials', async () => {
   const request = await signed('AKIAANA');
   network.mockImplementation(
     (_, init) => new Promise((_resolve, reject) => init?.signal?.addEventListener('abort', reject)),

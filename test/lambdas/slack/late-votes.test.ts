@@ -61,11 +61,11 @@ test('an approval that Slack confirmed too late does not count, and the approver
   expect(await pressed('approve', 'look-up', 907, true)).toEqual(['request-expired', 'expired']);
 });
 
-test('an approval or an extension that was written too late does not count either', async () => {
+test('an approval or an extension that was written after the deadline does not count', async () => {
   expect(await pressed('approve', 'writing', 907)).toEqual(['request-expired', 'expired']);
   expect(await pressed('extend', 'writing', 907)).toEqual(['request-expired', 'expired']);
 });
 
-test('a no that was pressed in time stands, however late it was written', async () => {
+test('a Decline that was pressed in time counts, however late it was written', async () => {
   expect(await pressed('decline', 'writing', 907)).toEqual([undefined, 'declined']);
 });

@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 describe('when Slack fails', () => {
-  test('it throws, so that the stream mapping tries again, and then draws', async () => {
+  test('notify throws so that the stream mapping retries, and the retry posts the message', async () => {
     const world = new NotifyWorld(asked());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 60_000, '503');
@@ -38,7 +38,7 @@ describe('when Slack fails', () => {
     expect(world.calls('chat.postMessage')).toHaveLength(1);
   });
 
-  test('an end that Slack refused is told later, once, and below the rest', async () => {
+  test('a final message that Slack refused is posted later, once, and last', async () => {
     const well = new NotifyWorld(over());
     await well.draw();
     const nth = well.calls('chat.postMessage').length;
@@ -53,7 +53,7 @@ describe('when Slack fails', () => {
     expect(world.replies().filter(({ text }) => text.startsWith('DONE: '))).toHaveLength(1);
   });
 
-  test('a message that Slack does not update now is updated later, and gets no successor', async () => {
+  test('a failed update of a message is retried later, and no new message is posted', async () => {
     const world = new NotifyWorld(asked());
     await world.draw();
     world.streams.vote('bo', 'approve');
@@ -63,7 +63,7 @@ describe('when Slack fails', () => {
     expect(world.roots().map(shownBy)).toMatchObject([{ what: 'approved' }]);
   });
 
-  test('a self-test counts as told only after Slack has taken an edit of its message', async () => {
+  test('a self-test counts as delivered only after Slack has accepted an edit of its message', async () => {
     const streams = new Streams();
     const choices = [{ choice: 'proposed', planHash: 'hash', ...createSelfTestPlan('us-west-2') }] as const;
     for (const event of asked().events(`op#us-west-2#${ID}`))
@@ -88,7 +88,7 @@ describe('when Slack fails', () => {
     expect(world.replies()).toHaveLength(1);
   });
 
-  test('a thread message is sent once, even if the ledger did not take its note', async () => {
+  test('a thread message is sent once, even if recording it in the ledger failed', async () => {
     const world = new NotifyWorld(asked());
     const { append } = world.ledger;
     const throttled = vi.spyOn(world.ledger, 'append').mockImplementation(async (stream, decide) => {
@@ -106,7 +106,7 @@ describe('when Slack fails', () => {
   describe('a lost answer causes no second post of', () => {
     const texts = (world: NotifyWorld) => [...world.roots(), ...world.replies()].map(({ text }) => text);
 
-    test.each([1, 2, 3])('the %i. message', async (nth) => {
+    test.each([1, 2, 3])('message number %i', async (nth) => {
       const undisturbed = new NotifyWorld(asked());
       await undisturbed.draw();
       const world = new NotifyWorld(asked());
@@ -116,7 +116,7 @@ describe('when Slack fails', () => {
       expect(texts(world)).toEqual(texts(undisturbed));
     });
 
-    test('though more has happened before it is sent again', async () => {
+    test('a message, even if more events arrive before the retry', async () => {
       const world = new NotifyWorld(underWay());
       for (const lost of [2, 3]) world.simulated.faults.onCall('chat.postMessage', lost, 'effect-then-hang');
       await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);

@@ -21,7 +21,7 @@ describe('a signed request', () => {
     signature: `v0=${createHmac('sha256', key).update(`v0:${timestamp}:${body}`).digest('hex')}`,
   });
 
-  test('is Slack’s within five minutes, and a minute of a clock that goes fast', () => {
+  test('is accepted if it is at most five minutes old, or one minute ahead', () => {
     const request = signed('command=%2Fdr', '1000000');
     for (const now_s of [1_000_000, 1_000_300, 999_940])
       expect(isSignedWithKey(request, secret, 1000 * now_s)).toBe(true);
@@ -64,7 +64,7 @@ describe('a request from Slack', () => {
     });
   });
 
-  test('a button gives ids; a person of another team is of that team', () => {
+  test('a button press gives its ids, and the person’s own team', () => {
     const body = payload({
       type: 'block_actions',
       api_app_id: 'A0MUSTER',
@@ -125,7 +125,7 @@ describe('a request from Slack', () => {
     'payload={"type":"block_actions"}',
     'payload={"type":"view_submission"}',
     'payload={"type":"shortcut"}',
-  ])('what Muster does not know is nothing, and throws nothing: %s', (body) => {
+  ])('an unknown payload is ignored without throwing: %s', (body) => {
     expect(parsePayload(body)).toBeUndefined();
   });
 
@@ -145,7 +145,7 @@ describe('a request from Slack', () => {
     '{"operation":"a","kind":"approve","nonce":""}',
     '{"operation":"a","kind":"approve","nonce":"anything"}',
     `{"operation":"${'a'.repeat(200)}"}`,
-  ])('ids that are not exactly of our form are none: %s', (json) => {
+  ])('malformed ids are ignored: %s', (json) => {
     expect(parsePayloadIds(json)).toBeUndefined();
   });
 });
@@ -198,8 +198,8 @@ describe('the account as Slack describes it', () => {
   });
 });
 
-describe('the client', () => {
-  test('looks people up, answers, and tells what was refused from what failed', async () => {
+describe('the Slack client', () => {
+  test('looks people up, replies, and distinguishes refusals from failures', async () => {
     const world = new NotifyWorld(asked());
     const { slack } = world;
     expect(await world.during(slack.readAccount('U0ANA'))).toMatchObject({
@@ -230,7 +230,7 @@ describe('the client', () => {
     expect(world.clock.now_ms() - start_ms).toBeLessThan(10_000);
   });
 
-  test('a response_url is only ever one of Slack’s', async () => {
+  test('accepts only a response_url that belongs to Slack', async () => {
     const world = new NotifyWorld(asked());
     const fetched = vi.fn();
     vi.stubGlobal('fetch', fetched);
@@ -252,7 +252,7 @@ describe('the client', () => {
     expect(world.simulated.workspace.messages.find(posted.value.channel, posted.value.ts)?.text).toBe(text);
   });
 
-  test('Slack’s own trouble is not taken for a refusal', () => {
+  test('does not treat Slack’s internal errors as refusals', () => {
     const platform = (error: string) => toSlackFailure({ code: 'slack_webapi_platform_error', data: { error } });
     const codes = ['internal_error', 'fatal_error', 'service_unavailable', 'update_failed'];
     for (const error of [...codes, '<html>Bad Gateway</html>']) {

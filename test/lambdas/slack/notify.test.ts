@@ -71,7 +71,7 @@ describe('which operations a batch is about', () => {
   });
 });
 
-describe('drawing', () => {
+describe('rendering an operation in Slack', () => {
   test('a draft shows nothing in the channel', async () => {
     const world = new NotifyWorld(new Streams().draft());
     await world.draw();
@@ -191,7 +191,7 @@ describe('drawing', () => {
     expect(world.view().filter((data) => 'ts' in data)).toHaveLength(1);
   });
 
-  test('if Slack posts two, one counts, and the other links to it', async () => {
+  test('if Slack posts two root messages, one is used, and the other links to it', async () => {
     const world = new NotifyWorld(asked());
     const post = world.slack.postMessage;
     world.slack.postMessage = (channel, message, { dedupeKey: _, ...how } = {}) => post(channel, message, how);
@@ -204,7 +204,7 @@ describe('drawing', () => {
     expect(other?.blocks).toEqual([]);
   });
 
-  test('a deleted message gets a successor that names it', async () => {
+  test('a deleted message is replaced by a new one that refers to it', async () => {
     const world = new NotifyWorld(asked());
     await world.draw();
     const [first] = world.roots();
@@ -294,7 +294,7 @@ test('of two paused steps, each calls for people once, when its buttons are show
   expect(await listCalls()).toEqual(['Scale out', 'Promote the database']);
 });
 
-test('a pause rings with its buttons and a link to its resource, and loses the buttons when it is over', async () => {
+test('a pause notifies with its buttons and a link to its resource, and loses the buttons when it ends', async () => {
   const world = new NotifyWorld(underWay().start('scale-out'));
   await world.draw();
   world.streams.pass(60).op('step-paused', { step: 'scale-out', why: 'no task', deadline: '2027', nonce: 'n' });

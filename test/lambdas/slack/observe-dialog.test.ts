@@ -134,7 +134,7 @@ describe('the dialog’s submission', () => {
     // A lock of an operation that the ledger does not know blocks no move.
     expect(await submit({ holder: other })).toMatchObject({ answer: null, started: 1 });
   });
-  test('of a dialog that shows what was seen before is answered with what is seen now', async () => {
+  test('of a dialog with outdated facts is answered with the current ones', async () => {
     const again = timed(
       {
         type: 'draft-seen-again',
@@ -156,7 +156,7 @@ describe('the dialog’s submission', () => {
     ]);
     expect((await submit({ group: ['U0ANA', 'U0BO'] })).written[0]?.data).not.toHaveProperty('notCounted');
   });
-  test('twice is as once', async () => {
+  test('is idempotent', async () => {
     const requested = timed({ type: 'operation-requested', by: 'ana', data: { reason: 'r', choice: 'proposed' } }, 40);
     expect(await submit({ events: [requested], seconds: 2_000 })).toMatchObject({
       answer: null,

@@ -77,13 +77,13 @@ const ask = async (world: World, body: string) =>
   (await world.call('slack', signedAt(world.clock.now_ms(), body))).value;
 const hosts = (world: World) => world.sent.map((sent) => hostOf(sent.request));
 
-test('hands a command over and acknowledges it', async () => {
+test('the bundled receiver forwards a command and acknowledges it', async () => {
   const world = receiverWorld();
   expect(await ask(world, command('status'))).toMatchObject({ statusCode: 200, body: '' });
   expect(hosts(world)).toEqual(['secretsmanager', 'secretsmanager', 'lambda']);
 });
 
-test('opens the dialog of a promote, with the bot token, before it hands over', async () => {
+test('the bundled receiver opens a promote’s dialog with the bot token before it forwards the command', async () => {
   const world = receiverWorld();
   expect(await ask(world, command('promote shop'))).toMatchObject({ statusCode: 200, body: '' });
   expect(hosts(world)).toEqual(['secretsmanager', 'secretsmanager', 'slack', 'lambda']);
@@ -91,20 +91,20 @@ test('opens the dialog of a promote, with the bot token, before it hands over', 
   expect(Buffer.from(world.sent[3]?.request.body ?? []).toString()).toContain('"viewId":"V1"');
 });
 
-test('takes a button and a submission', async () => {
+test('the bundled receiver accepts a button press and a submission', async () => {
   const world = receiverWorld();
   expect(await ask(world, button('approve'))).toMatchObject({ statusCode: 200, body: '' });
   expect(await ask(world, submission())).toMatchObject({ statusCode: 200, body: '' });
 });
 
-test('answers in words, within three virtual seconds, when nothing answers it', async () => {
+test('the bundled receiver replies with a message within three virtual seconds if no service answers', async () => {
   const world = receiverWorld({ lambda: () => never, slack: () => never });
   const answer = await ask(world, command('promote'));
   expect(textOf(answer)).toBe(formatForwardFailure('unknown'));
   expect(world.clock.now_ms() - START_MS).toBeLessThan(3_000);
 });
 
-test('tells that nothing was started when Lambda cannot be reached', async () => {
+test('the bundled receiver says that nothing was started if Lambda cannot be reached', async () => {
   const refused: Play = async () => {
     throw new NetworkFailure('ECONNREFUSED', 'connect ECONNREFUSED');
   };
@@ -113,7 +113,7 @@ test('tells that nothing was started when Lambda cannot be reached', async () =>
   expect(hosts(world).filter((host) => host === 'lambda')).toHaveLength(2);
 });
 
-test('asked for what was left out of its bundle, a stand-in throws its name', async () => {
+test('a stub for code that was left out of the bundle throws an error with its name', async () => {
   const world = createWorld();
 
   const probe = `${absentStandIn('express')}\nconst express = module.exports;
@@ -122,7 +122,7 @@ test('asked for what was left out of its bundle, a stand-in throws its name', as
   expect((await world.call('probe')).value).toContain('express');
 });
 
-test('the stand-in for the web client can be made, as Bolt does, and any use of it throws', async () => {
+test('the stub for the web client can be constructed, as Bolt requires, and throws on any use', async () => {
   const world = createWorld();
   const probe = `${absentWebClient}
     exports.handler = async () => {

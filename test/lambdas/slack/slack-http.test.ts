@@ -30,7 +30,7 @@ async function failure(url: URL, limit_ms: number): Promise<CallFailure> {
   return error;
 }
 
-test('an answer has its status, headers and text', async () => {
+test('an HTTP response has its status, headers and text', async () => {
   const url = await serving((request, response) => {
     let body = '';
     request.on('data', (chunk) => {
@@ -52,7 +52,7 @@ test('a refused connection surely had no effect', async () => {
   expect(await failure(url, 1_000)).toMatchObject({ effect: 'none', message: expect.stringContaining('ECONNREFUSED') });
 });
 
-test('no answer in time may have had an effect', async () => {
+test('a request that times out may have had an effect', async () => {
   const url = await serving(() => undefined);
   expect(await failure(url, 30)).toMatchObject({ effect: 'unknown', message: expect.stringContaining('30 ms') });
 });
@@ -70,14 +70,14 @@ test('a connection that breaks after the request may have had an effect', async 
   expect(await failure(url, 1_000)).toMatchObject({ effect: 'unknown' });
 });
 
-test('an answer without end is not read to its end', async () => {
+test('an endless response body is cut off', async () => {
   const url = await serving((_, response) => {
     response.end('x'.repeat(1_000_001));
   });
   expect(await failure(url, 5_000)).toMatchObject({ message: expect.stringContaining('1000000 bytes') });
 });
 
-test('without time left nothing is sent', async () => {
+test('no request is sent after the deadline', async () => {
   let asked = 0;
   const url = await serving((_, response) => {
     asked += 1;

@@ -187,7 +187,7 @@ describe('a button', () => {
   });
 
   test.each(['modal:decline', 'approve', 'retry'])(
-    '%s whose dialog Slack does not open is told so at once, with what else there is, and not handed over',
+    '%s is not forwarded if Slack does not open its dialog, and the user gets the alternatives at once',
     async (actionId) => {
       world.slack = ({ host }) =>
         new Response(host === 'hooks.slack.com' ? 'ok' : JSON.stringify({ ok: false, error: 'expired_trigger_id' }));
@@ -283,7 +283,7 @@ describe("a dialog's submission", () => {
     ],
     ['that is answered with what is not JSON', () => new Response('<html>'), formatSubmitFailure('unknown')],
   ];
-  test.each(failures)('%s shows it at the first input', async (_, play, words) => {
+  test.each(failures)('%s shows an error at the first input', async (_, play, words) => {
     world.lambda = play;
     const blocks = [
       { type: 'section', block_id: 's' },

@@ -15,7 +15,7 @@ test.each([
   ['has no threads', { restriction: 'restricted_action_non_threadable_channel' as const }, {}, /threads/],
   ['is gone', { id: 'C0OTHER' }, {}, /C0DR|slack\.channel/],
   ['is well, and the token is dead', {}, { botToken: 'xoxb-another' }, /copy it again/],
-])('the hourly look fails if the channel %s', async (_, change, spec, why) => {
+])('the hourly check fails if the channel %s', async (_, change, spec, why) => {
   const world = new NotifyWorld(asked());
   await world.during(requireChannelAccess(world.slack, 'C0DR'));
   const { workspace } = world.simulated;
@@ -24,7 +24,7 @@ test.each([
   await expect(world.during(requireChannelAccess(world.slack, 'C0DR'))).rejects.toThrow(why);
 });
 
-test('a Slack that does not answer says nothing of the channel', async () => {
+test('the channel is not judged if Slack does not answer', async () => {
   const world = new NotifyWorld(asked());
   world.simulated.faults.set('hang');
   await world.during(requireChannelAccess(world.slack, 'C0DR'));

@@ -56,7 +56,7 @@ describe('an accepted request', () => {
     expect((await world.answer({ ...event, headers })).statusCode).toBe(200);
   });
 
-  test('the Events API learns its challenge, signed', async () => {
+  test('a signed challenge of the Events API is echoed', async () => {
     const body = JSON.stringify({ type: 'url_verification', challenge: 'c', token: 't' });
     const answer = await world.answer(signedEvent(body, { contentType: 'application/json' }));
     expect(answer.statusCode).toBe(200);
@@ -189,7 +189,7 @@ describe('a signed request for another app or workspace', () => {
     expect(JSON.parse(answer.body).errors.region).toBe(FOREIGN_APP_TEXT);
   });
 
-  test('a request that names no app is not ours', async () => {
+  test('a request without an app id is refused', async () => {
     const body = new URLSearchParams(command('promote'));
     body.delete('api_app_id');
     expect(APP).not.toBe('');
@@ -225,7 +225,7 @@ describe('the key of the self-test', () => {
     expect(forwarded()).toBe(0);
   });
 
-  test('is not Slack’s signature, nor is Slack’s the self-test’s', async () => {
+  test('and Slack’s signing secret are not interchangeable', async () => {
     expect((await world.answer(withKey(command('self-test', actor), false))).statusCode).toBe(401);
     const slacks = signedEvent(command('self-test', actor), { isSelfTest: true });
     expect((await world.answer(slacks)).statusCode).toBe(401);
@@ -245,7 +245,7 @@ describe('the two secrets', () => {
     expect(world.to('secretsmanager.')).toHaveLength(4);
   });
 
-  test('rotated, is what signs from then on', async () => {
+  test('a rotated signing secret is used from then on', async () => {
     await world.answer(signedEvent(command('a')));
     world.secrets = { signing: 'rotated-secret', token: 'xoxb-2' };
     world.now_ms += 15_000;
@@ -255,7 +255,7 @@ describe('the two secrets', () => {
     expect(await world.answer(rotated)).toMatchObject({ statusCode: 200, body: '' });
   });
 
-  test('that cannot be read at first is tried twice, told in words, and starts nothing', async () => {
+  test('a failed first read is tried twice, is explained to the user, and starts nothing', async () => {
     world.secretsManager = () => new Response('{}', { status: 500 });
     const answer = await world.answer(signedEvent(command('promote')));
     expect(world.to('secretsmanager.')).toHaveLength(4);
@@ -266,7 +266,7 @@ describe('the two secrets', () => {
   test.each([
     ['fails', () => new Response('{}', { status: 500 })],
     ['never answers', never],
-  ])('a bot token whose reading %s costs the dialog and nothing else', async (_, read) => {
+  ])('if reading the bot token %s, only the dialog is lost', async (_, read) => {
     const { secretsManager } = world;
     world.secretsManager = (sent) =>
       (sent.body as { SecretId: string }).SecretId === 'token' ? read(sent) : secretsManager(sent);
@@ -277,14 +277,14 @@ describe('the two secrets', () => {
     expect(world.to('slack.')).toEqual([]);
   });
 
-  test('that cannot be read makes Slack mark a button as failed', async () => {
+  test('an unreadable signing secret makes Slack mark a button as failed', async () => {
     world.secretsManager = () => new Response('{}', { status: 500 });
     expect((await world.answer(signedEvent(interaction({ type: 'block_actions' })))).statusCode).toBe(503);
     const event = signedEvent('{"type":"event_callback"}', { contentType: 'application/json' });
     expect((await world.answer(event)).statusCode).toBe(503);
   });
 
-  test('that cannot be read again goes on serving', async () => {
+  test('the cached secret stays in use if it cannot be read again', async () => {
     await world.answer(signedEvent(command('a')));
     world.secretsManager = () => new Response('{}', { status: 500 });
     world.now_ms += 5 * 60_000;
@@ -292,7 +292,7 @@ describe('the two secrets', () => {
     expect(await world.answer(event)).toMatchObject({ statusCode: 200, body: '' });
   });
 
-  test('of another shape verifies nothing and is never printed', async () => {
+  test('a malformed secret verifies nothing and is never printed', async () => {
     world.secretsManager = () => new Response(JSON.stringify({ SecretString: '{"signing_secret": "hush"}' }));
     const answer = await world.answer(signedEvent(command('promote')));
     expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
@@ -310,7 +310,7 @@ describe('the two secrets', () => {
 test.each([
   ['another secret', 0, /signature does not match.*dispatch_failed.*npx muster setup --secrets/],
   ['an old timestamp', 302, /timestamp is not current/],
-])('a request with %s is logged in one line, which has nothing of it', async (_, age_s, cause) => {
+])('a request with %s is logged in one line, without any of its content', async (_, age_s, cause) => {
   await world.answer(signedEvent(command('hush'), { secret: 'another', timestamp_s: now_s() - age_s }));
   const lines = vi.mocked(console.error).mock.calls;
   expect(lines).toEqual([[{ text: expect.stringMatching(cause) }]]);

@@ -216,7 +216,7 @@ describe('close', () => {
     const of = at(100, [...asked, ended('scale-out', 90, 'failed')], [], [ABORT]);
     expect(getCloseOutcome(await requireOperation(of.world, ID), of.world.config).outcome).toBe('aborted');
   });
-  test('accepts no abort from there on, then writes the end, once', async () => {
+  test('blocks further aborts, then writes the operation’s end once', async () => {
     const of = at(100, [...asked, decision(1, 'declined', 80)]);
     await of.run(close);
     await of.run(close);
@@ -303,7 +303,7 @@ describe('report', () => {
     const of = at(100, events, [yes], aborts);
     expect([await of.run(report), of.types()]).toEqual(['stop', []]);
   });
-  test('takes its place before an abort, and writes everything once', async () => {
+  test('writes to the abort stream ahead of any abort, and records everything once', async () => {
     const of = at(100, verified('done'), [yes]);
     await of.run(report);
     expect(await of.run(report)).toBe('done');
@@ -359,7 +359,7 @@ describe('confirm, the self-test’s last step', () => {
     await of.run(confirm);
     expect(of.told()).toMatchObject([{ type: 'operation-ended', data: { outcome: 'succeeded' } }]);
   });
-  test('fails after six minutes without one, and not before', async () => {
+  test('fails after six minutes without a message, and not before', async () => {
     expect(await at(60 + 359, approved, [yes]).run(confirm)).toBe('again');
     const of = at(60 + 360, approved, [yes]);
     expect([await of.run(confirm), of.told()]).toMatchObject(['done', [{ data: { outcome: 'failed' } }]]);

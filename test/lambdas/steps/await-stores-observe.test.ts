@@ -44,7 +44,7 @@ function createContext(data: readonly StoreConfig[], movedAt_s?: number) {
 }
 
 describe('the stores of a failback', () => {
-  test('cost no call if there are none, and a table none to S3', async () => {
+  test('need no call if there are none, and no S3 call for a table', async () => {
     const calls = fakeAws(storeAnswers());
     expect((await observeStoreSync(createContext([]))).stores).toEqual([]);
     expect(calls).toEqual([]);

@@ -58,7 +58,7 @@ test('without a rule people get the commands, with the rules that the bucket has
   expect(job).toContain(`--description ${operation.id}/photos-usw2 `);
 });
 
-test('the new rule takes no priority of another one, and replaces its own one that was switched off', () => {
+test('the suggested rule uses a free priority, and replaces Muster’s own disabled rule', () => {
   const archive = { ID: 'to-archive', Priority: 2, Filter: { Prefix: '' } };
   const decision = decide(bucket(0, { rules: known([archive, { ID: 'to-photos-use1', Priority: 7 }]) }));
   if (decision.do !== 'pause') throw new Error(decision.do);
@@ -130,7 +130,7 @@ test('a rule that is newer than the move away needs a job that has copied every 
   }
 });
 
-test('failed copies need a newer job, and no Retry alone', () => {
+test('failed copies need a newer batch job; Retry alone does not clear them', () => {
   const failing = bucket(0, {
     failedCopies: failed(4),
   });
@@ -143,7 +143,7 @@ test('failed copies need a newer job, and no Retry alone', () => {
   });
 });
 
-test('a job or a rule’s age that AWS does not tell counts as no copy', () => {
+test('objects do not count as copied if AWS does not report the job or the rule’s age', () => {
   const denied = unknown('AccessDenied');
   expect(decide(bucket(0), 60, { doRulesPredateMove: denied, job: known(undefined) })).toMatchObject({ do: 'wait' });
   expect(decide(bucket(0), 601, { doRulesPredateMove: known(false), job: denied })).toMatchObject({

@@ -29,15 +29,15 @@ const copying = members('standby').map((one) =>
 
 const NO_STORES = { stores: [], backfillEvidence: [], earliestWriteAt: later(0) };
 
-describe('home is in step', () => {
-  test('when it has stayed close for five minutes, and not a second before', () => {
+describe('home’s database counts as in sync', () => {
+  test('after exactly five minutes of low lag', () => {
     expect(decideSync(lag(999), context([since(NOW - 299)]))).toMatchObject({ do: 'wait' });
     expect(decideSync(lag(999), context([since(NOW - 300)]))).toMatchObject({ do: 'done', outcome: 'done' });
   });
-  test('not at the first look, however close it is', () => {
+  test('not at the first check, however low the lag', () => {
     expect(decideSync(lag(0), context())).toMatchObject({ do: 'wait' });
   });
-  test('counted again after it fell back', () => {
+  test('only after a new wait if the lag rose again', () => {
     const fell = [since(100), noted({ kind: 'out-of-sync', says: '3 s behind' }, 200)];
     expect(decideSync(lag(0), context(fell))).toMatchObject({ do: 'wait' });
     expect(decideSync(lag(0), context([...fell, since(NOW - 301)]))).toMatchObject({ do: 'done' });
@@ -56,7 +56,7 @@ describe('home is in step', () => {
     ['it has no instance', standby({ instances: [] }), /no instance/],
     ['its cluster cannot be seen', home({ standbyCluster: unknown('AccessDenied') }), /AccessDenied/],
     ['nothing can be seen', unknown('TimeoutError'), /TimeoutError/],
-  ])('not while %s, however long it was before, and that is news once', (_, seen, why) => {
+  ])('not while %s, however long it was in sync before, which is reported once', (_, seen, why) => {
     const was = context([since(100)]);
     expect(decideSync(seen, was)).toMatchObject({ do: 'wait', why: expect.stringMatching(why) });
     const told = awaitSync.listEventsToRecord?.({ database: seen, storeSync: NO_STORES }, was as never) ?? [];
@@ -82,7 +82,7 @@ describe('home is in step', () => {
     [3_599, 60],
     [3_600, 120],
     [4 * 3_600, 300],
-  ])('looked at after %i s every %i s', (elapsed_s, every_s) => {
+  ])('by checks that, after %i s, come every %i s', (elapsed_s, every_s) => {
     expect(decideSync(lag(9_999), context([], elapsed_s))).toMatchObject({ every_s });
   });
 });

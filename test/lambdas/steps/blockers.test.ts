@@ -45,14 +45,14 @@ describe('before a planned promote', () => {
     hasSets();
     expect(await findPlannedMoveBlocker(promote())).toEqual({ why: expect.stringContaining('no such record') });
   });
-  test('so does a load balancer that no longer exists, but not a silent resolver', async () => {
+  test('a deleted load balancer needs people, but a silent resolver does not', async () => {
     hasSets(alias(home.target));
     net.resolve = () => undefined;
     expect(await findPlannedMoveBlocker(promote())).toEqual({ why: expect.stringContaining(standby.target) });
     net.resolve = () => new Error('ETIMEOUT');
     expect(await findPlannedMoveBlocker(promote())).toBeUndefined();
   });
-  test('a busy Route 53 may pass, and matters only where it moves the users', async () => {
+  test('a throttled Route 53 is a transient blocker, and only if it has to move the users', async () => {
     fakeAws({ ListResourceRecordSets: no('Throttling') });
     expect(await findPlannedMoveBlocker(promote())).toMatchObject({ isTransient: true });
     expect(await findPlannedMoveBlocker(promote(shop()))).toBeUndefined();
@@ -89,7 +89,7 @@ test.each([
     () => promote(byRecord, [acted('promote-database', FAILOVER, 110, undefined, true)]),
   ],
   ['people who have skipped the check', () => promote(byRecord, [ended('preflight', 110, 'skipped')])],
-])('nothing holds up %s', async (_, createContext) => {
+])('no blocker is checked for %s', async (_, createContext) => {
   const calls = hasSets();
   expect([await findPlannedMoveBlocker(createContext()), calls]).toEqual([undefined, []]);
 });
@@ -142,7 +142,7 @@ test.each([
   [{ why: 'x' }, 0, 'pause'],
   [{ why: 'x', isTransient: true }, 179, 'wait'],
   [{ why: 'x', isTransient: true }, 180, 'pause'],
-] as const)('%o after %i s: %s', (blocker, elapsed_s, expected) => {
+] as const)('the blocker %o after %i s leads to: %s', (blocker, elapsed_s, expected) => {
   expect(decideOnMoveBlocker(blocker, elapsed_s).do).toBe(expected);
 });
 
@@ -156,7 +156,7 @@ describe('right before a switchover', () => {
     hasSets();
     expect((await promoteDatabase.observe(ready(checked_s))).blocker !== undefined).toBe(isBlocked);
   });
-  test('a passing blocker is waited out, however long the fence took', () => {
+  test('a transient blocker is waited for, however long the fence took', () => {
     const seen = {
       database: known(database()),
       homeFence: undefined,
@@ -164,7 +164,7 @@ describe('right before a switchover', () => {
     };
     expect(promoteDatabase.decide(seen, { ...ready(100), elapsed_s: 600 }).do).toBe('wait');
   });
-  test('a blocker keeps the call back', () => {
+  test('a blocker prevents the call', () => {
     const seen = { database: known(database()), homeFence: undefined };
     expect(promoteDatabase.decide(seen, ready(100)).do).toBe('change');
     expect(promoteDatabase.decide({ ...seen, blocker: { why: 'x' } }, ready(100)).do).toBe('pause');
@@ -192,7 +192,7 @@ describe('a table with one writing region', () => {
   });
 });
 
-describe('what a move needs was deleted', () => {
+describe('the check for deleted resources that a move needs', () => {
   const sets = {
     ResourceRecordSets: [alias(home.target, { Failover: 'PRIMARY', SetIdentifier: 'a', HealthCheckId: 'hc' })],
   };
@@ -205,7 +205,7 @@ describe('what a move needs was deleted', () => {
     fakeAws({ HeadBucket });
     expect(await findPlannedMoveBlocker(promote(shop()))).toEqual(why && { why: expect.stringContaining(why) });
   });
-  test('it is read once, in preflight', async () => {
+  test('runs once, in preflight', async () => {
     const calls = fakeAws({ ListResourceRecordSets: sets, HeadBucket: no('NotFound') });
     await findPlannedMoveBlocker(promote(shop(), [ended('preflight', 110)]));
     expect(calls.map(({ name }) => name)).toEqual(['ListResourceRecordSets']);
@@ -276,7 +276,7 @@ describe('routing controls', () => {
     [no('ResourceNotFoundException'), { why: expect.stringContaining(controls.home) }],
     [silence(), { why: expect.stringContaining('No endpoint'), isTransient: true }],
     [no('AccessDeniedException'), undefined],
-  ])('a control answers %s', async (answer, blocker) => {
+  ])('are checked for a blocker if a control answers %s', async (answer, blocker) => {
     fakeAws({ GetRoutingControlState: answer });
     expect(await findPlannedMoveBlocker(promote(app))).toEqual(blocker);
   });
@@ -286,16 +286,19 @@ test.each([
   ['420', true, undefined],
   ['900', true, expect.stringContaining('wait 15 min while web drains in us-east-1')],
   ['900', false, undefined],
-])('a drain of %s s, with a one-region table: %s', async (Value, isOneRegion, why) => {
-  fakeAws({
-    ListResourceRecordSets: { ResourceRecordSets: [alias(home.target)] },
-    DescribeTargetGroupAttributes: { Attributes: [{ Key: 'deregistration_delay.timeout_seconds', Value }] },
-  });
-  const data = isOneRegion ? [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] : [];
-  const services = byRecord.services.map((one) => ({
-    ...one,
-    home: { ...one.home, targetGroupArn: 'arn:group' },
-  }));
-  const app = { ...byRecord, database: { kind: 'none' }, data, services } as typeof byRecord;
-  expect((await findPlannedMoveBlocker(promote(app)))?.why).toEqual(why);
-});
+])(
+  'a long drain blocks only a move with a one-region table (%s s, such a table: %s)',
+  async (Value, isOneRegion, why) => {
+    fakeAws({
+      ListResourceRecordSets: { ResourceRecordSets: [alias(home.target)] },
+      DescribeTargetGroupAttributes: { Attributes: [{ Key: 'deregistration_delay.timeout_seconds', Value }] },
+    });
+    const data = isOneRegion ? [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] : [];
+    const services = byRecord.services.map((one) => ({
+      ...one,
+      home: { ...one.home, targetGroupArn: 'arn:group' },
+    }));
+    const app = { ...byRecord, database: { kind: 'none' }, data, services } as typeof byRecord;
+    expect((await findPlannedMoveBlocker(promote(app)))?.why).toEqual(why);
+  },
+);

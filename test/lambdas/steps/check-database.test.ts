@@ -17,7 +17,7 @@ const cluster = (change: object) =>
     ...change,
   });
 
-describe('cluster, membership and lag', () => {
+describe('a drill’s check of the cluster, its membership and its lag', () => {
   test.each([
     ['all is well', {}, ['pass', 'pass', 'pass']],
     ['a lag beyond what may be lost', { lag: known({ lag_ms: 60_001, age_s: 5 }) }, ['pass', 'pass', 'fail']],

@@ -55,14 +55,14 @@ test('the end of a rehearsal stops the tasks that it started in the standby', as
   expect(await cleanedUp(DRILL)).toMatchObject({ counts: [1], rollback: { left: [] }, isOver: true });
 });
 
-test('it keeps them if Route 53 has sent users there meanwhile', async () => {
+test('a drill’s clean-up keeps the standby’s tasks if Route 53 has sent users there meanwhile', async () => {
   expect(await cleanedUp(DRILL, { ...AT_HOME, users: ['us-west-2'] })).toMatchObject({
     counts: [],
     rollback: { left: [{ why: { code: 'users-there' } }] },
   });
 });
 
-test('it takes none from an operation that has the application’s lock by then, and says whose they are', async () => {
+test('a drill’s clean-up leaves the tasks to an operation that now holds the lock, and names it', async () => {
   const promote = 'promote-shop-20261120-2316-0bad';
   expect(await cleanedUp(promote)).toMatchObject({
     counts: [],

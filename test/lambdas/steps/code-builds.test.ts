@@ -40,7 +40,7 @@ async function seen(): Promise<readonly BuildObserved[]> {
   return found.value;
 }
 
-test('a build is found again by its operation and purpose, and the same try is no second build', async () => {
+test('a build is found by its operation and purpose, and repeating an attempt starts no second build', async () => {
   simulated.seedProject({ region: STANDBY, name: 'shop-plan', commands: planWithoutChanges });
   expect(await seen()).toEqual([]);
   await builds.start(ASKED, 1, { STACK: 'home' });

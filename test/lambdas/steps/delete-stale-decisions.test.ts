@@ -48,7 +48,7 @@ const decide = (change: Change, events: readonly Timed[] = [], elapsed_s = 60) =
   deleteStale.decide({ ...IDLE, ...change }, { ...createContext(events), elapsed_s });
 const withHome = (change: Partial<typeof STALE_CLUSTER>): Change => ({ homeCluster: { ...STALE_CLUSTER, ...change } });
 
-describe('the question', () => {
+describe('the request to approve a deletion', () => {
   test('about an idle cluster names its snapshot, and needs a whole new approval of fresh facts', () => {
     expect(decide({})).toEqual({
       do: 'ask',
@@ -135,7 +135,7 @@ describe('an approved deletion', () => {
     ['no instance', [], [{ kind: 'delete-cluster', cluster: 'shop-use1' }]],
     ['only an instance that is being deleted', [leaving], [{ kind: 'delete-cluster', cluster: 'shop-use1' }]],
     ['one instance left', [leaving, ...STALE_CLUSTER.instances], []],
-  ])('without data points, of a cluster with %s', (_, instances, acts) => {
+  ])('needs connection metrics only if an instance could have clients: a cluster with %s', (_, instances, acts) => {
     expect(actsIn(decide({ ...withHome({ instances }), connectionSamples: [] }, APPROVED))).toEqual(acts);
   });
 
@@ -213,7 +213,7 @@ test('a cluster that the plan does not name is left alone', () => {
   expect(deleteStale.decide(IDLE, context)).toMatchObject({ do: 'done', outcome: 'not-needed' });
 });
 
-describe('a refusal', () => {
+describe('a deletion call that AWS refuses', () => {
   const take: Act = { kind: 'take-snapshot', snapshot: AGAIN, cluster: HOME_CLUSTER };
   const leave: Act = { kind: 'leave-global-cluster', globalCluster: 'shop', cluster: 'shop-use1' };
   const handle = (act: Act, code: string, events: readonly Timed[] = []) =>
@@ -233,7 +233,7 @@ describe('a refusal', () => {
     ['InvalidDBInstanceState', DELETE_INSTANCE, 'retry'],
     ['InvalidGlobalClusterStateFault', leave, 'retry'],
     ['AccessDenied', leave, undefined],
-  ])('with %s is tried again only if it may pass', (code, act, next) => {
+  ])('with %s is retried only if it is transient', (code, act, next) => {
     expect(handle(act, code)).toBe(next);
   });
 

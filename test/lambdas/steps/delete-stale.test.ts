@@ -259,7 +259,7 @@ describe('a client that was connected after the snapshot began', () => {
       questions: [{ plan: { database: { rebuild: { deletion: { snapshot: AGAIN } } } } }],
     });
   });
-  test('and stays is named in the question, with the time from which its writes are lost', async () => {
+  test('and is still connected is named in the request, with the time from which its writes are lost', async () => {
     const seen = look({ connectionSamples: [{ count: 1, age_s: 60 }, ...quiet] });
     const data = { step: 'delete-stale', region: 'us-east-1' } as const;
     const started: NewEvent = { type: 'step-started', by: 'step:delete-stale', data };

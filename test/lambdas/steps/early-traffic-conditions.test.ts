@@ -73,7 +73,7 @@ describe('a maintenance page', () => {
     const { calls } = await look(events, { DescribeListeners: answersWith('fixed-response') }, app);
     expect(calls).not.toContain(`${STANDBY} DescribeListeners`);
   });
-  test('gets users ahead of the team’s step `ready`, which holds them back without one', async () => {
+  test('lets users move before the team’s step `ready`, which they otherwise wait for', async () => {
     const page = { DescribeListeners: answersWith('fixed-response') };
     expect((await look(ready, page, withListener(true, withReadyStep))).decision.do).toBe('change');
     const { decision } = await look(ready, failingOver(), withReadyStep);
@@ -111,7 +111,7 @@ describe('users follow the database', () => {
     const { decision } = await look(ready, { ...failingOver(), HeadObject: {} });
     expect(decision).toEqual({ do: 'wait', why: 'users are sent there already' });
   });
-  test('and then the step leaves the last word to promote-database', async () => {
+  test('and the step then waits for the result of promote-database', async () => {
     const { decision } = await look([...ready, led], { ...globalCluster(BOTH), HeadObject: {} });
     expect(decision).toMatchObject({ do: 'wait', waitsForStep: true });
   });

@@ -57,7 +57,7 @@ describe('users are moved to the standby while Aurora works', () => {
     });
   });
 
-  test('the ledger is read for each look only while another step has the next word', () => {
+  test('each poll reads the ledger only while the step waits for another step', () => {
     const forStep = (of: Partial<EarlyTrafficObservation>, events: readonly ReturnType<typeof timed>[]): boolean =>
       'waitsForStep' in decide(seen(of), events);
     // Aurora is at work, and no event in the ledger ends that.

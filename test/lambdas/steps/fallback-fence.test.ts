@@ -42,7 +42,7 @@ test.each<[string, typeof lost, readonly Timed[], boolean]>([
   expect([...new Set(calls.map(({ region }) => region))]).toEqual(isChecked ? [HOME] : []);
 });
 
-test('a service is stopped at home', async () => {
+test('the fence before a fallback stops a service at home', async () => {
   const { context } = looking(step, 210, { app, from: healthy, events: [fenced, ...forced] });
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {}, DescribeScalableTargets: {} });
   await applyFallbackFence({ part: 'services', service: 'web', capacity: { min: 0, desired: 0, max: 24 } }, context);

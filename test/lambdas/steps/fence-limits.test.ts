@@ -110,7 +110,7 @@ test.each<[Move, number, boolean]>([
   expect(fence.delaysUsers?.(operation)).toBe(move === 'a failback');
 });
 
-test('the fence is best effort, and withdraws its question when the workers stop', () => {
+test('the fence is best effort, and ends its pause when the workers stop', () => {
   expect(fence).toMatchObject({ atLimit: 'go-on', pollsWhilePaused: true });
   const refused = fence.handleRefusal?.({ part: 'users', listener: 'arn:listener' }, throttled, PLANNED);
   expect(refused).toMatchObject({ do: 'retry', note: { kind: 'fence-refused' } });
@@ -204,7 +204,7 @@ describe('with a headless standby, the fence', () => {
     const decide = (elapsed_s: number) => step.decide(HOMES.runs, elapse(elapsed_s, context)).do;
     expect([decide(limit_s - 1), decide(limit_s)]).toEqual(['change', 'done']);
   });
-  test('has its whole time once the instance serves, to observe, decide and change', async () => {
+  test('starts its time limit only once the instance is available', async () => {
     const context = begin(headless, [serves(500)]);
     expect(step.getTimeLimit_s(app, context.operation)).toBe(415);
     expect([414, 415].map((elapsed_s) => step.decide(HOMES.runs, elapse(elapsed_s, context)).do)).toEqual([

@@ -41,7 +41,7 @@ describe('the state of home', () => {
   ])('is %s', (verdict, seen) => expect(evaluateServicesFence(seen)).toBe(verdict));
 });
 
-describe('a forced plan', () => {
+describe('the fence of a forced move', () => {
   const running = [
     ok({ min: 4, desired: 6, max: 24, running: 6 }),
     ok({ name: 'orders', min: 2, desired: 3, max: 12 }),
@@ -55,12 +55,12 @@ describe('a forced plan', () => {
   test('fences the services that answer though another does not', () => {
     expect(actsIn(decideFence([no, running[1] ?? no], at(100)))).toHaveLength(1);
   });
-  test('waits for tasks that drain, but never beyond its bound', () => {
+  test('waits for draining tasks, but never beyond its time limit', () => {
     const draining = [stopped('web', 2), stopped('orders')];
     expect(decideFence(draining, at(105)).do).toBe('wait');
     expect(decideFence(draining, at(113))).toMatchObject({ outcome: 'unconfirmed', data: { fence: 'draining' } });
   });
-  test('changes nothing after its bound', () => {
+  test('changes nothing after its time limit', () => {
     expect(decideFence(running, at(115))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
   });
   test('is done when nothing runs', () => {
@@ -74,17 +74,17 @@ describe('a forced plan', () => {
       data: { fence: 'unreachable' },
     });
   });
-  test('goes on asking a home that answered a moment ago, to its bound', () => {
+  test('keeps polling a home that answered a moment ago, until its time limit', () => {
     expect(decideFence([no, no], at(103)).do).toBe('wait');
     expect(decideFence([no, no], at(113))).toMatchObject({ outcome: 'unconfirmed', data: { fence: 'unreachable' } });
   });
-  test('gives a home that was lost three seconds, another fifteen', () => {
+  test('waits 3 s for a home that was lost, and 15 s otherwise', () => {
     expect(getBestEffortFenceLimit_s(at(100, lost).operation)).toBe(3);
     expect(getBestEffortFenceLimit_s(at(100).operation)).toBe(15);
   });
 });
 
-describe('a home whose load balancer may be closed', () => {
+describe('the fence of a home whose load balancer Muster may close', () => {
   const LISTENER =
     'arn:aws:elasticloadbalancing:us-east-1:111122223333:listener/app/shop-use1/50dc6c495c0c9188/f2f7dc8efc522ab2';
   const closable = shop(
@@ -116,20 +116,20 @@ describe('a home whose load balancer may be closed', () => {
       detail: naming(503, 'web 6'),
     });
   });
-  test('is not, while a task runs that works without users', () => {
+  test('is not confirmed while a task runs that works without users', () => {
     expect(decideFence([stopped('web', 6), stopped('orders', 1)], atHome(101), [closed]).do).toBe('wait');
   });
-  test('is not, while the listener was not seen to be closed', () => {
+  test('is not confirmed until the listener is seen closed', () => {
     expect(decideFence([stopped('web', 6), stopped('orders')], atHome(101), [no]).do).toBe('wait');
   });
-  test('is not, while one of two listeners was not seen to be closed', () => {
+  test('is not confirmed until both listeners are seen closed', () => {
     expect(decideFence([stopped('web', 6), stopped('orders')], atHome(101), [closed, no]).do).toBe('wait');
   });
-  test('is not, while a worker drains behind the load balancer', () => {
+  test('is not confirmed while a worker drains behind the load balancer', () => {
     const app = { ...closable, services: closable.services.map((one) => ({ ...one, worker: true })) };
     expect(decideFence([stopped('web', 6), stopped('orders')], at(101, impaired, app), [closed]).do).toBe('wait');
   });
-  test('has its tasks stopped even if its 503 rule is not possible, and the reason is named with its fix', () => {
+  test('stops the tasks even if the 503 rule is not possible, and names the reason and its fix', () => {
     const barred = door({ blocker: 'priority 1 is taken by another rule: give that rule a higher number' });
     const decision = decideFence([stopped('web', 6), stopped('orders')], atHome(114), [barred]);
     expect(decision).toMatchObject({
@@ -137,7 +137,7 @@ describe('a home whose load balancer may be closed', () => {
       detail: naming('priority 1'),
     });
   });
-  test('is left open in a planned move: users are served there until the writer moves', () => {
+  test('leaves it open in a planned move, because home serves users until the writer moves', () => {
     expect(fence.definition.describe(planned('healthy').plan, closable)).toMatchObject({ applies: false });
     expect(fence.definition.describe(impaired.plan, closable)).toMatchObject({
       calls: ['elasticloadbalancing:CreateRule', 'application-autoscaling:RegisterScalableTarget', 'ecs:UpdateService'],
@@ -166,7 +166,7 @@ describe('a planned move', () => {
       outcome: 'done',
     });
   });
-  test('waits until its workers are seen stopped, and then asks people, unless home is lost', () => {
+  test('waits until its workers are seen stopped, and pauses at its time limit unless home is lost', () => {
     const draining = [stopped('orders', 1)];
     expect(getFenceTimeLimit_s(at(100, healthy, working).operation)).toBe(130);
     expect(decideFence(draining, at(120, healthy, working)).do).toBe('wait');

@@ -77,7 +77,7 @@ test.each([
   expect(await poll(310, [closed, event])).toMatchObject({ gate: 'opening' });
 });
 
-test('after a total loss the gate asks nothing', async () => {
+test('after a total loss of home the gate makes no check', async () => {
   expect([await poll(110, [], planned('lost')), net.sent]).toMatchObject([{ do: 'change' }, []]);
 });
 

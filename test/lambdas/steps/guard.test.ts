@@ -42,7 +42,7 @@ function stage(recent: readonly Operation[] = [], events?: readonly Timed[], own
   };
 }
 
-describe('an observation', () => {
+describe('the guard’s observation', () => {
   test('is shared while it runs, and for 5 seconds after its end', async () => {
     const { guard, seen } = stage();
     seen.whileObserving = () => (seen.now_ms += 9_000);
@@ -60,7 +60,7 @@ describe('an observation', () => {
     await guard.check({ kind: 'start-worker', region: HOME, section: 'workers', name: 'nightly' });
     expect(seen.count).toBe(2);
   });
-  test('is repeated after 5 seconds on request, and a peek makes none', async () => {
+  test('is refreshed on request after 5 seconds, but never by a peek', async () => {
     const { guard, seen } = stage();
     expect(guard.peekPlacement()).toBeUndefined();
     const times = [await guard.observePlacement(), await guard.waitAndObserve(), await guard.peekPlacement()];
@@ -95,7 +95,7 @@ describe('the ledger is read right before a change', () => {
     expect(await stage([asking], [], ID).guard.check(LOWER)).toBeUndefined();
     expect(await stage([asking], [], 'another').guard.check(LOWER)).toEqual({ code: 'in-use', operation: ID });
   });
-  test('and the intent of an older move stays in force behind a request', async () => {
+  test('and an older move’s intent stays in force while a newer request waits', async () => {
     expect((await stage([asking, promoted('fenced')], []).guard.check(KEEP))?.code).toBe('moved');
   });
 });

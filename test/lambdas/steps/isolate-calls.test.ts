@@ -137,7 +137,7 @@ test('a silent FIS is waited for, and the users are still checked', async () => 
   expect(net.sent.map(({ method }) => method)).toContain('POST');
 });
 
-test('the step has time for the start, the experiment and FIS, and never goes on unseen once it has cut something off', () => {
+test('the isolate step has time for the start, the experiment and FIS, and never continues unconfirmed after the cut', () => {
   const withMinutes = (for_minutes: number) =>
     ({ ...app, drill: { ...app.drill, isolate: { subnets: [], for_minutes } } }) as typeof app;
   expect([5, 30].map((minutes) => isolate.getTimeLimit_s(withMinutes(minutes), BASE.operation) / 60)).toEqual([22, 47]);
@@ -148,7 +148,7 @@ test('the step has time for the start, the experiment and FIS, and never goes on
   expect(isolate).toMatchObject({ atLimit: 'go-on', pollsWhilePaused: true, pollInterval_s: 5 });
 });
 
-test('only what users meet during the experiment is noted, and the checks of verify prove nothing about it', () => {
+test('only health checks during the experiment are recorded, and those of verify do not count', () => {
   const notes = (observation: IsolationObservation) =>
     isolate.listEventsToRecord?.(observation, at(200)).map(({ data }) => data);
   expect(notes(fis('running'))).toEqual([{ step: 'isolate', note: { kind: 'checks-pass', since: later(200) } }]);
@@ -188,7 +188,7 @@ test.each([
   ]);
 });
 
-test('a real move has no such result', () => {
+test('a real move has no isolation result', () => {
   const operation = approvedOperation([], real, termsWith(app));
   expect([findIsolationResult(operation), wasIsolationStopped(operation)]).toEqual([undefined, false]);
 });

@@ -36,18 +36,18 @@ const fis = (status: string, users: IsolationObservation = SERVED) =>
     experimentResult: { ok: true, value: { state: { status, reason: 'Its reason.' }, endTime: new Date(later(400)) } },
   }) as IsolationObservation;
 
-test('it applies only to a live drill with the key that is still planned', () => {
+test('the isolate step applies only to a live drill that has isolation configured and is still a planned move', () => {
   const applies = (change: object, of = app) => isolate.definition.describe({ ...drill.plan, ...change }, of).applies;
   expect(applies({})).toBe(true);
   const others = [{ drill: undefined }, { forced: true }, { kind: 'failback' }].map((change) => applies(change));
   expect([...others, applies({}, shop())]).toEqual([false, false, false, false]);
 });
 
-describe('the start', () => {
+describe('the start of the experiment', () => {
   const RINGING = { ...SERVED, alarmsProblem: 'the alarm rings' };
   const notMeasured = (text: string) => ({ do: 'done', outcome: 'unconfirmed', detail: naming(text) });
 
-  test('waits five minutes for the alarms and the users, and then cuts nothing off', () => {
+  test('is given up after five minutes of waiting for healthy alarms and users', () => {
     expect(actsIn(isolate.decide(SERVED, at(101)))).toEqual([START]);
     for (const observation of [RINGING, DOWN]) {
       expect(isolate.decide(observation, at(399)).do).toBe('wait');
@@ -97,7 +97,7 @@ describe('the experiment', () => {
     expect(isolate.decide(fis(status), at(410, events))).toEqual({ do: 'done', outcome, detail, data: { result } });
   });
 
-  test('is not measured if the step was away at its end', () => {
+  test('is not measured if the step was not running when it ended', () => {
     expect(isolate.decide(fis('completed'), at(520, CHECKED))).toMatchObject({ data: { result: 'not-measured' } });
   });
 
@@ -133,7 +133,7 @@ describe('the experiment', () => {
   });
 });
 
-describe('an observation', () => {
+describe('the isolate step’s observation', () => {
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     net.resolve = (_, name) => [name.includes('use1') ? '192.0.2.1' : '203.0.113.1'];

@@ -31,7 +31,7 @@ test('a neighbour that works in the region being left still writes to the cache'
   expect(await findOtherAppWritingToCache('ldgnf-own', contextOf('healthy'))).toBeUndefined();
 });
 
-test('a lost region has no writer', async () => {
+test('a neighbour in a lost region does not count as writing to the cache', async () => {
   expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('lost'))).toBeUndefined();
 });
 

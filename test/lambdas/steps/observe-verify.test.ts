@@ -74,7 +74,7 @@ function atCheck(nth: number, reply: Reply | Error): void {
 }
 
 describe('a verification in which all is well', () => {
-  test('asks the health address as often as configured, through every resolver, and writes once', async () => {
+  test('calls the health endpoint as often as configured, through every resolver, and writes once', async () => {
     const { decision, calls } = await look();
     expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { checks: 3, writtenAt: expect.any(String) } });
     // 3 in a row through 2 resolvers; the write takes the first answer.
@@ -93,7 +93,7 @@ describe('a verification in which all is well', () => {
       expect([host, port, servername, headers['host']]).toEqual([STANDBY_IP, 443, RECORD, RECORD]);
     }
   });
-  test('as many as muster.yaml says, and no write where it names no address', async () => {
+  test('makes the configured number of checks, and no write without a writeUrl', async () => {
     const { decision } = await look(
       quiet,
       app((raw) => void Object.assign(raw, { inARow: 1, writeUrl: undefined })),
@@ -117,7 +117,7 @@ describe('a verification notices', () => {
     expect(writes()).toEqual([]);
   });
   test.each([100, 199, 300, 301, 304, 400, 404, 429, 500, 502, 503, undefined])(
-    'HTTP %s of the health address',
+    'HTTP %s from the health endpoint',
     async (status) => {
       atCheck(1, status === undefined ? {} : { status });
       expect((await look()).decision).toMatchObject({
@@ -137,7 +137,7 @@ describe('a verification notices', () => {
       why: expect.stringContaining('203.0.113.1'),
     });
   });
-  test('a health address that never answers', async () => {
+  test('a health endpoint that never answers', async () => {
     net.ask = ({ path }) => (path === '/healthz' ? 'silence' : { status: 200 });
     expect((await look()).decision).toMatchObject({
       do: 'wait',
@@ -179,18 +179,18 @@ describe('a verification notices', () => {
       });
     },
   );
-  test('that no resolver answers: what was not seen is not done', async () => {
+  test('that no resolver answers, and does not report success', async () => {
     const well = net.resolve;
     net.resolve = (resolver, name, type) => (name === RECORD ? servfail : well(resolver, name, type));
     expect((await look()).decision).toEqual({ do: 'wait', why: naming('1.1.1.1', '8.8.8.8') });
   });
-  test('that one that answers points elsewhere while the other is silent', async () => {
+  test('that one resolver points elsewhere while the other is silent', async () => {
     const well = net.resolve;
     net.resolve = (resolver, name, type) =>
       name !== RECORD ? well(resolver, name, type) : resolver === '1.1.1.1' ? servfail : [HOME_IP];
     expect((await look()).decision).toMatchObject({ do: 'wait', why: expect.stringMatching(/8\.8\.8\.8 .*home/) });
   });
-  test('and a home whose name is lost with it is not waited for', async () => {
+  test('that a lost home’s name does not resolve, and does not wait for it', async () => {
     const well = net.resolve;
     net.resolve = (resolver, name, type) => (name === HOME_LB ? servfail : well(resolver, name, type));
     expect((await look()).decision).toMatchObject({ do: 'done' });
@@ -243,13 +243,13 @@ describe('a verification notices', () => {
   const ringing = (list: 'MetricAlarms' | 'CompositeAlarms'): Answer => ({
     [list]: [{ AlarmName: 'shop-no-healthy-targets', StateValue: 'ALARM' }],
   });
-  test.each(['MetricAlarms', 'CompositeAlarms'] as const)('an alarm that rings among the %s', async (list) => {
+  test.each(['MetricAlarms', 'CompositeAlarms'] as const)('a firing alarm among the %s', async (list) => {
     expect((await look(ringing(list))).decision).toEqual({ do: 'wait', why: naming('shop-no-healthy-targets') });
   });
   test.each([
     [silence(), 'no answer'],
     [fails(), 'InternalFailure'],
-  ])('that CloudWatch does not say whether one rings, and claims nothing of the alarms (%s)', async (error, why) => {
+  ])('that CloudWatch does not report the alarms, and claims nothing about them (%s)', async (error, why) => {
     const unseen = [expect.stringMatching(new RegExp(`alarms .*${why}`))];
     expect((await look(error)).decision).toMatchObject({ do: 'done', detail: naming(why), data: { unseen } });
   });
@@ -318,7 +318,7 @@ describe('the region that users reach', () => {
     // A missing AAAA record routes no user away.
     expect(await families(undefined)).toMatchObject({ value: { answer: 'standby', addresses: [STANDBY_IP] } });
   });
-  test('is what the application says, asked by the very name', async () => {
+  test('is the one that the application reports when called by the users’ host name', async () => {
     net.ask = ({ servername }) => ({
       status: 503,
       headers: { 'x-region': servername === RECORD ? 'us-west-2' : 'us-east-1' },
@@ -333,8 +333,8 @@ describe('the region that users reach', () => {
   });
 });
 
-describe('one request', () => {
-  test('has what was answered, by lower-case names, and not more of the body than is needed', async () => {
+describe('an HTTP request', () => {
+  test('returns the response with lower-case header names and a truncated body', async () => {
     net.ask = () => ({ status: 201, body: 'x'.repeat(3_000), headers: { 'X-A': 'b', 'set-cookie': ['c', 'd'] } });
     const answer = await sendHttpsRequest('GET', 'https://shop.example.com:8443/a?b=c', STANDBY_IP, 1_000);
     expect(answer).toMatchObject({ status: 201, headers: { 'x-a': 'b', 'set-cookie': 'c, d' } });
@@ -352,19 +352,19 @@ describe('one request', () => {
   });
 });
 
-describe('one resolver', () => {
+describe('a DNS resolver', () => {
   test.each(['ENOTFOUND', 'ENODATA'])('that says %s has no addresses', async (code) => {
     net.resolve = () => Object.assign(new Error(code), { code });
     expect(await resolveAddresses('1.1.1.1', RECORD, 1_000)).toEqual([]);
   });
   test.each(['ETIMEOUT', 'ESERVFAIL', 'ECONNREFUSED', undefined])(
-    'that fails with %s has not said that there is none',
+    'that fails with %s does not count as an empty answer',
     async (code) => {
       net.resolve = () => Object.assign(new Error('no'), { code });
       await expect(resolveAddresses('1.1.1.1', RECORD, 1_000)).rejects.toThrow('no');
     },
   );
-  test('is the one that is asked, for the type that is asked', async () => {
+  test('receives the query itself, with the requested record type', async () => {
     net.resolve = (resolver, _, type) =>
       resolver === '9.9.9.9' && type === 'AAAA' ? ['2001:db8::9', '2001:db8::1'] : [];
     expect(await resolveAddresses('9.9.9.9', RECORD, 1_000, 'AAAA')).toEqual(['2001:db8::1', '2001:db8::9']);

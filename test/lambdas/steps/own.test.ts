@@ -12,14 +12,17 @@ test.each([
   ...['', 'null', 'OK', '"done"', '{"status":"DONE"}', '{"statusCode":200}', '{"status":"done","detail":7}'].map(
     (body) => [body, 'failed', /^pods gave no valid answer\. It must return/] as const,
   ),
-] as const)('the answer %#', (body, status, says) => {
-  expect(parseOwnFunctionAnswer('pods', { body, error: undefined })).toEqual({
-    status,
-    description: typeof says === 'string' ? says : expect.stringMatching(says),
-  });
-});
+] as const)(
+  'the response of a team’s function is parsed into a status and a description (%#)',
+  (body, status, says) => {
+    expect(parseOwnFunctionAnswer('pods', { body, error: undefined })).toEqual({
+      status,
+      description: typeof says === 'string' ? says : expect.stringMatching(says),
+    });
+  },
+);
 
-test('an exception fails, whatever it contains', () => {
+test('an exception in a team’s function is a failure, whatever it contains', () => {
   const body = '{"status":"done","errorMessage":"Task timed out"}';
   expect(parseOwnFunctionAnswer('pods', { body, error: body })).toEqual({
     status: 'failed',

@@ -150,7 +150,7 @@ describe('a home that has recovered since the approval', () => {
     expect(await findAt(200, 4)).toMatchObject({ why: expect.stringContaining('Users are served again') });
   });
 
-  test('holds none that was just approved, was planned without an outage, or met ten lucky checks', async () => {
+  test('holds no move that was just approved, was planned without an outage, or saw ten checks pass by chance', async () => {
     expect([await findAt(110, 4), await findAt(200, 10), await findAt(200, 4, 10)]).toEqual([
       undefined,
       undefined,

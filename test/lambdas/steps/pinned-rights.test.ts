@@ -191,7 +191,7 @@ describe('the rights of a step', () => {
       'wake-execution',
     ]);
   });
-  test('the requester alone may skip only what costs no more than some time', () => {
+  test('the requester alone may skip only steps whose omission costs nothing but time', () => {
     const alone = STEP_DEFINITIONS.filter(
       (one) => one.afterCrash === 'ask-people' && one.noSkipReason === undefined && !one.skipNeedsSecondPerson,
     );
@@ -208,7 +208,7 @@ describe('the rights of a step', () => {
       'scale-test',
     ]);
   });
-  test('where it works', () => {
+  test('only fence and stop-writes act in the region being left', () => {
     const atHome = STEP_DEFINITIONS.filter(({ side }) => side === 'from').map(({ id }) => id);
     expect(atHome).toEqual(['fence', 'stop-writes']);
   });

@@ -83,7 +83,7 @@ describe('the time limit of a step', () => {
     const operation = approvedOperation([timed({ type: 'approval-asked', by: 'muster', data: asked }, 700)]);
     expect(limitOf(promoteDatabase, operation)).toBe(10_800);
   });
-  test('verify as long as muster.yaml says', () => {
+  test('verify has the limit from muster.yaml', () => {
     const longer = { ...app, verify: { ...app.verify, within_minutes: 25 } };
     expect(verify.getTimeLimit_s(longer, approvedOperation())).toBe(1_500);
   });
@@ -106,10 +106,10 @@ describe('the time limit of a step', () => {
 });
 
 describe('the number and length of requests', () => {
-  test('in three rounds, each extended twice by a quarter of an hour at most', () => {
+  test('a request has at most three rounds, each with at most two extensions of 15 minutes', () => {
     expect([MAX_ROUNDS, MAX_EXTENSIONS, EXTENSION_MINUTES]).toEqual([3, 2, 15]);
   });
-  test('the self-test by its own actor alone, whose request is not its approval', () => {
+  test('only the self-test’s user approves the self-test, and its request is not an approval', () => {
     const rules = getOperationConfig(config(), 'self-test-20261120-2314-7f3a');
     expect(rules.approvals['self-test']).toMatchObject({ people: 1, requesterCounts: false, expires_minutes: 3 });
     expect([Object.keys(rules.people), Object.keys(rules.applications)]).toEqual([['self-test'], []]);
@@ -132,18 +132,15 @@ describe('the state machine', () => {
   test.each([
     ['promote', LIMITS],
     ['failback', [...LIMITS, ...HOME_LIMITS]],
-  ] as const)(
-    'of a %s outlasts all that its steps try by themselves, all questions, and a pause besides',
-    (kind, limits) => {
-      const trying_s = limits
-        .filter(([, { atLimit }]) => atLimit === 'pause')
-        .reduce((sum, [, , limit_s]) => sum + limit_s, 10_800);
-      const asking_s = 3 * (15 + 2 * 15) * 60;
-      const pause_s = 4 * 3_600;
-      expect(compiled(kind).TimeoutSeconds).toBeGreaterThan(trying_s + asking_s + pause_s);
-    },
-  );
-  test('tries a step again so often, and these errors of Lambda’s most often', () => {
+  ] as const)('of a %s has time for all step limits, all approval rounds and one pause', (kind, limits) => {
+    const trying_s = limits
+      .filter(([, { atLimit }]) => atLimit === 'pause')
+      .reduce((sum, [, , limit_s]) => sum + limit_s, 10_800);
+    const asking_s = 3 * (15 + 2 * 15) * 60;
+    const pause_s = 4 * 3_600;
+    expect(compiled(kind).TimeoutSeconds).toBeGreaterThan(trying_s + asking_s + pause_s);
+  });
+  test('has fixed retry counts for a step, with the most for Lambda’s own errors', () => {
     expect(state('verify')?.Retry).toEqual([
       {
         ErrorEquals: [
@@ -171,7 +168,7 @@ describe('the state machine', () => {
       state('request-approval')?.TimeoutSeconds,
     ]).toEqual([120, 40, 30]);
   });
-  test('starts a coming function once, and goes on whatever comes of it', () => {
+  test('warms up the next step’s function, and continues even if that fails', () => {
     const warm = state('warm-preflight');
     expect([warm?.Retry?.map((one) => one.MaxAttempts), warm?.Catch?.map((one) => one.Next)]).toEqual([
       [1],

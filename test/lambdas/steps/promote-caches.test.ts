@@ -23,7 +23,7 @@ describe('the cache of the region that takes over', () => {
     expect(decideCachePromotion(seen('us-west-2', 'modifying'), at())).toMatchObject({ do: 'wait' });
   });
 
-  test('that takes writes already is adopted; after an act of ours it is done', () => {
+  test('is adopted if it already takes writes, or done if Muster promoted it', () => {
     expect(decideCachePromotion(seen('us-west-2'), at())).toMatchObject({ do: 'done', outcome: 'adopted' });
     const acted = remembered('promote-caches', decideCachePromotion(seen('us-east-1'), at()), 100);
     expect(decideCachePromotion(seen('us-west-2'), at({ events: acted }))).toMatchObject({
@@ -32,7 +32,7 @@ describe('the cache of the region that takes over', () => {
     });
   });
 
-  test('closes the abort if no database has, because no rollback moves it home', () => {
+  test('is the point of no return if no database move was, because a rollback cannot move it home', () => {
     const { operation, state } = at();
     const plan = { ...operation.plan, database: { method: 'none' } } as const;
     expect(changesOf(decideCachePromotion(seen('us-east-1'), at()))[0]?.closesAbort).toBeUndefined();

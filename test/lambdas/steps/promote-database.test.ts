@@ -177,7 +177,7 @@ describe('a switchover', () => {
     expect(decidePromotion(switching, at(720, called, healthy)).do).toBe('wait');
     expect(decidePromotion(switching, at(1304, called, healthy)).do).toBe('wait');
   });
-  test('that hangs for ten minutes leads to a question about its fallback', () => {
+  test('that hangs for ten minutes leads to an approval request for its fallback', () => {
     expect(decidePromotion(switching, at(1305, called, healthy))).toMatchObject({
       do: 'ask',
       plan: {
@@ -242,7 +242,7 @@ describe('a switchover', () => {
     const forced = [...approved, ...remembered('promote-database', next, 1411)];
     expect(decidePromotion(switching, at(1412, forced, healthy)).do).toBe('wait');
   });
-  test('is not credited if the answer to its fallback was lost, but it is if AWS refused that', () => {
+  test('is not reported as the method if its fallback’s response was lost, but is if AWS refused the fallback', () => {
     const approved = [...called, accepted(SWITCHOVER, 706), timed(asked, 1305), timed(decided('approved'), 1410)];
     const next = decidePromotion(switching, at(1411, approved, healthy));
     const forced = [...approved, ...remembered('promote-database', next, 1411)];
@@ -255,7 +255,7 @@ describe('a switchover', () => {
     const refused = [...forced, timed({ type: 'step-noted', by: 'step:promote-database', data }, 1412)];
     expect(decidePromotion(moved, at(1500, refused, healthy))).toMatchObject({ data: { by: 'switchover' } });
   });
-  test('is not credited if people forced a failover by hand', () => {
+  test('is not reported as the method if people forced a failover by hand', () => {
     const hanging = [...called, accepted(SWITCHOVER, 706)];
     const listNews = (dataLossAllowed: boolean, events: typeof hanging) => {
       const seen = known(database({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } }));
@@ -273,7 +273,7 @@ describe('a switchover', () => {
       data: { by: null, copiedUntil: null, why: expect.stringContaining('failover by hand') },
     });
   });
-  test('whose fallback people declined has its time again before the next question', () => {
+  test('whose fallback was declined gets its full time again before the next request', () => {
     const declined = [...asking, timed(decided('declined'), 1410)];
     expect(decidePromotion(switching, at(1411, declined, healthy)).do).toBe('wait');
     expect(decidePromotion(switching, at(2010, declined, healthy)).do).toBe('ask');

@@ -68,7 +68,7 @@ describe('before the call', () => {
     await search;
   });
 
-  test.each(['fence', 'scale-out', 'own-capacity'] as const)('a passing blocker has 3 minutes after %s', (step) => {
+  test.each(['fence', 'scale-out', 'own-capacity'] as const)('a transient blocker has 3 minutes after %s', (step) => {
     const decideAt = (seconds: number) =>
       decideBlockedBeforeCall({ why: 'x', isTransient: true }, createContext(healthy, [ended(step, 500)], seconds)).do;
     expect([decideAt(679), decideAt(680)]).toEqual(['wait', 'pause']);
@@ -199,7 +199,7 @@ describe('a move counts as given up', () => {
   });
 });
 
-describe('the result', () => {
+describe('the result of promote-database', () => {
   const fallback = [...SWITCHED, ...FORCED, called(FAILOVER, 170)];
   const earlier = [called(FAILOVER, 70), refused(FAILOVER, 71)];
   test.each<[string, History, string | null]>([
@@ -301,7 +301,7 @@ describe('the ledger', () => {
     ['the same writer again', lost, [observed(STANDBY, 'settled', 150)], moved, []],
     ['no answer', healthy, [], unknown('silent'), []],
     ['a standby that may be detached', lost, [], unseenStandby, []],
-  ])('gets only news of the writer: %s', (_, from, events, seen, expected) => {
+  ])('records the writer only when it changes: %s', (_, from, events, seen, expected) => {
     const news = promoteDatabase.listEventsToRecord?.(
       { database: seen, homeFence: undefined },
       createContext(from, events, 200),

@@ -40,10 +40,10 @@ describe('the new plan when home is lost during a planned promote', () => {
   test('is a failover before the switchover', () => {
     expect(renew({})).toMatchObject(FAILOVER);
   });
-  test('is a failover during it, because it cannot end', () => {
+  test('is a failover during the switchover, which cannot finish', () => {
     expect(renew({ database: switching }, [called, accepted(SWITCHOVER, 111)])).toMatchObject(FAILOVER);
   });
-  test('adopts the writer after it, and the database loses nothing', () => {
+  test('adopts the writer after the switchover, and the database loses nothing', () => {
     const done = ended('promote-database', 150, 'done', { by: 'switchover', copiedUntil: null, why: '' });
     expect(renew({ database: moved }, [done])).toMatchObject({
       plan: { forced: true, database: { method: 'adopt' } },
@@ -69,7 +69,7 @@ test('a fallback that is asked about again counts its loss until the last Extend
   expect(getLoss_s(null) - getLoss_s(600)).toBeCloseTo(45 * 60 - APPROVAL_ALLOWANCE_S);
 });
 
-test('the step needs home until the writer has arrived', () => {
+test('promote-database needs home until the writer has moved', () => {
   const needs = (events: Events) => promoteDatabase.needsOldRegion?.(at(200, events, healthy).operation);
   expect([needs([observed(HOME, 'moving', 120)]), needs([observed(STANDBY, 'moving', 120)])]).toEqual([true, false]);
 });
@@ -85,7 +85,7 @@ describe('a switchover that home never answered', () => {
     expect(decide(189).do).toBe('wait');
     expect(decide(190)).toMatchObject({ do: 'cancelled', cancelled: SWITCHOVER, isUnanswered: true });
   });
-  test('stands while RDS shows one', () => {
+  test('still prevents an abort while RDS shows a move', () => {
     expect(decidePromotion(switching, at(400, [called, ...asked], healthy)).do).toBe('wait');
   });
 });

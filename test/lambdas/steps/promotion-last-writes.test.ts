@@ -205,7 +205,7 @@ describe('the planned promotion of a replica', () => {
     });
   });
 
-  describe('while people are asked about force', () => {
+  describe('while a forced promotion awaits approval', () => {
     const forced = { ...PLANNED.plan, forced: true };
     const question = asked(forced, 125);
     const events = [...FENCED, question];

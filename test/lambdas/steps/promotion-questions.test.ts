@@ -28,7 +28,7 @@ const detaching = planned('lost', { topology: { database: known(database({ homeV
 const TRIED = [called(FAILOVER, 100), refused(FAILOVER, 101)];
 const ASKING = [...TRIED, asked(detaching.plan, 290)];
 
-describe('a refusal', () => {
+describe('a promotion that AWS refuses', () => {
   const BUSY = 'InvalidGlobalClusterStateFault';
   function refuse(code: string, from: Planned, events: History, seconds: number) {
     const context = createContext(from, events, seconds);
@@ -82,7 +82,7 @@ describe('a refusal', () => {
       { do: 'retry', note: { kind: 'failover-waits-for-switchover' } },
     ],
     ['leaves an abort open while people decide', lost, ASKING, 900, { do: 'retry', allowsAbortUntilRetry: true }],
-  ])('that may pass %s', (_, from, events, seconds, expected) => {
+  ])('that may be transient %s', (_, from, events, seconds, expected) => {
     expect(refuse(BUSY, from, events, seconds)).toMatchObject(expected);
   });
 
@@ -109,7 +109,7 @@ describe('while people decide about the detach', () => {
     ['AWS never refused it', lost, [called(FAILOVER, 100), asked(detaching.plan, 290)]],
     ['the question is another', lost, [...TRIED, asked(lost.plan, 290)]],
     ['the plan has no failover', healthy, ASKING],
-  ])('it is not if %s', (_, from, events) => {
+  ])('the refused failover is not retried if %s', (_, from, events) => {
     expect(isFailoverRetryDue(createContext(from, events, 320))).toBe(false);
   });
 

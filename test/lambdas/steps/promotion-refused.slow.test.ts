@@ -31,7 +31,7 @@ describe('AWS refuses the failover', () => {
     },
   );
   test.each(['InvalidGlobalClusterSomethingElse', 'InvalidClientTokenId', 'AccessDenied', 'DBClusterNotFoundFault'])(
-    '%s is not: people are asked at once, with AWS’s answer',
+    '%s is not retried: people are asked at once, with AWS’s response',
     (code) => {
       expect(answer(code, 101)).toBeUndefined();
     },

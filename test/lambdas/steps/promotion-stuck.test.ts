@@ -52,7 +52,7 @@ describe('a move hangs', () => {
 test.each([
   ['healthy', 'switchover', 'failover'],
   ['lost', 'failover', 'detach'],
-] as const)('of a home that is %s: people are asked whether a %s becomes a %s', (verdict, method, next) => {
+] as const)('if a move from a %s home hangs, people are asked to replace the %s by a %s', (verdict, method, next) => {
   const act = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
   const context = contextOf(STEP, 701, { events: [act], from: planned(verdict) });
   const asked = escalateIfStuck(context, context.state?.acts[0], 'it moves');
@@ -63,7 +63,7 @@ test.each([
   });
 });
 
-describe('the loss in the question about a fallback', () => {
+describe('the data loss in the request to approve a fallback', () => {
   const silent = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
   const answered = timed({ type: 'home-observed', by: 'x', data: { verdict: 'healthy', says: '' } }, 90);
   const fenced = timed({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 203);
@@ -89,14 +89,14 @@ describe('the loss in the question about a fallback', () => {
       facts: { expectedLoss_s: facts.expectedLoss_s, lossIfStillDown_s: undefined },
     });
   });
-  test('counts until the fence of a home that woke, and has no second figure without one', () => {
+  test('counts until the fence of a home that recovered, and has no second figure without a fence', () => {
     expect(getLoss_s(700, [silent, answered, fenced])).toBe((getLoss_s(700, [silent]) ?? 0) + 200);
     expect(getLoss_s(700, [silent, answered])).toBeUndefined();
     expect(getLoss_s(700, [silent, answered, fenced], 'it writes through the global endpoint')).toBeUndefined();
   });
 });
 
-describe('the warnings in the question about a fallback', () => {
+describe('the warnings in the request to approve a fallback', () => {
   function ask(verdict: 'healthy' | 'lost', change: Partial<PlanFacts>): PlanFacts {
     const { operation, ...context } = contextOf(STEP, 700, { from: planned(verdict) });
     const facts = { ...operation.facts, ...change };

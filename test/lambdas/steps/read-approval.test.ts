@@ -68,7 +68,7 @@ test.each<[string, Setting, string, string | undefined]>([
   ['an approval and an abort', { events: [APPROVED], votes: [BO, vote('bo', 'abort', 11, PLAN)] }, 'stop', 'approved'],
   ['an approval and the end', { events: [APPROVED, ENDED], votes: [BO] }, 'stop', 'approved'],
   ['an approval and a new question', { events: [APPROVED, ask(2, 11)], votes: [BO] }, 'again', undefined],
-])('the operation goes on only if its newest question allows it: %s', async (_, setting, status, outcome) => {
+])('an operation continues only if its newest approval round allows it: %s', async (_, setting, status, outcome) => {
   const result = await read(12, setting);
   expect([result.status, result.rounds.at(-1)?.decision?.outcome]).toEqual([status, outcome]);
 });
@@ -78,7 +78,7 @@ test.each([
   ['stays when they are asked again', 901, [], []],
   ['is cleared by an approval', 210, [BO], ['OK']],
   ['is cleared by a decline', 210, [vote('bo', 'decline', 9, PLAN)], ['OK']],
-])('a page %s', async (_, seconds, votes, pages) => {
+])('the page to the approvers %s', async (_, seconds, votes, pages) => {
   expect((await read(seconds, { events: [page(1, 1, 200)], votes })).pages).toEqual(pages);
 });
 
@@ -96,7 +96,7 @@ describe('after a request has expired', () => {
     const { status, rounds } = await read(1802, { events: [decide(1, 'expired', 901), ask(2, 901)] });
     expect([status, rounds.length]).toEqual(['stop', 2]);
   });
-  test('a renewal stays one, and keeps its own plan if nothing can be observed', async () => {
+  test('a renewal is repeated as a renewal, and keeps its plan if nothing can be observed', async () => {
     const facts = { ...FACTS, observedAt: later(20) };
     const renewal = { isRenewal: true, plan: { ...PLAN, maxLoss_s: 900 }, planHash: 'other', facts } as const;
     const { status, rounds } = await read(921, { events: [APPROVED, ask(2, 20, renewal)], votes: [BO] });

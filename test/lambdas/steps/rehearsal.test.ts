@@ -48,7 +48,7 @@ describe('the test record', () => {
     expect(decide([own], answer(undefined, undefined))).toBe('wait');
   });
 
-  test('is asked of no resolver before it exists, however long the dialog was open', () => {
+  test('is not looked up before it exists, however long the dialog was open', () => {
     expect(isTestRecordPropagated([], context(600))).toBe(false);
     expect(isTestRecordPropagated([own], context(600))).toBe(true);
   });
@@ -103,7 +103,7 @@ test('one failed health check of ten is a failure, and without an answer nothing
   expect(evaluateHealthResponses({ addressProblem: 'no address', responses: [] }, {}).result).toBe('not-measured');
 });
 
-test('a 503 is put down to the closed listener only if there is one, and no host name leads past it', () => {
+test('a 503 is blamed on the closed listener only if there is one and no host name bypasses it', () => {
   const closed = { addressProblem: undefined, responses: Array(10).fill({ took_ms: 3, fault: 'HTTP 503' }) };
   const listener = { arn: 'listener', activeTargetGroupArn: 'group' };
   expect(evaluateHealthResponses(closed, { listener })).toMatchObject({
@@ -119,7 +119,7 @@ test.each([
   ['keeps up', { latency_s: [{ value: 4, age_s: 60 }], pendingObjects: [] }, 'pass'],
   ['is late', { latency_s: [{ value: 901, age_s: 60 }], pendingObjects: [] }, 'fail'],
   ['is silent', undefined, 'not-measured'],
-] as const)('a bucket whose copy %s', (_, metrics, result) => {
+] as const)('a drill judges a bucket whose replication %s', (_, metrics, result) => {
   const pair = { kind: 's3-bucket', home: 'images-use1', standby: 'images-usw2' } as const;
   const copy = wellCopied(pair.home, pair.standby);
   const seen = metrics === undefined ? unknown('no answer') : known({ ...copy, metrics: known([metrics]) });

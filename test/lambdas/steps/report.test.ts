@@ -53,7 +53,7 @@ test.each([
   expect(await reportAfter(lost.plan, events)).toMatchObject({ outcome: 'failed', why: expect.stringContaining(why) });
 });
 
-test('workers that Muster could not confirm are a thing to do, with the action first', async () => {
+test('unconfirmed workers become a follow-up that begins with the action', async () => {
   const workers = ended('switch-workers', 85, 'unconfirmed', undefined, 'no answer');
   const end = await reportAfter(lost.plan, [promoted(false), workers, ended('verify', 90)]);
   expect(end?.report?.toDo).toContain(
@@ -64,7 +64,7 @@ test('workers that Muster could not confirm are a thing to do, with the action f
 test.each([
   [{ kind: 'some-workers-started', workers: ['nightly'], services: [] }, ['hourly']],
   [{ kind: 'workers-started' }, []],
-] as const)('a worker that the reconciler has started is no thing to do: %j', async (note, expected) => {
+] as const)('a worker that the reconciler has started needs no follow-up: %j', async (note, expected) => {
   const idle = ['nightly', 'hourly'].map((worker) => ({ worker, why: 'Updating' }));
   const end = await reportAfter(lost.plan, [
     promoted(false),

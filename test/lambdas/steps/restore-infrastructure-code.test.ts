@@ -78,7 +78,7 @@ describe('the plan of each stack', () => {
       why: expect.stringContaining('-detailed-exitcode'),
     });
   });
-  test('that could not be made is no plan without changes', () => {
+  test('that could not be made does not count as free of changes', () => {
     const broken = built({ status: 'FAILED', exitStatus: 1, failureText: 'exit status 1' });
     expect(decide([seen([broken], ['Error: no credentials'])])).toMatchObject({
       do: 'pause',
@@ -97,7 +97,7 @@ describe('the plan of each stack', () => {
   });
 });
 
-test('without plans people are asked, and what they say is not called checked', () => {
+test('without infrastructure plans people are asked to confirm, and the result is not reported as checked', () => {
   expect(decide([])).toMatchObject({
     do: 'pause',
     why: expect.stringContaining('active_region: us-west-2 → us-east-1'),

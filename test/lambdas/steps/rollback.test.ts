@@ -88,7 +88,7 @@ test.each<[string, DesiredSetting, object]>([
   });
 });
 
-describe('a service', () => {
+describe('the rollback of a service', () => {
   test.each<[DesiredSetting['role'], number, number, number]>([
     ['active', 2, 6, 12],
     ['active', 8, 8, 12],
@@ -138,7 +138,7 @@ test('a closed listener loses Muster’s rule, and no other', async () => {
   });
 });
 
-test('a page of which there is no copy is left, and people read why', async () => {
+test('a maintenance page without a saved copy is not restored, and the reason is reported', async () => {
   expect(await apply([page])).toMatchObject({
     calls: [],
     left: [{ why: { says: expect.stringContaining('kept no copy') } }],
@@ -155,7 +155,7 @@ test.each([
   expect(left).toHaveLength(leftCount);
 });
 
-test('the name of a rehearsal is deleted wherever users are', async () => {
+test('a drill’s test record is deleted wherever users are', async () => {
   const set = { Name: 'drill.example.', Type: 'A', AliasTarget: { DNSName: app.traffic.standby.target } };
   const ListResourceRecordSets = inTurn({ ResourceRecordSets: [set] }, { ResourceRecordSets: [] });
   const answers = { ListResourceRecordSets, ChangeResourceRecordSets: {} };

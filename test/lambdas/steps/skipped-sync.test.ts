@@ -49,7 +49,7 @@ test('without a database, the whole loss is unknown after the skip', () => {
   expect(formatLoss(plan as MovePlan, facts, facts.observedAt)).toContain('not measured');
 });
 
-test('a measured table does not stand for the total after the skip', () => {
+test('after a skipped wait, one measured table does not stand for the total loss', () => {
   const operation = failback(['await-sync', 90, 'skipped']);
   const table = { kind: 'dynamodb-table', name: 'carts', loss: 'up-to', rpo_s: 20, how: '' } as const;
   const plan = { ...first.plan, database: { method: 'none' } } as typeof first.plan;

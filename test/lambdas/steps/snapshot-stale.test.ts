@@ -77,7 +77,7 @@ test.each<[string, Change, string]>([
     'backing-up',
   ],
   ['waits for the snapshot', { snapshot: { ...SNAPSHOT, status: 'creating' } }, 'is creating'],
-])('the step %s', (_, change, why) => {
+])('snapshot-stale %s', (_, change, why) => {
   expect(decide(change)).toMatchObject({ do: 'wait', why: expect.stringContaining(why) });
 });
 
@@ -96,7 +96,7 @@ test.each<[string, Change, RegExp]>([
   ['the snapshot lost its encryption', { snapshot: { ...SNAPSHOT, encrypted: false } }, /not encrypted/],
   ['the key is disabled', { kmsKeyState: 'Disabled' }, /key-1 .* is Disabled: it could not be restored/],
   ['the key is not seen', { kmsKeyState: undefined }, /is unknown: it could not be restored/],
-])('the step pauses if %s', (_, change, why) => {
+])('snapshot-stale pauses if %s', (_, change, why) => {
   expect(decide(change)).toMatchObject({ do: 'pause', why: expect.stringMatching(why) });
 });
 
@@ -113,7 +113,7 @@ test.each([
   expect(decide(change, context)).toMatchObject({ do: 'done', outcome, data });
 });
 
-test('only a snapshot that exists already is no reason to ask people', () => {
+test('a refused snapshot asks people, unless the snapshot already exists', () => {
   const handle = (code: string) =>
     snapshotStale.handleRefusal?.(SNAPSHOT_NAME, { kind: 'refused', code, text: code }, FIRST_TRY)?.do;
   expect(['DBClusterSnapshotAlreadyExistsFault', 'SnapshotQuotaExceeded'].map(handle)).toEqual(['retry', undefined]);
@@ -153,21 +153,24 @@ test.each([
   ['its instances are gone', [], [instance('a'), instance('b')]],
   ['one is left, and people have changed it', [instance('b', 'new')], [instance('b', 'new'), instance('a')]],
   ['people have created another', [instance('c', 'new')], [instance('c', 'new')]],
-])('a cluster gets back what an unfinished deletion took, if %s', (_, present, instances) => {
-  const before = {
-    cluster: { Port: 1, DeletionProtection: true },
-    instances: [instance('a'), instance('b')],
-    left: ['scaling'],
-  };
-  const shape = { cluster: { Port: 2, DeletionProtection: false }, instances: present, left: [] };
-  const staleHomeHistory = { copiedUntil: null, earlierSnapshot: KEPT, shapeBeforeDeletion: before };
-  expect(decide({ homeCluster: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
-    data: {
-      snapshot: SNAPSHOT_NAME,
-      shape: { cluster: { Port: 2, DeletionProtection: true }, instances, left: ['scaling'] },
-    },
-  });
-});
+])(
+  'a cluster’s recorded shape regains the parts that an unfinished deletion removed, if %s',
+  (_, present, instances) => {
+    const before = {
+      cluster: { Port: 1, DeletionProtection: true },
+      instances: [instance('a'), instance('b')],
+      left: ['scaling'],
+    };
+    const shape = { cluster: { Port: 2, DeletionProtection: false }, instances: present, left: [] };
+    const staleHomeHistory = { copiedUntil: null, earlierSnapshot: KEPT, shapeBeforeDeletion: before };
+    expect(decide({ homeCluster: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
+      data: {
+        snapshot: SNAPSHOT_NAME,
+        shape: { cluster: { Port: 2, DeletionProtection: true }, instances, left: ['scaling'] },
+      },
+    });
+  },
+);
 
 const HOURLY = { cluster: { Engine: 'older' }, instances: [{ DBInstanceIdentifier: 'recorded' }], left: [] };
 

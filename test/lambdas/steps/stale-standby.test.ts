@@ -49,6 +49,6 @@ test('the standby’s instance may be deleted while its tag names the writer', a
 test.each([
   ['have removed its tag', []],
   ['have let its tag name another instance', [`${HOME_ARN}-restored`]],
-])('it is kept if people %s since the plan', async (_, successorArns) => {
+])('the standby’s instance is kept if people %s since the plan', async (_, successorArns) => {
   expect(await findBlocker(successorArns)).toContain('shop-usw2 is no longer tagged as stale');
 });

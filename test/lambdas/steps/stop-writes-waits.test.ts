@@ -43,7 +43,7 @@ const noted = (step: StepId, note: Note, seconds: number) =>
   timed({ type: 'step-noted', by: `step:${step}`, data: { step, note } }, seconds);
 const STILL_SINCE_140 = noted('stop-writes', { kind: 'writes-stopped', since: later(140) }, 143);
 
-test('users wait for the step, so it retries, goes on without a Retry, and never ends without its goal', () => {
+test('stop-writes delays users, so it retries, resumes without a Retry, and never ends unconfirmed', () => {
   const context = contextAt(101);
   expect(stopWrites).toMatchObject({ atLimit: 'pause', pollsWhilePaused: true });
   expect(stopWrites.delaysUsers?.(context.operation)).toBe(true);
@@ -79,13 +79,13 @@ test.each([
 });
 
 describe('the wait for the last writes', () => {
-  test('counts from the check that found the region still', () => {
+  test('counts from the check that found the region stopped', () => {
     expect(stopWrites.listEventsToRecord?.(STILL, contextAt(140, [MOVED]))).toEqual([STILL_SINCE_140.event]);
   });
   test.each([
     ['done', [stopped('ecs web', 110)]],
     ['adopted', []],
-  ])('ends as %s with the time that they had, whatever other steps note', (outcome, acts) => {
+  ])('ends as %s with the time waited, whatever other steps record', (outcome, acts) => {
     const other = noted('promote-database', { kind: 'instance-serves', instance: 'added' }, 145);
     const decision = stopWrites.decide(STILL, contextAt(152, [MOVED, ...acts, STILL_SINCE_140, other]));
     expect(decision).toEqual({
@@ -96,7 +96,7 @@ describe('the wait for the last writes', () => {
   });
 });
 
-test('it stops a service that is no worker, in the old region', async () => {
+test('stop-writes also stops a service that is no worker, in the old region', async () => {
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
   await stopWrites.perform(
     { part: 'services', service: 'orders', capacity: { min: 0, desired: 0, max: 2 } },

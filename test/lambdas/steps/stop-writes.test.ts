@@ -38,14 +38,14 @@ const stillSince = (seconds: number) =>
     seconds,
   );
 
-test('a planned move with such a table names it, and a forced one does not wait for home', () => {
+test('a planned move names its one-region table, and a forced move does not wait for home', () => {
   expect(planned('healthy', { app: bare }).plan.oneRegion).toEqual(['carts']);
   expect(planned('healthy', { app: bare }).facts.warnings?.join()).toContain('carts');
   expect(planned('lost', { app: bare }).plan).not.toHaveProperty('oneRegion');
   expect(planned('healthy').plan).not.toHaveProperty('oneRegion');
 });
 
-test('people stop what muster.yaml does not name', () => {
+test('a plan only warns of a one-region table if muster.yaml names no service or worker to stop', () => {
   const { plan, facts } = planned('healthy', { app: { ...bare, services: [], workers: [] } });
   expect(plan).not.toHaveProperty('oneRegion');
   expect(facts.warnings).toEqual([expect.stringContaining('carts')]);
@@ -116,7 +116,7 @@ describe('users move', () => {
       'wait',
     );
   });
-  test('not in the check that first finds the region still', () => {
+  test('not in the check that first finds the region stopped', () => {
     expect(decideStopWrites({ oldRegionFence: STILL, tables }, looking(400, [stopped])).do).toBe('wait');
   });
   test('not at once after something ran again', () => {
@@ -146,7 +146,7 @@ describe('users move', () => {
   });
 });
 
-test('the ledger has since when nothing runs, and that something runs again', () => {
+test('the ledger records when the region stopped, and when something runs there again', () => {
   const notes = (seen: FenceObservation, events: Events['events'] = []) =>
     stopWrites
       .listEventsToRecord?.({ oldRegionFence: seen, tables }, looking(150, events) as never)
@@ -168,7 +168,7 @@ test.each([
   expect(record([stopped, stillSince(140)])).toMatchObject([{ data: { note: { kind: 'writes-again' } } }]);
 });
 
-test('it observes and stops all services and workers of the old region, and no listener', async () => {
+test('stop-writes observes and stops all services and workers of the old region, and no listener', async () => {
   const calls = fakeAws();
   const app = { ...bare, workers: WORKERS.slice(0, 1), fence: { listeners: ['arn:listener'] } };
   const context = { ...looking(101, [], app), configuredApp: app };

@@ -39,7 +39,7 @@ describe('the default action of a listener', () => {
       active,
     ],
   ])('%s', (_, actions, found) => expect(toListenerObservation(actions).targetGroupArn).toBe(found));
-  test('is said in words, weights too', () => {
+  test('is described in words, including weights', () => {
     expect(
       toListenerObservation([{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503' } }]).destinationText,
     ).toBe('fixed-response 503');
@@ -47,8 +47,8 @@ describe('the default action of a listener', () => {
   });
 });
 
-describe('forwarding', () => {
-  test('keeps every action but the last: a request without a valid token stays out', () => {
+describe('switching a listener to forward', () => {
+  test('replaces only the last action, so that requests without a valid token are still rejected', () => {
     const jwt: Action = {
       Type: 'jwt-validation',
       Order: 1,
@@ -68,7 +68,7 @@ describe('forwarding', () => {
     const was: Action[] = [{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503' } }];
     expect(withForwardAction(was, active)).toEqual([{ Type: 'forward', TargetGroupArn: active }]);
   });
-  test('keeps who is authenticated before, and the secret that AWS does not tell', () => {
+  test('keeps the authentication action, and reuses the client secret that AWS does not return', () => {
     const oidc = { Issuer: 'i', AuthorizationEndpoint: 'a', TokenEndpoint: 't', UserInfoEndpoint: 'u', ClientId: 'c' };
     const was: Action[] = [
       { Type: 'authenticate-oidc', Order: 1, AuthenticateOidcConfig: oidc },
@@ -79,7 +79,7 @@ describe('forwarding', () => {
       { Type: 'forward', Order: 2, TargetGroupArn: active },
     ]);
   });
-  test('twice gives the same as once', () => {
+  test('is idempotent', () => {
     const once = withForwardAction(
       [
         { Type: 'authenticate-cognito', Order: 1 },
@@ -91,7 +91,7 @@ describe('forwarding', () => {
   });
 });
 
-describe('the step', () => {
+describe('switch-listener', () => {
   test('has nothing to do without a listener', () => {
     const without = shop(
       config((raw) => {
@@ -109,7 +109,7 @@ describe('the step', () => {
     desiredTargetGroup: group,
   });
   const first = decideListenerSwitch(seen('fixed-response 503'), listener, at());
-  test('sets it, with what was there before', () => {
+  test('sets the listener, and records its previous action', () => {
     expect(changesOf(first)).toEqual([
       {
         action: { listenerArn: listener.arn, targetGroup: group },
@@ -123,13 +123,13 @@ describe('the step', () => {
       },
     ]);
   });
-  test('is done when it is observed, by its own doing or by another', () => {
+  test('is done once the listener is seen forwarding, whoever set it', () => {
     const there = seen(`forward to ${active}`, active);
     const events = remembered('switch-listener', first, 100);
     expect(decideListenerSwitch(there, listener, at({ events }))).toMatchObject({ do: 'done', outcome: 'done' });
     expect(decideListenerSwitch(there, listener, at())).toMatchObject({ do: 'done', outcome: 'adopted' });
   });
-  test('stays as it is while a neighbour’s users come through it, and people read whose', () => {
+  test('leaves the listener alone while another application’s users depend on it, and names that application', () => {
     const blogs = config().applications['blog']?.services[0]?.standby.targetGroupArn ?? '';
     const led: Action[] = [
       { Type: 'forward', TargetGroupArn: blogs },

@@ -127,7 +127,7 @@ describe('the flag', () => {
   test.each([
     [true, 0],
     [false, 1],
-  ])('that stood at the last look (%s) is read %i times', async (isSet, reads) => {
+  ])('that was set at the last check (%s) is read %i times', async (isSet, reads) => {
     const calls = fakeAws({ HeadObject: {} });
     await switchTraffic.observe(base, { observation: seen('home', { isSet }), at_ms: base.now_ms - 1_000 });
     expect(inputsOf(calls, 'HeadObject')).toHaveLength(reads);
@@ -148,7 +148,7 @@ describe('a writer that is back in the region that was left', () => {
     fakeAws({ HeadObject, DescribeGlobalClusters: { GlobalClusters } });
     expect((await decideAfterLook(promoteAt(130, [ended('promote-database', 100, outcome)]))).do).toBe(verb);
   });
-  test('is not asked for once nothing is left to change', async () => {
+  test('is not checked for once nothing is left to change', async () => {
     routeUsersTo('203.0.113.1');
     const calls = fakeAws({ HeadObject: {}, GetHealthCheck: healthCheck(true, true) });
     await switchTraffic.observe(promoteAt(130, [ended('promote-database', 100), acted('switch-traffic', PIN, 110)]));
@@ -176,7 +176,7 @@ describe('a change that the reconciler can make later', () => {
   test('is not claimed if none is left', () => {
     expect(switchTraffic.decide(seen('standby'), promoteAt(130, tried))).toHaveProperty('data', { pinned: true });
   });
-  test('holds up no one for a silent resolver if Route 53 took none', () => {
+  test('does not wait for a silent resolver if Route 53 accepted no change', () => {
     expect(switchTraffic.decide(seen('standby', { routing: partly }), promoteAt(105, tried)).do).toBe('done');
   });
 });
@@ -237,13 +237,13 @@ describe('a failback', () => {
     const decision = switchTraffic.decide(seen('mixed'), failbackAt(400, restored));
     expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { pinned: false, isShared: true } });
   });
-  test('does not call users shared who have all arrived', () => {
+  test('does not report users in both regions once all have arrived', () => {
     expect(switchTraffic.decide(seen('standby'), failbackAt(400, restored))).toHaveProperty('data', { pinned: false });
   });
   test.each([
     ['a failback whose change Route 53 has not taken', failbackAt(400, restored.slice(0, 1))],
     ['a promote', promoteAt(400, restored)],
-  ])('is the only move that may end so: %s waits for all users', (_, context) => {
+  ])('may end with users in both regions, but %s waits for all users', (_, context) => {
     expect(switchTraffic.decide(seen('mixed'), context).do).toBe('wait');
   });
 });
@@ -288,7 +288,7 @@ test.each([
   [130, [], 'done'],
   [101, [HOME], 'done'],
 ])(
-  'without a region header, dials of second 100 at second %i, while %j is unhealthy: %s',
+  'without a region header, dials set at second 100 are judged at second %i, with %j unhealthy: %s',
   (seconds, avoidedRegions, expected) => {
     const turned = changedFrom('dials', { kind: 'set-switch', name: 'traffic', to: STANDBY }, 100);
     const context = { ...promoteAt(seconds, [turned]), app: shop(withoutRegionHeader(byAccelerator(config()))) };

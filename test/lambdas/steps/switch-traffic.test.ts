@@ -110,11 +110,11 @@ describe('a writer that people have moved back', () => {
   ])('holds up no one if %s', async (_, answer) => {
     expect((await checkAfter(90, answer)).decision.do).toBe('change');
   });
-  test('is not asked for after a detach by hand, which leaves home the writer of the old global cluster', async () => {
+  test('is not checked for after a manual detach, which leaves home the writer of the old global cluster', async () => {
     const result = await checkAfter(90, withWriterIn(HOME), { by: null, copiedUntil: null, why: '', standalone: true });
     expect(result).toMatchObject({ decision: { do: 'change' }, rdsCalls: [] });
   });
-  test('is not asked for right after the move, when RDS may still name the old one', async () => {
+  test('is not checked for right after the move, when RDS may still name the old writer', async () => {
     expect(await checkAfter(29, withWriterIn(HOME))).toMatchObject({ decision: { do: 'change' }, rdsCalls: [] });
   });
 });
@@ -137,7 +137,7 @@ describe('a silent Route 53', () => {
     const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], isIncomplete: true });
     expect(decide({ ...silent, routing })).toMatchObject({ do: 'wait', ignoresTimeLimit: true });
   });
-  test('leaves resolvers their time once it has taken the change', () => {
+  test('is followed by a wait for DNS propagation once it has accepted the change', () => {
     const limit = (seconds: number, events: Parameters<typeof contextOf>[2]) => {
       const { app, operation } = contextOf('switch-traffic', seconds, events) as unknown as StepContext;
       return switchTraffic.getTimeLimit_s(app, operation);
@@ -172,7 +172,7 @@ describe('record sets', () => {
     };
     return getTrafficClient(of).observe(move, FIRST_TRY);
   };
-  test('are moved in one change, which has the old ones', async () => {
+  test('are moved in one change, which records the old sets', async () => {
     const home = alias(app.traffic.home.target);
     const other = alias(app.traffic.home.target, { Name: 'www.example.com.', Type: 'AAAA' });
     const both = { ...app, traffic: { ...app.traffic, names: ['WWW.example.com'] } };
@@ -195,7 +195,7 @@ describe('record sets', () => {
     expect(own).toMatchObject({ changes: [], fault: expect.stringContaining('multivalue') });
     expect(decide({ ...seen({}), ...own })).toMatchObject({ do: 'pause' });
   });
-  test('that a person changed pause the way home, with both versions', async () => {
+  test('that a person changed pause the failback, which shows both versions', async () => {
     const back = orientAppForMove(app, { from: app.standby });
     const before = alias(app.traffic.home.target, { Weight: 100, SetIdentifier: 'a' });
     const after = alias(app.traffic.standby.target, { Weight: 100, SetIdentifier: 'a' });
@@ -211,7 +211,7 @@ describe('record sets', () => {
   });
 });
 
-describe('the pin', () => {
+describe('pinning the health check', () => {
   test('is tried once', () => {
     expect(actsIn(decide(seen({ changes: [pin] }), [PUT_FLAG]))).toEqual([PIN]);
   });
@@ -244,7 +244,7 @@ describe('a failback', () => {
     [true, false, ['remove-flag']],
     [false, true, ['unpin-health-check']],
     [false, false, []],
-  ])('with a flag (%s) and a pin (%s) takes back what is there', async (hasFlag, Disabled, kinds) => {
+  ])('removes whichever exists of the flag (%s) and the pin (%s)', async (hasFlag, Disabled, kinds) => {
     connect();
     const missing = Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } });
     const calls = fakeAws({

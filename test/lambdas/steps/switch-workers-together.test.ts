@@ -90,7 +90,7 @@ test.each<[string, Seen, Seen, object]>([
     [],
     { outcome: 'unconfirmed', detail: 'hourly enabled in us-west-2; NOT WORKING in us-west-2: queue (no role)' },
   ],
-])('the step %s', (_, seen, earlier, expected) => {
+])('switch-workers %s', (_, seen, earlier, expected) => {
   expect(decide(seen, earlier.length === 0 ? [] : remember(earlier))).toMatchObject(expected);
 });
 

@@ -38,7 +38,7 @@ const worker = resource('eventbridge-rule nightly');
 const ENABLE: Act = { kind: 'enable-worker', worker, region: 'us-west-2', place: 'default/nightly-usw2' };
 const DISABLE: Act = { kind: 'disable-worker', worker, region: 'us-east-1', place: 'default/nightly-use1' };
 
-describe('a state', () => {
+describe('a worker’s state in AWS', () => {
   test.each([
     ['ENABLED', 'enabled'],
     ['ENABLED_WITH_ALL_CLOUDTRAIL_MANAGEMENT_EVENTS', 'enabled'],
@@ -61,7 +61,7 @@ test('an application without workers needs nothing', () => {
 
 describe('home answers', () => {
   const first = decideWorkers([one('DISABLED', home('ENABLED'))], at(100));
-  test("home's is disabled before the standby's is enabled", () => {
+  test('home’s worker is disabled before the standby’s is enabled', () => {
     expect(actsIn(first)).toEqual([DISABLE]);
     const events = remembered('switch-workers', first, 100);
     const second = decideWorkers([one('DISABLED', home('DISABLED'))], at(101, { events }));
@@ -82,7 +82,7 @@ describe('home answers', () => {
     expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(103, { events })))).toEqual([ENABLE]);
     expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(103)))).toEqual([ENABLE]);
   });
-  test("it is done when the standby's is enabled and home's is not", () => {
+  test('the step is done when the standby’s worker is enabled and home’s is not', () => {
     const events = remembered('switch-workers', first, 100);
     const decision = decideWorkers([one('ENABLED', home('DISABLED'))], at(102, { events }));
     expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { stranded: [] } });
@@ -155,7 +155,7 @@ describe('a schedule that has another role than muster.yaml says', () => {
 
 describe('home does not answer', () => {
   const lost: HomeWorkerResult = { kind: 'failed', failure: silent };
-  test("the standby's is enabled at once, and home is not asked", () => {
+  test('the standby’s worker is enabled at once, and home is not called', () => {
     expect(actsIn(decideWorkers([one('DISABLED', lost)], at(100)))).toEqual([ENABLE]);
   });
   test.each([
@@ -192,7 +192,7 @@ describe('home does not answer', () => {
   });
 });
 
-describe("the standby's", () => {
+describe('the standby’s worker', () => {
   const gone: HomeWorkerResult = { kind: 'not-asked' };
   test('is waited for while AWS enables it, and not set a second time', () => {
     expect(decideWorkers([one('Enabling', gone, queue)], at(110))).toEqual({

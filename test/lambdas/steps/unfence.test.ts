@@ -72,7 +72,7 @@ test.each<[string, readonly Timed[], boolean]>([
   ['there is no approval', [], true],
   ['the approval was given for another plan', [vote('bo', 'approve', 59, { ...plan, maxLoss_s: 0 })], true],
   ['it is not decided', [], false],
-])('where %s it lifts nothing, whatever the state machine says', async (_, votes, isDecided) => {
+])('if %s, unfence lifts nothing, whatever the state machine says', async (_, votes, isDecided) => {
   const { run, told, own } = await asked(votes, isDecided);
   expect([(await run()).status, told(), own().map(({ type }) => type)]).toEqual(['stop', [], ['step-noted']]);
 });

@@ -47,12 +47,12 @@ afterEach(() => {
   Object.assign(net, { resolve: () => undefined, ask: () => ({ status: 200 }) });
 });
 
-test('users wait for verify, which asks people after within_minutes. A long row of checks adds its time', () => {
+test('verify delays users, and pauses after within_minutes plus the duration of a long series of checks', () => {
   expect([5, 60].map((every_s) => verify.getTimeLimit_s(withChecks(3, every_s), BASE.operation))).toEqual([300, 420]);
   expect([verify.atLimit, verify.delaysUsers?.(BASE.operation)]).toEqual(['pause', true]);
 });
 
-test('the checks of a short row are every_s apart, and the first one and the write come at once', async () => {
+test('the checks of a short series are every_s apart, and the first check and the write have no delay', async () => {
   vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout', 'setImmediate'], now: 0 });
   fakeAws(QUIET);
   const requests = new Set<string>();
@@ -66,7 +66,7 @@ test('the checks of a short row are every_s apart, and the first one and the wri
   expect([...requests]).toEqual(['GET 0', 'GET 5', 'GET 10', 'POST 10']);
 });
 
-describe('a row of three checks, a minute apart', () => {
+describe('a series of three checks, a minute apart', () => {
   const note = { kind: 'checks-pass', since: later(100) } as const;
   const PASSING = [timed({ type: 'step-noted', by: 'step:verify', data: { step: 'verify', note } }, 100)];
   async function check(seconds: number, events = PASSING) {
@@ -163,7 +163,7 @@ test.each([
   ['fails while users are at home', true, HOME_IP, 'healthy', naming('not all users')],
   ['fails without a healthy target', true, STANDBY_IP, 'unhealthy', naming('0 of 1 targets healthy')],
   ['fails unless the plan found an allow-list', false, STANDBY_IP, 'healthy', naming('HTTP 403')],
-])('a users’ name that refuses Muster %s', async (_, hasAllowList, usersIp, State, fault) => {
+])('verification through a public host name that refuses Muster %s', async (_, hasAllowList, usersIp, State, fault) => {
   fakeAws({
     DescribeTargetHealth: { TargetHealthDescriptions: [{ TargetHealth: { State } }] },
     DescribeServices: { services: [{ status: 'ACTIVE' }] },

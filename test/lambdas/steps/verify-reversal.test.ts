@@ -11,7 +11,7 @@ const buildMove = (outcome: string): Operation =>
     notes: [{ note: { kind: 'record-change-accepted' } }],
   }) as unknown as Operation;
 
-test('verify names the tool of a record that leads back, unless users never arrived', () => {
+test('verify names the tool that manages a reverted record, unless users never arrived', () => {
   expect(findReversal({ goal, isRoutedBack: true }, buildMove('done'))).toMatch(
     /eu-west-1 again.*set back.*external-dns/,
   );
@@ -19,7 +19,7 @@ test('verify names the tool of a record that leads back, unless users never arri
   expect(findReversal({ goal }, buildMove('done'))).toBeUndefined();
 });
 
-test('verify does not blame the tool of the record for a listener', () => {
+test('verify does not blame a reverted listener on the tool that manages the record', () => {
   expect(findReversal({ goal: { ...goal, undonePart: 'listener' } }, buildMove('done'))).toMatch(
     /^a listener was set back. If a tool/,
   );

@@ -59,7 +59,7 @@ describe('a verification', () => {
   });
 });
 
-describe('the goal, checked once more', () => {
+describe('the final check of the goal state', () => {
   const fallen = orders({ min: 0, desired: 0, max: 0, running: 0 });
   const takenBy = { orders: 'scheduled action name nightly-down was triggered' };
 
@@ -166,7 +166,7 @@ describe('the region that serves', () => {
     ['home is told the same way', ['198.51.100.7', '198.51.100.1'], 'home'],
     ['both sides at once are mixed', ['198.51.100.1', '203.0.113.1'], 'mixed'],
     ['nothing in common says nothing', ['192.0.2.1'], 'neither'],
-  ])('by overlap, never by equality: %s', (_, addresses, side) => {
+  ])('is matched by overlapping addresses, not by equal lists: %s', (_, addresses, side) => {
     expect(classifyAddresses(addresses, sides)).toBe(side);
   });
 });

@@ -86,7 +86,7 @@ describe('a failback', () => {
   });
 });
 
-test('a promote starts them when it scales out, as before', () => {
+test('a promote starts worker services during scale-out', () => {
   expect(findServiceStartStep(orders, planned().plan)).toBe('scale-out');
   expect(planned().plan.to).toBe(STANDBY);
 });

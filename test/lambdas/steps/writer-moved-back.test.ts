@@ -32,7 +32,7 @@ const at = (seconds: number, ...events: readonly ReturnType<typeof observed>[]) 
     ],
   }) as unknown as StepContext;
 
-test('a writer that others move back is in the ledger when that is seen, and again when it comes', () => {
+test('the ledger records when others move the writer back, and again when it reaches the target', () => {
   expect(listWriterMovedEvents({ database: writerIn(STANDBY) }, at(300))).toEqual([]);
   expect(listWriterMovedEvents({ database: writerIn(HOME) }, at(300))).toMatchObject([
     { type: 'database-observed', data: { step: 'verify', writer: HOME } },
@@ -45,7 +45,7 @@ test('a writer that others move back is in the ledger when that is seen, and aga
   expect(listWriterMovedEvents({}, at(300))).toEqual([]);
 });
 
-test('people are asked once it is certain, and read where the writer and the users are', () => {
+test('once the writer has certainly moved back, people are asked, and told where the writer and the users are', () => {
   const back = { database: writerIn(HOME) };
   expect(decideIfWriterMovedBack(back, at(300))).toBeUndefined();
   expect(decideIfWriterMovedBack(back, at(329, observed(HOME, 300)))).toBeUndefined();

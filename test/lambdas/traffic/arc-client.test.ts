@@ -44,17 +44,20 @@ test.each([
   ['Off', 'On', true, false],
   ['On', 'On', false, false],
   ['Off', 'Off', false, false],
-])('home %s, standby %s: set for a promote: %s, for a failback: %s', async (home, standby, isAway, isHome) => {
-  fakeControls(home, standby);
-  const states = [
-    await away.client.observe(away.move, FIRST_TRY),
-    await away.client.observeEarlySwitch(away.move),
-    await back.client.observe(back.move, FIRST_TRY),
-  ];
-  expect(states.map(({ isSet, changes }) => [isSet, changes.length])).toEqual(
-    [isAway, isAway, isHome].map((isSet) => [isSet, isSet ? 0 : 1]),
-  );
-});
+])(
+  'with home %s and the standby %s, the controls count as set for a promote: %s, for a failback: %s',
+  async (home, standby, isAway, isHome) => {
+    fakeControls(home, standby);
+    const states = [
+      await away.client.observe(away.move, FIRST_TRY),
+      await away.client.observeEarlySwitch(away.move),
+      await back.client.observe(back.move, FIRST_TRY),
+    ];
+    expect(states.map(({ isSet, changes }) => [isSet, changes.length])).toEqual(
+      [isAway, isAway, isHome].map((isSet) => [isSet, isSet ? 0 : 1]),
+    );
+  },
+);
 
 test('a promote turns the standby On and home Off, from outside home', async () => {
   const calls = fakeControls('On', 'Off');
@@ -65,7 +68,7 @@ test('a promote turns the standby On and home Off, from outside home', async () 
   expect(listBestEffortMarks()).toEqual([true, true, true]);
 });
 
-test('a failback and the undo of an early switch do the opposite, from outside the standby', async () => {
+test('a failback and the undo of an early switch turn home On and the standby Off, from outside the standby', async () => {
   const calls = fakeControls('Off', 'On');
   await applyChanges(await back.client.observe(back.move, FIRST_TRY));
   await away.client.routeHome(change);

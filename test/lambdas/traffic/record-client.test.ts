@@ -39,7 +39,7 @@ const expectWrites = (calls: readonly Call[], written: readonly RecordSet[]): vo
     written.map((ResourceRecordSet) => ({ ChangeBatch: { Changes: [{ ResourceRecordSet }] } })),
   );
 
-describe('the switch', () => {
+describe('the record change', () => {
   test.each([
     ['promote', before, after, true, away],
     ['failback', after, before, undefined, back],
@@ -72,7 +72,7 @@ describe('the switch', () => {
     [160, false, true],
     [161, false, false],
     [161, true, true],
-  ])('accepted %s s ago, users arrived: %s. It is trusted unread: %s', async (ago_s, arrived, isTrusted) => {
+  ])('accepted %s s ago (users arrived: %s) is trusted without another read: %s', async (ago_s, arrived, isTrusted) => {
     const calls = fakeZone(before);
     const progress = { ...FIRST_TRY, recordChangeAcceptedAgo_s: ago_s, haveUsersArrived: async () => arrived };
     const { isSet } = await away.client.observe(away.move, progress);
@@ -85,7 +85,7 @@ describe('the switch', () => {
   });
 });
 
-describe('an API that does not tell the sets', () => {
+describe('a Route 53 API that does not return the record sets', () => {
   test.each([silence(), fails(), no('Throttling')])('is waited for: %s', async (error) => {
     fakeZone(error);
     expect(await away.client.observe(away.move, FIRST_TRY)).toMatchObject({

@@ -38,7 +38,7 @@ const changedFrom = (value: string, ago_s: number | undefined): SwitchProgress =
   getTimeSinceChangeFrom_s: (previous) => (previous === value ? ago_s : undefined),
 });
 
-describe('away from home', () => {
+describe('the strategy stop in a promote', () => {
   test.each(['observe', 'observeEarlySwitch'] as const)('%s puts a missing flag in the standby', async (method) => {
     const calls = fakeSwitch(false);
     const state = await away.client[method](away.move, FIRST_TRY);
@@ -81,22 +81,25 @@ describe('away from home', () => {
     [true, 151, 'held-home', 'not pinned yet', 1],
     [true, 5, 'pinned', 'is pinned', 1],
     [true, 5, 'silent', 'not pinned yet', 1],
-  ] as const)('users arrived: %s, %s s after the pin, a %s check: %s', async (arrived, ago_s, mode, says, reads) => {
-    const calls = fakeSwitch(true, mode);
-    const state = await away.client.observe(away.move, {
-      ...changedFrom('watching', ago_s),
-      attemptedActs: [{ kind: 'pin-health-check', healthCheck: traffic.healthCheckId }],
-      wasSetAtLastPoll: true,
-      haveUsersArrived: async () => arrived,
-    });
-    expect(state.fault ?? state.detailSuffix).toContain(says);
-    expect(state.isSet).toBe(says !== 'holds users at home');
-    expect(state.changes).toHaveLength(says === 'not pinned yet' ? 1 : 0);
-    expect(namesOf(calls)).toEqual(Array(reads).fill('us-east-1 GetHealthCheck'));
-  });
+  ] as const)(
+    'with users arrived: %s, %s s after the pin, a %s health check is reported as "%s"',
+    async (arrived, ago_s, mode, says, reads) => {
+      const calls = fakeSwitch(true, mode);
+      const state = await away.client.observe(away.move, {
+        ...changedFrom('watching', ago_s),
+        attemptedActs: [{ kind: 'pin-health-check', healthCheck: traffic.healthCheckId }],
+        wasSetAtLastPoll: true,
+        haveUsersArrived: async () => arrived,
+      });
+      expect(state.fault ?? state.detailSuffix).toContain(says);
+      expect(state.isSet).toBe(says !== 'holds users at home');
+      expect(state.changes).toHaveLength(says === 'not pinned yet' ? 1 : 0);
+      expect(namesOf(calls)).toEqual(Array(reads).fill('us-east-1 GetHealthCheck'));
+    },
+  );
 });
 
-describe('back home', () => {
+describe('the strategy stop in a failback', () => {
   const flagGoes = { resource: flagResource, region: STANDBY, before: 'present', after: 'absent' };
   const pinGoes = (before: string) => ({ resource: checkResource, region: 'global', before, after: 'watching' });
   test.each([
@@ -104,13 +107,16 @@ describe('back home', () => {
     [true, 'watching', [flagGoes], false],
     [false, 'held-home', [pinGoes('held-home')], false],
     [false, 'watching', [], true],
-  ] as const)('flag: %s, check: %s. The switch is set once nothing is left', async (hasFlag, mode, changes, isSet) => {
-    fakeSwitch(hasFlag, mode);
-    const state = await back.client.observe(back.move, FIRST_TRY);
-    expect([state.isSet, state.changes.map(({ change }) => change)]).toEqual([isSet, changes]);
-    expect(state.changes.filter(({ isBestEffort }) => isBestEffort)).toEqual([]);
-  });
-  test('the flag goes first, and the check is enabled and stays inverted', async () => {
+  ] as const)(
+    'the switch counts as set only once flag and pin are gone (flag: %s, check: %s)',
+    async (hasFlag, mode, changes, isSet) => {
+      fakeSwitch(hasFlag, mode);
+      const state = await back.client.observe(back.move, FIRST_TRY);
+      expect([state.isSet, state.changes.map(({ change }) => change)]).toEqual([isSet, changes]);
+      expect(state.changes.filter(({ isBestEffort }) => isBestEffort)).toEqual([]);
+    },
+  );
+  test('the flag is deleted first, and the health check is enabled and stays inverted', async () => {
     const calls = fakeSwitch(true, 'pinned');
     await applyChanges(await back.client.observe(back.move, FIRST_TRY));
     expect(calls.slice(2)).toEqual([
@@ -131,7 +137,7 @@ describe('back home', () => {
     fakeSwitch(false);
     expect(await back.client.observe(back.move, changedFrom(mode, ago_s))).toMatchObject({ isSettling });
   });
-  test('the flag’s bucket is not checked ahead', async () => {
+  test('the flag’s bucket is not checked before the move', async () => {
     const calls = fakeAws({ HeadBucket: no('NotFound') });
     expect([await getSwitchCheck(app)(back.move), calls]).toEqual([undefined, []]);
     expect(await getSwitchCheck(app)(away.move)).toEqual({ why: expect.stringContaining(`Create it in ${STANDBY}`) });
@@ -153,29 +159,35 @@ test.each([
   ['promote', false, expect.stringContaining('users will return'), away],
   ['failback', true, expect.stringContaining('users will leave'), back],
   ['failback', false, undefined, back],
-])('after a %s, flag: %s. The opposite of the move is a reversal', async (_, hasFlag, reversal, { client, move }) => {
-  const calls = fakeSwitch(hasFlag);
-  expect(await client.reversalDetector?.findReversal(move)).toEqual(reversal);
-  expect(namesOf(calls)).toEqual([`${STANDBY} HeadObject`]);
-});
+])(
+  'after a %s, a flag (%s) that contradicts the move is reported as a reversal',
+  async (_, hasFlag, reversal, { client, move }) => {
+    const calls = fakeSwitch(hasFlag);
+    expect(await client.reversalDetector?.findReversal(move)).toEqual(reversal);
+    expect(namesOf(calls)).toEqual([`${STANDBY} HeadObject`]);
+  },
+);
 
 test.each([
   [true, 'pinned', ['present', 'pinned', undefined]],
   [false, 'held-home', ['absent', 'held-home', undefined]],
   [false, 'watching', ['absent', 'watching', undefined]],
-] as const)('flag: %s, check: %s. Both are read as the ledger has them', async (hasFlag, mode, values) => {
-  const calls = fakeSwitch(hasFlag, mode);
-  const readBack = (resource: Change['resource']) =>
-    away.client.readBack({ resource, region: STANDBY, before: '', after: '' }, 500);
-  const otherFlag = { ...flagResource, name: 's3://other/flag' };
-  expect(await Promise.all([flagResource, checkResource, otherFlag].map(readBack))).toEqual(values);
-  expect(await away.client.pin?.isSet()).toBe(mode === 'pinned');
-  const reader = getTrafficReader(app);
-  expect([await reader.areUsersHeldInStandby?.(), await reader.healthCheck?.readMode(500)]).toEqual([hasFlag, mode]);
-  expect(namesOf(calls)).not.toContain(`${HOME} HeadObject`);
-});
+] as const)(
+  'the flag (%s) and the health check (%s) are read in the ledger’s format',
+  async (hasFlag, mode, values) => {
+    const calls = fakeSwitch(hasFlag, mode);
+    const readBack = (resource: Change['resource']) =>
+      away.client.readBack({ resource, region: STANDBY, before: '', after: '' }, 500);
+    const otherFlag = { ...flagResource, name: 's3://other/flag' };
+    expect(await Promise.all([flagResource, checkResource, otherFlag].map(readBack))).toEqual(values);
+    expect(await away.client.pin?.isSet()).toBe(mode === 'pinned');
+    const reader = getTrafficReader(app);
+    expect([await reader.areUsersHeldInStandby?.(), await reader.healthCheck?.readMode(500)]).toEqual([hasFlag, mode]);
+    expect(namesOf(calls)).not.toContain(`${HOME} HeadObject`);
+  },
+);
 
-test('only checkers that report a success see the flag', async () => {
+test('only Route 53 checkers that report a success count as seeing the flag', async () => {
   const statuses = ['Success: HTTP Status Code 200, OK', 'Failure: HTTP Status Code 403, Forbidden', undefined];
   const HealthCheckObservations = statuses.map((Status) => ({ StatusReport: { Status } }));
   const calls = fakeAws({ GetHealthCheckStatus: { HealthCheckObservations } });

@@ -30,8 +30,8 @@ test('a single target group is the application’s if muster.yaml names none', (
   expect(blocks(rule(undefined, 'unnamed'))).toEqual({ missingRules: [], blocker: expect.any(String) });
 });
 
-describe('a listener that leads to others too', () => {
-  test('turns away what the application’s own rules take, right before them', () => {
+describe('a listener that is shared with other applications', () => {
+  test('gets a block rule directly before each of the application’s rules', () => {
     const rules = [
       rule(5, 'blog', host('blog')),
       rule(20, 'shop', host('shop')),
@@ -47,7 +47,7 @@ describe('a listener that leads to others too', () => {
     expect(blocks(...rules, first).missingRules).toEqual(wanted.slice(1));
   });
 
-  test('turns away what no rule takes, behind all others', () => {
+  test('gets a block rule after all other rules if the application is its default action', () => {
     const rules = [rule(5, 'blog', host('blog')), rule(undefined, 'shop')];
     expect(blocks(...rules)).toEqual({
       missingRules: [{ priority: 6, conditions: MATCH_ALL_CONDITIONS }],
@@ -70,7 +70,7 @@ describe('a listener that leads to others too', () => {
   });
 });
 
-describe('neighbours that muster.yaml names', () => {
+describe('other applications in muster.yaml on the same listener', () => {
   const neighbours = new Map([
     ['blog', 'blog'],
     ['both', 'blog'],
@@ -80,7 +80,7 @@ describe('neighbours that muster.yaml names', () => {
     ['have the listener for themselves', [rule(undefined, 'blog')], /leads to blog, and none of its target groups/],
     ['share its only target group', [rule(undefined, 'both')], /target group both of listener L also serves blog/],
     ['share one of its target groups', [rule(5, 'shop'), rule(undefined, 'both')], /also serves blog: give each/],
-  ])('are named, and not turned away, where they %s', (_, rules, why) => {
+  ])('are reported and not blocked if they %s', (_, rules, why) => {
     expect(planBlockRules('L', rules, ['shop', 'both'], neighbours)).toEqual({
       missingRules: [],
       blocker: expect.stringMatching(why),
@@ -88,7 +88,7 @@ describe('neighbours that muster.yaml names', () => {
   });
 });
 
-test('rules of the application that follow one another are closed in front of the first', () => {
+test('consecutive rules of the application get their block rules before the first of them', () => {
   const rules = [rule(4, 'blog'), rule(10, 'shop', host('a')), rule(11, 'shop', host('b')), rule(undefined, 'blog')];
   expect(blocks(...rules)).toEqual({
     missingRules: [

@@ -83,7 +83,7 @@ test.each<[FenceState, string, Seen]>([
   ['unreachable', 'nothing answers', { listeners: [SILENT], services: [SILENT, SILENT], workers: [cron(SILENT)] }],
   ['unreachable', 'it has only a listener, which is silent', { listeners: [SILENT], services: [], workers: [] }],
   ['unreachable', 'nothing was checked', { listeners: [], services: [], workers: [] }],
-])('a region is %s if %s', (fence, _, seen) => {
+])('a region’s fence state is %s if %s', (fence, _, seen) => {
   expect(decide(seen).fence).toBe(fence);
   expect(v.is(FenceStateSchema, fence)).toBe(true);
   expect(isFenceConfirmed(fence)).toBe(['fenced', 'closed'].includes(fence));
@@ -93,7 +93,7 @@ test.each<[boolean, string, Seen]>([
   [true, 'only a listener stays open', { services: [], listeners: [BARRED] }],
   [false, 'a task runs', { services: DRAINS }],
   [false, 'a cron is not seen', { workers: [cron(SILENT)] }],
-])('that everything is stopped is %s if %s', (isStopped, _, seen) => {
+])('"everything is stopped" is %s if %s', (isStopped, _, seen) => {
   expect(isEverythingStopped({ listeners: [], services: [web()], workers: [OFF], ...seen })).toBe(isStopped);
 });
 
@@ -142,14 +142,14 @@ describe('the changes of a fence', () => {
   test.each(ALL_FENCE_PARTS)('can be limited to %s', (part) => {
     expect(decide(serving, { parts: [part] }).changes.map(({ action }) => action.part)).toEqual([part]);
   });
-  test('leave out what is stopped, changing, barred or not seen', () => {
+  test('skip resources that are stopped, changing, barred or unobserved', () => {
     const workers = [OFF, cron(inState('changing')), cron(inState('enabled', 'another role')), cron(SILENT)];
     const seen = { listeners: [listener(), BARRED, SILENT], services: [web(DAEMON), THROTTLED], workers };
     expect(decide(seen).changes).toEqual([]);
   });
 });
 
-test('what is not seen stopped counts as at work, and a service with its running tasks', () => {
+test('a resource counts as running until it is seen stopped, and a service is listed with its tasks', () => {
   expect(decide({}).atWork).toEqual([]);
   expect(decide({ services: [SILENT, orders({ running: 1 })] }).atWork).toEqual(['orders:1']);
   const workers = [OFF, ON, cron(inState('changing'), 'weekly'), cron(SILENT, 'yearly')];
@@ -164,7 +164,7 @@ test('what is not seen stopped counts as at work, and a service with its running
   ]);
 });
 
-describe('people read', () => {
+describe('the fence’s summary says', () => {
   const { plan: switchover } = planned('healthy', { app });
   const ofReplica = { ...switchover, database: { ...switchover.database, kind: 'rds-replica' } } as typeof switchover;
 
@@ -194,7 +194,7 @@ describe('people read', () => {
   ])('%s', (_, seen, facts) => {
     expect(decide(seen).detail).toEqual(naming(...facts));
   });
-  test('exactly what is still at work', () => {
+  test('exactly which resources are still running', () => {
     const workers = [OFF, ON, cron(inState('enabled', 'another role'), 'weekly'), cron(SILENT, 'yearly')];
     expect(decide({ listeners: [], services: DRAINS, workers }).detail).toBe(
       `${HOME} answers and is being stopped; still at work: web 3, nightly, weekly (another role), yearly`,

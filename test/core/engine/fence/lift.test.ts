@@ -60,7 +60,7 @@ describe('a change of the traffic has reached the users three minutes after the 
     expect([210, 211].map(hasPropagatedAfter)).toEqual([false, true]);
   });
 
-  test('and at once if Muster has changed nothing', () => {
+  test('or immediately, if Muster has changed nothing', () => {
     expect(hasTrafficPropagated(operationWith(), { traffic }, at_ms(10))).toBe(true);
   });
 });

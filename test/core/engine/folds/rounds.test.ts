@@ -8,7 +8,7 @@ const OTHER_PLAN = { ...PLAN, maxLoss_s: 900 };
 const listRounds = (events: readonly Timed[], votes: readonly Timed[] = []) =>
   fold([...OPENING, ...events], votes).rounds;
 
-describe('a round', () => {
+describe('an approval round', () => {
   test('begins undecided, about the plan in force', () => {
     expect(listRounds([])).toEqual([
       {
@@ -48,7 +48,7 @@ describe('a round', () => {
     const rounds = listRounds([ask(2, 20), decide(2, 'declined', 30), ask(3, 40), done]);
     expect(rounds.map(({ decision }) => decision?.outcome)).toEqual([undefined, 'declined', outcome]);
   });
-  test('has the newest token of its own wait', () => {
+  test('keeps the newest task token of its own wait', () => {
     const wait = (token: string) => timed({ type: 'approval-waiting', by: 'muster', data: { round: 2, token } }, 30);
     expect(listRounds([ask(2, 20), wait('old'), wait('new')]).map(({ taskToken: token }) => token)).toEqual([
       undefined,

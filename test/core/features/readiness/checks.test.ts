@@ -42,7 +42,7 @@ describe.each(
       id !== 'switches' &&
       id !== 'count-drivers',
   ),
-)('%s', (id) => {
+)('the readiness check %s', (id) => {
   const check = getReadinessCheck(id);
 
   test('passes where the standby is ready, and says what happens if it is not', async () => {
@@ -51,7 +51,7 @@ describe.each(
     expect(check.why).toMatch(/^[A-Z].{20,}\.$/);
   });
 
-  test('does not pass when any of its questions is refused, hangs or is answered with nonsense', async () => {
+  test('does not pass if any of its AWS calls is refused, hangs or gets a malformed response', async () => {
     const app = ready();
     for (const action of await asked(id)) {
       for (const why of ['denied', 'silent'] as const) {
@@ -78,7 +78,7 @@ describe.each(
   });
 });
 
-test('every action that a check may ask is asked by one', async () => {
+test('every AWS action that readiness may call is used by a check', async () => {
   const all = await Promise.all(
     READINESS_CHECK_IDS.filter((id) => ![...NAMED_PART_CHECK_IDS, ...MEANS_CHECK_IDS].includes(id)).map(asked),
   );

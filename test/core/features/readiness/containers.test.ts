@@ -112,7 +112,7 @@ test('a finding stays while the driver fails', async () => {
   ]);
 });
 
-test('the driver fills in references as Kubernetes does, and keeps passwords to itself', () => {
+test('the driver expands variable references as Kubernetes does, and omits passwords', () => {
   const { containers } = withEnv(
     { name: 'REGION', value: STANDBY },
     { name: 'REGION', value: HOME },

@@ -54,7 +54,7 @@ describe.each<[ReadinessCheckId, string, ApplicationConfig, Answers]>([
     { ...shop(), services: shop().services.map((service) => withDriver('function', service)) },
     answerAsDriver({ desired: 2, ready: 2, present: 2 }),
   ],
-])('%s with %s', (id, _, app, ownAnswers) => {
+])('the readiness check %s with %s', (id, _, app, ownAnswers) => {
   const check = getReadinessCheck(id);
   const answers = { ...HEALTHY, ...ownAnswers };
   const actions = Object.keys(ownAnswers);
@@ -75,7 +75,7 @@ describe.each<[ReadinessCheckId, string, ApplicationConfig, Answers]>([
     }
   });
 
-  test('does not pass when the answer is nonsense', async () => {
+  test('does not pass on a malformed response', async () => {
     // An empty answer of GetFunctionConcurrency means that nothing is reserved.
     const [action = ''] = actions;
     const nonsense = [{ [action]: {} }, ...(action.startsWith('lambda:') ? [answerAsDriver({})] : [])];
@@ -91,7 +91,7 @@ test.each([
   ['its own group is empty, and should have a task', 1, 'own', [/^fail .* has no healthy target/]],
   ['another service’s group is empty', 0, 'other', [/^fail .* group reports has no healthy target/]],
   ['no group is at fault', 0, 'none', [/^fail Global Accelerator avoids us-west-2 as unhealthy$/]],
-] as const)('an accelerator’s standby is unhealthy, and %s', async (_, desired, group, findings) => {
+] as const)('readiness judges an accelerator’s unhealthy standby if %s', async (_, desired, group, findings) => {
   const base = changeShop(byAccelerator);
   const [web] = base.services;
   const app = { ...base, services: web ? [{ ...web, idle: { ...web.idle, desired } }] : [] };

@@ -105,7 +105,7 @@ test.each<[ReadinessCheckId, string, Answers, string[]]>([
     ['fail: desired 5 16 L-1216C47A'],
   ],
   ['quotas', 'Spot alone', { ...template({ InstanceMarketOptions: { MarketType: 'spot' } }), ...quota(0) }, []],
-])('%s of a group: %s', async (id, _, answers, found) => {
+])('the check %s judges an Auto Scaling group: %s', async (id, _, answers, found) => {
   expect(await verdicts(getReadinessCheck(id), { ...WELL, ...answers }, app)).toEqual(found);
 });
 

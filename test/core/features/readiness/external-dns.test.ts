@@ -26,12 +26,12 @@ test.each([
   'cname-abc-.shop',
   'a-shop-txt',
   'shop-.cname',
-])('the TXT record %s marks shop, and not the apex', (head) => {
+])('the TXT record %s marks shop as owned by external-dns, and not the apex', (head) => {
   expect([isMarked('shop.example.com', head), isMarked('example.com', head)]).toEqual([true, false]);
 });
 
 test.each(['a-api-shop', 'api-shop', 'cname-shop-eu', 'a-www.shop', 'a-workshop', 'a-shopping', 'mx-shop', 'a-blog'])(
-  'the TXT record %s does not mark shop',
+  'the TXT record %s does not mark shop as owned by external-dns',
   (head) => {
     expect(isMarked('shop.example.com', head)).toBe(false);
   },
@@ -41,7 +41,7 @@ test.each([
   ['example.com', 'owner-a'],
   ['*.app.example.com', 'a-\\052.app'],
   ['*.app.example.com', 'cname-any.app'],
-])('%s is marked by %s', (record, head) => {
+])('%s is marked as owned by external-dns by the TXT record %s', (record, head) => {
   expect(isMarked(record, head)).toBe(true);
 });
 
@@ -51,6 +51,6 @@ test.each([
   ['shop', ENCRYPTED, false],
   ['_verify.shop', ENCRYPTED, false],
   ['shop', '"heritage=mate"', false],
-])('%s with the value %s is a mark: %s', (head, value, expected) => {
+])('the TXT record %s with the value %s is an ownership mark of external-dns: %s', (head, value, expected) => {
   expect(isMarked('shop.example.com', head, value)).toBe(expected);
 });

@@ -56,7 +56,7 @@ test.each<[Size, Size, object?]>([
   ['db.z1d.large', 'db.z1d.large'],
   ['db.r6g.2xlarge', undefined, { class: 'db.r6g.2xlarge', parameterGroup: 'shop' }],
   ['db.r6g.2xlarge', 2, { class: 'db.r6g.2xlarge' }],
-])('home %s beside the standby %s with %j is in order', async (home, standby, added) => {
+])('the instance size %s at home and %s in the standby, with %j, gives no finding', async (home, standby, added) => {
   expect(await listFindings(home, standby, added)).toEqual([]);
 });
 
@@ -85,9 +85,12 @@ test.each<[Size, Size, object | undefined, RegExp]>([
     /^fail there is no DB parameter group/,
   ],
   ['db.r6g.large', undefined, { class: 'db.serverless' }, /^fail shop has no range for serverless instances/],
-])('home %s beside the standby %s with %j is one finding', async (home, standby, added, finding) => {
-  expect(await listFindings(home, standby, added)).toEqual([expect.stringMatching(finding)]);
-});
+])(
+  'the instance size %s at home and %s in the standby, with %j, gives one finding',
+  async (home, standby, added, finding) => {
+    expect(await listFindings(home, standby, added)).toEqual([expect.stringMatching(finding)]);
+  },
+);
 
 test('a silent home keeps the size that was last seen', async () => {
   const seen = await sampleHomeInstanceSizes({ shop: shop() }, {}, async () => createReader(128, undefined));
@@ -100,12 +103,15 @@ test.each([
   ['the writer', 'db.r6g.large', { IsWriter: true }],
   ['a serverless writer', 8, { IsWriter: true }],
   ['detached', 'db.r6g.large', null],
-])('without an intent, no one is told to resize a standby at once that is %s', async (_, size, member) => {
-  const read = createReader('db.r6g.2xlarge', size, member);
-  expect(await instanceClassCheck.run({ appName: 'shop', app: shop(), fleet: {}, now: '', read })).toMatchObject([
-    { fix: expect.stringMatching(/if the standby is the writer, only after the failback: it interrupts users$/) },
-  ]);
-});
+])(
+  'without a recorded move, readiness advises no immediate resize of a standby that is %s',
+  async (_, size, member) => {
+    const read = createReader('db.r6g.2xlarge', size, member);
+    expect(await instanceClassCheck.run({ appName: 'shop', app: shop(), fleet: {}, now: '', read })).toMatchObject([
+      { fix: expect.stringMatching(/if the standby is the writer, only after the failback: it interrupts users$/) },
+    ]);
+  },
+);
 
 test('a secondary that has users is resized only after a take-out', async () => {
   const read = createReader('db.r6g.2xlarge', 'db.r6g.large', { IsWriter: false });

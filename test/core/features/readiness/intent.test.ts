@@ -96,7 +96,7 @@ describe('a failure that concerns only arming', () => {
     );
   });
 
-  test('is neither solved in the standby nor new afterwards, and is solved by disarming', async () => {
+  test('is not resolved by a promote or reported again after the failback, and is resolved by disarming', async () => {
     const away = await look((await look(EMPTY_READINESS, 'home')).state, 'standby');
     const back = await look(away.state, 'home');
     for (const { changes } of [away, back]) expect(changes).toEqual({ added: [], resolved: [] });
@@ -146,7 +146,7 @@ describe('scaling that Muster has suspended', () => {
     expect(listServicesSuspendedByMuster(withStops(['web', 'orders']), shop())).toEqual([]);
   });
 
-  test('is no warning, and that of another service is', async () => {
+  test('gives no warning, unlike the suspended scaling of another service', async () => {
     const ScalableTargets = [{ SuspendedState: { DynamicScalingOutSuspended: true } }];
     const answers = { 'application-autoscaling:DescribeScalableTargets': { ScalableTargets } };
     const outcomes = await run('scaling', answers, { servicesSuspendedByMuster: ['orders'] });

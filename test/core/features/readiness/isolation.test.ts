@@ -52,16 +52,16 @@ test.each<[string, Answers, readonly string[]]>([
   ['another application in a subnet', tasksIn([A, B], [B]), ['warn: shared blog']],
   ['one route too few', quota(356), ['warn: routes 356']],
   ['no route tables in the answer', { 'ec2:DescribeRouteTables': {} }, ['unknown: nonsense ec2:DescribeRouteTables']],
-])('%s', async (_, answers, found) => {
+])('the isolation check judges %s', async (_, answers, found) => {
   expect(await find(answers)).toEqual(found);
 });
 
-test('another home than us-east-1 needs 250 routes', async () => {
+test('isolating a home other than us-east-1 needs 250 routes', async () => {
   const app = { ...isolated, home: 'eu-west-1' };
   expect([await find(quota(257), app), await find(quota(256), app)]).toEqual([[], ['warn: routes 256']]);
 });
 
-test('an Auto Scaling group has its subnets too', async () => {
+test('the isolation check includes the subnets of an Auto Scaling group', async () => {
   const app = { ...isolated, services: isolated.services.map(asGroup) };
   const groupIn = (VPCZoneIdentifier: string) => ({
     'autoscaling:DescribeAutoScalingGroups': { AutoScalingGroups: [{ VPCZoneIdentifier }] },
@@ -69,7 +69,7 @@ test('an Auto Scaling group has its subnets too', async () => {
   expect([await find(groupIn(`${A}, ${B}`), app), await find(groupIn(A), app)]).toEqual([[], [`fail: foreign ${B}`]]);
 });
 
-test('without the key it asks nothing', async () => {
+test('the isolation check makes no call if isolation is not configured', async () => {
   expect(
     await getReadinessCheck('isolation').run({ appName: 'shop', app: shop(), fleet, read: answering({}), now: NOW }),
   ).toEqual([]);

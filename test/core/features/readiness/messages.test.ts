@@ -35,7 +35,7 @@ test('a later application’s failure is not hidden behind the warnings of an ea
   expect(readable(renderReadinessChanges(changes))).toMatch(/^.*\n.*the key is off.*\n.*no answer.*\n.*warning 0/);
 });
 
-test('of one application the checks that passed are counted, and a finding names its check', async () => {
+test('the message for one application counts the passed checks, and names the check of each finding', async () => {
   const app = (await loadConfigOrExample()).applications['shop'];
   if (app === undefined) throw new Error('the example has no shop');
   const state = { findings: [finding('the key is off')], passed: ['ttl', 'images'], told: [] } as const;

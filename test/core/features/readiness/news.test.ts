@@ -25,7 +25,7 @@ function play(judged: readonly CheckOutcome[], posted: (hour: number) => boolean
   return { told, state, writes: written.length };
 }
 
-describe('people are told', () => {
+describe('readiness notifies people', () => {
   test('once about a finding, and once when it is gone', () => {
     const { told, writes } = play([PASS, fault, fault, fault, PASS, PASS]);
     expect(told).toEqual(['', 'fail', '', '', 'gone', '']);
@@ -75,7 +75,7 @@ test('a finding stays, with its time, while its check has no answer', () => {
   expect(told).toEqual(['fail', '', 'unknown']);
 });
 
-test('one cause that blinds several checks is one finding', () => {
+test('one cause that prevents several checks gives one finding', () => {
   const look: CheckRunResults = new Map([
     ['kms-keys', [blind]],
     ['engine-versions', [blind, blind]],

@@ -23,7 +23,7 @@ test.each([
   ],
   ['is switched off', { ReservedConcurrentExecutions: 0 }, { verdict: 'fail', id: `throttled capacity ${HOME}` }],
   ['cannot be read', new ReadError('denied', '', '', ''), { verdict: 'unknown' }],
-])('a function that %s at home', async (_, atHome, outcome) => {
+])('readiness checks the function of a team’s step that %s at home', async (_, atHome, outcome) => {
   const asked: string[] = [];
   const read = (async ({ region, input }) => {
     asked.push(`${input['FunctionName']} ${region}`);

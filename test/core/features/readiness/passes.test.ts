@@ -11,7 +11,7 @@ test('networks on transit gateways that do not overlap pass', async () => {
 });
 
 test.each(['queues', 'user-pools', 'database-proxies', 'caches'] as const)(
-  '%s concerns no application whose tasks name none',
+  'the check %s does not apply if the application’s tasks name no such resource',
   async (id) => {
     const plain = { taskDefinition: { containerDefinitions: [{ name: 'web', image: 'web:1' }] } };
     expect(
@@ -42,7 +42,7 @@ test.each<[ReadinessCheckId, object]>([
       'kms:DescribeKey': { KeyMetadata: { KeyState: 'Updating', KeyManager: 'CUSTOMER' } },
     },
   ],
-])('%s: a resource that is being changed serves', async (id, answers) => {
+])('the check %s passes for a resource that is being updated', async (id, answers) => {
   expect(
     new Set((await judgedBy(getReadinessCheck(id), { ...HEALTHY, ...answers })).map(({ verdict }) => verdict)),
   ).toEqual(new Set(['pass']));

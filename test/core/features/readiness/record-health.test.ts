@@ -32,7 +32,7 @@ test('the usual failover pair with a check of home’s load balancer is fine', a
   expect(await judge(blog.traffic.home.target, ...pair)).toEqual([]);
 });
 
-test('what leads users elsewhere than people expect is named', async () => {
+test('readiness reports health checks and record sets that would route users unexpectedly', async () => {
   const alias = { AliasTarget: { DNSName: 'x', EvaluateTargetHealth: true } };
   expect(await judge('x', set('blog.example.com.', 'SECONDARY', alias))).toEqual([
     'warn: secondary-evaluates blog.example.com A',
@@ -52,7 +52,7 @@ test.each([
   [blog.traffic.standby.target, 'x', []],
   ['home.example.com', 'x', []],
   ['abc.lambda-url.us-east-2.on.aws', 'x', []],
-])('a health check of %s on a set that leads to %s', async (host, DNSName, found) => {
+])('readiness compares a health check of %s with its record set’s target %s', async (host, DNSName, found) => {
   const primary = set('blog.example.com.', 'PRIMARY', { ...checked, AliasTarget: { DNSName } });
   expect(await judge(host, primary)).toEqual(found);
 });

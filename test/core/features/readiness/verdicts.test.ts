@@ -386,7 +386,7 @@ const EVERY = Object.entries(ROWS).flatMap(([id, rows]) =>
   rows.map((row) => ({ id: id as ReadinessCheckId, what: row[0], row })),
 );
 
-test.each(EVERY)('$id does not pass: $what', async ({ id, row: [, answers, finds, app] }) => {
+test.each(EVERY)('the check $id does not pass: $what', async ({ id, row: [, answers, finds, app] }) => {
   const all = await judgedBy(getReadinessCheck(id), { ...HEALTHY, ...answers }, app);
   const first = all.find((one) => one.verdict !== 'pass');
   const [found, named = ''] = [finds].flat();

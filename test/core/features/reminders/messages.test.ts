@@ -56,7 +56,7 @@ describe('a reminder', () => {
     expect(days.map((day) => mayRemindOn(scheduled, day))).toEqual([true, true, false, true]);
   });
 
-  test('says what is due when, whose turn it is, what was before, and offers what to do', () => {
+  test('names the due drill, its date, whose turn it is and the last drill, and offers the next actions', () => {
     const message = renderReminderMessage(
       config(),
       [told({ lastRecoveryText: 'The last recovery took 5 min 12 s, on Friday 2 October.', openFindingCount: 2 })],
@@ -80,7 +80,7 @@ describe('a reminder', () => {
     expect(wordsOf(config(), told({ person: null }))).toContain('Correct drills.rota in muster.yaml');
   });
 
-  test('offers no rehearsal where only something else needs a look', () => {
+  test('offers no drill if only another issue needs attention', () => {
     const openIssues = [{ id: 'away:x', reminderDays: ['2026-12-18'] as const, text: 'It runs in us-west-2.' }];
     const words = wordsOf(config(), told({ isRehearsalDue: false, openIssues }));
     expect(words).toContain('It runs in us-west-2.');
@@ -88,7 +88,7 @@ describe('a reminder', () => {
   });
 });
 
-test('one message for many stays within the limits of Slack, whatever names and words there are', () => {
+test('a reminder for many applications stays within Slack’s limits, however long the texts', () => {
   const people = Object.fromEntries(
     Array.from({ length: 100 }, (_, index) => [`p${index}`, { name: LONG, slack: [`U0${index}`], approver: true }]),
   );
@@ -106,7 +106,7 @@ test('one message for many stays within the limits of Slack, whatever names and 
   expect(JSON.stringify(message.blocks.at(-1))).toContain('80 more follow in an hour');
 });
 
-test('each dialog is one that Slack takes, and says what stands now', () => {
+test('each reminder dialog is valid for Slack, and shows the current state', () => {
   const postponement = {
     kind: 'snoozed',
     lastPassedDrillId: null,

@@ -25,14 +25,14 @@ function runUntil(play: Play, day: Day, each: (play: Play) => void = (one) => on
 
 const days = ({ got }: Play): readonly Day[] => got.map(({ on }) => on);
 
-describe('an application without a rehearsal', () => {
-  test('has a reminder at once, 3 days before, on the day, and weekly after it', () => {
+describe('an application’s drill reminders', () => {
+  test('come at once, 3 days before, on the due date, and then weekly', () => {
     const play = playOf();
     runUntil(play, '2027-01-20');
     expect(days(play)).toEqual(['2026-12-18', '2026-12-29', '2027-01-01', '2027-01-08', '2027-01-15']);
   });
 
-  test('that has passed has none until 14 days before the next one is due', () => {
+  test('pause after a passed drill until 14 days before the next is due', () => {
     const play = playOf();
     play.run();
     play.act(play.applications[0] as Play['applications'][number], 'rehearse', seeded('x'));
@@ -41,7 +41,7 @@ describe('an application without a rehearsal', () => {
     expect(days(play)).toEqual(['2027-03-04', '2027-03-15', '2027-03-18', '2027-03-25']);
   });
 
-  test('has one reminder, with today’s facts, after Muster was down for a month', () => {
+  test('are sent once, with today’s facts, after Muster was down for a month', () => {
     const play = playOf();
     runUntil(play, '2026-12-20');
     play.now_ms += 31 * 24 * HOUR_MS;
@@ -51,7 +51,7 @@ describe('an application without a rehearsal', () => {
   });
 });
 
-describe('a message', () => {
+describe('a reminder message', () => {
   const fates = (...list: readonly Fate[]) => {
     const left = [...list];
     return () => left.shift() ?? 'posted';

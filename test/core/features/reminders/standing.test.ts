@@ -37,7 +37,7 @@ const moved = (kind: string, to: string, at: string) =>
     ended: { outcome: 'succeeded', at },
   });
 
-test('people are reminded of a pin by hand at once, and then weekly', () =>
+test('a manual pin gets a reminder at once, and then weekly', () =>
   expect(heardOn(toPinIssue('shop', 'us-west-2')).slice(0, 3)).toEqual(['2026-12-18', '2026-12-25', '2027-01-01']));
 
 test('people are reminded of a lock after a day, three days, a week, and then weekly', () => {
@@ -72,7 +72,7 @@ describe('an application that is not home', () => {
     expect(said({ fenceLifted: { cause: 'rejoined' } })).not.toContain('without a standby');
   });
 
-  test('has none once home was restored without a failback', () => {
+  test('has no reminder once home was restored without a failback', () => {
     const lifted = (cause: string, restores: boolean) =>
       away(operation({ ...promoted, home: { fenceLifted: { cause, restores } } }));
     expect(lifted('home-writes', true)).toBeUndefined();
@@ -80,7 +80,7 @@ describe('an application that is not home', () => {
     expect(lifted('rejoined', false)?.text).toContain('It runs in us-west-2');
   });
 
-  test('has none once it is back, nor before anything was moved', () => {
+  test('has no reminder after the failback, or before any move', () => {
     expect(away(moved('failback', 'us-east-1', '2026-12-19T09:00:00Z'), promoted)).toBeUndefined();
     expect(away()).toBeUndefined();
   });

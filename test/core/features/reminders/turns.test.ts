@@ -25,8 +25,8 @@ const turn = (
   passedOnBy,
 });
 
-describe('the next turn', () => {
-  test('goes to the person with the fewest open ones, then to the one who has waited longest, then by the rota’s order', () => {
+describe('the next turn to run a drill', () => {
+  test('goes to the person with the fewest open turns, then the longest wait, then by the rota’s order', () => {
     expect(pickNextPerson(ROTA, [])).toBe('ana');
     expect(pickNextPerson(ROTA, [turn('ana', '2'), turn('bo', '1'), turn('chen', '3')])).toBe('bo');
     expect(pickNextPerson(ROTA, [turn('ana', '2'), turn('bo', '1', true), turn('chen', '3')])).toBe('ana');
@@ -60,7 +60,7 @@ describe('the person who is reminded', () => {
     });
   });
 
-  test('is no one if all have left, and a person who passed it on if no other is left', () => {
+  test('is a person who passed the turn on if all others have left, and no one if all have left', () => {
     expect(resolveTurn(ROTA, new Set(ROTA), undefined, [])).toMatchObject({ person: null });
     const passed: RotaTurn = { lastPassedDrillId: null, person: 'chen', startedAt: '1', passedOnBy: ['ana', 'bo'] };
     expect(resolveTurn(ROTA, new Set(['chen']), passed, [])).toMatchObject({ person: 'ana' });

@@ -220,7 +220,7 @@ test('no call follows an accepted abort, and a refused abort leaves a whole oper
   expect(Object.keys(ends).toSorted()).toEqual(['aborted', 'succeeded']);
 });
 
-test('the same holds if the step’s function dies after any write or call', async () => {
+test('aborts and calls stay ordered if the step’s function crashes after any write or call', async () => {
   const ends = await endsOf([machine((at) => [moving(at, 'takes')], { mayDie: true }), aborting('bo')]);
   expect(Object.keys(ends).toSorted()).toEqual(['aborted', 'goes on']);
 });
@@ -236,7 +236,7 @@ test('two people who abort at once are both accepted', async () => {
   expect(streams.get(names.abort(ID))?.map(({ event }) => event.type)).toEqual(['abort-accepted']);
 });
 
-test('a writer that others moved also has its place before or after the abort', async () => {
+test('a writer moved outside Muster is also ordered before or after the abort', async () => {
   const seen = (at: Shared): Step<null, string> => ({
     ...moving(at, 'takes'),
     listEventsToRecord: (_, { operation }) =>

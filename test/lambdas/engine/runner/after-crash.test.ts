@@ -90,6 +90,6 @@ test.each([
     'Lambda.TooManyRequestsException: Rate Exceeded.',
   ],
   [{ Error: 'Unknown', Cause: '' }, 'Unknown: it gave no reason'],
-])('people read why it died: %j', (error, words) => {
+])('the pause explains why the step’s function crashed: %j', (error, words) => {
   expect(formatCrash(error)).toBe(words);
 });

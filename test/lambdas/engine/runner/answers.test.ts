@@ -6,7 +6,7 @@ const throttled = Object.assign(new Error('Rate exceeded'), { name: 'Throttling'
 const asked = (error?: Error) => (): Promise<string> => (error ? Promise.reject(error) : Promise.resolve('writer'));
 
 test.each([throttled, silence(), fails()])(
-  'an answer stands in for one that AWS does not give now (%s)',
+  'the last cached response is used while AWS is unavailable (%s)',
   async (error) => {
     const answers = new ResponseCache(() => 0);
     await expect(answers.callOrUseLast('a', asked(error))).rejects.toBe(error);
@@ -16,13 +16,13 @@ test.each([throttled, silence(), fails()])(
   },
 );
 
-test('a refusal is an answer, and takes the place of the last one', async () => {
+test('a refusal by AWS replaces the cached response', async () => {
   const answers = new ResponseCache(() => 0);
   await answers.callOrUseLast('a', asked());
   await expect(answers.callOrUseLast('a', asked(no('DBClusterNotFoundFault')))).rejects.toThrow();
 });
 
-test('an answer says nothing a minute later', async () => {
+test('a cached response expires after a minute', async () => {
   let now_ms = 0;
   const answers = new ResponseCache(() => now_ms);
   await answers.callOrUseLast('a', asked());

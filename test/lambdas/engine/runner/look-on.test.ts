@@ -83,14 +83,14 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
   return { run, step, looks, sleep: world.sleep, reads: () => reads, second: () => second };
 }
 
-test('the end is seen within a second, and the machine is asked for nothing meanwhile', async () => {
+test('a polling step sees completion within a second, without returning to the state machine', async () => {
   const { run, step, looks } = invocation();
   expect(await run(step(START_S + 31))).toEqual({ status: 'done', wait_s: 1 });
   expect(looks.at(-1)).toBe(START_S + 31);
   expect(looks).toHaveLength(32);
 });
 
-test('it looks for less than a minute and is called again at once', async () => {
+test('a step polls for less than a minute, and is then invoked again at once', async () => {
   const { run, step, second } = invocation();
   expect(await run(step(START_S + 3_000))).toEqual({ status: 'again', wait_s: 1 });
   expect(second() - START_S).toBeGreaterThan(45);
@@ -111,7 +111,7 @@ test.each([
   expect(second() - START_S).toBeLessThanOrEqual(within_s);
 });
 
-test('the ledger is read every other second, not at each look', async () => {
+test('the ledger is read every two seconds, not at each poll', async () => {
   const { run, step, looks, reads } = invocation();
   await run(step(START_S + 40));
   expect(looks).toHaveLength(41);
@@ -168,7 +168,7 @@ test('a paused step leaves the waiting to the state machine', async () => {
   expect(looks).toHaveLength(1);
 });
 
-describe('with others in flight', () => {
+describe('polling with other operations running', () => {
   const counted = (inFlight: number) => (put: (stream: string, event: NewEvent) => void) =>
     put(`op#us-west-2#${ID}`, { type: 'operations-counted', by: 'muster:reconciler', data: { inFlight } });
 
@@ -176,7 +176,7 @@ describe('with others in flight', () => {
     [1, 1],
     [16, 2],
     [128, 16],
-  ])('of %i operations it looks every %i s', async (inFlight, every_s) => {
+  ])('with %i operations, a step polls every %i s', async (inFlight, every_s) => {
     const { run, step, looks } = invocation({ [START_S + 1]: counted(inFlight) });
     await run(step(START_S + 3_000));
     const later = looks.filter((second) => second > START_S + 5);
@@ -186,7 +186,7 @@ describe('with others in flight', () => {
     expect(later.length).toBeGreaterThan(1);
   });
 
-  test('between two calls, too, it looks no oftener', async () => {
+  test('the interval also applies between two invocations', async () => {
     const { run, step, looks } = invocation({ [START_S + 1]: counted(128) });
     await run(step(START_S + 3_000));
     const first = looks.length;
@@ -208,7 +208,7 @@ describe('with others in flight', () => {
     expect(second() - when).toBeLessThanOrEqual(3);
   });
 
-  test('a look that was throttled is repeated later each time, and then at the usual pace', async () => {
+  test('a throttled poll backs off, and then returns to the usual interval', async () => {
     const { run, step, looks } = invocation();
     const throttled = Object.assign(new Error('Rate exceeded'), { name: 'ThrottlingException', $metadata: {} });
     await run(
@@ -225,7 +225,7 @@ describe('with others in flight', () => {
     expect(looks.length).toBeLessThan(36);
   });
 
-  test('answers that cannot end the wait are kept for 10 s', async () => {
+  test('responses that cannot end the wait are cached for 10 s', async () => {
     const { run, step } = invocation();
     const whole: number[] = [];
     let count = 0;

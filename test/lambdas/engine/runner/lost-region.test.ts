@@ -87,14 +87,14 @@ describe('the region that a planned move leaves is lost', () => {
     expect(await attempt([LOST, asked(120)])).toMatchObject({ hasObserved: true, rounds: [{}, { round: 2 }] });
   });
   test.each(['declined', 'expired'] as const)(
-    'after a question that %s it pauses, and Retry asks again',
+    'after a request that was %s the step pauses, and Retry asks again',
     async (how) => {
       const answered = [LOST, asked(120), decided(how)];
       expect(await attempt(answered)).toMatchObject({ rounds: [{}, {}], pause: { lostRegion: HOME } });
       expect((await attempt([...answered, paused(131), retried(190)])).rounds).toHaveLength(3);
     },
   );
-  test('it pauses with the reason if no plan is possible', async () => {
+  test('the step pauses with the reason if no plan is possible', async () => {
     const { pause } = await attempt([LOST], healthy, { replan: async () => ({ ok: false, failure: 'RDS is silent' }) });
     expect(pause).toMatchObject({ why: expect.stringMatching(/^RDS is silent/), lostRegion: HOME });
   });
@@ -106,7 +106,7 @@ describe('the region that takes over is lost', () => {
     expect(pause).toMatchObject({ why: expect.stringContaining('Abort'), lostRegion: HOME });
     expect(hasObserved).toBe(false);
   });
-  test('past the point of no return it names the promote, since no abort is accepted', async () => {
+  test('past the point of no return the pause advises a promote, since no abort is accepted', async () => {
     const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), LOST], failback);
     expect(pause?.why).toContain('If users are not served in us-west-2, type /dr promote shop');
     expect(pause?.why).not.toContain('Abort');
@@ -115,7 +115,7 @@ describe('the region that takes over is lost', () => {
   test.each([
     ['Users are sent there', ended('switch-traffic', 108)],
     ['The writer is there', timed({ type: 'database-observed', by: 'step:promote-database', data: writer }, 108)],
-  ])('it names the promote without a condition: %s', async (fact, event) => {
+  ])('the pause advises a promote unconditionally: %s', async (fact, event) => {
     const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), event, LOST], failback);
     expect(pause?.why).toContain(`${fact}, so type /dr promote shop`);
   });
@@ -130,13 +130,13 @@ describe('when the region answers again', () => {
   test.each([
     ['before', [LOST, asked(120), observed(false, 130)]],
     ['just after', [LOST, observed(false, 119), asked(120)]],
-  ])('a question from %s that is withdrawn', async (_, events) => {
+  ])('a request made %s the recovery is withdrawn', async (_, events) => {
     expect((await attempt(events)).rounds[1]?.decision?.outcome).toBe('not-needed');
   });
   test.each([
     ['before', [LOST, paused(120), observed(false, 130)]],
     ['just after', [LOST, observed(false, 119), paused(120)]],
-  ])('a pause from %s that ends', async (_, events) => {
+  ])('a pause that began %s the recovery ends', async (_, events) => {
     expect(await attempt(events, failback)).toMatchObject({ hasObserved: true, pause: undefined });
   });
   test('a pause with another cause stays', async () => {
@@ -144,7 +144,7 @@ describe('when the region answers again', () => {
   });
 });
 
-test('the loss is part of the evidence of an approval, which would be withdrawn without it', () => {
+test('the region’s loss is among an approval’s verified records, because the request depends on it', () => {
   const events = chain(`op#us-west-2#${ID}`, [LOST, asked(120)]);
   expect(listApprovalRecords({ opRecords: events, voteRecords: [] }, 2)).toEqual(events);
 });

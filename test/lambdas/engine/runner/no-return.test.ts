@@ -39,12 +39,15 @@ test.each([
   ['the end', 'ended', [CALLED], false, true, 1],
   ['the end once more', 'ended', [overNow], false, true, 0],
   ['the end after an abort', 'ended', [accepted], false, false, 0],
-] as const)('the point of no return, for %s', async (_, cause, order, isFirstTry, isPassed, places) => {
-  const { of, operation, added } = await prepare(order);
-  const act = { called: CALL, seen: WRITER, ended: END }[cause];
-  const result = await tryPassNoReturn(of, operation, STEP, act, cause, isFirstTry ? { isFirstTry } : undefined);
-  expect([result, added().length]).toEqual([isPassed, places]);
-});
+] as const)(
+  'whether the point of no return is passed and recorded for %s',
+  async (_, cause, order, isFirstTry, isPassed, places) => {
+    const { of, operation, added } = await prepare(order);
+    const act = { called: CALL, seen: WRITER, ended: END }[cause];
+    const result = await tryPassNoReturn(of, operation, STEP, act, cause, isFirstTry ? { isFirstTry } : undefined);
+    expect([result, added().length]).toEqual([isPassed, places]);
+  },
+);
 
 test.each([
   ['a sole try', [CALLED], [TRIED], true, true, 1],
@@ -62,12 +65,15 @@ test.each([
 test.each([
   [[OTHER, CALLED], ['no-return-withdrawn']],
   [[OTHER], []],
-])('a call without effect is recorded as refused, and withdraws only its own place: %#', async (order, expected) => {
-  const { of, operation, added, told } = await prepare(order, [TRIED]);
-  await withdrawIneffectiveCall(of, operation, STEP, CALL, 'no effect');
-  expect([added(), told()]).toEqual([expected, ['step-refused']]);
-  expect((await requireOperation(of, ID)).standingNoReturns).toMatchObject([{ act: DETACH }]);
-});
+])(
+  'a call without effect is recorded as refused, and withdraws only its own point of no return: %#',
+  async (order, expected) => {
+    const { of, operation, added, told } = await prepare(order, [TRIED]);
+    await withdrawIneffectiveCall(of, operation, STEP, CALL, 'no effect');
+    expect([added(), told()]).toEqual([expected, ['step-refused']]);
+    expect((await requireOperation(of, ID)).standingNoReturns).toMatchObject([{ act: DETACH }]);
+  },
+);
 
 describe('a writer that others have moved', () => {
   const observe = (writer: string) => [by({ writer, movement: 'settled', says: '' }, 'database-observed')];

@@ -43,16 +43,16 @@ describe('while users cannot write', () => {
     ['10 minutes after a Retry of any step', [...DOWN, retried], 900],
     ['2 minutes after its start, if it follows a slow step', [users('none', 30), started(600)], 720],
     ['2 minutes after its change', [...DOWN, acted('scale-out', PUT_FLAG, 600)], 720],
-  ])('a step that delays them asks %s', async (_, events, seconds) => {
+  ])('a step that delays them pauses %s', async (_, events, seconds) => {
     expect([await attempt(events, seconds - 1), await attempt(events, seconds)]).toEqual([
       'step-looked',
       'step-paused',
     ]);
   });
-  test('a best-effort step goes on then', async () => {
+  test('a best-effort step continues instead of pausing', async () => {
     expect(await attempt(DOWN, 660, { atLimit: 'go-on' })).toBe('step-done');
   });
-  test('a step that waits for another one leaves the question to that', async () => {
+  test('a step that waits for another step does not pause itself', async () => {
     expect(await attempt(DOWN, 660, { decide: () => ({ do: 'wait', why: 'x', waitsForStep: true }) })).toBe(
       'step-looked',
     );
@@ -72,24 +72,24 @@ describe('after an hour of waiting for Route 53’s API', () => {
   test.each([
     ['another wait', {}],
     ['a failed check', { observe: () => Promise.reject(new Error('throttled')) }],
-  ])('%s asks no one', async (_, change) => {
+  ])('%s causes no pause', async (_, change) => {
     expect(await attempt(tried, 3_500, change)).toBe('step-looked');
   });
   test.each([
     ['outage', 600, {}],
     ['step', 900, { delaysUsers: () => false }],
-  ])('the limit of the %s counts from its end', async (_, limit_s, change) => {
+  ])('the time limit of the %s counts from the end of that wait', async (_, limit_s, change) => {
     const attemptAfter = (seconds: number) =>
       attempt([...tried, looked(3_500)], 3_500 + seconds, { decide, ...change });
     expect([await attemptAfter(limit_s - 1), await attemptAfter(limit_s)]).toEqual([undefined, 'step-paused']);
   });
 });
 
-test('a step has its full time while users are served', async () => {
+test('a step keeps its full time limit while users are served', async () => {
   expect(await attempt([...DOWN, users('all', 400)], 960)).toBe('step-looked');
 });
 
-test('after an early pause the step ends by itself, until its limit', async () => {
+test('a step that paused early can still finish by itself until its time limit', async () => {
   const data = { step: 'scale-out', why: 'no task starts', deadline: later(9_000), nonce: 'n' } as const;
   const events = [...DOWN, timed({ type: 'step-paused', by: 'step:scale-out', data }, 660)];
   const up = { decide: () => ({ do: 'done', outcome: 'done', detail: 'they run' }) as const };

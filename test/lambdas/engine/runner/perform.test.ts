@@ -80,7 +80,7 @@ const changeOperation =
   (change: (operation: Operation) => Partial<Operation>) =>
   ({ operation }: StepContext) => ({ operation: { ...operation, ...change(operation) } });
 
-describe('what cannot be undone', () => {
+describe('an irreversible call', () => {
   const DESTRUCTIVE = [
     ['a move', [MOVE]],
     ['a deletion', [DELETE]],
@@ -97,7 +97,7 @@ describe('what cannot be undone', () => {
     const { calls, types, aborts } = await perform(changes, { meanwhile: forgeVote });
     expect([calls, types, aborts]).toEqual([[], ['step-paused'], []]);
   });
-  test('is the only thing that needs them', async () => {
+  test('is the only kind of call that needs a recent approval and signed votes', async () => {
     expect((await perform([SET], { adjust: anHourLater, meanwhile: forgeVote })).calls).toEqual(['set']);
   });
   test.each([
@@ -112,7 +112,7 @@ describe('what cannot be undone', () => {
   });
 });
 
-describe('the record', () => {
+describe('the ledger’s record', () => {
   test.each([
     [MOVE, ['step-acting', 'step-accepted'], ['no-return']],
     [SWITCH, ['step-acting'], ['no-return']],
@@ -144,12 +144,12 @@ describe('the record', () => {
   test.each([
     ['a first try takes a place of its own', [], 3],
     ['a later try takes no third place', [acting(MOVE)], 2],
-  ])('beside two places of the same call: %s', async (_, before, places) => {
+  ])('of a call that already has two entries in the abort stream: %s', async (_, before, places) => {
     const place = by({ act: FAILOVER, how: 'called' }, 'no-return');
     const meanwhile = (ledger: World['ledger']) => [place, place].map((event) => ledger.put(ledger.abort(ID), event));
     expect((await perform([MOVE], { before, meanwhile })).aborts).toHaveLength(places);
   });
-  test('of another change does not stand for this one', async () => {
+  test('of another change does not count as the record of this change', async () => {
     expect((await perform([SET], { before: [acting(DELETE)] })).types).toEqual(['step-acting']);
   });
   test.each([
@@ -178,11 +178,14 @@ describe('after an abort', () => {
     [SET, SET, ['step-acting']],
     [SET, DELETE, ['step-acting', 'step-refused']],
     [SWITCH, SWITCH, ['step-acting', 'step-refused']],
-  ])('so does the same change of another invocation, unless it had to give way too: %#', async (own, other, types) => {
-    const meanwhile = (ledger: World['ledger']) => [ledger.put(ledger.op(ID), acting(other)), abort(ledger)];
-    expect(await perform([own], { meanwhile })).toMatchObject({ calls: [], types });
-  });
-  test('or the end, not even a reversible change is called', async () => {
+  ])(
+    'the same change by another invocation keeps its record, unless the abort stopped it too: %#',
+    async (own, other, types) => {
+      const meanwhile = (ledger: World['ledger']) => [ledger.put(ledger.op(ID), acting(other)), abort(ledger)];
+      expect(await perform([own], { meanwhile })).toMatchObject({ calls: [], types });
+    },
+  );
+  test('or after the operation’s end, not even a reversible change is made', async () => {
     const { result, calls } = await perform([SET], { meanwhile: (ledger) => ledger.put(ledger.op(ID), ended) });
     expect([result.status, calls]).toEqual(['stop', []]);
   });
@@ -228,7 +231,7 @@ describe('a call that fails', () => {
     expect((await perform([SET, MOVE], { adjust, errors: { set: silence() } })).result.wait_s).toBeGreaterThan(1);
     expect((await perform([SET, MOVE], { adjust })).result.wait_s).toBe(1);
   });
-  test('for good pauses the step with AWS’s words, and allows an abort again', async () => {
+  test('permanently pauses the step with AWS’s message, and allows an abort again', async () => {
     expect(await refuse(undefined)).toMatchObject({
       result: ASK_RESULT,
       types: ['step-acting', 'step-refused'],
@@ -239,9 +242,12 @@ describe('a call that fails', () => {
   test.each([
     [[], WITHDRAWN],
     [[acting(MOVE)], PLACE],
-  ])('because AWS is busy asks no one, and allows an abort only after a first try: %#', async (before, aborts) => {
-    expect(await refuse(undefined, before, no('InvalidDBClusterStateFault'))).toMatchObject({ aborts, pauses: [] });
-  });
+  ])(
+    'because AWS is busy causes no pause, and allows an abort only after a first attempt: %#',
+    async (before, aborts) => {
+      expect(await refuse(undefined, before, no('InvalidDBClusterStateFault'))).toMatchObject({ aborts, pauses: [] });
+    },
+  );
   test.each([
     [true, ['step-refused'], WITHDRAWN],
     [false, [], PLACE],
@@ -260,7 +266,7 @@ describe('a call that fails', () => {
     expect(outcome).toMatchObject({ aborts, pauses: [] });
     expect(outcome.written.at(-1)).toEqual({ step: STEP, note, refused });
   });
-  test('leads to a new question if the step has another plan', async () => {
+  test('leads to a new approval request if the step has an alternative plan', async () => {
     const outcome = await refuse({ do: 'ask', why: 'only a detach is left', ...from, surelyHadNoEffect: true });
     expect(outcome).toMatchObject({ types: ['step-acting', 'step-refused', 'approval-asked'], pauses: [] });
   });

@@ -54,17 +54,20 @@ const afterEntry = (write: (ledger: MemoryLedger) => void): Point => {
 test.each([
   ['before', [false, true]],
   ['after', [true, false]],
-])('a refusal takes nothing back where another invocation found the entry and called %s it', async (_, tries) => {
-  const { of, aborts } = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
-  const operation = await requireOperation(of, ID);
-  const refused = () => withdrawRefusedCall(of, operation, STEP, CALL, 'it moves already', { isFirstTry: true });
-  for (const isFirstTry of tries) await tryPassNoReturn(of, operation, STEP, CALL, 'called', { isFirstTry });
-  expect(await refused()).toBe(false);
-  expect(aborts()).toEqual(['no-return', 'no-return']);
-});
+])(
+  'a refusal withdraws nothing if another invocation used the same entry and called %s the refusal',
+  async (_, tries) => {
+    const { of, aborts } = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
+    const operation = await requireOperation(of, ID);
+    const refused = () => withdrawRefusedCall(of, operation, STEP, CALL, 'it moves already', { isFirstTry: true });
+    for (const isFirstTry of tries) await tryPassNoReturn(of, operation, STEP, CALL, 'called', { isFirstTry });
+    expect(await refused()).toBe(false);
+    expect(aborts()).toEqual(['no-return', 'no-return']);
+  },
+);
 
 describe('between the record of a call and the call', () => {
-  test.each([true, false])('nothing in between: it is made (no return: %s)', async (noReturn) => {
+  test.each([true, false])('if nothing happens, the call is made (no return: %s)', async (noReturn) => {
     const { of, told } = world();
     const { step, called } = mover({ noReturn });
     await run(step, of);
@@ -72,7 +75,7 @@ describe('between the record of a call and the call', () => {
     expect(told()).toEqual(noReturn ? ['step-acting', 'step-accepted'] : ['step-acting']);
   });
 
-  test.each([true, false])('an abort: it is not made (no return: %s)', async (noReturn) => {
+  test.each([true, false])('an abort prevents the call (no return: %s)', async (noReturn) => {
     const { of, told, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), accepted)));
     const { step, called } = mover({ noReturn });
     expect(await run(step, of)).toMatchObject({ status: 'stop' });
@@ -84,12 +87,15 @@ describe('between the record of a call and the call', () => {
     expect((await requireOperation(of, ID)).noReturn).toBeUndefined();
   });
 
-  test.each([true, false])('the end, by the reconciler: it is not made (no return: %s)', async (noReturn) => {
-    const { of } = world(afterEntry((ledger) => ledger.put(ledger.op(ID), ended)));
-    const { step, called } = mover({ noReturn });
-    expect(await run(step, of)).toMatchObject({ status: 'stop' });
-    expect(called).toEqual([]);
-  });
+  test.each([true, false])(
+    'the reconciler’s ending of the operation prevents the call (no return: %s)',
+    async (noReturn) => {
+      const { of } = world(afterEntry((ledger) => ledger.put(ledger.op(ID), ended)));
+      const { step, called } = mover({ noReturn });
+      expect(await run(step, of)).toMatchObject({ status: 'stop' });
+      expect(called).toEqual([]);
+    },
+  );
 
   test('a change that users may follow prevents an abort, and allows it again if it had no effect in time', async () => {
     const step: Step<null, string> = {
@@ -110,14 +116,14 @@ describe('between the record of a call and the call', () => {
     expect((await requireOperation(late.of, ID)).noReturn).toBeUndefined();
   });
 
-  test('if the end has its place but is not written yet, nothing irreversible is called', async () => {
+  test('an end that is only in the abort stream so far prevents irreversible calls', async () => {
     const { of, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), overNow)));
     const { step, called } = mover();
     expect(await run(step, of)).toMatchObject({ status: 'stop' });
     expect([called, aborts()]).toEqual([[], ['no-return']]);
   });
 
-  test('an abort that takes the place before the point of no return wins', async () => {
+  test('an abort that is written before the point of no return wins', async () => {
     let isDone = false;
     const { of, aborts } = world((point, ledger) => {
       // The next append is the point of no return: everything before it was read.
@@ -131,7 +137,7 @@ describe('between the record of a call and the call', () => {
     expect([isDone, called, aborts()]).toEqual([true, [], ['abort-accepted']]);
   });
 
-  test('two irreversible changes at once both give way', async () => {
+  test('an abort prevents both of two concurrent irreversible changes', async () => {
     const { of } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), accepted)));
     const { step, called } = mover();
     const both: Step<null, string> = {
@@ -153,7 +159,7 @@ describe('a refused call', () => {
       ({ act }) => act,
     );
 
-  test('that AWS is only too busy for is tried again, and no one is asked', async () => {
+  test('is retried without a pause if AWS is only busy', async () => {
     const of = world();
     const { step, called } = mover({ ends: no('ScalingActivityInProgressFault') });
     expect(await run(step, of.of)).toMatchObject({ status: 'again' });
@@ -169,7 +175,7 @@ describe('a refused call', () => {
       [],
     ]);
   });
-  test('does not, if another invocation made the same call: AWS may have accepted that one', async () => {
+  test('does not allow an abort if another invocation made the same call, which AWS may have accepted', async () => {
     const of = world(
       afterEntry((ledger) => {
         ledger.put(ledger.op(ID), by({ act: CALL, noReturn: true }, 'step-acting'));
@@ -199,7 +205,7 @@ describe('a refused call', () => {
     await run(refused().step, of.of);
     expect([of.told(), open(of)]).toEqual([['step-paused'], [CALL]]);
   });
-  test.each([2, 3])('that the SDK tried %i times is not certain, and gives nothing back', async (attempts) => {
+  test.each([2, 3])('that the SDK tried %i times may have had an effect, and withdraws nothing', async (attempts) => {
     const of = world();
     await run(mover({ ends: no('InvalidParameterValue', attempts) }).step, of.of);
     expect([of.told(), open(of)]).toEqual([['step-acting'], [CALL]]);

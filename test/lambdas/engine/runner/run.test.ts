@@ -107,7 +107,7 @@ test('at the limit a best-effort step goes on, unconfirmed', async () => {
   expect(told()).toEqual(['step-done']);
 });
 
-test('the time that people took to approve is not the step’s: its limit begins again with their yes', async () => {
+test('a step’s time limit restarts at an approval, so that waiting for people does not count', async () => {
   const { plan } = from;
   const asked = {
     round: 2,
@@ -190,7 +190,7 @@ test('a refusal of the same call after another approval is recorded too, or the 
   expect(outcome()).toMatchObject({ refused: FAILOVER });
 });
 
-test('a call that can be aborted between two tries takes its place in the order before each', async () => {
+test('a call that can be aborted between attempts writes to the abort stream before each', async () => {
   const note = { kind: 'recreation-waits' } as const;
   const free: Step<null, string> = {
     ...again,
@@ -203,14 +203,14 @@ test('a call that can be aborted between two tries takes its place in the order 
   expect(told()).toEqual(['step-acting', 'step-noted']);
 });
 
-test('a call that AWS took and that nothing brings back is never repeated, whatever a look shows', async () => {
+test('an irreversible call that AWS accepted is never repeated, whatever is observed', async () => {
   const taken = timed({ type: 'step-accepted', by: 'step:scale-out', data: { step: 'scale-out', act: FAILOVER } }, 102);
   const { world, told } = ledgerWith([...tried, taken], 500);
   expect(await run(step(changes, undefined), world)).toMatchObject({ status: 'again' });
   expect([told(), performed]).toEqual([[], []]);
 });
 
-test('a refusal for good of what was tried again takes the act back, and asks about the plan that the step names', async () => {
+test('a permanent refusal of a retried call withdraws it, and requests approval for the step’s alternative plan', async () => {
   const { plan, facts } = from;
   const gone: Step<null, string> = {
     ...step(changes, failing('InvalidStateFault', 400, 1)),
@@ -270,7 +270,7 @@ test('a move that AWS cancelled during a pause is withdrawn too, and people read
   expect(told()).toEqual([]);
 });
 
-describe('a paused step that looks on', () => {
+describe('a paused step that keeps polling', () => {
   const paused = timed(
     {
       type: 'step-paused',
@@ -294,7 +294,7 @@ describe('a paused step that looks on', () => {
     expect(await run(looking(changes), world)).toMatchObject({ status: 'again' });
     expect([told(), performed]).toEqual([[], []]);
   });
-  test('does not look unless it says so', async () => {
+  test('polls only if its definition asks for that', async () => {
     const { world } = ledgerWith([...tried, paused], 300);
     const looked = vi.fn(async () => null);
     await run({ ...step(changes, undefined), observe: looked }, world);

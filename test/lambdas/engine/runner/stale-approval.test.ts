@@ -28,7 +28,7 @@ describe('an approval that has grown too old', () => {
   });
   const renewal = timed({ type: 'approval-asked', by: 'step:scale-out', data: asked({ isRenewal: true }) }, 1_850);
 
-  test('asks people again instead of calling what cannot be undone, and does not count as a round', async () => {
+  test('is requested again before an irreversible call, which does not count as a round', async () => {
     const { world, told, outcome } = ledgerWith([began], 1_900);
     expect(await run(renewing(), world)).toMatchObject({ status: 'again' });
     expect([told(), performed]).toEqual([['approval-asked'], []]);
@@ -39,7 +39,7 @@ describe('an approval that has grown too old', () => {
     await run(renewing({ do: 'change', changes: [{ action: 'x', act: PUT_FLAG }] }), world);
     expect(performed).toEqual(['x']);
   });
-  test('first waits until the last try would show', async () => {
+  test('is requested again only after the last attempt has had time to show an effect', async () => {
     const { world, told } = ledgerWith([began, ...remembered('scale-out', changes, 101, true)], 1_810);
     await run(renewing(), world);
     expect([told(), performed]).toEqual([[], []]);
@@ -104,7 +104,7 @@ describe('Muster’s own approval that lapses after a try without an answer', ()
     const { aborts, outcome } = await runAt(200, [...tried, homeBack]);
     expect([aborts(), outcome()]).toEqual([['no-return'], { step: 'scale-out', note }]);
   });
-  test('waits until the last try would show, and calls no more although the cause has passed', async () => {
+  test('waits for the last attempt to show an effect, and makes no more calls even if the cause has passed', async () => {
     const { aborts, outcome } = await runAt(229, [...tried, lapsed]);
     expect([aborts(), outcome()]).toEqual([['no-return'], { step: 'scale-out', note }]);
   });

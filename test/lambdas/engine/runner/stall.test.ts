@@ -35,7 +35,7 @@ async function attempt(events: readonly ReturnType<typeof timed>[], decision: De
   return (await requireOperation(world, ID)).steps.get(step);
 }
 
-test('asks two minutes after the writer has moved, with the reason of the wait or of the failed call', async () => {
+test('a stalled step pauses two minutes after the writer has moved, with the reason for the wait or failure', async () => {
   expect((await attempt([WRITER_MOVED], STALLED))?.pause).toMatchObject({ cause: 'stalled', why: 'no capacity' });
   const state = await attempt([WRITER_MOVED], CHANGE, { perform: () => Promise.reject(new Error('ECS is down')) });
   expect(state?.pause).toMatchObject({ cause: 'stalled', why: expect.stringContaining('ECS is down') });
@@ -49,14 +49,14 @@ test.each([
     'people have just chosen Retry',
     [WRITER_MOVED, ASKED, timed({ type: 'step-resumed', by, data: { step, choice: 'retry', by } }, 225)],
   ],
-])('asks no one if %s', async (_, events) => {
+])('a waiting step does not pause as stalled if %s', async (_, events) => {
   expect(await attempt(events, STALLED)).toMatchObject({
     status: 'running',
     progress: events.length > 2 ? undefined : { isStalled: true },
   });
 });
 
-test('goes on past its limit under the same question, and its success closes that', async () => {
+test('a stalled step keeps trying past its limit under the same pause, and its success ends the pause', async () => {
   const more = { perform: vi.fn(async () => undefined), getTimeLimit_s: () => 60 };
   for (const decision of [STALLED, CHANGE])
     expect((await attempt([WRITER_MOVED, ASKED], decision, more))?.pause?.why).toBe('asked');

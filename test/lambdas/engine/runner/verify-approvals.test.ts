@@ -60,13 +60,13 @@ test.each([
     ['step-noted'],
   ],
 ])(
-  'people are asked after a refusal or a minute, and nothing passes: KMS %s',
+  'verification pauses after a refusal or a minute, and never passes, if KMS %s',
   async (_, error, events, seconds, told) => {
     expect(await verify(() => Promise.reject(error), events, seconds)).toEqual(['again', told]);
   },
 );
 
-test('a step that is done stops instead of pausing', async () => {
+test('a finished step whose approval cannot be verified stops instead of pausing', async () => {
   const done = by({ outcome: 'done', detail: '' }, 'step-done');
   expect(await verify(async () => false, [done])).toEqual(['stop', []]);
 });

@@ -95,7 +95,7 @@ test('a vote that was written without the key moves nothing: the step pauses, an
 test.each([
   ['signed', undefined, 'done'],
   ['forged', 'of a forger', 'stop'],
-])('a step that needs verified votes, and is done by the ledger, with a %s vote', async (_, key, status) => {
+])('a step that the ledger shows as done still verifies a %s vote', async (_, key, status) => {
   const { ledger, run } = await decided({ votes: [] });
   ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, key);
   const data = { step: definition.id, outcome: 'done', detail: '' } as const;
@@ -144,7 +144,7 @@ test.each<[string, (ledger: MemoryLedger) => void, RegExp]>([
     (ledger) => ledger.streams.set(ledger.vote(ID), of(ledger, ledger.vote(ID)).toSpliced(1, 1)),
     /event 2/,
   ],
-])('a record that was changed afterwards stops it: %s', async (_, change, says) => {
+])('a record that was altered after signing blocks the irreversible call: %s', async (_, change, says) => {
   const refused = (seconds: number) => vote('bo', 'retry', seconds, from.plan, { accepted: false }).event;
   const votes = [vote('bo', 'approve', 58, from.plan).event, refused(59), refused(60)];
   const { ledger, world, run } = await decided({ votes });
@@ -191,7 +191,7 @@ test('a change that can be undone needs no answer from KMS', async () => {
   expect([called, asked]).toEqual([['y'], 0]);
 });
 
-test('the decision names the newest vote, so that a vote cannot be cut off unseen', async () => {
+test('the decision names the newest vote, so that a truncated vote stream is detected', async () => {
   const { ledger, run } = await decided();
   await run(70);
   const event = of(ledger, ledger.op(ID)).find(({ event: { type } }) => type === APPROVED)?.event;

@@ -50,7 +50,7 @@ describe('Muster’s own approval', () => {
     expect([await object([one]), await object([one], true)]).toEqual([objection, objection]);
   });
 
-  test('lapses if home answers now. It asks, unless the step has just done so', async () => {
+  test('lapses if home answers a new check, which is skipped if the step has just made one', async () => {
     net.ask = () => ({ status: 503 });
     expect([await object([], true), net.sent]).toEqual([undefined, []]);
     expect(await object()).toEqual(HOME_IS_BACK);
@@ -68,7 +68,7 @@ describe('Muster’s own approval', () => {
     expect(await object()).toEqual({ why: naming('resolvers', STANDBY) });
   });
 
-  test('is the only one that lapses: that of people stays, also if it follows Muster’s', async () => {
+  test('can lapse, but an approval by people does not, even if it follows Muster’s', async () => {
     const decided = event(
       'approval-decided',
       { round: 2, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
@@ -121,7 +121,7 @@ describe('a pause of Muster’s own promote', () => {
   });
 
   const DISARMED = config();
-  test('is needed for a page, and so are a topic and an armed application', async () => {
+  test('is the only cause of such a page, which also needs a topic and an armed application', async () => {
     const { paging: _, ...withoutTopic } = CONFIG;
     expect(await page(createPausedWorld(CONFIG, []))).toEqual([]);
     expect(await page(createPausedWorld(withoutTopic))).toEqual([]);

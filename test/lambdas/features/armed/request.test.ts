@@ -43,12 +43,12 @@ test('Muster requests a forced promote in its own name, after a second check of 
   expect(world.read(world.ledger.vote(id))).toEqual([]);
 });
 
-test('it holds if home answers its own check, whatever the watch has recorded', async () => {
+test('an armed promote is held if home answers Muster’s own check, whatever the watch has recorded', async () => {
   net.ask = () => ({ status: 503 });
   expect(await request(createWorld(0, [], NO_DATABASE))).toMatchObject({ decision: { does: 'hold' }, started: [] });
 });
 
-test('it holds if a person locks the application while it plans', async () => {
+test('an armed promote is held if a person locks the application during planning', async () => {
   const world = createWorld(0, [], NO_DATABASE);
   const { ask } = net;
   net.ask = (sent) => {
@@ -58,7 +58,7 @@ test('it holds if a person locks the application while it plans', async () => {
   expect(await request(world)).toMatchObject({ decision: hold('locked', 'locked'), started: [] });
 });
 
-test('it leaves the promote to people if it can make no plan', async () => {
+test('an armed promote is left to people if no plan is possible', async () => {
   const { decision, started } = await request(createWorld(0));
   expect([decision, started]).toEqual([
     { does: 'hold', why: 'needs-people', says: expect.stringMatching(/[^.]$/) },
@@ -66,21 +66,24 @@ test('it leaves the promote to people if it can make no plan', async () => {
   ]);
 });
 
-test.each(['shop', 'unknown'])('it asks AWS nothing about the application %s, which is not armed', async (name) => {
-  expect(await request(createWorld(0, [], DISARMED), name)).toMatchObject({
-    decision: hold('needs-people', 'not armed'),
-    calls: [],
-  });
-});
+test.each(['shop', 'unknown'])(
+  'an armed request makes no AWS call for the application %s, which is not armed',
+  async (name) => {
+    expect(await request(createWorld(0, [], DISARMED), name)).toMatchObject({
+      decision: hold('needs-people', 'not armed'),
+      calls: [],
+    });
+  },
+);
 
-test('it asks AWS nothing while an operation runs', async () => {
+test('an armed request makes no AWS call while an operation runs', async () => {
   expect(await request(createWorld(10, requestBy('ana')))).toMatchObject({
     decision: hold('busy', 'promote'),
     calls: [],
   });
 });
 
-test('it finds its own request of the last 24 hours behind many others', async () => {
+test('an armed request of the last 24 hours is found behind many other requests', async () => {
   const expired = (requester: string, at_s: number): Timed[] =>
     [...requestBy(requester), event('operation-ended', { outcome: 'expired', why: '' }, 0)].map((one) => ({
       ...one,
@@ -94,7 +97,7 @@ test('it finds its own request of the last 24 hours behind many others', async (
 test.each<[string, 'lock' | 'app', (world: World) => void]>([
   ['locked', 'lock', ({ ledger }) => ledger.put(ledger.lock('shop'), LOCK.event)],
   ['busy', 'app', (world) => world.start(ID, requestBy('ana'))],
-])('it holds as %s if a person comes first at the moment of the request', async (why, stream, act) => {
+])('an armed promote is held as %s if a person wins the race with its request', async (why, stream, act) => {
   const world = createWorld(0, [], NO_DATABASE);
   const append: World['ledger']['append'] = (name, ...rest) => {
     if (name === world.ledger[stream]('shop')) act(world);
@@ -106,7 +109,7 @@ test.each<[string, 'lock' | 'app', (world: World) => void]>([
   });
 });
 
-test('it claims no move if the state machine does not run', async () => {
+test('an armed request claims no move if the state machine does not run', async () => {
   const answers = { StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } };
   const { decision } = await request(createWorld(0, [], NO_DATABASE), 'shop', answers);
   expect(decision).toEqual(hold('needs-people', 'already over'));

@@ -68,13 +68,13 @@ describe('approve, during a veto window that ends at second 70', () => {
     expect(await settle(createWorld(70, events))).toMatchObject({ votes: [{ data: { accepted: true } }], woken: [] });
   });
 
-  test('holds for good once a person has pressed Decline', async () => {
+  test('cancels the automatic vote permanently once a person has pressed Decline', async () => {
     const world = createWorld(70, ANNOUNCED);
     expect(await settle(world, { isVetoed: true })).toMatchObject(held('needs-people', 'Decline'));
     expect(await settle(world)).toEqual(NOTHING);
   });
 
-  test('holds for a lock, also for one that was set after the request and lifted again', async () => {
+  test('withholds the vote for a lock, even one that was set after the request and lifted again', async () => {
     const world = createWorld(30, ANNOUNCED);
     world.put(world.ledger.lock('shop'), event('lock-set', { reason: 'a migration', command: 'c' }, 20));
     expect(await settle(world)).toMatchObject(held('locked', 'locked'));
@@ -90,7 +90,7 @@ describe('approve, during a veto window that ends at second 70', () => {
   test.each([
     [0, true],
     [1, false],
-  ])('with a silence of home that began %i s after the draft, accepts: %s', async (since_s, accepted) => {
+  ])('votes if home fell silent %i s after the draft: %s', async (since_s, accepted) => {
     const world = createWorld(70, ANNOUNCED);
     const check = { ...silentCheck(69), lostSince: { [HOME]: later(since_s) } };
     world.put(world.ledger.placement('shop'), event('placement-observed', check, 69));

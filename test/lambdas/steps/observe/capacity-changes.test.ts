@@ -60,7 +60,7 @@ describe('the cause of lost capacity', () => {
   });
 });
 
-test('a schedule says what it would do: a desired capacity of its own is as good as a bound', async () => {
+test('a scheduled action’s desired capacity counts like its bounds', async () => {
   fakeAws({
     DescribeScheduledActions: (input: object) =>
       'AutoScalingGroupName' in input

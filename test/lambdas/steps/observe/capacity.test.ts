@@ -116,7 +116,7 @@ describe('an ECS service', () => {
     ['that was never there', { DescribeServices: { services: [], failures: [{ reason: 'MISSING' }] } }, /shop\/web/],
     ['whose scaling does not answer', { DescribeScalableTargets: fails() }, /InternalFailure/],
     ['whose targets cannot be seen', { DescribeTargetHealth: no('TargetGroupNotFound') }, /TargetGroupNotFound/],
-  ])('%s is not seen: its other numbers are not believed alone', async (_, answers, why) => {
+  ])('%s is unknown, and its other numbers are not used', async (_, answers, why) => {
     await expect(seen(answers)).rejects.toThrow(why);
   });
 
@@ -161,7 +161,7 @@ describe('an Auto Scaling group', () => {
   const group = (change: object) => ({
     DescribeAutoScalingGroups: { AutoScalingGroups: [{ MinSize: 1, MaxSize: 4, DesiredCapacity: 2, ...change }] },
   });
-  test('runs what is in service, whatever else it has', async () => {
+  test('counts only instances in service as running', async () => {
     const Instances = ['InService', 'Pending', 'Terminating', 'Standby', 'InService'].map((LifecycleState) => ({
       LifecycleState,
     }));
@@ -173,7 +173,7 @@ describe('an Auto Scaling group', () => {
       healthy: 2,
     });
   });
-  test('with weights runs and is healthy by the units of its instances, as its sizes count', async () => {
+  test('with weights counts running and healthy capacity in weighted units', async () => {
     const instance = (InstanceId: string, WeightedCapacity: string) => ({
       InstanceId,
       WeightedCapacity,
@@ -189,14 +189,14 @@ describe('an Auto Scaling group', () => {
     );
     expect(one).toMatchObject({ desired: 6, running: 6, healthy: 4 });
   });
-  test('that is left runs whatever is not gone yet, and no load balancer is asked', async () => {
+  test('in the region being left counts every remaining instance, without calling the load balancer', async () => {
     const Instances = ['InService', 'Terminating', 'Terminating:Wait', 'Standby', 'Terminated'].map(
       (LifecycleState) => ({ LifecycleState }),
     );
     fakeAws(group({ Instances }));
     expect(await client().observeRemaining(fleet)).toMatchObject({ running: 4, healthy: undefined });
   });
-  test('has suspended whatever is: with Launch off nothing starts', async () => {
+  test('reports every suspended process, because nothing starts while Launch is suspended', async () => {
     const SuspendedProcesses = [
       { ProcessName: 'AZRebalance' },
       { ProcessName: 'Terminate' },
@@ -232,7 +232,7 @@ describe('a service of the region that takes over', () => {
     expect(await count(web, answers)).toMatchObject({ desired: 6, min: 4, healthy: undefined, unreadParts });
     expect(await count(fleet, answers)).toMatchObject({ desired: 2, min: 1, healthy: undefined, unreadParts });
   });
-  test('is not seen without ECS, nor in part where everything is asked for', async () => {
+  test('is unknown without ECS, or without any part if a full observation is required', async () => {
     await expect(count(web, { DescribeServices: silence() })).rejects.toThrow();
     await expect(seen({ DescribeScalableTargets: silence() })).rejects.toThrow();
     await expect(seen({ DescribeTargetHealth: silence() })).rejects.toThrow();
@@ -300,14 +300,11 @@ describe('a capacity is set', () => {
     [0, silence()],
     [6, no('ValidationException')],
     [6, silence()],
-  ])(
-    'the count of %i all the same where the bounds are not accepted, and the rest is told (%s)',
-    async (desired, error) => {
-      const { calls, result } = await set(web, { min: 0, desired, max: 24 }, { RegisterScalableTarget: error });
-      expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ desiredCount: desired }]);
-      expect(result).toBe(error.name);
-    },
-  );
+  ])('to the count %i even if the bounds are not accepted, which is reported (%s)', async (desired, error) => {
+    const { calls, result } = await set(web, { min: 0, desired, max: 24 }, { RegisterScalableTarget: error });
+    expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ desiredCount: desired }]);
+    expect(result).toBe(error.name);
+  });
   test('with its scaling unchanged if AWS reports none', async () => {
     const { calls } = await set(web, { min: 0, desired: 0, max: 24 });
     expect(calls[0]?.input).not.toHaveProperty('SuspendedState');
@@ -317,7 +314,7 @@ describe('a capacity is set', () => {
     expect((await set(web, { min: undefined, desired: 6, max: undefined })).done).toEqual(['UpdateService']);
   });
 
-  test('on EC2 scaling is suspended before and resumed after, by name: a list of none would mean all', async () => {
+  test('on EC2 with processes suspended before and resumed after by name, because an empty list means all', async () => {
     const down = await set(fleet, {
       min: 0,
       desired: 0,

@@ -80,7 +80,7 @@ describe('the global cluster', () => {
   });
 
   test.each([no('AccessDenied'), fails(), silence(), no('DBClusterNotFoundFault')])(
-    'is not missing because RDS does not say (%s)',
+    'does not count as missing if the RDS call fails (%s)',
     async (error) => {
       await expect(seen({ DescribeGlobalClusters: error })).rejects.toBe(error);
     },
@@ -103,7 +103,7 @@ describe('a cluster', () => {
     });
     return { calls, observed: client().readCluster('shop-usw2') };
   };
-  test('has its own instances, whatever they are at', async () => {
+  test('lists its own instances, whatever their status', async () => {
     const { calls, observed } = seen(cluster, [{ DBInstanceIdentifier: 'a', DBInstanceStatus: 'creating' }, {}]);
     expect(await observed).toMatchObject({
       status: 'available',
@@ -118,12 +118,12 @@ describe('a cluster', () => {
       { Filters: [{ Name: 'db-cluster-id', Values: ['shop-usw2'] }] },
     ]);
   });
-  test('that follows no cluster may say so by an empty text', async () => {
+  test('with an empty replication source follows no cluster', async () => {
     const { observed } = seen({ ...cluster, GlobalClusterIdentifier: '', ReplicationSourceIdentifier: '' });
     const { memberOf, source } = await observed;
     expect([memberOf, source]).toEqual([undefined, undefined]);
   });
-  test('with half an answer is unknown where nothing is said, and has no instances', async () => {
+  test('with a partial response has unknown fields and no instances', async () => {
     expect(await seen({ DBClusterArn: STANDBY_CLUSTER }, undefined).observed).toMatchObject({
       status: 'unknown',
       engineVersion: 'unknown',
@@ -188,7 +188,7 @@ describe('the replication lag', () => {
   test('that is 0 is known', async () => {
     expect(await read({ Values: [0], Timestamps: [at(-1)] }).lag).toMatchObject({ known: true, value: { lag_ms: 0 } });
   });
-  test('of a clock that is ahead is not younger than now', async () => {
+  test('has no negative age if its timestamp is in the future', async () => {
     expect(await read({ Values: [5], Timestamps: [at(40)] }).lag).toMatchObject({ value: { age_s: 0 } });
   });
   test.each<[string, object | undefined]>([
@@ -222,7 +222,7 @@ describe('the writer is moved', () => {
     await expect(client().promote(plan('adopt'))).rejects.toThrow('adopt');
     expect(calls).toEqual([]);
   });
-  test('and AWS’s answer is the caller’s to judge', async () => {
+  test('and AWS’s response is left to the caller to handle', async () => {
     fakeAws({ FailoverGlobalCluster: no('InvalidGlobalClusterStateFault') });
     await expect(client().promote(plan('failover'))).rejects.toThrow('InvalidGlobalClusterStateFault');
   });
@@ -243,16 +243,16 @@ test.each([
   ['GlobalClusterNotFoundFault', false],
   ['DBClusterNotFoundFault', false],
   ['AccessDenied', false],
-])('a call that is refused with %s may pass by itself: %s', (code, passes) => {
+])('a refusal with %s is transient: %s', (code, passes) => {
   expect(isRetryableRefusal({ kind: 'refused', code, text: '' })).toBe(passes);
   expect(isRetryableRefusal({ kind: 'failing', text: code })).toBe(false);
 });
 
-test('an ARN says its region, and what is none says nothing', () => {
+test('the region is read from an ARN, and from no other string', () => {
   expect([getArnRegion(STANDBY_CLUSTER), getArnRegion('shop')]).toEqual(['us-west-2', '']);
 });
 
-describe('all that is seen of a database', () => {
+describe('the full observation of a database', () => {
   const names = { globalCluster: 'shop', home: 'shop-use1', standby: 'shop-usw2' };
   const well = {
     ...global(),
@@ -275,7 +275,7 @@ describe('all that is seen of a database', () => {
     const { seen } = await observe({ DescribeGlobalClusters: no('GlobalClusterNotFoundFault') });
     expect(seen).toMatchObject({ known: true, value: { status: 'not there', members: [] } });
   });
-  test('has each other part as it answered, and why it did not', async () => {
+  test('has each other part’s response, or the reason why it is missing', async () => {
     const { seen } = await observe({ DescribeDBClusters: fails('Down'), GetMetricData: no('Denied') });
     expect(seen).toMatchObject({
       known: true,
@@ -309,7 +309,7 @@ describe('a home that fell silent', () => {
   const point = (age_s: number, lag_ms: number): Answer => ({
     MetricDataResults: [{ Id: 'metric0', Values: [lag_ms], Timestamps: [new Date((NOW_S - age_s) * 1000)] }],
   });
-  test('lives where what it wrote since has arrived', async () => {
+  test('counts as alive if later writes from it have replicated', async () => {
     expect(await wrote(point(120, 200))).toBe(true);
   });
   test.each([
@@ -317,7 +317,7 @@ describe('a home that fell silent', () => {
     ['a point that says how far behind the copy is by now', point(120, 181_000)],
     ['none', { MetricDataResults: [] }],
     ['no answer', silence()],
-  ])('is not said to live by %s', async (_, answer) => {
+  ])('does not count as alive because of %s', async (_, answer) => {
     expect(await wrote(answer)).toBe(false);
   });
 });

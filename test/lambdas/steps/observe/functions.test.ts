@@ -18,7 +18,7 @@ const environment = { ...ENVIRONMENT, stateMachineArnPrefix: 'arn:aws:states:us-
 const MACHINE = 'arn:aws:states:us-west-2:1:stateMachine:muster-promote';
 const EXECUTION = `arn:aws:states:us-west-2:1:execution:muster-promote:${ID}`;
 
-describe('an execution', () => {
+describe('a Step Functions execution', () => {
   const seen = (answer: Answer) => {
     const calls = fakeAws({ DescribeExecution: answer });
     return observeExecution(environment, ID).then((found) => ({ found, calls }));
@@ -60,12 +60,12 @@ describe('an execution', () => {
     ['RUNNING', 'running'],
     ['FAILED', 'closed'],
     ['SUCCEEDED', 'closed'],
-  ])('that is there already and %s is %s: the name alone says nothing', async (status, expected) => {
+  ])('that already exists and is %s counts as %s', async (status, expected) => {
     fakeAws({ StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status } });
     expect(await startExecution(environment, ID)).toBe(expected);
   });
   test.each([no('ExecutionLimitExceeded'), fails('ExecutionAlreadyExists'), silence()])(
-    'is not running because the start was answered with %s',
+    'does not count as running if its start fails with %s',
     async (error) => {
       fakeAws({ StartExecution: error });
       await expect(startExecution(environment, ID)).rejects.toBe(error);
@@ -94,7 +94,7 @@ describe('an execution', () => {
     expect(await listRunningOperations(environment)).toEqual([ID, 'failback-blog-1']);
     expect(calls.map(({ input }) => input['statusFilter'])).toEqual(Object.keys(running).map(() => 'RUNNING'));
   });
-  test('runs in no machine that is not deployed yet; a machine that cannot be asked is not an idle one', async () => {
+  test('is absent if the state machine is not deployed, but not if it cannot be queried', async () => {
     fakeAws({ ListExecutions: no('StateMachineDoesNotExist') });
     expect(await listRunningOperations(environment)).toEqual([]);
     for (const error of [no('AccessDeniedException'), fails(), silence()]) {
@@ -124,7 +124,7 @@ describe('approve, called by the receiver', () => {
     expect(await asked(payload('')).says).toBeNull();
     expect(await asked({}, 'Event').says).toBeNull();
   });
-  test('that failed is never taken for a yes', async () => {
+  test('never counts as a success if it fails', async () => {
     await expect(asked({ FunctionError: 'Unhandled', ...payload('{"errorMessage":"boom"}') }).says).rejects.toThrow(
       'boom',
     );
@@ -170,7 +170,7 @@ describe('a page', () => {
   test.each([
     [{}, 'ALARM'],
     [{ isResolved: true }, 'OK'],
-  ])('%j is to a paging service what an alarm of CloudWatch would be in the state %s', async (change, state) => {
+  ])('%j looks to a paging service like a CloudWatch alarm in the state %s', async (change, state) => {
     const { subject, texts } = await sent(change);
     expect(subject).toMatch(new RegExp(`^${state}: `));
     expect(JSON.parse(texts['https'] ?? '')).toMatchObject({

@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-describe('the goal, checked once more', () => {
+describe('the final check of the goal state', () => {
   const listener = { arn: 'arn:l', activeTargetGroupArn: 'arn:active' };
   const worker = {
     kind: 'eventbridge-rule',
@@ -68,7 +68,7 @@ describe('the goal, checked once more', () => {
     return { ...seen, calls: namesOf(calls) };
   };
 
-  test('is all there', async () => {
+  test('passes if every part is in place', async () => {
     expect(await look()).toMatchObject({
       regressions: [],
       uncheckedParts: [],
@@ -102,7 +102,7 @@ describe('the goal, checked once more', () => {
     ],
     ['a worker', { DescribeRule: { State: 'DISABLED' } }, /nightly.*DISABLED/],
     ['the flag', { HeadObject: no('NotFound') }, /s3:\/\/muster-flag-usw2\/shop\/standby-is-active/],
-  ])('%s that fell back is named, alone', async (_, answers, said) => {
+  ])('names only %s if that has reverted', async (_, answers, said) => {
     const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect(regressions).toEqual([expect.stringMatching(said)]);
     expect(unobservedNotes).toEqual([]);
@@ -118,11 +118,11 @@ describe('the goal, checked once more', () => {
     ['the listener', 'listener', { DescribeListeners: silence() }],
     ['a worker', 'nightly', { DescribeRule: silence() }],
     ['the flag', 'flag', { HeadObject: silence() }],
-  ])('%s that cannot be seen is not said to be there, nor to be gone', async (_, said, answers) => {
+  ])('reports %s as unknown if it cannot be observed', async (_, said, answers) => {
     const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect([regressions, unobservedNotes]).toEqual([[], [expect.stringContaining(said)]]);
   });
-  test('the names that no resolver tells are not said to be there', async () => {
+  test('does not confirm names that no resolver resolves', async () => {
     led(new Error('SERVFAIL'));
     const { regressions, uncheckedParts: unobservedNotes } = await look();
     expect([regressions, unobservedNotes]).toEqual([[], [expect.any(String)]]);
@@ -147,7 +147,7 @@ describe('the goal, checked once more', () => {
     ];
     expect(await look({ DescribeRule: { State: 'DISABLED' } }, idle)).toMatchObject({ regressions: [], calls: [] });
   });
-  test('a flag that a pin stands in for may be gone', async () => {
+  test('accepts a missing flag if the health check is pinned', async () => {
     const pinned = [ended('switch-traffic', 90, 'done', { pinned: true })];
     expect((await look({ HeadObject: no('NotFound') }, pinned)).regressions).toEqual([]);
   });

@@ -37,8 +37,8 @@ const from =
     page(list.slice(Number(ExpressionAttributeValues[':next'].N) - 1));
 const seqs = (list: readonly LedgerRecord[]): number[] => list.map(({ event }) => event.seq);
 
-describe('a stream', () => {
-  test('is read to its end, however many pages it has, and as it is now', async () => {
+describe('a ledger stream', () => {
+  test('is read to its end with consistent reads, however many pages it has', async () => {
     const calls = fakeAws({ Query: inTurn(page(items.slice(0, 1), 1), page([], 2), page(items.slice(1))) });
     expect(seqs(await ledger.read(APP))).toEqual([1, 2, 3]);
     const queries = inputsOf(calls, 'Query');
@@ -60,7 +60,7 @@ describe('a stream', () => {
       expect(query).not.toHaveProperty('Limit');
     }
   });
-  test('’s newest records come oldest first, and are read as they are now', async () => {
+  test('returns its newest records oldest first, with a consistent read', async () => {
     const calls = fakeAws({ Query: page([items[2], items[1]] as object[], 2) });
     expect(seqs(await ledger.readNewest(APP, 2))).toEqual([2, 3]);
     expect(inputsOf(calls, 'Query')).toMatchObject([{ ConsistentRead: true, ScanIndexForward: false, Limit: 2 }]);
@@ -73,7 +73,7 @@ describe('a stream', () => {
     ['is silent', silence()],
     ['fails', fails()],
     ['breaks off after a page', inTurn(page(items.slice(0, 1), 1), silence())],
-  ])('is not empty, nor shorter, because DynamoDB %s', async (_, answer) => {
+  ])('is not returned empty or truncated if DynamoDB %s', async (_, answer) => {
     fakeAws({ Query: answer });
     await expect(ledger.read(APP)).rejects.toThrow();
   });
@@ -93,10 +93,10 @@ describe('a stream', () => {
   });
 });
 
-describe('an append', () => {
+describe('an append to the ledger', () => {
   const taken = (Item?: object) => Object.assign(new Error('taken'), { name: 'ConditionalCheckFailedException', Item });
   const mac = { GenerateMac: { Mac: Buffer.from('signed') } };
-  test('takes the next place, on the condition that it is free, and is signed before', async () => {
+  test('is signed, and then written conditionally at the next sequence number', async () => {
     const calls = fakeAws({ Query: from(items), ...mac, PutItem: {} });
     const { appended, records: all } = await ledger.append(APP, () => started('four'));
     expect(calls.map(({ name }) => name)).toEqual(['Query', 'GenerateMac', 'PutItem']);
@@ -112,7 +112,7 @@ describe('an append', () => {
       },
     ]);
   });
-  test('that comes second is decided again by what the first wrote', async () => {
+  test('that loses a race is decided again with the winner’s event', async () => {
     vi.spyOn(Math, 'random').mockReturnValue(0);
     const calls = fakeAws({
       Query: inTurn(page(items.slice(0, 2)), page(items.slice(2))),
@@ -127,7 +127,7 @@ describe('an append', () => {
     expect([saw, appended, seqs(all)]).toEqual([[2, 3], undefined, [1, 2, 3]]);
     expect(inputsOf(calls, 'PutItem')).toHaveLength(1);
   });
-  test('whose answer was lost finds itself, and is not written twice', async () => {
+  test('whose response was lost recognises its own event, and is not written twice', async () => {
     let id: unknown;
     const calls = fakeAws({
       Query: from(items),
@@ -140,7 +140,7 @@ describe('an append', () => {
     expect((await ledger.append(APP, () => started('mine'))).appended?.event.seq).toBe(4);
     expect(inputsOf(calls, 'PutItem')).toHaveLength(1);
   });
-  test('whose place is taken by an event that DynamoDB does not return is not its own', async () => {
+  test('does not claim a conflicting event that DynamoDB does not return', async () => {
     vi.spyOn(Math, 'random').mockReturnValue(0);
     const calls = fakeAws({ Query: from(items), ...mac, PutItem: inTurn(taken(), taken({}), {}) });
     await ledger.append(APP, () => started('mine'));
@@ -159,11 +159,11 @@ describe('an append', () => {
     await expect(ledger.append(APP, () => started('mine'))).rejects.toThrow();
     expect(inputsOf(calls, 'PutItem')).toEqual([]);
   });
-  test('that DynamoDB does not take is not said to be in', async () => {
+  test('that DynamoDB rejects is not reported as written', async () => {
     fakeAws({ Query: from(items), ...mac, PutItem: fails() });
     await expect(ledger.append(APP, () => started('mine'))).rejects.toThrow('InternalFailure');
   });
-  test('gives up after 120 lost races, with that reason', async () => {
+  test('gives up after 120 write conflicts, and says why', async () => {
     vi.spyOn(Math, 'random').mockReturnValue(0);
     const calls = fakeAws({ Query: from(items), ...mac, PutItem: taken({ id: { S: 'another' } }) });
     await expect(ledger.append(APP, () => started('mine'))).rejects.toThrow('120');

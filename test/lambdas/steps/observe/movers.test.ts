@@ -59,11 +59,11 @@ describe('the flag of the strategy stop', () => {
       do: 'change',
     });
   });
-  test('that S3 does not show is neither put nor taken for set', async () => {
+  test('is neither written nor assumed to be set if S3 cannot show it', async () => {
     fakeAws({ HeadObject: no('Forbidden') });
     await expect(switchTraffic.observe(looking('switch-traffic', 130).context)).rejects.toThrow('Forbidden');
   });
-  test('stands, and the pin is tried once', async () => {
+  test('is followed by one attempt to pin the health check', async () => {
     const { calls, acts } = await look({ HeadObject: {} });
     expect([acts, namesOf(calls)]).toEqual([[PIN], ['us-west-2 HeadObject']]);
   });
@@ -86,7 +86,7 @@ describe('the flag of the strategy stop', () => {
     ['is not there', {}, false],
     ['cannot be seen', silence(), false],
     ['may not be seen', no('AccessDenied'), false],
-  ])('a pin that %s', async (_, answer, pinned) => {
+  ])('counts as pinned only if the pin holds: a pin that %s', async (_, answer, pinned) => {
     const { decision } = await look({ HeadObject: {}, GetHealthCheck: answer }, [PIN]);
     expect(decision).toMatchObject({
       do: 'done',
@@ -106,7 +106,7 @@ describe('the flag of the strategy stop', () => {
     ]);
     expect(written()).toEqual([]);
   });
-  test('that S3 does not take is not put', async () => {
+  test('does not count as set if S3 rejects the write', async () => {
     const { context } = looking('switch-traffic', 130);
     const flag = await findChange({ HeadObject: no('NotFound'), PutObject: silence() }, context);
     await expect(switchTraffic.perform(flag, context)).rejects.toMatchObject(SILENT);
@@ -188,13 +188,13 @@ describe('the record of the strategy record', () => {
     const { decision } = await look(HOME_SET, 400, [acted('switch-traffic', POINT, 110), noted(111)]);
     expect(decision).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
   });
-  test('that was accepted long ago is not known where Route 53 is silent: resolvers say', async () => {
+  test('that was accepted long ago is judged by resolvers if Route 53 is silent', async () => {
     led('home');
     const { seen, decision } = await look(silence(), 400, [acted('switch-traffic', POINT, 110), noted(111)]);
     expect(seen.detailSuffix).toEqual(expect.any(String));
     expect(decision).toMatchObject({ do: 'wait' });
   });
-  test('is pointed in one batch, and that Route 53 took it is in the ledger', async () => {
+  test('is changed in one batch, and the ledger records Route 53’s acceptance', async () => {
     const { context: of, written } = context(110);
     const change = await findChange({ ListResourceRecordSets: HOME_SET }, of);
     const calls = fakeAws({ ChangeResourceRecordSets: { ChangeInfo: { Id: '/change/C9' } } });
@@ -204,7 +204,7 @@ describe('the record of the strategy record', () => {
     ]);
     expect(JSON.stringify(calls[0]?.input)).toContain('blog-usw2.elb.us-west-2.amazonaws.com');
   });
-  test('that Route 53 did not take is not in the ledger as taken', async () => {
+  test('is not recorded as accepted if Route 53 rejected the change', async () => {
     const { context: of, written } = context(110);
     const change = await findChange({ ListResourceRecordSets: HOME_SET, ChangeResourceRecordSets: silence() }, of);
     await expect(switchTraffic.perform(change, of)).rejects.toMatchObject(SILENT);
@@ -235,7 +235,7 @@ describe('the writer, as promote-database observes it', () => {
     return { calls, ...seen };
   };
   const called = [acted('promote-database', FAILOVER, 101, undefined, true), accepted];
-  test('is asked for whole before the call, its lag too, in the standby', async () => {
+  test('is read in full from the standby before the call, including its lag', async () => {
     const { calls, database } = await look(world());
     expect(namesOf(calls).toSorted()).toEqual([
       'us-west-2 DescribeDBClusters',
@@ -245,7 +245,7 @@ describe('the writer, as promote-database observes it', () => {
     ]);
     expect(database).toMatchObject({ known: true, value: { lag: { known: true }, standbyCluster: { known: true } } });
   });
-  test('is one call a second while the accepted move is under way', async () => {
+  test('is polled with one call a second while the accepted move is under way', async () => {
     const { calls, database } = await look(world({ FailoverState: { Status: 'failing-over' } }), called);
     expect(namesOf(calls)).toEqual(['us-west-2 DescribeGlobalClusters']);
     expect(database).toMatchObject({ known: true, value: { standbyCluster: { known: false } } });
@@ -320,7 +320,7 @@ describe('the writer, as promote-database observes it', () => {
     };
     expect([await isHomeChecked(tried), await isHomeChecked([...tried, accepted])]).toEqual([true, false]);
   });
-  test('is news where it is not what was written last, and AWS’s no is judged by what was called', async () => {
+  test('is recorded only when it changes, and a refusal by AWS is judged by the call that was made', async () => {
     const { database } = await look(world({ GlobalClusterMembers: members(STANDBY_CLUSTER) }));
     const { context } = looking('promote-database', 110, { from: planned('lost') });
     const seen = { database, homeFence: undefined };

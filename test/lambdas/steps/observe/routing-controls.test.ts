@@ -31,7 +31,7 @@ test('both controls are set in one call, at an endpoint outside home, and no rul
   ]);
 });
 
-test('a silent endpoint is followed by the next, home’s last; a refusal is an answer', async () => {
+test('a silent endpoint is followed by the next, with home’s last, but a refusal is final', async () => {
   const silent = fakeAws({ UpdateRoutingControlStates: silence() });
   await expect(setControlsToStandby(app, traffic)).rejects.toBeDefined();
   expect(namesOf(silent).map((name) => name.split(' ')[0])).toEqual([...regions.slice(1), 'us-east-1']);

@@ -9,7 +9,7 @@ const RESCUE = 'rds:unplanned-global-failover-shop-use1-2026-11-21-02-10';
 const client = () => createClusterSnapshotClient('us-east-1', { ...STANDARD_RETRY, account: undefined });
 const shown = (id: string, more: object = {}) => ({ DBClusterSnapshotIdentifier: id, Status: 'available', ...more });
 
-test('the snapshots of a cluster are on every page, and only those that Aurora or Muster made for it count', async () => {
+test('a cluster’s snapshots are read from every page, and only those made by Aurora or Muster count', async () => {
   const calls = fakeAws({
     DescribeDBClusterSnapshots: inTurn(
       {
@@ -27,7 +27,7 @@ test('the snapshots of a cluster are on every page, and only those that Aurora o
   expect(inputsOf(calls, 'DescribeDBClusterSnapshots').map((input) => input['Marker'])).toEqual([undefined, 'more']);
 });
 
-test('an answer without a list has none, and no answer is not an empty one', async () => {
+test('a response without a list means no snapshots, but a failed call does not', async () => {
   fakeAws({ DescribeDBClusterSnapshots: {} });
   expect(await client().list('shop-use1')).toEqual([]);
   for (const error of [no('AccessDenied'), fails(), silence()]) {
@@ -37,12 +37,12 @@ test('an answer without a list has none, and no answer is not an empty one', asy
   }
 });
 
-test('one that AWS does not know by its name is not there', async () => {
+test('a snapshot whose name AWS does not know is absent', async () => {
   fakeAws({ DescribeDBClusterSnapshots: no('DBClusterSnapshotNotFoundFault') });
   expect(await client().find('x')).toBeUndefined();
 });
 
-test('a copy has the name that it was given, and says whose it is', async () => {
+test('a snapshot copy has the given name, and is tagged with its operation', async () => {
   const calls = fakeAws({ CopyDBClusterSnapshot: {} });
   await client().copy(RESCUE, 'muster-rescue-x', 'failback-shop-1');
   expect(inputsOf(calls, 'CopyDBClusterSnapshot')).toEqual([

@@ -66,7 +66,7 @@ describe('the rule that turns users away', () => {
     ]);
   });
   test.each([silence(), fails(), no('ListenerNotFound')])(
-    'is not missing because AWS fails to list it (%s)',
+    'does not count as missing if AWS fails to list it (%s)',
     async (error) => {
       fakeAws({ DescribeRules: error });
       await expect(client().observe(LISTENER)).rejects.toBe(error);
@@ -105,7 +105,7 @@ describe('the rule that turns users away', () => {
     await client().deleteBlockRules(LISTENER);
     expect(inputsOf(calls, 'DeleteRule')).toEqual([{ RuleArn: 'arn:a' }, { RuleArn: 'arn:b' }]);
   });
-  test('that is gone is nothing to take away', async () => {
+  test('needs no deletion if it is already gone', async () => {
     const calls = fakeAws({ DescribeRules: {} });
     await client().deleteBlockRules(LISTENER);
     expect(inputsOf(calls, 'DeleteRule')).toEqual([]);
@@ -121,12 +121,12 @@ describe('a listener of the standby', () => {
       await expect(client().observe('arn:l')).rejects.toThrow('arn:l');
     },
   );
-  test('is not changed where it cannot be seen first: who is authenticated would be lost', async () => {
+  test('is not changed unless it can be read first, because its authentication actions would be lost', async () => {
     const calls = fakeAws({ DescribeListeners: silence(), ModifyListener: {} });
     await expect(client().forward('arn:l', 'arn:tg')).rejects.toMatchObject(SILENT);
     expect(inputsOf(calls, 'ModifyListener')).toEqual([]);
   });
-  test('keeps who is authenticated', async () => {
+  test('keeps its authentication actions', async () => {
     const DefaultActions = [
       { Type: 'forward', Order: 2, TargetGroupArn: 'old' },
       { Type: 'authenticate-cognito', Order: 1 },
@@ -204,11 +204,14 @@ describe('a worker', () => {
     return client().observe(worker);
   };
 
-  test.each([rule, queue])('$kind is at what AWS says, and changing where it says nothing', async (worker) => {
-    expect(await observe(worker, { State: 'DISABLED' })).toEqual({ state: 'disabled', awsState: 'DISABLED' });
-    expect(await observe(worker, {})).toEqual({ state: 'changing', awsState: 'unknown' });
-    await expect(observe(worker, no('ResourceNotFoundException'))).rejects.toThrow('ResourceNotFoundException');
-  });
+  test.each([rule, queue])(
+    '$kind has the state that AWS reports, or counts as changing without one',
+    async (worker) => {
+      expect(await observe(worker, { State: 'DISABLED' })).toEqual({ state: 'disabled', awsState: 'DISABLED' });
+      expect(await observe(worker, {})).toEqual({ state: 'changing', awsState: 'unknown' });
+      await expect(observe(worker, no('ResourceNotFoundException'))).rejects.toThrow('ResourceNotFoundException');
+    },
+  );
   test('schedule with the role that muster.yaml names can be set, and no other', async () => {
     expect(await observe(hourly, whole)).toEqual({ state: 'enabled', awsState: 'ENABLED' });
     expect(await observe(hourly, { ...whole, Target: undefined })).toMatchObject({
@@ -247,7 +250,7 @@ describe('a worker', () => {
     await expect(client().setEnabled(hourly, true, NOW_MS)).rejects.toThrow();
     expect(inputsOf(calls, 'UpdateSchedule')).toEqual([]);
   });
-  test('’s role is all that follows role/, path included', () => {
+  test('has a role name that is everything after role/, including the path', () => {
     expect(['arn:aws:iam::1:role/jobs/hourly', 'arn:aws:iam::1:user/x', '', undefined].map(parseRoleName)).toEqual([
       'jobs/hourly',
       undefined,
@@ -306,7 +309,7 @@ describe('the tasks of a service', () => {
       ],
     });
   });
-  test('are all of them: of every page, a hundred at a time', async () => {
+  test('are read from every page, a hundred at a time', async () => {
     const arns = (from: number, count: number) => Array.from({ length: count }, (_, index) => `t${from + index}`);
     const { calls, tasks } = await observe({
       ListTasks: inTurn({ taskArns: arns(0, 100), nextToken: 'n' }, { taskArns: arns(100, 50), nextToken: 'o' }, {}),
@@ -320,7 +323,7 @@ describe('the tasks of a service', () => {
       desiredStatus: 'RUNNING',
     });
   });
-  test('of a service without deployments and without a controller’s name', async () => {
+  test('default to the ECS controller and no deployment time if ECS reports neither', async () => {
     expect((await observe({ DescribeServices: { services: [{ status: 'ACTIVE' }] } })).tasks).toEqual({
       controller: 'ECS',
       deployedAt_ms: undefined,
@@ -331,7 +334,7 @@ describe('the tasks of a service', () => {
     ['INACTIVE', { DescribeServices: { services: [{ ...found, status: 'INACTIVE' }] } }],
     ['shop/web', { DescribeServices: { services: [] } }],
     ['no answer', { ListTasks: silence() }],
-  ])('of a service that is not whole are not seen: %s', async (why, change) => {
+  ])('are unknown if the response is incomplete: %s', async (why, change) => {
     await expect(observe(change)).rejects.toThrow(why);
   });
   test('are replaced or stopped where they are', async () => {

@@ -116,7 +116,7 @@ describe('switch-workers', () => {
     (home: Answer, standby: Answer) =>
     (_input: never, { region }: { region: string }) =>
       (region === 'us-east-1' ? home : standby) as object;
-  test('sees each side for itself, and a side that fails for what it is', async () => {
+  test('observes each region separately, and reports a region’s failure as such', async () => {
     fakeAws({
       DescribeRule: by(silence(), { State: 'DISABLED' }),
       GetEventSourceMapping: by({ State: 'Enabled' }, no('ResourceNotFoundException')),
@@ -129,7 +129,7 @@ describe('switch-workers', () => {
       },
     ]);
   });
-  test('does not ask home once its time is over, and does not say that it is quiet', async () => {
+  test('does not call home after its time limit, and does not claim that home’s workers are off', async () => {
     const calls = fakeAws({ DescribeRule: { State: 'ENABLED' }, GetEventSourceMapping: { State: 'Enabled' } });
     const seen = await switchWorkers.observe(looking('switch-workers', 104, { app }).context);
     expect(seen.map((one) => 'home' in one && one.home.kind)).toEqual(['not-asked', 'not-asked']);
@@ -289,7 +289,7 @@ describe('early-traffic', () => {
       'Forbidden',
     );
   });
-  test('looks whether its change shows, and no longer', async () => {
+  test('polls only until its change is visible', async () => {
     const seen = (seconds: number) =>
       see([...ready, led], { ...GLOBAL(), HeadObject: {} }, seconds).then(
         ({ calls }) => inputsOf(calls, 'HeadObject').length,

@@ -18,7 +18,7 @@ test.each([
   ['203.0.113.1', 'pass'],
   // A load balancer has more addresses than one answer holds.
   ['203.0.113.2', 'pass'],
-])('a test record that resolves to %s: %s', async (address, result) => {
+])('a test record that resolves to %s has the result %s', async (address, result) => {
   const addresses = { [NAME]: [address], [home.target]: ['192.0.2.1'], [standby.target]: ['203.0.113.1'] };
   net.resolve = (_, name) => addresses[name];
   connect();

@@ -20,7 +20,7 @@ describe('alarms', () => {
     const calls = fakeAws({ DescribeAlarms: answer });
     return { calls, alarms: await observeAlarms('us-west-2', reach, names) };
   };
-  test('ring in either list, and what does not know rings not', async () => {
+  test('fire as metric or composite alarms, but not with insufficient data', async () => {
     const { calls, alarms } = await seen({
       MetricAlarms: [alarm('a', 'ALARM'), alarm('b', 'INSUFFICIENT_DATA')],
       CompositeAlarms: [alarm('c', 'ALARM')],
@@ -34,7 +34,7 @@ describe('alarms', () => {
       },
     ]);
   });
-  test('that are not there are named, and none is taken for quiet', async () => {
+  test('that do not exist are reported, and do not count as OK', async () => {
     expect((await seen({ MetricAlarms: [alarm('a', 'OK')] })).alarms).toEqual({
       firingNames: [],
       missingNames: ['b', 'c'],
@@ -42,7 +42,7 @@ describe('alarms', () => {
     expect((await seen({})).alarms.missingNames).toEqual(['a', 'b', 'c']);
   });
   test.each([fails(), silence(), no('AccessDenied')])(
-    'are not quiet because CloudWatch does not say (%s)',
+    'do not count as OK if the CloudWatch call fails (%s)',
     async (error) => {
       await expect(seen(error)).rejects.toBe(error);
     },
@@ -71,7 +71,7 @@ describe('the pin of a health check', () => {
   ])('of %j holds: %s', async (config, holds) => {
     expect(await pinned(config)).toBe(holds);
   });
-  test('is set by both, at Route 53’s own region', async () => {
+  test('sets both Disabled and Inverted, in Route 53’s own region', async () => {
     const calls = fakeAws({ UpdateHealthCheck: {} });
     await pinHealthCheck({}, 'hc-1');
     expect(calls).toEqual([
@@ -82,7 +82,7 @@ describe('the pin of a health check', () => {
       },
     ]);
   });
-  test.each([silence(), fails()])('does not hold because Route 53 does not say (%s)', async (error) => {
+  test.each([silence(), fails()])('does not count as set if the Route 53 call fails (%s)', async (error) => {
     fakeAws({ GetHealthCheck: error });
     await expect(isHealthCheckPinned({}, 'hc-1')).rejects.toBe(error);
   });
@@ -100,12 +100,12 @@ describe('the flag', () => {
     expect(await stands(no('NoSuchKey'))).toBe(false);
   });
   test.each([no('Forbidden'), no('NoSuchBucket'), fails('NotFound'), silence()])(
-    'is neither there nor gone where S3 answers %s',
+    'is unknown if S3 answers %s',
     async (error) => {
       await expect(stands(error)).rejects.toBe(error);
     },
   );
-  test('is put and taken away where it was named, and nowhere else', async () => {
+  test('is written and deleted only at its configured location', async () => {
     const calls = fakeAws({ PutObject: {}, DeleteObject: {} });
     await setFlag({}, 'us-west-2', FLAG, 'promote-shop-1');
     await deleteFlag({}, 'us-west-2', FLAG);
@@ -167,7 +167,7 @@ describe('record sets', () => {
     expect(found.map(({ type }) => type)).toEqual(['A', 'AAAA']);
     expect(calls[1]?.input).toMatchObject({ StartRecordType: 'AAAA', StartRecordIdentifier: 'DE' });
   });
-  test('none are none', async () => {
+  test('are an empty list if Route 53 has none', async () => {
     expect((await seen([])).found).toEqual([]);
     expect((await seen(undefined)).found).toEqual([]);
   });
@@ -182,7 +182,7 @@ describe('record sets', () => {
     [{ MultiValueAnswer: false }, 'multivalue answer'],
     [{ CidrRoutingConfig: {} }, 'IP-based'],
     [{ SetIdentifier: 'a' }, 'a routing policy that Muster does not know'],
-  ])('%j is chosen among others: %s', (set, routing) => {
+  ])('with %j have the routing policy %s', (set, routing) => {
     expect(formatRoutingPolicy({ Name: 'n', Type: 'A', ...set } as Parameters<typeof formatRoutingPolicy>[0])).toBe(
       routing,
     );
