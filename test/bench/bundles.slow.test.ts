@@ -24,13 +24,13 @@ afterAll(() => rm(folder, { recursive: true }));
 
 const { bundle: STEP } = MAIN_FUNCTIONS.find(({ name }) => name.startsWith('step-')) ?? { bundle: '' };
 
-test('every deployed bundle has one row, and every function is in one', () => {
+test('the report has one row for each deployed bundle, and lists every function under a bundle', () => {
   expect(report.rows.map(({ bundle }) => bundle).toSorted()).toEqual(LAMBDA_BUNDLES.toSorted());
   const names = ALL_FUNCTIONS.map(({ name }) => name);
   expect(report.rows.flatMap(({ functions }) => functions).toSorted()).toEqual(names.toSorted());
 });
 
-test('sizes are those of the files, the largest first', async () => {
+test('the report gives each bundle’s file size, largest first', async () => {
   for (const { bundle, file } of bundles) {
     const row = report.rows.find((each) => each.bundle === bundle);
     expect(row?.bytes, bundle).toBe((await stat(file)).size);
@@ -51,7 +51,7 @@ test('the listed parts of a bundle add up to nearly all of it', () => {
   expect(bundles.find(({ bundle }) => bundle === 'relay')?.packages['@aws-sdk/client-rds']).toBeUndefined();
 });
 
-test('a bundle that does not load is an error and no figure', async () => {
+test('the report fails if a bundle exports no handler', async () => {
   const broken = {
     bundle: 'broken',
     file: resolvePackagePath('bench/quartiles.ts'),
@@ -62,7 +62,7 @@ test('a bundle that does not load is an error and no figure', async () => {
   await expect(bundleReport([broken], 1)).rejects.toThrow('no handler');
 });
 
-describe('the text', () => {
+describe('the bundle report as text', () => {
   const made = (bytes: number): BundleReport => ({
     rows: [
       {
@@ -88,7 +88,7 @@ describe('the text', () => {
     expect(lines.at(-1)).toBe('None is larger than 1000 KB.');
   });
 
-  test('names a bundle that is worth a look', () => {
+  test('names a bundle that is larger than 1000 KB', () => {
     expect(
       bundlesText(made(WORTH_A_LOOK_BYTES + 1))
         .split('\n')

@@ -3,7 +3,7 @@ import { coldStart } from '../../bench/cold-start.ts';
 import { quartiles } from '../../bench/quartiles.ts';
 
 /** The figures depend on the machine. This test checks only that all three do the work, which `coldStart` demands. */
-test('all three contenders answer after two secrets read and one invocation', async () => {
+test('the cold-start benchmark times all three receivers, and Muster’s bundle stays under 320 KB', async () => {
   const { ours, stock, minimal } = await coldStart(1);
   for (const { spread_ms } of [ours, stock, minimal]) expect(spread_ms.median).toBeGreaterThan(0);
   expect(ours.bytes).toBeLessThan(320_000);
@@ -17,6 +17,6 @@ test('quartiles do not depend on the order of the values', () => {
   expect(quartiles([7])).toEqual({ low: 7, median: 7, high: 7 });
 });
 
-test('no values have no quartiles', () => {
+test('quartiles cannot be computed for an empty list', () => {
   expect(() => quartiles([])).toThrow('no values');
 });

@@ -23,18 +23,18 @@ test.each([
   [['shp'], "did you mean 'shop'?"],
   [['blog'], 'has the strategy record'],
   [['shop', '--yes', '--config', 'observe.yaml'], 'has mode: observe'],
-])('%j is wrong usage', async (args, says) => {
+])('adopt-record rejects the arguments %j as a usage error', async (args, says) => {
   expect(await cli.muster(['adopt-record', ...args])).toMatchObject({ status: 2, err: expect.stringContaining(says) });
 });
 
-test('without the rights, it names them', async () => {
+test('adopt-record names the missing permissions and changes nothing', async () => {
   cli.deny = ({ service }) => service === 'route-53';
   const { status, err } = await cli.muster(['adopt-record', 'shop']);
   cli.deny = () => false;
   expect([status, err]).toEqual([1, expect.stringMatching(/route53:GetHealthCheckStatus.*\nNothing was changed/)]);
 });
 
-test('it sends the batch only after a yes, and a second run changes nothing', async () => {
+test('adopt-record sends the change batch only after confirmation, and a second run changes nothing', async () => {
   const faster = setInterval(() => {
     cli.ahead_ms += 10_000;
   }, 500);

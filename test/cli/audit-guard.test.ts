@@ -115,7 +115,7 @@ test('clients of all regions share the rate of Route 53', async () => {
   expect(Date.now() - start_ms).toBeGreaterThan(950);
 });
 
-test('a body that floods is given up, and after three its action is not called again', async () => {
+test('the guard aborts an endless response body, and stops calling the action after three of them', async () => {
   await openAws();
   const endpoint = await serve((_, response) => {
     const flood = (): boolean => response.write(Buffer.alloc(2 ** 20, ' '));
@@ -128,7 +128,7 @@ test('a body that floods is given up, and after three its action is not called a
   expect(guard.calls).toEqual({ 'ecs:ListClusters': 3 });
 });
 
-test('the pages of one name’s record sets are limited', async () => {
+test('listing the record sets of one name fails after 50 pages', async () => {
   let pageCount = 0;
   const readPage = async () => (++pageCount < 500 ? { NextRecordName: 'a.test', NextRecordType: 'A' } : {});
   await expect(readAllRecordSets('Z1', 'a.test', readPage)).rejects.toThrow('more than 50 pages');

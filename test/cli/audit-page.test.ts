@@ -35,7 +35,7 @@ test('the diagram marks only the broken part, and draws it however many parts co
   expect(text.match(/#\d/g)).toHaveLength(3);
 });
 
-test('the diagram tells a missing standby from one that was not seen, and draws replication only with a lag', () => {
+test('the diagram distinguishes a missing standby from an unread one, and draws replication only if the lag is known', () => {
   const draw = (state: 'absent' | 'not-seen'): string =>
     renderDiagram({
       ...ready,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parseSubjects } from '../../cli/audit/subjects.ts';
 import { STANDBY, YAML } from '../core/fixture.ts';
 
-test('an audit takes a standby without function URLs', () => {
+test('the audit accepts a standby region that has no Lambda function URLs', () => {
   const { subjects, errors } = parseSubjects(YAML.replaceAll(STANDBY, 'eu-central-2'), '');
   expect(errors).toEqual([]);
   expect(subjects[0]).toMatchObject({ app: { standby: 'eu-central-2' }, gaps: [] });

@@ -53,7 +53,7 @@ async function audit(source: AuditSource, healthStatus = 200, answerLimit_ms = 1
 const listFindings = ({ applications }: Audit): readonly string[] =>
   applications.flatMap(({ findings }) => findings.map(({ verdict, part, what }) => `${verdict} [${part}] ${what}`));
 
-test('a sound application is ready, and only reads are sent', async () => {
+test('the audit reports a healthy application as ready, and sends only read calls', async () => {
   const before = cli.world.calls.length;
   const result = await audit(inRegions());
   expect(listFindings(result)).toEqual([]);
@@ -80,7 +80,7 @@ test('empty regions have no application, even with --allow-unknown', async () =>
   expect([result.applications, toExitStatus(result, true)]).toEqual([[], 1]);
 });
 
-test('a standby without tasks is unknown, and no host of a mock is asked', async () => {
+test('the audit reports a standby without tasks as unknown, and sends no request to hosts that a mock names', async () => {
   const result = await audit(inFile(cli.yaml), 0);
   expect(listFindings(result).join('\n')).toMatch(/^unknown .*was not asked.*\nunknown .*blog has no task.*$/);
   expect([toExitStatus(result, false), toExitStatus(result, true)]).toEqual([1, 0]);
@@ -109,7 +109,7 @@ test.each([
     'flag:\n        bucket: gone # CHECK: by name\n        key: shop/standby-is-active',
     /^unknown .*rests on/,
   ],
-])('with %s, the rest is checked', async (_, old, text, expected) => {
+])('with %s, the audit still runs the other checks', async (_, old, text, expected) => {
   const result = await audit(inChangedFile(old, text));
   expect(listFindings(result).join('\n')).toMatch(expected);
   expect(result.applications[0]?.passed).toEqual(expect.arrayContaining(['images', 'certificates', 'health']));
@@ -247,7 +247,7 @@ test.each(Object.entries(FAULTS))(
   },
 );
 
-test('a denied search for what the application does not use leaves it ready', async () => {
+test('an application stays ready if the audit is denied a listing of resources that it does not use', async () => {
   await breakAnswers(refuse(403, 'AccessDenied'), (action) =>
     /^(eks|cloudfront|globalaccelerator):|:ListSecrets/.test(action),
   );
@@ -256,7 +256,7 @@ test('a denied search for what the application does not use leaves it ready', as
   expect(result.notChecked.join()).toContain('no permission for eks:ListClusters');
 });
 
-test('the denial of any action is unknown and names the call', async () => {
+test('whichever action is denied, the audit reports unknown and names the call', async () => {
   const broken = new Set<string>();
   const repaired = new Set<string>();
   await breakAnswers(refuse(403, 'AccessDenied'), (action) => !repaired.has(action) && Boolean(broken.add(action)));
@@ -271,49 +271,52 @@ test('the denial of any action is unknown and names the call', async () => {
 test.each([
   ['the same', () => inRegions(), 15],
   ['a new', () => inChangedFile('', ''), 3],
-])('every list that always names %s next page is unknown and names the call', async (kind, getSource, listCount) => {
-  const [broken, repaired] = [new Set<string>(), new Set<string>()];
-  const firstPages = new Map<string, Record<string, unknown>>();
-  intercept((config, { middlewareStack }) =>
-    middlewareStack.add(
-      (next, { commandName = '' }) =>
-        async (args) => {
-          const action = toIamAction(config.defaultSigningName, commandName);
-          if (repaired.has(action)) return next(args);
-          const asked = /endless-\d+/.exec(JSON.stringify(args.input))?.[0];
-          if (asked) broken.add(action);
-          const page = firstPages.get(asked ?? '') ?? (await next(args)).output;
-          const token = (kind === 'the same' && asked) || `endless-${firstPages.size}`;
-          firstPages.set(token, page);
-          const keys = [
-            'NextToken',
-            'nextToken',
-            'Marker',
-            'NextMarker',
-            'ContinuationToken',
-            'LastEvaluatedTableName',
-          ];
-          const cursor = action.endsWith('RecordSets')
-            ? {
-                IsTruncated: true,
-                NextRecordName: 'shop.example.com',
-                NextRecordType: 'A',
-                NextRecordIdentifier: token,
-              }
-            : Object.fromEntries(keys.map((key) => [key, token]));
-          return { response: {}, output: { ...page, ...cursor } };
-        },
-      { step: 'initialize', priority: 'low' },
-    ),
-  );
-  await repairInRounds(getSource(), broken, repaired);
-  expect(repaired.size).toBeGreaterThan(listCount);
-});
+])(
+  'if a listing always returns %s next-page token, the audit reports unknown and names the call',
+  async (kind, getSource, listCount) => {
+    const [broken, repaired] = [new Set<string>(), new Set<string>()];
+    const firstPages = new Map<string, Record<string, unknown>>();
+    intercept((config, { middlewareStack }) =>
+      middlewareStack.add(
+        (next, { commandName = '' }) =>
+          async (args) => {
+            const action = toIamAction(config.defaultSigningName, commandName);
+            if (repaired.has(action)) return next(args);
+            const asked = /endless-\d+/.exec(JSON.stringify(args.input))?.[0];
+            if (asked) broken.add(action);
+            const page = firstPages.get(asked ?? '') ?? (await next(args)).output;
+            const token = (kind === 'the same' && asked) || `endless-${firstPages.size}`;
+            firstPages.set(token, page);
+            const keys = [
+              'NextToken',
+              'nextToken',
+              'Marker',
+              'NextMarker',
+              'ContinuationToken',
+              'LastEvaluatedTableName',
+            ];
+            const cursor = action.endsWith('RecordSets')
+              ? {
+                  IsTruncated: true,
+                  NextRecordName: 'shop.example.com',
+                  NextRecordType: 'A',
+                  NextRecordIdentifier: token,
+                }
+              : Object.fromEntries(keys.map((key) => [key, token]));
+            return { response: {}, output: { ...page, ...cursor } };
+          },
+        { step: 'initialize', priority: 'low' },
+      ),
+    );
+    await repairInRounds(getSource(), broken, repaired);
+    expect(repaired.size).toBeGreaterThan(listCount);
+  },
+);
 
 test.each([
   ['ecr:DescribeImages', 'images'],
   ['ec2:DescribeSecurityGroups', 'security-groups'],
-])('a failing %s costs only the check %s', async (brokenAction, check) => {
+])('a failure of %s affects only the check %s', async (brokenAction, check) => {
   const [sound] = (await audit(inRegions())).applications;
   await breakAnswers(refuse(500, 'InternalError'), (action) => action === brokenAction);
   const [shop] = (await audit(inRegions())).applications;

@@ -10,7 +10,7 @@ import { fakeAws, namesOf, no } from '../lambdas/aws.ts';
 
 const HOMES = ['us-east-1'];
 
-describe('signing in leans on', () => {
+describe('the check of the regions that sign-in depends on', () => {
   const sso = (sso_region: string) => ({ me: { sso_session: 'work' }, 'sso-session.work': { sso_region } });
   const role = { role_arn: 'arn:aws:iam::1:role/on-call', region: 'us-west-2' };
   test.each<[string, Parameters<typeof checkSignInRegions>[0], Record<string, string>, string[]]>([
@@ -33,7 +33,7 @@ describe('signing in leans on', () => {
       { AWS_PROFILE: 'a' },
       ['ok', 'ok', 'unknown'],
     ],
-  ])('%s', (_, profiles, environment, statuses) => {
+  ])('rates a sign-in through %s', (_, profiles, environment, statuses) => {
     expect(checkSignInRegions(profiles, environment, HOMES).map(({ status }) => status)).toEqual(statuses);
   });
 });
@@ -53,7 +53,7 @@ describe('a trust policy', () => {
   test.each([
     ['demands the caller’s own name', trust(allow('sts:AssumeRole', named(OWN)))],
     ['lets no caller choose', trust(allow(['sts:AssumeRoleWithSAML', 'sts:TagSession']))],
-  ])('enforces the sessions’ names where it %s', (_, policy) => expect(enforcesSessionName(policy)).toBe(true));
+  ])('enforces session names if it %s', (_, policy) => expect(enforcesSessionName(policy)).toBe(true));
   test.each([
     ['asks for nothing', trust(allow('sts:AssumeRole'))],
     ['takes any of several names', trust(allow('sts:AssumeRole', named([OWN, 'ana'])))],
@@ -61,7 +61,7 @@ describe('a trust policy', () => {
     ['takes every other name', trust(allow('sts:AssumeRole', named(OWN, 'StringNotEquals')))],
     ['has a second way in', trust(allow('sts:AssumeRole', named(OWN)), allow('sts:Assume*'))],
     ['allows all but something', trust({ Effect: 'Allow', NotAction: 'sts:TagSession' })],
-  ])('does not where it %s', (_, policy) => expect(enforcesSessionName(policy)).toBe(false));
+  ])('does not enforce session names if it %s', (_, policy) => expect(enforcesSessionName(policy)).toBe(false));
 });
 
 describe('muster doctor --break-glass', () => {
@@ -102,7 +102,7 @@ describe('muster doctor --break-glass', () => {
     return { ready, calls: namesOf(calls), says: findings.map(({ area, status }) => `${area}: ${status}`) };
   };
 
-  test('says who you are, that Muster answers, and what would be gone with home; and only reads', async () => {
+  test('checks the caller’s identity, Muster’s reply and whether sign-in depends on home, using only reads', async () => {
     const good = trust(allow('sts:AssumeRole', named(OWN)));
     const answers = async () => connection(200, { said: ['Yes.'], answer: null });
     expect(await examined('arn:aws:iam::111122223333:user/ana', good, answers)).toEqual({
@@ -112,7 +112,7 @@ describe('muster doctor --break-glass', () => {
     });
   });
 
-  test('is not ready for a stranger, without an answer, or with a role in which a caller may choose any name', async () => {
+  test('reports not ready for an unlisted caller, an unreachable Muster, or a role that allows any session name', async () => {
     const gone = async () => {
       throw new RemoteCommandError('no answer', 'unanswered');
     };

@@ -20,19 +20,19 @@ test('a new muster.yaml gets a cdk.json that finds its stacks', async () => {
   expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toBeUndefined();
 });
 
-test('the cdk.json of another app stays as it is, and the person reads how to add the stacks there', async () => {
+test('an existing cdk.json of another app is kept, and the user is told how to add the stacks to it', async () => {
   const other = '{ "app": "npx ts-node bin/shop.ts" }';
   await writeFile(join(folder, 'cdk.json'), other);
   expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toContain('addMuster');
   expect(await readFile(join(folder, 'cdk.json'), 'utf8')).toBe(other);
 });
 
-test('a draft of another name gets none', async () => {
+test('no cdk.json is written for a draft that is not named muster.yaml', async () => {
   expect(await writeCdkFileIfMissing(join(folder, 'draft.yaml'))).toBeUndefined();
   expect(await readdir(folder)).toEqual([]);
 });
 
-test('without CDK a command says how to install it, and another missing module is a defect', async () => {
+test('a missing aws-cdk-lib is a usage error with the install command, but another missing module is not', async () => {
   const missing = (name: string) =>
     importCdkDependentModule(() =>
       Promise.reject(Object.assign(new Error(`Cannot find package '${name}'`), { code: 'ERR_MODULE_NOT_FOUND' })),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { resolvePackagePath } from '../../infra/package-path.ts';
 
-test('a command whose output nothing reads writes its files all the same', () => {
+test('a command still writes its files when its output pipe is closed', () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-pipe-'));
   try {
     const command = `"${process.execPath}" "${resolvePackagePath('cli/muster.ts')}" runbook --config "${resolvePackagePath('muster.yaml')}"`;

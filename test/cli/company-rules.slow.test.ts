@@ -45,7 +45,7 @@ test.each([
   expect([status, listCdkVerbs()]).toEqual([1, []]);
 });
 
-test('setup runs cdk bootstrap only where it sees that there is none', async () => {
+test('setup runs cdk bootstrap only after it has confirmed that the bootstrap is missing', async () => {
   team.stack.isThere = false;
   await team.setup(['--yes']);
   team.world.rules.push(({ service }) =>

@@ -49,7 +49,7 @@ describe('a muster.yaml that is refused ends with exit status 2', () => {
     runbook: runbookCommand,
     sandbox: runSandbox,
   };
-  test.each(Object.entries(commands))('muster %s', async (_, run) => {
+  test.each(Object.entries(commands))('muster %s exits with 2', async (_, run) => {
     expect(await run(['--config', bad])).toBe(2);
     expect([...said.err, ...said.out].join('\n')).toContain(REFUSED);
   });
@@ -60,17 +60,17 @@ describe('a muster.yaml that is refused ends with exit status 2', () => {
 });
 
 describe('a warning goes to the standard error, and changes no exit status', () => {
-  test('muster runbook', async () => {
+  test('muster runbook prints the warning on stderr', async () => {
     expect(await runbookCommand(['blog', '--out', folder, '--config', doubtful])).toBe(0);
     expect(said.err).toEqual([expect.stringMatching(WARNING)]);
   });
 
-  test('muster rehearse', async () => {
+  test('muster rehearse prints the warning on stderr', async () => {
     expect(await rehearseCommand(['--list', '--config', doubtful])).toBe(0);
     expect(said.err).toEqual([expect.stringMatching(WARNING)]);
   });
 
-  test('a command that lists problems itself, as muster doctor does', () => {
+  test('checkConfigAndPrintWarnings prints the warning on stderr, and accepts the file', () => {
     expect(checkConfigAndPrintWarnings(doubtful)).toMatchObject({ ok: true });
     expect(said.err).toEqual([expect.stringMatching(WARNING)]);
   });

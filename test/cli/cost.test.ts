@@ -16,7 +16,7 @@ const KNOWN =
     ' ',
   );
 
-test('the known example, to the cent, as one JSON object', async () => {
+test('muster cost --json prints the figures of the reference example to the cent', async () => {
   const { code, out } = await run('--json', ...KNOWN);
   expect(code).toBe(0);
   expect(JSON.parse(out)).toEqual({
@@ -38,7 +38,7 @@ test.each([
   ['negative', ['--annual-revenue', '-5', '--incident-hours', '4'], /--annual-revenue is -5: write a number from 0/],
   ['no number', ['--annual-revenue', '10,000', '--incident-hours', '4'], /'10,000' is no number/],
   ['absurd', [...KNOWN, '--avoided', '95'], /--avoided is 95: write a number from 0 to 1/],
-])('a figure that is %s is refused by its name, and nothing is printed', async (_, args, says) => {
+])('muster cost rejects an input that is %s, names the option and prints no result', async (_, args, says) => {
   const { code, out, err } = await run('--json', ...args);
   expect([code, out]).toEqual([2, '']);
   expect(err).toMatch(says);

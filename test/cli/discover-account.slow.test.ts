@@ -58,7 +58,7 @@ const OPEN_KEYS: Readonly<Record<string, readonly string[]>> = {
 };
 
 test.each(readdirSync('examples/configs').map((file) => file.replace('.yaml', '')))(
-  'the account of the example %s is drafted as its file says',
+  'discover drafts a configuration that matches the example %s from its account',
   async (example) => {
     const { config } = await openAccount(readExample(example));
     for (const [name, app] of Object.entries(config.applications)) {
@@ -113,17 +113,20 @@ test.each<[string, Operation, RegExp]>([
   ['missing from the answer', () => ({}), /form that AWS documents/],
   ['without a name', () => ({ clusters: [''] }), /without a name/],
   ['endless', () => ({ clusters: [], nextToken: 'again' }), /repeat/],
-])('a list of EKS clusters that is %s leaves only the services open, and is named', async (_, answer, errorText) => {
-  const { world } = await openAccount(readExample('eks'));
-  replaceAnswer(world.services.eks, 'ListClusters', answer);
-  const { open, failedReads } = await discover();
-  expect(open).toEqual(['services']);
-  expect(failedReads).toMatchObject(
-    Array(2).fill({ action: 'eks:ListClusters', errorText: expect.stringMatching(errorText) }),
-  );
-});
+])(
+  'if the EKS cluster listing is %s, discover reports it and leaves only the services to fill in',
+  async (_, answer, errorText) => {
+    const { world } = await openAccount(readExample('eks'));
+    replaceAnswer(world.services.eks, 'ListClusters', answer);
+    const { open, failedReads } = await discover();
+    expect(open).toEqual(['services']);
+    expect(failedReads).toMatchObject(
+      Array(2).fill({ action: 'eks:ListClusters', errorText: expect.stringMatching(errorText) }),
+    );
+  },
+);
 
-test('an empty answer to any one call never makes a part absent', async () => {
+test('discover never concludes from an empty API response that a part is absent', async () => {
   const { world } = await openAccount(readExample('cloudfront'));
   const { elb, ecs, rds, cloudfront } = world.services;
   for (const [api, action] of [
@@ -167,7 +170,7 @@ test('a distribution that only fetches from an application does not rename it, a
   expect(text).not.toContain('hush');
 });
 
-test('100 applications among 2,000 unrelated records are each paired rightly, in six calls each', {
+test('discover pairs 100 applications correctly among 2,000 unrelated records, with six calls each', {
   timeout: 120_000,
 }, async () => {
   const names = Array.from({ length: 50 }, (_, index) => [`shop${index}`, `shop${index}-admin`]).flat();
@@ -216,7 +219,7 @@ test('an accelerator whose groups are denied is named as unread, and a disabled 
   expect(await discover()).toMatchObject({ drafts: [], failedReads: [] });
 });
 
-test('a target group whose targets no listing shows leaves the services open', async () => {
+test('discover leaves the services to fill in if no listing shows a target group’s targets', async () => {
   const { world } = await openAccount(readExample('cloudfront'));
   replaceAnswer(world.services.ecs, 'ListClusters', () => ({ clusterArns: [] }));
   expect((await discover()).open).toEqual(['services']);

@@ -47,8 +47,8 @@ const openKeys = (text: string): readonly string[] =>
     ['team_id', 'app_id', 'channel'].includes(key) ? [] : [key],
   );
 
-describe('one state file a region', () => {
-  test('a global cluster has its member in the other file', async () => {
+describe('with one state file per region', () => {
+  test('discover finds a global cluster’s member in the other file', async () => {
     const text = await discovered(ESTATE);
     expect(openKeys(text)).toEqual([]);
     const result = parseConfig(filledIn(text, ESTATE));
@@ -70,14 +70,14 @@ describe('one state file a region', () => {
     ]);
   });
 
-  test.each(['one', 'by-layer'] as const)('the same comes of the files %s', async (files) => {
+  test.each(['one', 'by-layer'] as const)('the draft is the same with the state file layout %s', async (files) => {
     const body = (text: string): string => text.slice(text.indexOf('version: 1'));
     expect(body(await discovered({ ...ESTATE, files }))).toBe(body(await discovered(ESTATE)));
   });
 });
 
 describe('without a DNS record', () => {
-  test('the load balancers are those of the target groups, name and zone those of the certificate', async () => {
+  test('discover takes the load balancers from the target groups, and the name and zone from the certificate', async () => {
     const estate = withTill({ dns: 'certificate' });
     const text = await discovered(estate);
     expect(openKeys(text)).toEqual([]);
@@ -86,7 +86,7 @@ describe('without a DNS record', () => {
     expect(result.ok && result.value.config.applications).toMatchObject(applicationsOf(estate));
   });
 
-  test('a wildcard certificate tells the zone and leaves the name open', async () => {
+  test('a wildcard certificate gives the zone, and leaves the record name to fill in', async () => {
     const text = await discovered(withTill({ dns: 'wildcard' }));
     expect(openKeys(text)).toEqual(['record', 'healthUrl']);
     expect(text).toContain('hostedZoneId: Z0EXAMPLEZONE');
@@ -100,7 +100,7 @@ describe('without a DNS record', () => {
   });
 });
 
-test('of two target groups that blue/green deployments swap, the one that serves is written', async () => {
+test('discover drafts the serving target group of a blue/green pair', async () => {
   const estate = withTill({ isBlueGreen: true });
   const text = await discovered(estate);
   expect(text).toContain('# blue/green: this one served when it was read');
@@ -109,7 +109,7 @@ test('of two target groups that blue/green deployments swap, the one that serves
 });
 
 describe('an application that runs in the standby region', () => {
-  test.each(['record', 'certificate'] as const)('has its active capacity there (%s)', async (dns) => {
+  test.each(['record', 'certificate'] as const)('gets its active capacity from the standby (%s)', async (dns) => {
     const estate = withTill({ active: 'standby', dns });
     const text = await discovered(estate);
     expect(text).toContain('active: { min: 2, desired: 4, max: 9 } # as eu-central-1 runs now');
@@ -117,7 +117,7 @@ describe('an application that runs in the standby region', () => {
     expect(text.includes('# NOTE: till.example.com leads to eu-central-1 now')).toBe(dns === 'record');
   });
 
-  test('has its active capacity left open if it runs nowhere', async () => {
+  test('has its active capacity left to fill in if it runs in neither region', async () => {
     const [web] = TILL.services;
     const nothing = { min: 0, desired: 0, max: 4 };
     const text = await discovered(withTill({ services: web ? [{ ...web, active: nothing, idle: nothing }] : [] }));

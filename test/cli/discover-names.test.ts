@@ -13,15 +13,18 @@ describe('names', () => {
     ['primary-till-usw2-dr', 'till'],
     ['eastern', 'eastern'],
     ['shop', 'shop'],
-  ])('%s is %s without its region and side', (name, wanted) => {
+  ])('%s becomes %s once the region and role are stripped', (name, wanted) => {
     expect(toNameStem(name, REGIONS)).toBe(wanted);
   });
 
-  test.each(['shop-apse2', 'shop-aps2', 'apne1-shop'])('%s is shop without a region of two directions', (name) => {
-    expect(toNameStem(name, ['ap-southeast-2', 'ap-northeast-1'])).toBe('shop');
-  });
+  test.each(['shop-apse2', 'shop-aps2', 'apne1-shop'])(
+    '%s becomes shop once the abbreviated region is stripped',
+    (name) => {
+      expect(toNameStem(name, ['ap-southeast-2', 'ap-northeast-1'])).toBe('shop');
+    },
+  );
 
-  test('a counterpart is the same name, else the only similar one, else none', () => {
+  test('findCounterpart prefers an identical name, then the only similar name, and otherwise finds none', () => {
     const find = (one: string, others: string[]) => findCounterpart(one, others, (each) => each, REGIONS);
     expect(find('web', ['web-usw2', 'web'])).toBe('web');
     expect(find('web-use1', ['api-usw2', 'web-usw2'])).toBe('web-usw2');
@@ -29,7 +32,7 @@ describe('names', () => {
     expect(find('primary', ['secondary'])).toBeUndefined();
   });
 
-  test('a short name is one that muster.yaml takes', () => {
+  test('a shortened name is valid in muster.yaml', () => {
     expect(toConfigKey('Shop_API.v2')).toBe('shop-api-v2');
     expect(toConfigKey('42')).toBe('app');
     expect(toConfigKey('x'.repeat(60))).toHaveLength(31);

@@ -5,7 +5,7 @@ test.each<[string, (marker: number) => { NextToken?: number; IsTruncated?: boole
   ['more than 200 pages', (marker) => ({ NextToken: marker + 1 })],
   ['repeat without end', (marker) => ({ NextToken: (marker % 3) + 1 })],
   ['cut off', () => ({ IsTruncated: true })],
-])('pages that do not end properly fail their listing: %s', async (message, getPage) => {
+])('a listing fails if its pagination does not end properly: %s', async (message, getPage) => {
   const pages = paginate(
     async (marker: number | undefined) => getPage(marker ?? 0),
     (page) => page.NextToken,
@@ -25,7 +25,7 @@ test('an entry without a name makes its listing partial, and the others are kept
 test.each([
   [503, 5],
   [403, 8],
-])('a call that always answers %i is made %i of 8 times', async (httpStatusCode, count) => {
+])('a call that always returns HTTP %i is sent for %i of 8 requests', async (httpStatusCode, count) => {
   const reader = new AccountReader();
   const read = vi.fn(() => Promise.reject(Object.assign(new Error('no'), { $metadata: { httpStatusCode } })));
   for (let index = 0; index < 8; index += 1)

@@ -30,11 +30,11 @@ const certified = (name: string) =>
   inBoth((region) => [['aws_acm_certificate', { arn: arn('acm', region, 'certificate/desk'), domain_name: name }]]);
 const own = (name: string) => ({ target: `${name}.desk.example`, zoneId: 'Z0DESK' });
 
-describe('names that lead to other names', () => {
+describe('DNS names that point to other names', () => {
   test.each([
     ['app-euw1', 'app-euc1'],
     ['blue', 'green'],
-  ])('the name that chooses between %s and %s moves, and they do not', async (one, other) => {
+  ])('the draft moves the record that chooses between %s and %s, and not those regional names', async (one, other) => {
     const { apps, open } = await draft(
       ...DESK,
       alias(one, host(HOME)),
@@ -49,7 +49,7 @@ describe('names that lead to other names', () => {
     expect(apps[0]?.['traffic']).not.toHaveProperty('names');
   });
 
-  test("a simple name before home's own gets the standby's own as its other target", async () => {
+  test('a CNAME to home’s regional name gets the standby’s regional name as its standby target', async () => {
     const { apps } = await draft(
       ...DESK,
       alias('app-euw1', host(HOME)),
@@ -61,7 +61,7 @@ describe('names that lead to other names', () => {
     ]);
   });
 
-  test('a name before the one that chooses follows it, and is the one to verify', async () => {
+  test('a CNAME to the routing record becomes the health endpoint’s host, and the routing record is moved', async () => {
     const { apps } = await draft(
       ...DESK,
       cname('help', 'router.desk.example'),
@@ -76,13 +76,13 @@ describe('names that lead to other names', () => {
     ]);
   });
 
-  test('a name of the standby alone is not moved with the others', async () => {
+  test('a name that points only to the standby is not moved', async () => {
     const { apps, notes } = await draft(...DESK, alias('app', host(HOME)), alias('spare', host(STANDBY)));
     expect(apps[0]?.['traffic']).not.toHaveProperty('names');
     expect(notes).toMatch(/spare\.desk\.example .* is not moved/);
   });
 
-  test("the regions' own names alone, or a loop, leave the record open", async () => {
+  test('traffic.record is left to fill in if there are only regional names and a CNAME loop', async () => {
     const loop = [cname('a', 'b.desk.example'), cname('b', 'a.desk.example')];
     const { open } = await draft(...DESK, ...loop, alias('app-euw1', host(HOME)), alias('app-euc1', host(STANDBY)));
     expect(open).toContain('applications.desk.traffic.record');
@@ -104,14 +104,14 @@ describe('sets that send users to both regions', () => {
   test.each([
     ['latency', latency(HOME), latency(STANDBY)],
     ['weighted', weighted(70), weighted(30)],
-  ])('%s sets give serves: both', async (routing, home, standby) => {
+  ])('%s record sets are drafted as serves: both', async (routing, home, standby) => {
     const standbySet = alias('app', host(STANDBY), { ...standby, health_check_id: standbyCheckId });
     const { apps, open } = await draft(...DESK, alias('app', host(HOME), home), standbySet);
     expect(open).toEqual([]);
     expect(apps).toMatchObject([{ serves: 'both', traffic: { routing, standbyCheckId } }]);
   });
 
-  test('a standby without a health check leaves that key open', async () => {
+  test('the standby’s health check is left to fill in if its record set has none', async () => {
     const { open } = await draft(...DESK, ...[HOME, STANDBY].map((one) => alias('app', host(one), latency(one))));
     expect(open).toEqual(['applications.app.traffic.standbyCheckId']);
   });
@@ -145,7 +145,7 @@ describe('API Gateway', () => {
     ['HTTP, by its integration', [...http, ...records], false],
     ['a record for home only', [...http, cname('api', target(HOME))], false],
     ['no record', http, false],
-  ])('%s', async (_, parts, isGuessed) => {
+  ])('discover finds the record and the services of an API: %s', async (_, parts, isGuessed) => {
     const { apps, notes } = await draft(...web('orders', true), ...parts);
     const [home, standby] = [HOME, STANDBY].map((region) => ({ target: target(region), zoneId: 'Z0API' }));
     expect(apps).toMatchObject([
@@ -155,7 +155,7 @@ describe('API Gateway', () => {
   });
 });
 
-describe('what receives users outside the regions', () => {
+describe('global entry points', () => {
   const site = (origins: readonly string[]): Part[] => [
     [
       'aws_cloudfront_distribution',
@@ -169,14 +169,14 @@ describe('what receives users outside the regions', () => {
     alias('desk.example', 'd1.cloudfront.net'),
   ];
 
-  test("CloudFront's origin moves if a record decides it", async () => {
+  test('the draft moves CloudFront’s origin if the origin is a DNS record', async () => {
     const { text, apps, notes } = await draft(...DESK, ...site(['origin.desk.example']), alias('origin', host(HOME)));
     expect(text).toMatch(/^ {2}desk:$/m);
     expect(apps).toMatchObject([{ traffic: { record: 'origin.desk.example' } }]);
     expect(notes).toContain('Muster moves its origin origin.desk.example');
   });
 
-  test('load balancers as origins are a note with what to change, beside a name that moves', async () => {
+  test('the draft notes that CloudFront does not move if its origins are load balancers, and says what to change', async () => {
     const { apps, notes } = await draft(...DESK, ...site([host(HOME), host(STANDBY)]), alias('admin', host(HOME)));
     expect(apps).toMatchObject([{ traffic: { record: 'admin.desk.example' } }]);
     expect(notes).toMatch(
@@ -203,7 +203,7 @@ test.each([
     (region: string) => [balancer(region, 'inside', true), ...listener(region, 'inside', 'admin', '/admin')],
   ],
   ['another port', (region: string) => listener(region, 'desk', 'admin', '/admin', 9000)],
-])("of two target groups, the users' is drafted and not that of %s", async (_, build) => {
+])('discover drafts the user-facing target group, not that of %s', async (_, build) => {
   const parts = inBoth((region) => [
     ...build(region),
     balancer(region, 'desk'),
@@ -215,10 +215,10 @@ test.each([
   expect(apps).toMatchObject([{ services: [{ home, standby }], verify: { healthUrl: 'https://app.desk.example/up' } }]);
 });
 
-describe('what does not move', () => {
+describe('resources that Muster does not move', () => {
   const APP = [...web(), alias('app', host(HOME))];
 
-  test('each type of the table is named', async () => {
+  test('the draft has a note for each resource type in UNMOVED_TYPES', async () => {
     const types = Object.entries(UNMOVED_TYPES);
     const { notes } = await draft(
       ...APP,
@@ -227,7 +227,7 @@ describe('what does not move', () => {
     for (const [type, { label }] of types) expect(notes).toContain(`does not move the ${label} my-${type}`);
   });
 
-  test('no database is offered only if none was seen', async () => {
+  test('the draft offers kind: none only if no database was found', async () => {
     const replica: Part = ['aws_db_instance', { region: STANDBY, identifier: 'copy', replicate_source_db: 'main' }];
     expect((await draft(...APP)).text).toContain('kind: none');
     expect((await draft(...APP, replica)).text).not.toContain('kind: none');
@@ -247,14 +247,14 @@ describe('what does not move', () => {
     }
   });
 
-  test('a secondary without an instance', async () => {
+  test('the draft warns that a promote is refused if the secondary cluster has no instance', async () => {
     expect((await draft(...APP, ...aurora('desk', [HOME]))).notes).toContain(
       'has no instance, so a promote is refused',
     );
     expect((await draft(...APP, ...aurora())).notes).toBe('');
   });
 
-  test('rules and mappings that are off in the standby are workers, and the others are named', async () => {
+  test('rules and mappings that are disabled in the standby become workers, and the others get a note', async () => {
     const uuid = (region: string) => `0000000${region.length % 10}-0000-4000-8000-000000000000`;
     const triggers = inBoth((region) => [
       [
@@ -315,7 +315,7 @@ describe('input', () => {
   const parts = [ZONE, ...DESK, alias('app', host(HOME))];
   afterEach(() => vi.restoreAllMocks());
 
-  test('the output of terraform show -json, with modules in modules', async () => {
+  test('discover reads the output of terraform show -json, including nested modules', async () => {
     const [zone, ...resources] = parts.map(([type, values]) => ({ mode: 'managed', type, name: 'x', values }));
     const root_module = {
       resources: [zone],
@@ -326,7 +326,7 @@ describe('input', () => {
     expect(shown.apps).toEqual((await draftJson(toState(parts))).apps);
   });
 
-  test('standard input', async () => {
+  test('discover reads Terraform state from standard input', async () => {
     const input = Readable.from([Buffer.from(JSON.stringify(toState(parts)))]);
     vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as typeof process.stdin);
     expect((await draftFile('-')).apps).toMatchObject([{ traffic: { record: 'app.desk.example' } }]);
@@ -342,7 +342,7 @@ describe('a draft does not mislead', () => {
     [{ 8080: 'HTTP' }, 'http://app.desk.example:8080/up'],
     [{ 80: 'HTTP', 443: 'HTTPS' }, 'https://app.desk.example/up'],
     [{ 443: 'TCP' }, 'https://app.desk.example/up'],
-  ])('the listeners %o are checked at %s', async (protocols, healthUrl) => {
+  ])('with the listeners %o, the drafted health endpoint is at %s', async (protocols, healthUrl) => {
     const parts = inBoth((region) => [
       balancer(region, 'desk'),
       ...service(region, 'desk', ['desk']),
@@ -355,7 +355,7 @@ describe('a draft does not mislead', () => {
     expect(await draft(...parts, ...aurora(), ...PAIR)).toMatchObject({ open: [], apps: [{ verify: { healthUrl } }] });
   });
 
-  test('it names the records of a private zone, and the endpoint that no API tells', async () => {
+  test('the draft notes the records of a private zone, and marks writesThrough for checking', async () => {
     const zone: Part = [ZONE[0], { ...ZONE[1], private_zone: true }];
     const { notes, text } = await draftJson(toState([zone, ...DESK, ...PAIR, cname('www', 'app.desk.example')]));
     expect(notes).toMatch(/does not move app.desk.example.*www.desk.example: the zone Z0DESK is private/);

@@ -141,7 +141,7 @@ test('applications without databases are told apart by their ECS clusters', asyn
   ]);
 });
 
-test('names of one application stay together: one database, one ECS cluster', async () => {
+test('DNS names that share a database and an ECS cluster are drafted as one application', async () => {
   const drafts = await drafted([app('api', 'shop', false), app('shop', 'shop', true)]);
   expect(told(drafts)).toMatchObject([
     { database: 'acme-shop', additionalNames: [expect.stringMatching(/\.acme\.example$/)] },
@@ -149,12 +149,12 @@ test('names of one application stay together: one database, one ECS cluster', as
   expect(drafts[0]?.services.items).toHaveLength(4);
 });
 
-test('of two target groups that CodeDeploy swaps, the one with the weight is written', async () => {
+test('discover drafts the weighted target group of a pair that CodeDeploy swaps', async () => {
   const [orders] = await drafted([app('orders', 'acme', true)]);
   expect(orders?.services.items[0]?.resources.home.targetGroupArns[0]).toContain('targetgroup/orders-green/');
 });
 
-test('without the listener rules they are one application, and the database that is left over is named', async () => {
+test('without listener rules, applications behind one load balancer are drafted as one, and the extra database is noted', async () => {
   const found = await read([app('orders', 'acme', true), app('billing', 'acme', true)], { hasRules: false });
   const sources = { pair: REGIONS, inventory: found, failedReads: [], account: undefined, stateFiles: [] };
   const { text } = renderConfig(draftApplications(found), NO_ANSWERS, sources);
@@ -162,7 +162,7 @@ test('without the listener rules they are one application, and the database that
   expect(text).toContain('#   Aurora global clusters that are in no application above: acme-billing');
 });
 
-test('where the records are in the state of another team, the names of the listener rules are candidates', async () => {
+test('host names from listener rules are offered as candidates if the records are in another team’s state', async () => {
   const [draft] = draftApplications(await read([app('orders', 'acme', true)], { hasRecords: false }));
   expect(draft?.traffic.record).toEqual({ kind: 'not seen', candidates: ['orders.ACME.example'] });
 });

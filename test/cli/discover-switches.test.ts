@@ -85,7 +85,7 @@ test('an accelerator becomes the strategy, with its listener for HTTPS, and leav
   expect(text).not.toContain('no listener of it was seen');
 });
 
-test('an accelerator without a name of the team’s is drafted under its own', async () => {
+test('an accelerator without a custom domain is drafted under its own DNS name', async () => {
   const resources = STATE.resources.filter(({ type }) => !type.startsWith('aws_route53'));
   const { apps } = await discover([...resources, ...ACCELERATOR]);
   expect(apps).toMatchObject({ till: { traffic: { record: HOST }, verify: { healthUrl: `https://${HOST}/up` } } });
@@ -115,7 +115,7 @@ const WITH_ENDPOINTS = JSON.parse(
 ) as object[];
 const DATABASE_NAME = buildCname('Z0INSIDE', 'db.till.internal', HOME_WRITER);
 
-test('the team’s name for its database becomes a switch', async () => {
+test('a custom DNS name for the database is drafted as a switch', async () => {
   const { apps, text } = await discover([...WITH_ENDPOINTS, DATABASE_NAME]);
   const expected = {
     kind: 'route53-name',

@@ -50,7 +50,7 @@ test.each([
   ['s3:GetReplicationConfiguration', 'acme-shop-uploads', ['shop']],
   ['route53:ListHealthChecks', undefined, []],
   ['dynamodb:ListTables', undefined, ['blog', 'shop']],
-])('a failed %s of %s concerns %j', (action, resource, names) => {
+])('a failed %s call for %s affects the applications %j', (action, resource, names) => {
   expect(listConcerned(deny(action, resource))).toEqual(names);
 });
 
@@ -67,7 +67,7 @@ test('an unread zone may hide the application of a load balancer without a recor
   expect(listPossiblyHiddenBalancers([deny('secretsmanager:ListSecrets')], search())).toEqual([]);
 });
 
-test('a call that is given up concerns every resource', async () => {
+test('an action that is abandoned after repeated timeouts counts as failed for every resource', async () => {
   const reader = new AccountReader();
   const timeout = Object.assign(new Error('late'), { name: 'TimeoutError' });
   for (const table of 'abcdef')

@@ -42,7 +42,7 @@ const filled = (text: string): string =>
       'people: { ana: { name: Ana, slack: [U0ANA], approver: true }, bo: { name: Bo, slack: [U0BO], approver: true } }',
     );
 
-describe('an account that is all there', () => {
+describe('discover in a complete, readable account', () => {
   let text: string;
 
   beforeAll(async () => {
@@ -56,7 +56,7 @@ describe('an account that is all there', () => {
     text = await textOf('all.yaml');
   });
 
-  test('leaves open only the keys that no account knows, and lists them at the top', () => {
+  test('leaves only the keys that AWS cannot supply to fill in, and lists them at the top', () => {
     const missing = ['slack.team_id', 'slack.app_id', 'slack.channel', 'people'];
     expect(problemsOf(text)).toEqual(missing);
     const head = text.slice(0, text.indexOf('version: 1'));
@@ -103,7 +103,7 @@ describe('record sets whose health checks', () => {
   });
 });
 
-test('tables, buckets and caches that AWS copies belong to the application whose name they have', async () => {
+test('replicated tables, buckets and caches are assigned to the application whose name they contain', async () => {
   const data = [
     { kind: 'dynamodb-table' as const, name: 'shop-carts' },
     { kind: 's3-bucket' as const, home: 'acme-shop-pictures-use1', standby: 'acme-shop-pictures-usw2' },
@@ -148,7 +148,7 @@ describe('a schedule that is on at home and off in the standby', () => {
     schedule('us-west-2', 'shop-metrics', 'ENABLED');
   });
 
-  test('is a worker, with the role that it assumes', async () => {
+  test('is drafted as a worker, with the role that it assumes', async () => {
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     const result = parseConfig(filled(out));
     expect(result).toMatchObject({ ok: true });
@@ -158,7 +158,7 @@ describe('a schedule that is on at home and off in the standby', () => {
     ]);
   });
 
-  test('whose role may not be read leaves the role to fill in', async () => {
+  test('has its role left to fill in if reading the role is denied', async () => {
     cli.deny = ({ action }) => action === 'GetSchedule';
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     expect(problemsOf(out)).toContain('applications.shop.workers.0.home.roleName');
@@ -175,7 +175,7 @@ test('another pair of regions finds the application of that pair', async () => {
   expect(result.ok && result.value.config.applications['blog']?.database).toMatchObject({ globalCluster: 'blog' });
 });
 
-test('two regions where nothing runs give a file that names what is missing, and nothing made up', async () => {
+test('for two empty regions, discover writes a file that says no application was found, and exits with 1', async () => {
   const { out, status } = await cli.muster([
     'discover',
     '--home',
@@ -191,8 +191,8 @@ test('two regions where nothing runs give a file that names what is missing, and
   expect(out).toMatch(/^# +record: # FILL IN/m);
 });
 
-describe('parts without a right to read them', () => {
-  test('is listed, and the rest is written', async () => {
+describe('with missing read permissions', () => {
+  test('discover lists each denied action and drafts the rest', async () => {
     cli.deny = ({ service, action }) => service === 'rds' || action === 'DescribeScalableTargets';
     const { out, status } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     expect(status).toBe(1);
@@ -214,7 +214,7 @@ describe('parts without a right to read them', () => {
     expect(problemsOf(out)).toContain('applications.shop.services');
   });
 
-  test('records that could not be read are known by the certificates of the load balancers', async () => {
+  test('unreadable records are inferred from the load balancers’ certificates', async () => {
     cli.deny = ({ action }) => action === 'ListResourceRecordSets';
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     expect(out).toMatch(/record: shop\.example\.com # CHECK: it is on the load balancer's certificate/);
@@ -222,14 +222,14 @@ describe('parts without a right to read them', () => {
     expect(out).toContain('standby: { target: shop-usw2.elb.us-west-2.amazonaws.com, zoneId: Z1H1FL5HABSF5 }');
   });
 
-  test('load balancers that could not be read are known by the names that records point to', async () => {
+  test('unreadable load balancers are inferred from the records’ targets', async () => {
     cli.deny = ({ action }) => action === 'DescribeLoadBalancers';
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     expect(out).toContain('home: { target: shop-use1.elb.us-east-1.amazonaws.com, zoneId: Z35SXDOTRQ7X7K }');
   });
 });
 
-describe('words', () => {
+describe('invalid arguments', () => {
   test.each([
     ['the same region twice', ['--home', 'us-west-2', '--standby', 'us-west-2'], /are both 'us-west-2'/],
     ['a region with a slip', ['--home', 'us-esat-1', '--standby', 'us-west-2'], /did you mean 'us-east-1'/],
@@ -255,7 +255,7 @@ describe('words', () => {
     ['a folder that is not there', [...PAIR, '--out', 'nowhere/muster.yaml'], /there is no folder nowhere/],
     ['a folder as the file', [...PAIR, '--force', '--out', '.'], /is a folder/],
     ['offline without state', [...PAIR, '--offline', '--out', 'none.yaml'], /--tfstate/],
-  ])('%s: exit status 2 and a sentence', async (_, args, sentence) => {
+  ])('discover exits with 2 and an error message for %s', async (_, args, sentence) => {
     const before = cli.world.calls.length;
     const said = await cli.muster(['discover', ...args]);
     expect(said.status).toBe(2);
@@ -265,7 +265,7 @@ describe('words', () => {
   });
 });
 
-test('a command with a slip, the version and the help of one command', async () => {
+test('muster suggests the nearest command for a typo, and prints its version and a command’s help', async () => {
   const wrong = await cli.muster(['discovr']);
   expect(wrong).toMatchObject({ status: 2, out: '' });
   expect(wrong.err).toBe(
@@ -275,7 +275,7 @@ test('a command with a slip, the version and the help of one command', async () 
   expect((await cli.muster(['help', 'discover'])).out).toContain('usage: muster discover');
 });
 
-test('a file that is there stays as it is, unless --force says otherwise', async () => {
+test('discover overwrites an existing file only with --force', async () => {
   const file = fresh();
   await writeFile(join(cli.folder, file), 'mine\n');
   const refused = await cli.muster(['discover', ...PAIR, '--out', file]);
@@ -297,7 +297,7 @@ test.each([
     { AWS_ACCESS_KEY_ID: undefined, AWS_PROFILE: 'missing' },
     /'missing' \(AWS_PROFILE\)/,
   ],
-])('without credentials a sentence says which are missing: %s', async (_, environment, sentence) => {
+])('discover says which credentials are missing: %s', async (_, environment, sentence) => {
   const said = await cli.muster(['discover', ...PAIR, '--out', fresh()], environment);
   expect(said.status).toBe(1);
   expect(said.err).toMatch(sentence);
@@ -305,7 +305,7 @@ test.each([
   expect(said.err).not.toMatch(/\n\s+at /);
 });
 
-test('an STS that drops the connection is named, with what to do', async () => {
+test('discover reports a dropped connection to STS, and says what to do', async () => {
   const server = createServer((socket) => socket.resetAndDestroy()).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');

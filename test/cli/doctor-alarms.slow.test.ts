@@ -28,7 +28,7 @@ async function saidOf(verify: readonly string[], offering: readonly string[]) {
   );
 }
 
-test('alarms that exist are a tick, and none are asked about where none are named', async () => {
+test('doctor passes verify.alarms that exist, and skips the check if none are configured', async () => {
   expect(await saidOf(['shop-no-healthy-targets'], [])).toEqual([
     expect.objectContaining({ status: 'ok', what: expect.stringContaining('verify.alarms are in us-west-2') }),
   ]);
@@ -46,7 +46,7 @@ test('without the right to read alarms doctor reports that, and the application 
   cli.deny = () => false;
 });
 
-test('alarms that do not exist are named with their key, and with the region that has them', async () => {
+test('doctor reports a missing alarm with its key, and with the region where it does exist', async () => {
   expect(await saidOf(['shop-no-healthy-targets', 'shop-slow', 'shop-errors'], ['shop-down'])).toEqual([
     {
       area: 'application shop',

@@ -19,11 +19,11 @@ describe('a secret', () => {
     ['botToken', 'xoxe-1-0123456789', /is a rotating token/],
     ['botToken', 'xoxp-0123456789', /not a bot token/],
     ['botToken', 'a'.repeat(32), /not a bot token/],
-  ])('as %s, %s is nothing to work with', (secret, text, what) => {
+  ])('doctor rejects the %s secret if it is %s', (secret, text, what) => {
     expect(findSecretProblem(secret, text, 'do')?.what).toMatch(what);
   });
 
-  test('a line break at the end, as editors leave it, does no harm', () => {
+  test('doctor accepts a secret with a trailing line break', () => {
     expect(findSecretProblem('signing', `${'a'.repeat(32)}\n`, 'do')).toBeUndefined();
     expect(findSecretProblem('botToken', 'xoxb-0123456789\n', 'do')).toBeUndefined();
   });
@@ -43,12 +43,12 @@ describe('the self-test', () => {
     ['passed', [running, tested(20, 'succeeded')], 'ok', /passed/],
     ['failed', [tested(2, 'failed'), tested(26, 'succeeded')], 'bad', /failed: no message in Slack/],
     ['silent', [tested(30, 'succeeded')], 'unknown', /passed for 30 hours/],
-  ])('%s', (_, recent, status, what) => {
+  ])('doctor rates the recent self-tests: %s', (_, recent, status, what) => {
     expect(evaluateSelfTests(recent, NOW_MS, 'do')).toMatchObject({ status, what: expect.stringMatching(what) });
   });
 });
 
-test('the next step is a command as it is typed, with no capital letter', () => {
+test('doctor does not capitalise a next step that begins with a command', () => {
   const finding: DoctorFinding = {
     area: 'Slack',
     status: 'bad',
@@ -59,7 +59,7 @@ test('the next step is a command as it is typed, with no capital letter', () => 
   expect(text.split('\n').at(-1)).toBe('NOT READY. Next: the app changed. What to do: npx cdk deploy Muster');
 });
 
-test('approvers without an AWS identity are warned of: they cannot approve while Slack is down', () => {
+test('doctor warns that approvers without an AWS identity cannot approve while Slack is down', () => {
   expect(checkCommandLineQuorum(config())).toEqual([]);
   const { bo, ...others } = config().people;
   if (bo === undefined) throw new Error('the example has bo');

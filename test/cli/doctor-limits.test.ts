@@ -28,13 +28,13 @@ async function said(deployed: typeof everything, free: number, roles: number, mo
   );
 }
 
-test('an account with room for Muster is well, and so is one where Muster is already', async () => {
+test('doctor passes the Lambda and IAM quotas if Muster fits or is already deployed', async () => {
   for (const findings of [await said([], 100 + reserved, 900), await said(everything, 100, 1_000)]) {
     expect(findings).toEqual([expect.stringMatching(/^ok: Lambda/), expect.stringMatching(/^ok: IAM/)]);
   }
 });
 
-test('one without room hears it before the deployment fails, with the command that raises the limit', async () => {
+test('doctor fails a quota that is too low for Muster, and prints the command that raises it', async () => {
   const [lambda, iam] = await said([], 99 + reserved, 990);
   expect(lambda).toContain(
     `bad: Lambda in us-west-2 may run 1000 functions at once; ${99 + reserved} are not reserved, and Muster reserves ${reserved}`,
@@ -43,7 +43,7 @@ test('one without room hears it before the deployment fails, with the command th
   expect(iam).toMatch(/^bad: the account has 990 of 1000 IAM roles, and Muster makes \d\d more/);
 });
 
-test('a new account is offered to reserve nothing, and is reminded of that until it reserves', async () => {
+test('doctor suggests reserveConcurrency: false for a new account, and warns while it is set', async () => {
   const lambda = async (free: number, more: object) => (await said([], free, 0, more))[0];
   const none = { reserveConcurrency: false };
   expect(await lambda(10, {})).toMatch(/^bad: .*set deployment.reserveConcurrency: false/);

@@ -33,20 +33,20 @@ async function found(answer: (region: string, control: string) => object | Error
 }
 const state = (control: string) => ({ RoutingControlState: control === controls.home ? 'On' : 'Off' });
 
-test('all is well where each endpoint knows both controls', async () => {
+test('doctor passes if every cluster endpoint knows both routing controls', async () => {
   const { calls, said } = await found((_, control) => state(control));
   expect(said).toEqual([]);
   expect(inputsOf(calls, 'GetRoutingControlState')).toHaveLength(2 * endpoints.length);
 });
 
-test('an endpoint of another cluster is named, and one in maintenance is not', async () => {
+test('doctor reports an endpoint of another cluster, but not one in maintenance', async () => {
   const { said } = await found((region, control) =>
     region === 'us-west-2' ? silence() : region === 'eu-west-1' ? no('ResourceNotFoundException') : state(control),
   );
   expect(said).toEqual([expect.stringMatching(/^warn: \S+eu-west-1\S+ does not know the routing controls/)]);
 });
 
-test('more silent endpoints than AWS takes out of service are named', async () => {
+test('doctor reports unresponsive endpoints if there are more than AWS maintenance explains', async () => {
   const { said } = await found((region, control) => (region.startsWith('us-') ? state(control) : silence()));
   expect(said).toEqual([expect.stringMatching(/^warn: 3 of 5 endpoints .*eu-west-1/)]);
 });
@@ -67,7 +67,7 @@ test('a control that no endpoint knows is named, with its key', async () => {
   expect(notWell[0]?.todo).toContain('traffic.controls.standby');
 });
 
-test('without the right to ask, nothing is said to be wrong, and the right is named', async () => {
+test('if reading routing controls is denied, doctor names the permission and reports no failure', async () => {
   const { notWell } = await found(() => no('AccessDeniedException'));
   expect(notWell.map(({ status }) => status)).toEqual(['skipped']);
   expect(notWell[0]?.todo).toContain('route53-recovery-cluster:GetRoutingControlState');

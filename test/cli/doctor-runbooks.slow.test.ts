@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => cli.close());
 
-test('the heartbeat is a warning unless its alarm at home reaches someone', async () => {
+test('doctor warns unless the heartbeat alarm at home notifies someone', async () => {
   const { config, services } = cli.world;
   const target = { prefix: 'muster', region: 'us-west-2', homeRegions: ['us-east-1'] };
   const check = (deployment = config.deployment) => checkHeartbeat({ ...config, deployment }, target, 'us-east-1');
@@ -48,7 +48,7 @@ describe('the runbooks at home', () => {
       'us-east-1',
     );
 
-  test('are a warning until the daily copy is there', async () => {
+  test('doctor warns until the daily copy of the runbooks exists', async () => {
     expect((await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster')).findings).toContainEqual(
       expect.objectContaining({ status: 'warn', what: 'us-east-1 has no copy of the runbook of shop' }),
     );
@@ -59,7 +59,7 @@ describe('the runbooks at home', () => {
     expect(await check()).toMatchObject([{ status: 'ok' }]);
   });
 
-  test('are a warning without the optional stack, and without the right to list them', async () => {
+  test('doctor warns if the optional stack is missing, or if listing the runbooks is denied', async () => {
     expect(await check('other')).toMatchObject([
       { status: 'warn', todo: expect.stringContaining('npx cdk deploy Home-us-east-1') },
     ]);

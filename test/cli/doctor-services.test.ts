@@ -25,7 +25,7 @@ test.each([
   ['DAEMON', ['warn: ECS service shop/agent in us-east-1 is a DAEMON service']],
   ['REPLICA', []],
 ])(
-  'a service of the strategy %s at home: what the fence cannot stop is said before it must',
+  'doctor warns only about a home service that the fence cannot stop: scheduling strategy %s',
   async (strategy, said) => {
     const place = { cluster: 'shop', service: 'agent' };
     const service = { kind: 'ecs', name: 'agent', worker: false, home: place, standby: place } as const;
@@ -35,7 +35,7 @@ test.each([
   },
 );
 
-test('processes of the standby’s group that are suspended are named; those of home are the fence’s matter', async () => {
+test('doctor warns about suspended scaling processes in the standby’s group, but not in home’s', async () => {
   const service = {
     kind: 'ec2',
     name: 'web',

@@ -18,7 +18,7 @@ beforeEach(() => {
 afterAll(() => cli.close());
 
 describe('Slack', () => {
-  test('a token that Slack does not know is a cross', async () => {
+  test('doctor fails a token that Slack does not know', async () => {
     expect(await checkSlack(cli.config, createSlackCaller('xoxb-of-another-app'))).toEqual([
       expect.objectContaining({ status: 'bad', what: 'Slack refuses the bot token: invalid_auth' }),
     ]);
@@ -57,7 +57,7 @@ describe('Slack', () => {
     ],
     ['it is another workspace', { teamId: 'T0ELSEWHERE' }, /of workspace T0ELSEWHERE/],
     ['it is another app', { appId: 'A0OTHER' }, /the token is of A0OTHER/],
-  ])('%s', async (_, change, what) => {
+  ])('doctor reports a problem if %s', async (_, change, what) => {
     cli.world.slack.workspace.spec = { ...slack, ...change };
     const found = await checkSlack(cli.config, createSlackCaller(slack.botToken));
     const wrong = found.filter((each) => each.status === 'bad').map((each) => each.what);
@@ -104,7 +104,7 @@ describe('Slack', () => {
     ]);
   });
 
-  test('a group of approvers that Slack does not have is a cross', async () => {
+  test('doctor fails an approver group that does not exist in Slack', async () => {
     const config = { ...cli.config, slack: { ...cli.config.slack, approverGroup: 'S0GONE' } };
     expect(await checkSlack(config, createSlackCaller(slack.botToken))).toContainEqual(
       expect.objectContaining({ status: 'bad', what: 'the group S0GONE cannot be read: no_such_subteam' }),
@@ -116,7 +116,7 @@ describe('Slack', () => {
     [['U0ANA', 'U0DEE'], 'ok', 'people lists every member of the on-call group S0ONCALL'],
     [[], 'warn', 'the on-call group S0ONCALL is empty'],
     [undefined, 'warn', 'the on-call group S0ONCALL cannot be read: no_such_subteam'],
-  ])('an on-call group of %j is %s', async (users, status, what) => {
+  ])('doctor rates an on-call group with the members %j as %s', async (users, status, what) => {
     const userGroups = users === undefined ? [] : [{ id: 'S0ONCALL', handle: 'oncall', name: 'On call', users }];
     cli.world.slack.workspace.spec = { ...slack, userGroups };
     const config = { ...cli.config, slack: { ...cli.config.slack, onCallGroup: 'S0ONCALL' } };
@@ -125,7 +125,7 @@ describe('Slack', () => {
     );
   });
 
-  test('that has trouble of its own says nothing of the token', async () => {
+  test('doctor reports unknown, not a bad token, if Slack has an internal error', async () => {
     const fetched = vi
       .spyOn(globalThis, 'fetch')
       .mockResolvedValue(Response.json({ ok: false, error: 'internal_error' }));
@@ -134,7 +134,7 @@ describe('Slack', () => {
     expect(findings).toMatchObject([{ status: 'unknown' }]);
   });
 
-  test('that does not answer is not called well', async () => {
+  test('doctor does not pass the Slack check if Slack does not respond', async () => {
     const found = await checkSlack(cli.config, createSlackCaller(slack.botToken, 'http://127.0.0.1:9/api'));
     expect(found).toEqual([expect.objectContaining({ area: 'Slack', status: 'unknown' })]);
   });

@@ -56,7 +56,7 @@ async function looked(answers: Readonly<Record<string, Answer>> = {}, app: Appli
 const records = (...ResourceRecordSets: object[]) => looked({ ListResourceRecordSets: { ResourceRecordSets } });
 
 describe('the failover pair of the strategy stop', () => {
-  test('is well as the stack Stop makes it', async () => {
+  test('passes as the Stop stack creates it', async () => {
     const { found, ok, calls } = await looked();
     expect([found, ok]).toEqual([[], 4]);
     expect(inputsOf(calls, 'ListResourceRecordSets')).toEqual([
@@ -113,11 +113,11 @@ describe('the failover pair of the strategy stop', () => {
     ['there is nothing', [], /shop\.example\.com has no A record in Z0SHOPEXAMPLE/],
     ['there is another name alone', [{ ...primary, Name: 'shops.example.com.' }], /has no A record/],
     ['there is another type alone', [{ ...primary, Type: 'TXT' }], /has no A record/],
-  ])('is bad where %s', async (_, sets, what) => {
+  ])('fails the check if %s', async (_, sets, what) => {
     const { found } = await records(...sets);
     expect(found).toEqual([expect.stringMatching(new RegExp(`^bad: .*${what.source}`))]);
   });
-  test('is judged for IPv6 where it stands, too', async () => {
+  test('has its AAAA records checked too, if there are any', async () => {
     const six = { ...primary, Type: 'AAAA', AliasTarget: alias('other') };
     expect((await records(primary, secondary, six)).found).toEqual([
       expect.stringMatching(/^bad: shop\.example\.com \(AAAA\): PRIMARY does not lead/),
@@ -138,7 +138,7 @@ describe('the health check', () => {
     ['asks more rarely than muster.yaml says', health({ RequestInterval: 30 }), /^warn: .*asks every 30 s, not 10: /],
     ['fails later than muster.yaml says', health({ FailureThreshold: 5 }), /^warn: .*has the threshold 5, not 3: /],
     ['is not there', no('NoSuchHealthCheck'), /^bad: .*health check/],
-  ])('%s', async (_, answer, what) => {
+  ])('doctor reports a health check that %s', async (_, answer, what) => {
     expect((await looked({ GetHealthCheck: answer })).found).toEqual([expect.stringMatching(what)]);
   });
 });
@@ -164,13 +164,13 @@ describe('the flag’s bucket', () => {
       { HeadBucket: Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } }) },
       /^bad: there is no flag bucket muster-flag-usw2/,
     ],
-  ])('%s', async (_, answers, what) => {
+  ])('doctor reports a flag bucket that %s', async (_, answers, what) => {
     expect((await looked(answers)).found).toEqual([expect.stringMatching(what)]);
   });
 });
 
 test.each(['ListResourceRecordSets', 'GetHealthCheck', 'HeadBucket'])(
-  'nothing is well because %s was not answered',
+  'doctor reports a finding instead of a pass if %s fails',
   async (name) => {
     for (const error of [silence(), fails(), no('AccessDenied')]) {
       const { found, ok } = await looked({ [name]: error });
@@ -216,10 +216,10 @@ describe('the record of the strategy record', () => {
       { Type: 'CNAME', AliasTarget: undefined, ResourceRecords: [{ Value: 'blog-use2.elb.us-east-2.amazonaws.com' }] },
       [],
     ],
-  ])('that %s', async (_, change, expected) => {
+  ])('doctor evaluates a record that %s', async (_, change, expected) => {
     expect((await judged(blog, set(change))).found).toEqual(expected.map((what) => expect.stringMatching(what)));
   });
-  test('is the same where muster.yaml names the load balancers with dualstack.', async () => {
+  test('doctor ignores the prefix dualstack. when it compares load balancer names', async () => {
     const read = parseConfig(YAML.replaceAll('target: blog', 'target: dualstack.blog'));
     const app = read.ok ? read.value.config.applications['blog'] : undefined;
     for (const name of ['', 'dualstack.']) {
@@ -229,7 +229,7 @@ describe('the record of the strategy record', () => {
   });
 });
 
-test('API Gateway without a header of the region is warned of', async () => {
+test('doctor warns about an API Gateway without a region header', async () => {
   const { shop } = config().applications;
   if (shop === undefined) throw new Error('muster.yaml has no application shop');
   const app = { ...shop, traffic: withTarget(shop.traffic, 'standby', 'd-1.execute-api.us-west-2.amazonaws.com') };

@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => cli.close());
 
-test('a draft without Slack’s ids gets its applications checked, and then its open keys named', async () => {
+test('doctor checks the applications of a draft without Slack ids, and then lists the keys to fill in', async () => {
   const file = join(cli.folder, 'draft.yaml');
   const draft = cli.yaml
     .replace(/^( {2}(?:team_id|app_id|channel):).*/gm, '$1 # FILL IN: the id')

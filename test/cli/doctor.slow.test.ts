@@ -76,7 +76,7 @@ describe('when all is well', () => {
     ]);
   });
 
-  test('the text has a sign a line and never shows a secret', async () => {
+  test('the output has a status symbol on each line, and never shows a secret', async () => {
     await writeFile(join(cli.folder, 'muster.yaml'), cli.yaml);
     const { out, status } = await cli.muster(['doctor']);
     expect(status).toBe(0);
@@ -117,7 +117,7 @@ describe('a schedule that must work in one region only', () => {
       ].join('\n'),
     );
 
-  test('is well with the role that muster.yaml names, and is not with another', async () => {
+  test('passes only if it uses the role that muster.yaml names', async () => {
     await schedule('us-east-1', 'ENABLED');
     await schedule('us-west-2', 'DISABLED');
     const well = await examined(worker);
@@ -163,7 +163,7 @@ describe('the configuration', () => {
     ['[U0CHEN]', '[U0GUEST]', 'Slack', /Chen Wei's account U0GUEST is a guest/],
   ];
 
-  test('names everything that is not there or not right, each with what it means and what to do', async () => {
+  test('doctor lists every missing or wrong resource, with the consequence and the fix', async () => {
     const change = (yaml: string): string => WRONG.reduce((text, [from, to]) => text.replace(from, to), yaml);
     const report = await examined(change);
     const wrong = notWell(report);
@@ -176,17 +176,17 @@ describe('the configuration', () => {
     expect(report.ready).toBe(false);
   });
 
-  describe('of IPv6', () => {
+  describe('IPv6', () => {
     const dualStack = (yaml: string): string => yaml.replaceAll(/( +)ttl_s: 60\n/g, '$&$1ipv6: true\n');
     const saying = ({ findings }: DoctorReport, what: string): readonly DoctorFinding[] =>
       findings.filter((each) => `${each.status} ${each.what}`.includes(what));
 
-    test('wants the AAAA records that it promises', async () => {
+    test('doctor reports missing AAAA records if muster.yaml declares IPv6', async () => {
       const wrong = notWell(await examined(dualStack)).map((each) => each.what);
       expect(wrong).toEqual(['shop', 'blog'].map((app) => `${app}.example.com has no AAAA record in Z0SHOPEXAMPLE`));
     });
 
-    test('is asked for where AAAA records stand, and judges those', async () => {
+    test('doctor warns about AAAA records that muster.yaml does not declare, and checks their targets', async () => {
       const change = async (Action: 'CREATE' | 'DELETE') => {
         // Route 53 takes five requests a second, and what was examined last has used them.
         await setTimeout(1_100);
@@ -219,12 +219,12 @@ describe('the configuration', () => {
     });
   });
 
-  test('a hosted zone that is not there is named', async () => {
+  test('doctor reports a hosted zone that does not exist', async () => {
     const report = await examined((yaml) => yaml.replace('Z0SHOPEXAMPLE', 'Z0NOBODY'));
     expect(notWell(report).map((each) => each.what)).toEqual(['there is no hosted zone Z0NOBODY in Route 53']);
   });
 
-  test('another team or app than was deployed means: deploy again', async () => {
+  test('doctor asks for a new deployment if the Slack team or app differs from the deployed one', async () => {
     const report = await examined((yaml) => yaml.replace('A0MUSTER1', 'A0PLACEHOLDER'));
     expect(notWell(report)).toEqual([
       expect.objectContaining({
@@ -242,7 +242,7 @@ describe('the configuration', () => {
 });
 
 describe('the secrets', () => {
-  test('as the deployment made them up: the next step is the manifest with the URL', async () => {
+  test('doctor reports placeholder secrets, and suggests muster manifest with the request URL', async () => {
     await store('signing', 'PlaceholderPlaceholder012345678901234567');
     await store('botToken', 'PlaceholderPlaceholder012345678901234567');
     const report = await examined();
@@ -267,7 +267,7 @@ describe('with ReadOnlyAccess', () => {
     expect(JSON.stringify(report)).not.toContain('GetSecretValue');
   });
 
-  test('a pull request may differ from the deployment, and must still name what exists', async () => {
+  test('a pull request’s muster.yaml may differ from the deployment, but its resources must exist', async () => {
     const check = (yaml: string) => runDoctor(parseConfig(yaml), 'muster.yaml', 'muster', true);
     const calls = cli.world.calls.length;
     expect((await check(cli.yaml.replace(/app_id: \w+/, 'app_id: A0ANOTHER'))).ready).toBe(true);
@@ -285,7 +285,7 @@ describe('a bucket whose rule copies one prefix', () => {
     s3.seedBucket({ name: 'files-b', region: 'us-west-2', replication: copyTo('files-a') });
   });
 
-  test('is named, unless muster.yaml says that only this part matters', async () => {
+  test('is reported, unless muster.yaml says that only this prefix matters', async () => {
     expect(notWell(await examined(withBucket('')))).toMatchObject([
       { what: 'replication of files-a: only objects under thumbnails/ are copied to files-b' },
     ]);
@@ -318,14 +318,14 @@ describe('AWS', () => {
   test.each([
     [10 * 60_000, 'bad', /(59\d|60\d) s behind/],
     [-60_000, 'warn', /(5\d|6\d) s ahead/],
-  ])('a clock that is %d ms off is told', async (ahead_ms, status, what) => {
+  ])('doctor reports a clock that is %d ms off', async (ahead_ms, status, what) => {
     cli.ahead_ms = ahead_ms;
     const report = await examined();
     const clock = report.findings.find((each) => each.what.includes('clock'));
     expect(clock).toMatchObject({ status, what: expect.stringMatching(what) });
   });
 
-  test('without credentials a sentence says which variables are missing', async () => {
+  test('without credentials, doctor names the missing variables', async () => {
     await writeFile(join(cli.folder, 'muster.yaml'), cli.yaml);
     const said = await cli.muster(['doctor'], { AWS_ACCESS_KEY_ID: undefined, AWS_SECRET_ACCESS_KEY: undefined });
     expect(said.status).toBe(1);
@@ -334,7 +334,7 @@ describe('AWS', () => {
 });
 
 describe('the deployment', () => {
-  test('that is not there at all is one finding, with the commands that make it', async () => {
+  test('a missing deployment is one finding, with the commands that deploy it', async () => {
     const report = await examined(undefined, 'other');
     expect(report.ready).toBe(false);
     expect(notWell(report)).toEqual([
@@ -347,7 +347,7 @@ describe('the deployment', () => {
     ]);
   });
 
-  test('that is there in part names each missing part', async () => {
+  test('doctor names each missing part of a partial deployment', async () => {
     const { dynamodb } = cli.world.services;
     const key = { partition: { name: 'stream', type: 'S' as const }, sort: { name: 'seq', type: 'N' as const } };
     dynamodb.createTable({ name: 'part-ledger', region: 'us-west-2', key });
@@ -360,7 +360,7 @@ describe('the deployment', () => {
     );
   });
 
-  test('of a ledger without its protections is no deployment to trust', async () => {
+  test('doctor reports a ledger table without deletion protection, point-in-time recovery or a stream', async () => {
     const { dynamodb } = cli.world.services;
     const key = { partition: { name: 'stream', type: 'S' as const }, sort: { name: 'seq', type: 'N' as const } };
     dynamodb.createTable({ name: 'bare-ledger', region: 'us-west-2', key });
@@ -374,7 +374,7 @@ describe('the deployment', () => {
     );
   });
 
-  test('in home by mistake is found, and so is one that is not complete', async () => {
+  test('doctor finds a deployment that is in the home region by mistake, or is incomplete', async () => {
     const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
     const { lambda } = cli.world;

@@ -133,7 +133,7 @@ describe('several names', () => {
   const draftOf = (records: readonly AliasOrCname[], more: Partial<Inventory> = {}): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { records: toCompleteListing(records), ...more })));
 
-  test('that lead to one load balancer are one application, the shortest first', () => {
+  test('names that point to one load balancer are one application, with the shortest name first', () => {
     const draft = draftOf([{ ...record, name: 'www.shop.example.com' }, record]);
     expect(draft.traffic).toMatchObject({
       record: { value: 'shop.example.com' },
@@ -142,7 +142,7 @@ describe('several names', () => {
     expect(draft.services.items).toHaveLength(1);
   });
 
-  test('that are a failover pair behind an inverted health check are moved by the flag, and by no other check', () => {
+  test('the strategy stop is drafted only for a failover pair behind the flag’s inverted health check', () => {
     const found = (change: object, records = pair) =>
       draftOf(records, { healthChecks: toCompleteListing([{ ...check, ...change }]) }).traffic.strategyDraft;
     expect(found({})).toMatchObject({ strategy: 'stop', flagCheck: { id: 'hc' } });
@@ -151,13 +151,13 @@ describe('several names', () => {
     expect(found({}, pair.slice(0, 1))).toEqual({ strategy: 'record' });
   });
 
-  test('whose health check was not read may be moved by something else than their record sets', () => {
+  test('a failover pair whose health check was not read gets the strategy record and a note', () => {
     const { traffic, notes } = draftOf(pair, { healthChecks: toPartialListing([]) });
     expect(traffic.strategyDraft).toEqual({ strategy: 'record' });
     expect(notes.join()).toContain('the health check hc of shop.example.com was not read');
   });
 
-  test('with several record sets are noted: promote changes those that lead home', () => {
+  test('a name with several record sets gets a note that a promote changes those that point home', () => {
     const notes = (found: readonly AliasOrCname[]) => draftOf(found).notes.join();
     expect(notes(pair.map((each) => ({ ...each, healthCheckId: undefined })))).toContain(
       'shop.example.com has several record sets: a promote changes those that lead to us-east-1',
@@ -165,7 +165,7 @@ describe('several names', () => {
     expect(notes([record])).not.toContain('record sets');
   });
 
-  test('apex and www behind health checks of their own are one application, and the one that stays is named', () => {
+  test('apex and www with separate health checks are one application, with a note that www is not moved', () => {
     const www = pair.map((each) => ({
       ...each,
       name: 'www.shop.example.com',
@@ -176,7 +176,7 @@ describe('several names', () => {
     expect(draft.notes.join()).toMatch(/www\.shop\.example\.com leads to the same load balancer.*not moved/);
   });
 
-  test('of a private zone draft no application; of a zone that was not read, the zone is a question', () => {
+  test('a record in a private zone is ignored, and the zone id is left to fill in if that zone was not read', () => {
     const inside = { ...record, zoneId: 'Z1' };
     const zones = [...inventory([]).zones.items, { id: 'Z1', name: 'example.com', isPrivate: true }];
     expect(sure(draftOf([inside, record], { zones: toCompleteListing(zones) }).traffic?.zoneId)).toBe('Z0');
@@ -199,20 +199,20 @@ describe('a service without a counterpart', () => {
   const draftOf = (services: Listing<EcsService>): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { standby: region('us-west-2', ['shop'], { services }) })));
 
-  test('is a note where there surely is none', () => {
+  test('is omitted with a note if the standby is known to have no services', () => {
     const draft = draftOf(toCompleteListing([]));
     expect(draft.services.items).toEqual([]);
     expect(draft.notes.join('\n')).toContain('shop/web is in home only');
   });
 
-  test('is a question where one has another name, the likeliest first', () => {
+  test('is left to fill in if the standby has services under other names, with the likeliest first', () => {
     const draft = draftOf(toCompleteListing([service('oregon', 'cron'), service('oregon', 'web')]));
     const candidates = ['oregon/web', 'oregon/cron'];
     expect(draft.services.items[0]?.resources.standby).toEqual({ kind: 'not seen', candidates });
     expect(draft.notes).toEqual([]);
   });
 
-  test('is a question where two could be one', () => {
+  test('is left to fill in if two home services match the same standby service', () => {
     const named = ['web-use1', 'web-us-east-1'].map((name) => service('shop', name));
     const home = region('us-east-1', [], { services: toCompleteListing(named) });
     const standby = region('us-west-2', [], { services: toCompleteListing([service('shop', 'web-usw2')]) });
@@ -234,12 +234,12 @@ test('a DAEMON service is noted and not scaled', () => {
   expect(draft.notes.join()).toContain('shop/agent is a DAEMON service');
 });
 
-describe('bounds', () => {
+describe('scaling bounds', () => {
   const draftOf = (more: Partial<RegionInventory>): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { home: region('us-east-1', ['shop'], more) })));
   const target = { cluster: 'shop', service: 'web', min: 1, max: 9, suspendedProcesses: [] };
 
-  test('are those of the scaling target, the desired count where there surely is none, and else a question', () => {
+  test('come from the scaling target, or from the desired count if there is none, and are otherwise left to fill in', () => {
     const active = (scalingTargets: RegionInventory['scalingTargets']) =>
       draftOf({ scalingTargets }).services.items[0]?.active;
     expect(sure(active(toPartialListing([target])))).toEqual({ min: 1, desired: 2, max: 9 });
@@ -247,7 +247,7 @@ describe('bounds', () => {
     expect(active(toPartialListing([]))).toMatchObject({ kind: 'not seen' });
   });
 
-  test('that are suspended, or changed by a scheduled action, are noted', () => {
+  test('get a note if scaling is suspended or a scheduled action changes them', () => {
     const notes = draftOf({
       scalingTargets: toCompleteListing([{ ...target, suspendedProcesses: ['DynamicScalingOutSuspended'] }]),
       scheduledActions: toCompleteListing([{ name: 'evening', targetName: 'shop/web' }]),
@@ -271,31 +271,31 @@ describe('the database', () => {
     expect(databaseOf(toCompleteListing([]), { [side]: unread }).kind).toBe('not seen');
   });
 
-  test('is absent although Terraform state has a queue, which the account is not asked for', () => {
+  test('a queue in Terraform state does not prevent the database from being drafted as absent', () => {
     const account = inventory(['shop'], { globalClusters: toCompleteListing([]) });
     const unmoved = toPartialListing([{ kind: 'aws_sqs_queue' as const, name: 'jobs' }]);
     const merged = mergeInventories(account, { ...account, home: { ...account.home, unmovedResources: unmoved } });
     expect(only(draftApplications(merged)).database.kind).toBe('absent');
   });
 
-  test('with an unclear name is left to a person, with the candidates', () => {
+  test('a database with an ambiguous name is left to fill in, with the candidates', () => {
     const globalClusters = toCompleteListing([global('alpha'), global('beta')]);
     for (const each of draftApplications(inventory(['shop', 'blog'], { globalClusters })))
       expect(each.database).toEqual({ kind: 'not seen', candidates: ['alpha', 'beta'] });
   });
 
-  test('that is the only one belongs to the only application', () => {
+  test('the only database is assigned to the only application', () => {
     expect(sure(databaseOf(toCompleteListing([global('alpha')])))).toMatchObject({
       globalCluster: 'alpha',
       home: { value: 'alpha-a' },
     });
   });
 
-  test('of another engine than Aurora is none', () => {
+  test('a global cluster whose engine is not Aurora is ignored', () => {
     expect(databaseOf(toCompleteListing([{ ...global('shop'), engine: 'docdb' }]))).toEqual({ kind: 'absent' });
   });
 
-  test('whose members were not seen has their clusters as candidates', () => {
+  test('clusters are offered as candidates if the global cluster’s members were not read', () => {
     const databaseClusters = toPartialListing([member('orders')]);
     const home = region('us-east-1', ['shop'], { databaseClusters });
     const empty = { ...global('shop'), memberArns: toPartialListing([]), writerArn: undefined };
@@ -308,7 +308,7 @@ describe('the database', () => {
     });
   });
 
-  test('whose instances at home have names of their own gets them written down', () => {
+  test('custom names of home’s instances are written into the draft', () => {
     const databaseClusters = toCompleteListing([
       { ...member('shop-a'), instanceIds: ['shop-a-1', 'shopstack-writer1a2b'] },
     ]);
@@ -320,7 +320,7 @@ describe('the database', () => {
     expect(lines.join('\n')).toMatch(/^ {6}homeInstances: \['shopstack-writer1a2b'\] #/m);
   });
 
-  test('whose writer is elsewhere, or whose versions differ, is noted', () => {
+  test('the draft notes a writer outside home, and differing engine versions', () => {
     const turned = { ...global('shop'), writerArn: cluster('us-west-2', 'shop-b') };
     const versions = (id: string, version: string) => ({ databaseClusters: toCompleteListing([member(id, version)]) });
     const found = inventory(['shop'], {
@@ -355,7 +355,7 @@ test('an EC2 group behind the load balancer is a service of kind ec2', () => {
 });
 
 /** Whatever is taken away from what was read: as long as its list is not whole, nothing is said to be absent. */
-describe('a list that is not whole never makes anything absent', () => {
+describe('incomplete listings', () => {
   const full = inventory(['shop']);
   const regional = Object.keys(createEmptyRegion('x')).filter((key) => key !== 'region');
   const worldwide = ['globals', 'zones', 'records', 'checks', 'buckets'];
@@ -364,7 +364,7 @@ describe('a list that is not whole never makes anything absent', () => {
     ...worldwide.map((key) => `account ${key}`),
   ];
 
-  test.each(cases)('%s', (name) => {
+  test.each(cases)('the draft marks nothing as absent if the listing %s is incomplete', (name) => {
     const [where = '', key = ''] = name.split(' ');
     const without =
       where === 'account'
@@ -381,7 +381,7 @@ describe('a list that is not whole never makes anything absent', () => {
   });
 });
 
-test('a region that this version does not know is admitted by the file that names it', () => {
+test('the draft lists a region that this version does not know under newRegions', () => {
   const written = (standby: string) => {
     const pair = { home: 'us-east-1', standby };
     const found = inventory([]);
@@ -392,7 +392,7 @@ test('a region that this version does not know is admitted by the file that name
   expect(written('eu-north-1')).not.toContain('newRegions');
 });
 
-test('a cluster of jobs in home and a global cluster are no application', () => {
+test('no application is drafted from only a job cluster at home and a global cluster', () => {
   const home = region('us-east-1', [], { services: toCompleteListing([service('batch', 'import')]) });
   expect(draftApplications(inventory([], { home, globalClusters: toCompleteListing([global('reports')]) }))).toEqual(
     [],

@@ -53,7 +53,7 @@ const FILES = {
 };
 
 describe('the patch', () => {
-  test.each(['infra', '.'])('is taken by git apply, from %s, and then nothing differs', async (at) => {
+  test.each(['infra', '.'])('applies with git apply from %s, and leaves no drift', async (at) => {
     await write(FILES);
     const git = (args: readonly string[], input?: string): string =>
       execFileSync('git', args, { cwd: join(folder, at), encoding: 'utf8', ...(input === undefined ? {} : { input }) });
@@ -67,7 +67,7 @@ describe('the patch', () => {
     );
     expect(await drift([join(folder, at), '--active', HOME])).toEqual({ status: 0, out: '', err: '' });
   });
-  test('changes each place that counts: no default that is overridden, nothing nested, nothing of tools', async () => {
+  test('changes only effective values, and skips overridden defaults, nested keys and tools’ files', async () => {
     await write(FILES);
     const { out } = await drift();
     expect(out.match(/^diff --git a\/\S+/gm)).toEqual([
@@ -79,7 +79,7 @@ describe('the patch', () => {
     expect(out.match(/^\+[^+].*$/gm)).toHaveLength(4);
     expect(out).toContain('+{"active_region":"us-east-1","nested":{"active_region":"us-west-2"}}\n\\ No newline');
   });
-  test('leaves a value that belongs to neither region to people, and reports it', async () => {
+  test('reports a value that belongs to neither region, and does not change it', async () => {
     await write({ 'terraform.tfvars': 'active_region = "eu-west-1"\n' });
     const { status, out, err } = await drift();
     expect([status, out]).toEqual([1, '']);
@@ -122,12 +122,12 @@ describe('bad input gets an error in one sentence', () => {
     [['.', '--app', 'shup'], "has no application 'shup'"],
     [['.', '--app', 'blog'], 'names no variables'],
     [['.', '--config', 'none.yaml'], 'there is no none.yaml'],
-  ])('%j', async (args, said) => {
+  ])('muster drift rejects the arguments %j', async (args, said) => {
     const { status, out, err } = await drift(args);
     expect([status, out]).toEqual([2, '']);
     expect(err).toContain(said);
   });
-  test('a folder without the variable is not called right', async () => {
+  test('muster drift does not pass a folder that lacks the variable', async () => {
     await write({ 'terraform.tfvars': 'name = "shop"\n' });
     expect(await drift()).toMatchObject({ status: 2, err: expect.stringContaining('gives a value to active_region') });
   });

@@ -19,7 +19,7 @@ function writeTooMuch(file: string): void {
   expect(() => execFileSync('bash', ['-c', command, process.execPath, code], { stdio: 'pipe' })).toThrow(/EFBIG/);
 }
 
-test('a disk that is full leaves an old file as it was, and no new one', async () => {
+test('on a full disk, a write keeps the old file intact and leaves no new file', async () => {
   const old = join(folder, 'muster.yaml');
   await writeFile(old, 'version: 1\n');
   writeTooMuch(old);
@@ -28,7 +28,7 @@ test('a disk that is full leaves an old file as it was, and no new one', async (
   expect(await readFile(old, 'utf8')).toBe('version: 1\n');
 });
 
-test('a link stays one, and a file that is there stays unless it may be overwritten', async () => {
+test('writeWholeFile writes through a symlink, and replaces an existing file only if allowed', async () => {
   const [file, link] = [join(folder, 'shared.yaml'), join(folder, 'muster.yaml')];
   await writeFile(file, 'old');
   await symlink(file, link);

@@ -26,7 +26,7 @@ const written = async (file: string) => {
 };
 
 describe('with flags, for scripts', () => {
-  test('writes the mode of --mode, and names the doctor that says when to raise it', async () => {
+  test('init writes the value of --mode, and says that doctor tells when to raise it', async () => {
     const args = ['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'drill.yaml', '--mode'];
     expect(await cli.muster([...args, 'watch'])).toMatchObject({ status: 2 });
     const said = await cli.muster([...args, 'drill']);
@@ -36,7 +36,7 @@ describe('with flags, for scripts', () => {
     expect(doctor).toMatchObject({ status: 0, out: expect.stringContaining('cannot wait for an outage') });
   });
 
-  test('writes a configuration that is complete, and doctor finds it right but for the app', async () => {
+  test('init writes a complete configuration that passes doctor except for the Slack app', async () => {
     const said = await cli.muster(['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'muster.yaml']);
     expect(said).toMatchObject({ status: 0 });
     expect(said.out).toContain('npx muster setup fills them in');
@@ -92,7 +92,7 @@ describe('with flags, for scripts', () => {
       /--approver 'Ana:ana'/,
     ],
     ['a region twice', ['--home', 'us-west-2', '--standby', 'us-west-2', ...SLACK, ...PEOPLE], /are both/],
-  ])('%s: a sentence, and no file', async (_, args, sentence) => {
+  ])('init prints an error and writes no file: %s', async (_, args, sentence) => {
     const said = await cli.muster(['init', ...args, '--out', 'never.yaml']);
     expect(said.status).toBe(2);
     expect(said.err.split('\n')[0]).toMatch(sentence);
@@ -105,7 +105,7 @@ describe('without any Slack id', () => {
   const init = (out: string, more: readonly string[] = [], environment = {}) =>
     cli.muster(['init', ...REGIONS, ...NAMES, '--out', out, ...more], environment);
 
-  test('writes placeholders that doctor names, paging, the caller and a drill that passes', async () => {
+  test('init writes placeholders that doctor reports, plus paging, the caller’s identity and a drill that passes', async () => {
     const ana = { AWS_ACCESS_KEY_ID: 'ana', AWS_SECRET_ACCESS_KEY: 'any' };
     const said = await init('open.yaml', ['--me', 'Ana', '--email', 'ops@example.com'], ana);
     expect(said).toMatchObject({ status: 0 });
@@ -143,7 +143,7 @@ describe('without any Slack id', () => {
     expect(drill).toMatchObject({ status: 0, out: expect.stringContaining('All 11 checks passed') });
   });
 
-  test('a session whose name anyone can choose stands for no approver', async () => {
+  test('init does not record a role session as an approver’s identity if anyone can choose its name', async () => {
     const role = { accountId: '111122223333', name: 'admin', session: 'ana' };
     cli.world.identities.open('ASIACHOSEN', {
       role,
@@ -157,7 +157,7 @@ describe('without any Slack id', () => {
     expect((await written('session.yaml')).people['ana']?.aws).toBeUndefined();
   });
 
-  test('a test name that the zone has, of any type, is not proposed', async () => {
+  test('init does not propose a test name that already has a record of any type', async () => {
     const ResourceRecordSet = {
       Name: 'muster-test.shop.example.com',
       Type: 'TXT',
@@ -207,8 +207,8 @@ async function answered(
   }
 }
 
-describe('with a person', () => {
-  test('asks again after a slip, and takes an empty line for an app that does not exist yet', async () => {
+describe('interactive init', () => {
+  test('asks again after an invalid answer, and accepts an empty line if the Slack app does not exist yet', async () => {
     const out = join(cli.folder, 'asked.yaml');
     const answers = [
       ...['us-esat-1', 'us-east-1', 'us-east-1', 'us-west-2', 'T0MUSTER1', '#incident', 'C0INCIDENT', ''],
@@ -243,7 +243,7 @@ describe('with a person', () => {
     expect((await written('names.yaml')).people['ana']?.aws).toEqual(['arn:aws:iam::111122223333:user/ana']);
   });
 
-  test('takes workspace and channel from one address, and leaves without a file when the person does', async () => {
+  test('reads workspace and channel from one Slack URL, and writes no file if the user quits', async () => {
     const out = join(cli.folder, 'left.yaml');
     const left = await answered([...REGIONS, '--out', out], ['https://app.slack.com/client/T0MUSTER1/C0INCIDENT']);
     expect(left.status).toBe(130);
@@ -261,7 +261,7 @@ describe('with a person', () => {
     expect(result).toMatchObject({ status: 1, asked: '', errors: expect.stringContaining('What to do') });
   });
 
-  test('overwrites only after a yes', async () => {
+  test('overwrites an existing file only after confirmation', async () => {
     const out = join(cli.folder, 'kept.yaml');
     const args = [...REGIONS, ...SLACK, ...PEOPLE, '--app', 'A0MUSTER1', '--out', out];
     await writeFile(out, 'kept\n');

@@ -92,7 +92,7 @@ async function said(...args: readonly string[]): Promise<{ readonly status: numb
 }
 
 describe('a ledger as Muster wrote it', () => {
-  test('is whole, and the command changes nothing', async () => {
+  test('passes ledger verify, which changes nothing', async () => {
     const id = await operation();
     const before = cli.world.calls.length;
     const { status, out } = await said('verify', id);
@@ -103,7 +103,7 @@ describe('a ledger as Muster wrote it', () => {
     expect(calls.filter(({ action }) => !READS.test(action) && action !== 'VerifyMac')).toEqual([]);
   });
 
-  test('is verified as a whole when no operation is named, by the command that people run', async () => {
+  test('is verified completely if the command names no operation', async () => {
     await operation();
     // Streams of an application are no operation's.
     const shape = { cluster: {}, instances: [], left: [] };
@@ -114,7 +114,7 @@ describe('a ledger as Muster wrote it', () => {
     expect(status).toBe(0);
   });
 
-  test('does not have an operation that never was', async () => {
+  test('ledger verify exits with 1 for an unknown operation', async () => {
     const { status, out } = await said('verify', 'promote-shop-20200101-0000-0000');
     expect([status, out]).toEqual([1, expect.stringContaining('NOT FOUND. There is no operation')]);
   });
@@ -130,7 +130,7 @@ describe('an export', () => {
     return { status, events: out === '' ? [] : out.split('\n').map((line) => JSON.parse(line)), told: told.join('\n') };
   }
 
-  test('has every event, one a line, without what could answer for people', async () => {
+  test('has one line for each event, and omits task tokens', async () => {
     const id = await operation();
     const waiting = { round: 1, token: 'AAAA-secret' };
     await put(ledger.op(id), { type: 'approval-waiting', by: 'step:request-approval', data: waiting });
@@ -145,7 +145,7 @@ describe('an export', () => {
     expect(JSON.stringify(events)).not.toMatch(new RegExp(`secret|${NONCE}`));
   });
 
-  test('begins at its date, and says what another region wrote', async () => {
+  test('starts at --since, and reports omitted events of another region', async () => {
     const body = JSON.stringify({ v: 1 });
     const item = { stream: { S: 'op#eu-west-1#x' }, seq: { N: '1' }, at: { S: '9999' }, body: { S: body } };
     await table('PutItem', { Item: item });
@@ -157,12 +157,12 @@ describe('an export', () => {
     );
   });
 
-  test.each(['yesterday', '2026-02-30', '2026-12-01T25:00Z', ''])('%j is no date', async (typed) => {
+  test.each(['yesterday', '2026-02-30', '2026-12-01T25:00Z', ''])('rejects %j as a date for --since', async (typed) => {
     const { status, told } = await exported('--since', typed);
     expect([status, told]).toEqual([2, expect.stringContaining(`'${typed}' is no date: write it like 2026-12-01`)]);
   });
 
-  test('says that it is not whole where the table may not be read', async () => {
+  test('fails with NOT EXPORTED if reading the table is denied', async () => {
     cli.deny = ({ action }) => action === 'Scan';
     const { status, told } = await exported();
     expect([status, told]).toEqual([1, expect.stringMatching(/^NOT EXPORTED.*AccessDenied/)]);
@@ -219,7 +219,7 @@ describe('each fault is named, and the exit status is 1', () => {
       },
       /op#\S+: nothing is left of the operation/,
     ],
-  ])('%s', async (_, tamper, says) => {
+  ])('ledger verify detects %s', async (_, tamper, says) => {
     const id = await operation();
     expect((await said('verify', id)).status).toBe(0);
     await tamper(id);
@@ -229,7 +229,7 @@ describe('each fault is named, and the exit status is 1', () => {
     expect(status).toBe(1);
   });
 
-  test('a table from before the first release is no case for the security team', async () => {
+  test('a table from before the first release is reported as NOT CHECKED, not as tampered with', async () => {
     const id = 'promote-shop-20251120-2314-0001';
     const event = { at: 'then', by: 'ana', data: {}, id: 'x', prev: '', seq: 1, type: 'operation-drafted', v: 1 };
     const body = JSON.stringify(Object.fromEntries(Object.entries({ ...event, stream: ledger.op(id) }).toSorted()));
@@ -242,13 +242,13 @@ describe('each fault is named, and the exit status is 1', () => {
     expect(status).toBe(1);
   });
 
-  test('all of that is found, too, when no operation is named', async () => {
+  test('ledger verify also finds every fault when no operation is named', async () => {
     const { status, out } = await said('verify');
     expect(out.match(/✗/g)).toHaveLength(9);
     expect(status).toBe(1);
   });
 
-  test('a key that may not be used: the chain alone is no proof', async () => {
+  test('ledger verify reports NOT CHECKED if KMS denies VerifyMac', async () => {
     const id = await operation();
     cli.deny = ({ action }) => action === 'VerifyMac';
     const { status, out } = await said('verify', id);
@@ -256,7 +256,7 @@ describe('each fault is named, and the exit status is 1', () => {
     expect(status).toBe(1);
   });
 
-  test('a table that may not be read', async () => {
+  test('ledger verify reports NOT CHECKED if reading the table is denied', async () => {
     cli.deny = ({ action }) => action === 'Query';
     const { status, out } = await said('verify', 'promote-shop-20200101-0000-0000');
     expect([status, out]).toEqual([
@@ -265,10 +265,13 @@ describe('each fault is named, and the exit status is 1', () => {
     ]);
   });
 
-  test.each([[[]], [['check']], [['verify', 'a', 'b']], [['export', 'a']]])('wrong usage: %j', async (args) => {
-    const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-    expect((await said(...args)).status).toBe(2);
-    expect(error.mock.calls.join('\n')).toContain("'npx muster ledger --help' shows its options");
-    error.mockRestore();
-  });
+  test.each([[[]], [['check']], [['verify', 'a', 'b']], [['export', 'a']]])(
+    'muster ledger rejects the arguments %j',
+    async (args) => {
+      const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+      expect((await said(...args)).status).toBe(2);
+      expect(error.mock.calls.join('\n')).toContain("'npx muster ledger --help' shows its options");
+      error.mockRestore();
+    },
+  );
 });

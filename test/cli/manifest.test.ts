@@ -44,11 +44,11 @@ test('YAML and JSON are the same manifest, with the URL for commands and for but
   }
 });
 
-test('asks for the scopes that the simulated workspace grants, and no other', () => {
+test('the manifest requests exactly the scopes that the simulated workspace grants', () => {
   expect([...SLACK_BOT_SCOPES, ...SLACK_EVENT_SCOPES].sort()).toEqual([...sampleWorkspace().scopes].sort());
 });
 
-test('has the Home tab, takes direct messages, and subscribes to its events with their scopes', () => {
+test('the manifest enables the Home tab and direct messages, with their events and scopes', () => {
   const { botEvents = [] } = sampleWorkspace();
   expect(buildManifest(options)).toMatchObject({
     features: { app_home: { home_tab_enabled: true, messages_tab_read_only_enabled: false } },
@@ -57,7 +57,7 @@ test('has the Home tab, takes direct messages, and subscribes to its events with
   });
 });
 
-test('asks for what its calls need, and for nothing else', () => {
+test('the manifest requests exactly the scopes that Muster’s Slack calls need', () => {
   const text = [...sources()]
     .filter(({ path }) => /^(lambdas|cli)\//.test(path))
     .map((source) => source.text)
@@ -78,13 +78,13 @@ test('asks for what its calls need, and for nothing else', () => {
   expect([...SLACK_BOT_SCOPES].sort()).toEqual([...new Set(['commands', ...needed])].sort());
 });
 
-test('keeps to the lengths that Slack takes', () => {
+test('the manifest stays within Slack’s length limits', () => {
   const { display_information: shown } = buildManifest(options) as Manifest;
   expect(shown.name.length).toBeLessThanOrEqual(35);
   expect(shown.description.length).toBeLessThanOrEqual(140);
 });
 
-describe('refuses what Slack would refuse', () => {
+describe('manifest options', () => {
   test.each([
     ['no address', { url: 'abc' }],
     ['http', { url: 'http://abc.example.com/' }],
@@ -95,11 +95,11 @@ describe('refuses what Slack would refuse', () => {
     ['a command of 33 characters', { command: `/${'d'.repeat(32)}` }],
     ['a name of 36 characters', { name: 'm'.repeat(36) }],
     ['no name', { name: ' ' }],
-  ])('%s', (_, change) => {
+  ])('rejects a value that Slack would reject: %s', (_, change) => {
     expect(() => buildManifest({ ...options, ...change })).toThrow(UsageError);
   });
 
-  test('and takes the longest that Slack takes', () => {
+  test('accepts values of Slack’s maximum length', () => {
     expect(buildManifest({ url, command: `/${'d'.repeat(31)}`, name: 'm'.repeat(35) })).toBeDefined();
   });
 });

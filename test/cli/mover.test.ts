@@ -23,7 +23,7 @@ const pairWith = (checks: readonly HealthCheck[], primary: string, secondary?: s
     toCompleteListing(checks),
   );
 
-test('a calculated check has the flag’s check and the team’s own check of home', () => {
+test('discover finds the flag’s check and homeCheckId among the children of a calculated health check', () => {
   const found = (children: string[], healthThreshold = children.length) =>
     pairWith(
       [
@@ -61,7 +61,7 @@ const linesOf = (mover: StrategyDraft, controlClusters: readonly ArcCluster[] = 
   return renderTraffic({ ...traffic, home: target, standby: target, hasIpv6Alias: false }, PAIR, found).join('\n');
 };
 
-test('routing controls are written, and their endpoints as soon as a source names the cluster', () => {
+test('discover drafts routing controls, and adds their endpoints if a source names the cluster', () => {
   const mover = pairWith(CONTROLLED, 'home1', 'standby1');
   const text = linesOf(mover);
   expect(text).toContain('strategy: arc');
@@ -73,13 +73,13 @@ test('routing controls are written, and their endpoints as soon as a source name
   expect(linesOf(mover, [{ ...cluster, controlPanelArns: [] }])).toMatch(/endpoints: # FILL IN: .*there are: https/);
 });
 
-test('the control of a standby whose record set follows none is a question, with the others of the panel', () => {
+test('the standby’s routing control is left to fill in, with candidates, if its record set uses none', () => {
   expect(linesOf(pairWith(CONTROLLED, 'home1'))).toMatch(
     /standby: # FILL IN: the ARN of the routing control .*there are: .*standby1/,
   );
 });
 
-test('Terraform state tells routing controls, calculated checks and the endpoints of a cluster', async () => {
+test('discover reads routing controls, calculated checks and cluster endpoints from Terraform state', async () => {
   const arn = 'arn:aws:route53-recovery-control::111122223333:cluster/1';
   const resources = Object.entries({
     aws_route53_health_check: [

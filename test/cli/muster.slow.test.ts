@@ -23,7 +23,7 @@ test.each([
   [['manifest', '--url'], /argument missing$/],
   [['rehearse', 'promote', '--scenario', 'plannd'], /did you mean 'planned'\?/],
   [['status', '--profile'], /^muster: --profile needs the name of a profile/],
-])('%j is a slip: one line of what is wrong, at most one of what to do, and exit status 2', (args, wrong) => {
+])('muster %j exits with 2, one error line and at most one line of advice', (args, wrong) => {
   const { status, out, said } = muster(args);
   expect([status, out]).toEqual([2, '']);
   expect(said[0]).toMatch(wrong);
@@ -31,7 +31,7 @@ test.each([
   expect(said.join('\n')).not.toMatch(/ENOENT|EISDIR|ENOTDIR|\n\s+at /);
 });
 
-test('version, help of a command, and completion that a shell takes', () => {
+test('muster prints its version, a command’s help and a valid shell completion script', () => {
   expect(muster(['version'])).toEqual(muster(['--version']));
   expect(muster(['help', 'status']).out).toMatch(/^usage: muster status/);
   expect(muster(['abort', 'shop', 'help']).out).toMatch(/^usage: muster abort/);

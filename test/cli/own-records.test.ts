@@ -29,11 +29,11 @@ test.each([
   ['record: "*.other.example"', 'verify.healthUrl'],
   ['record: "a.*.desk.example"', 'traffic.record'],
   ['record: app.desk.example\n      routing: multivalue', 'traffic.routing'],
-])('%s is refused', (lines, key) => {
+])('the traffic setting %s is refused', (lines, key) => {
   expect(parseWith(lines)).toMatchObject({ ok: false, failure: [{ key: `applications.app.${key}` }] });
 });
 
-test("a plan refuses the regions' own names, and not names of which a person has moved one", () => {
+test('a plan refuses to move a region’s own DNS name, but accepts a name that was already moved by hand', () => {
   const findFault = (other: string) =>
     getTrafficRules(getApp(`record: app-primary.desk.example\n      names: [${other}]`).traffic).findMoveBlocker(
       [set('app-primary.desk.example', HOME), set(other, STANDBY)].map(summarizeRecordSet),
@@ -42,7 +42,7 @@ test("a plan refuses the regions' own names, and not names of which a person has
   expect(findFault('www.desk.example')).toBeUndefined();
 });
 
-test('a wildcard is found as Route 53 lists it, and asked through the health address', () => {
+test('a wildcard record is matched in Route 53’s escaped form, and resolved through the health endpoint’s host', () => {
   const app = getApp('record: "*.desk.example"\n      names: ["*.shop.desk.example"]');
   expect(isUserFacingSet(set('\\052.desk.example.', HOME), app.traffic.record)).toBe(true);
   expect(escapeRecordName(app.traffic.record)).toBe('\\052.desk.example');

@@ -19,7 +19,7 @@ test('progress stays in the last line of a terminal, and within its width', () =
   expect(draw(true)).toEqual(['a result', 'a failure', '2 of 3 runs']);
 });
 
-test('a pipe gets only the results', () => {
+test('piped output has the results and no progress line', () => {
   expect(draw(false)).toEqual(['a result', '']);
 });
 

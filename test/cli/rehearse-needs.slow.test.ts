@@ -19,7 +19,7 @@ test('the example needs RDS, ECS and DynamoDB in the standby, and nothing at hom
   expect(rows.find(({ service, needed }) => service === 'rds' && needed)?.steps).toContain('promote-database');
 }, 300_000);
 
-test('an application that there is not is wrong usage', async () => {
+test('an unknown application is a usage error', async () => {
   const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   expect(await rehearseNeedsCommand(['--app', 'shp'])).toBe(2);
   expect(error.mock.calls.join()).toContain("did you mean 'shop'");

@@ -40,19 +40,19 @@ afterEach(() => {
 
 const ask = (...args: readonly string[]): Promise<number> => remoteCommand('report', [ID, ...args, ...WHERE]);
 
-test('--html writes the page into a file, and says where it is', async () => {
+test('--html writes the report to a file and prints the path', async () => {
   const file = join(folder, 'report.html');
   expect(await ask('--html', file)).toBe(0);
   expect(readFileSync(file, 'utf8')).toMatch(/^<!doctype html>[\s\S]*REAL promote of shop/i);
   expect([out, err]).toEqual([[], [`The report is in ${file}: open it in a browser.`]]);
 });
 
-test('--markdown prints it', async () => {
+test('--markdown prints the report', async () => {
   expect(await ask('--markdown')).toBe(0);
   expect(out.join('\n')).toMatch(/^# .*REAL promote of shop/);
 });
 
-test('a file that is there is overwritten with --force alone', async () => {
+test('an existing file is overwritten only with --force', async () => {
   const file = join(folder, 'report.html');
   writeFileSync(file, 'mine');
   expect(await ask('--html', file)).toBe(2);
@@ -62,14 +62,14 @@ test('a file that is there is overwritten with --force alone', async () => {
   expect(readFileSync(file, 'utf8')).toContain(ID);
 });
 
-test('where Muster knows no such operation nothing is written', async () => {
+test('no report is written for an unknown operation', async () => {
   const file = join(folder, 'report.html');
   answer = { data: { refused: 'unknown-operation' }, said: ['There is no operation `x`.'], answer: null };
   expect(await ask('--html', file)).toBe(1);
   expect([existsSync(file), out, err.join()]).toEqual([false, [], expect.stringContaining('There is no operation')]);
 });
 
-test('the report of another version is not guessed at', async () => {
+test('a report from another Muster version is refused, with advice to install that version', async () => {
   answer = { data: { ...report, version: 2 }, said: [], answer: null };
   expect(await ask('--markdown')).toBe(1);
   expect(err.join()).toContain('install the same one');
@@ -80,13 +80,13 @@ test.each<readonly [string, readonly string[], string]>([
   ['no name', ['--html', ''], '--html is empty'],
   ['two forms at once', ['--markdown', '--json'], 'choose one of --html, --markdown and --json'],
   ['--force without a file', ['--force'], '--force overwrites the file of --html'],
-])('%s is told in one sentence before anything is asked', async (_, args, why) => {
+])('%s is rejected in one sentence before any request is sent', async (_, args, why) => {
   expect(await ask(...args)).toBe(2);
   expect(err.join().split('\n')[0]).toContain(why);
   expect(fetched).not.toHaveBeenCalled();
 });
 
-test('other commands have no such option', async () => {
+test('other commands reject the report’s output options', async () => {
   expect(await remoteCommand('status', ['--markdown', ...WHERE])).toBe(2);
   expect(err.join()).toContain('are options of `muster report`');
 });

@@ -54,7 +54,7 @@ test('the report of a rehearsal says in its first line that it is simulated, and
   expect(rest).toContain('  Muster     Users could not write for at least 5 min. No write was lost.');
 });
 
-test('the same holds for a rehearsal printed as JSON, which stays JSON', () => {
+test('a rehearsal’s JSON report never says REAL, and stays valid JSON', () => {
   const printed = asSimulated(JSON.stringify(RESULT));
   expect(printed).not.toContain('REAL');
   expect(JSON.parse(printed)).toMatchObject({ operation: RESULT.operation, outcome: 'succeeded' });

@@ -6,14 +6,14 @@ import { type Answers, config, HOME, play, SILENT, STANDBY, shop } from './runbo
 describe('promote-dr.sh', () => {
   const lost = { 'describe-db-clusters.us-east-1': SILENT, 'describe-services.us-east-1': SILENT };
 
-  test('proposes a switchover where home’s database answers, and does nothing that was not confirmed', () => {
+  test('proposes a switchover if home’s database responds, and changes nothing without confirmation', () => {
     const { code, said, changes } = play('promote-dr.sh', [], 'yes', {});
     expect([code, said]).toEqual([1, expect.stringContaining('A SWITCHOVER of shop from us-east-1 to us-west-2')]);
     expect(said).toContain('shop was not typed, so this was not done');
     expect(changes).toEqual([]);
   });
 
-  test('proposes a failover where home is silent in two looks, and asks for the region', () => {
+  test('proposes a failover if home does not respond to two checks, and asks the user to type the region', () => {
     const { code, said, changes } = play('promote-dr.sh', [], 'shop', lost);
     expect([code, said]).toEqual([1, expect.stringContaining('BY FORCE. What was not copied from us-east-1 is lost')]);
     expect(changes).toEqual([]);
@@ -24,7 +24,7 @@ describe('promote-dr.sh', () => {
     ['exit 28', 'BY FORCE'],
     ['echo 403', 'No write is confirmed'],
     ['echo 200', 'users are served from us-east-1'],
-  ])('tries a write where RDS is silent and the health page passes: %s', (answer, expected) => {
+  ])('tries a write if RDS does not respond and the health endpoint passes: %s', (answer, expected) => {
     const curl = `case "$*" in *POST*) ${answer} ;; *) echo 200 ;; esac`;
     expect(play('promote-dr.sh', [], 'shop', { ...lost, 'curl.sh': curl }).said).toContain(expected);
   });
@@ -32,7 +32,7 @@ describe('promote-dr.sh', () => {
   test.each([
     [200, 'Add capacity in us-west-2'],
     [503, 'BY FORCE'],
-  ])('tries a write where home fails and the resolvers lead to the standby: %i', (status, expected) => {
+  ])('tries a write if home fails and DNS already points to the standby: HTTP %i', (status, expected) => {
     const curl = `case "$*" in *use1*) echo 503 ;; *POST*) echo ${status} ;; *) echo 200 ;; esac`;
     expect(play('promote-dr.sh', [], 'shop', { ...lost, 'curl.sh': curl }).said).toContain(expected);
   });
@@ -71,14 +71,11 @@ describe('promote-dr.sh', () => {
       'wait until it is connected',
     ],
     ['home would be fenced while it is the writer', ['fence'], {}, 'what runs in us-east-1 may be what serves users'],
-  ] satisfies readonly (readonly [string, string[], Answers, string])[])(
-    'stops where %s',
-    (_, args, answers, words) => {
-      const { code, said, changes } = play('promote-dr.sh', args, 'us-west-2', answers);
-      expect([code, said]).toEqual([1, expect.stringContaining(words)]);
-      expect(changes).toEqual([]);
-    },
-  );
+  ] satisfies readonly (readonly [string, string[], Answers, string])[])('stops if %s', (_, args, answers, words) => {
+    const { code, said, changes } = play('promote-dr.sh', args, 'us-west-2', answers);
+    expect([code, said]).toEqual([1, expect.stringContaining(words)]);
+    expect(changes).toEqual([]);
+  });
 
   test.each([
     ['detach', 'tagged as STALE'],
@@ -91,7 +88,7 @@ describe('promote-dr.sh', () => {
     expect([code, said, changes]).toEqual([1, expect.stringContaining(words), []]);
   });
 
-  test('fences a home that answers before it calls the failover, once, and names the way out when nothing comes of it', () => {
+  test('fences a reachable home, calls the failover once, and says what to do if the writer does not move', () => {
     const { code, said, changes } = play('promote-dr.sh', ['failover'], 'us-west-2', {});
     expect(code).toBe(1);
     expect(said).toMatch(/AWS gave the move up|has not moved/);
@@ -115,7 +112,7 @@ describe('promote-dr.sh', () => {
     expect(changes).not.toContain('remove-from-global-cluster us-west-2');
   });
 
-  test('adopts a move that is done, and calls none', () => {
+  test('skips the database call if the writer has already moved', () => {
     const there = { 'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone` };
     const { code, said, changes } = play('promote-dr.sh', [], 'us-west-2', { ...there, ...lost });
     expect([code, said]).toEqual([1, expect.stringContaining('only what remains is done')]);
@@ -123,7 +120,7 @@ describe('promote-dr.sh', () => {
     expect(changes).toContain('put-object us-west-2');
   });
 
-  test('sets no count of a DAEMON service, and names the one at home that people must stop', () => {
+  test('does not scale a DAEMON service, and tells the user to stop it at home', () => {
     const there = { 'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone` };
     const daemons = { 'describe-services': '2\t2\tACTIVE\tDAEMON' };
     const { said, changes, calls } = play('promote-dr.sh', [], 'us-west-2', { ...there, ...daemons });
@@ -132,7 +129,7 @@ describe('promote-dr.sh', () => {
     expect(changes).toContain('put-object us-west-2');
   });
 
-  test('leaves home its capacity where the writer came by a switchover', () => {
+  test('keeps home’s capacity after a switchover', () => {
     const there = { 'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone\tconnected` };
     const { said, changes } = play('promote-dr.sh', [], 'shop', there);
     expect(said).toContain('A SWITCHOVER of shop');
@@ -187,7 +184,7 @@ describe('promote-dr.sh', () => {
       expect(changes).toEqual([]);
     });
 
-    test('the page by hand has the same step, for a planned move alone', () => {
+    test('the manual runbook has the step that stops the writers, for a planned move only', () => {
       const [page] = renderRunbook({ ...config, applications: { shop: app } }, 'shop');
       const [, forced = '', planned = ''] = page?.text.split(/^## By hand.*$/m) ?? [];
       expect(planned).toContain('# Stop everything that writes to carts in us-east-1.');
@@ -196,7 +193,7 @@ describe('promote-dr.sh', () => {
     });
   });
 
-  test('gives a schedule back everything that it had, but for what AWS does not take', () => {
+  test('enables a schedule with all its existing settings, except fields that AWS rejects', () => {
     const place = (name: string) => ({ name, group: 'default', roleName: 'jobs' });
     const app: ApplicationConfig = {
       ...shop,
@@ -234,7 +231,7 @@ describe('failback.sh', () => {
 
   const homeWrites = `available\tNone\t${HOME}\t${HOME}\tconnected`;
 
-  test('adopts a move that both regions show', () => {
+  test('treats the database move as done if both regions show it', () => {
     const agreed = {
       'describe-global-clusters.us-east-1': homeWrites,
       'describe-global-clusters.us-west-2.then': HOME,
@@ -257,7 +254,7 @@ describe('failback.sh', () => {
     expect(play('failback.sh', [], 'no', answers, app).said).toContain(expected);
   });
 
-  test('waits until home has everything, then asks before the writer moves', () => {
+  test('waits until home has caught up, then asks before moving the writer', () => {
     const { said, changes } = play('failback.sh', [], 'no', away);
     expect(said).toContain('us-east-1 is ready. A SWITCHOVER of shop brings writer and users home');
     expect(changes.filter((one) => !/us-east-1$/.test(one) || one.includes('cluster'))).toEqual([]);
@@ -277,7 +274,7 @@ describe('failback.sh', () => {
     ],
     ['the lag is not measured', { 'get-metric-statistics': 'None' }, 'After a day it is not in step'],
     ['home lags behind', { 'get-metric-statistics': '5000.0' }, 'After a day it is not in step'],
-  ])('moves nothing where %s', (_, answers, words) => {
+  ])('moves nothing if %s', (_, answers, words) => {
     const { code, said, changes } = play('failback.sh', [], 'shop', { ...away, ...answers });
     expect([code, said]).toEqual([1, expect.stringContaining(words)]);
     expect(changes).toEqual([]);

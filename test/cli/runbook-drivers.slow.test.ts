@@ -37,9 +37,11 @@ test.each([
   ['{"present":3,"debug":{"present":0}}', 'unknown'],
   ['{"present":0,"error":{"kind":"silent"}}', 'unknown'],
   ['null', 'unknown'],
-])('the scripts read %j as %s left', (answer, remaining) => expect(readRemaining(answer)).toBe(remaining));
+])('the scripts read the driver response %j as %s remaining', (answer, remaining) =>
+  expect(readRemaining(answer)).toBe(remaining),
+);
 
-test('the scripts take no count from a function that threw', () => {
+test('the scripts read no count from a driver function that threw', () => {
   expect(readRemaining('{"present":0}', 'Unhandled')).toBe('unknown');
 });
 
@@ -48,7 +50,7 @@ test.each([
   ['{"leadsTo": ["a"], "problems": ["slow"]}', 'to be set'],
   ['{"leadsTo": [], "problems": []}', 'to be set'],
   ['{"leadsTo": [], "problems": ["it leads elsewhere"]}', 'stopped'],
-])('the scripts take a switch that answers %s as %s', (answer, verdict) => {
+])('the scripts interpret the switch response %s as %s', (answer, verdict) => {
   const script = `${SWITCH_FUNCTION_BASH}
 aws() { printf %s "$ANSWER" >"\${!#}"; echo None; }
 die() { echo stopped; exit 1; }

@@ -30,7 +30,7 @@ describe.each([
   test.each([
     ['www.shop.example.com', 'www.shop.example.com'],
     ['*.shop.example.com', 'muster-check.shop.example.com'],
-  ])('asks if only the further name %s leads elsewhere', (name, lagging) => {
+  ])('asks for confirmation if only the additional name %s points elsewhere', (name, lagging) => {
     const traffic = { ...shop.traffic, names: [name, 'last.example.com'] };
     const answers = { ...moved, [`dig.${lagging}`]: '198.51.100.10' };
     const { said, changes } = play(script, [action], '', answers, { ...shop, traffic });
@@ -70,13 +70,16 @@ describe('the fence before a detach', () => {
     ['everything has ended', {}, false],
     ['a task is still stopping', { 'describe-tasks': '1' }, true],
     ['its tasks cannot be listed', { 'list-tasks': THROTTLED }, true],
-  ])('with running counts of 0, if %s', (_, answers, isAsked) => {
-    const tasks = Array.from({ length: 101 }, (_, nth) => `task${nth}`).join('\t');
-    const counts = { 'describe-services.us-east-1': '0\t0\tACTIVE', 'list-tasks': tasks, 'describe-tasks': '0' };
-    const { said, calls } = play('promote-dr.sh', ['detach'], 'us-west-2', { ...counts, ...answers });
-    expect(said.includes('TWO REGIONS MAY WRITE')).toBe(isAsked);
-    expect(calls).not.toContain('task99 task100');
-  });
+  ])(
+    'with running counts of 0, warns of two writers unless all tasks are known to have stopped: %s',
+    (_, answers, isAsked) => {
+      const tasks = Array.from({ length: 101 }, (_, nth) => `task${nth}`).join('\t');
+      const counts = { 'describe-services.us-east-1': '0\t0\tACTIVE', 'list-tasks': tasks, 'describe-tasks': '0' };
+      const { said, calls } = play('promote-dr.sh', ['detach'], 'us-west-2', { ...counts, ...answers });
+      expect(said.includes('TWO REGIONS MAY WRITE')).toBe(isAsked);
+      expect(calls).not.toContain('task99 task100');
+    },
+  );
 
   test('waits for one service only if home is silent', () => {
     const { calls, changes } = detach({ 'describe-services.us-east-1': SILENT });
@@ -116,14 +119,17 @@ describe.runIf(hasDig)('with the real dig, a script sees where a CNAME leads', (
     [CDN, 'x-region: us-east-1', false],
     [CDN, 'other-x-region: us-west-2', false],
     [standby.target, 'x-region: us-east-1', false],
-  ])('to %s, with the header %s', async (target, header, hasMoved) => {
-    const answers = {
-      'dig.sh': await startResolver([...hosts, `--cname=${record},${target}`]),
-      'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone`,
-      curl: `HTTP/2 503\r\n${header}\r\n\r\n503`,
-    };
-    const app = { ...shop, verify: { ...shop.verify, ...(header && { regionHeader: 'X-Region' }) } };
-    const { said, changes } = play('promote-dr.sh', ['idle'], '', answers, app);
-    expect([/NOT SEEN.* answers 192\.0\.2\./.test(said), changes.length > 0]).toEqual([!hasMoved, hasMoved]);
-  });
+  ])(
+    'a CNAME to %s, with the region header %s, decides whether users count as moved',
+    async (target, header, hasMoved) => {
+      const answers = {
+        'dig.sh': await startResolver([...hosts, `--cname=${record},${target}`]),
+        'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone`,
+        curl: `HTTP/2 503\r\n${header}\r\n\r\n503`,
+      };
+      const app = { ...shop, verify: { ...shop.verify, ...(header && { regionHeader: 'X-Region' }) } };
+      const { said, changes } = play('promote-dr.sh', ['idle'], '', answers, app);
+      expect([/NOT SEEN.* answers 192\.0\.2\./.test(said), changes.length > 0]).toEqual([!hasMoved, hasMoved]);
+    },
+  );
 });

@@ -43,7 +43,7 @@ describe('force-home.sh', () => {
     ['the writer is leaving', { 'describe-global-clusters': global(HOME, 'connected', `${STANDBY}\t2`) }, 'is moving'],
     ['the credentials have expired', { 'get-caller-identity': denied('ExpiredToken') }, 'sign in again'],
     ['a right is missing', { 'describe-db-clusters.us-east-1': denied('AccessDenied') }, "'rds describe-db-clusters'"],
-  ])('changes nothing where %s', (_, answers, words) => {
+  ])('changes nothing if %s', (_, answers, words) => {
     const { code, said, changes } = forceHome(answers);
     expect([code, said]).toEqual([1, expect.stringContaining(words)]);
     expect(changes).toEqual([]);
@@ -70,14 +70,14 @@ describe('force-home.sh', () => {
     ]);
   });
 
-  test('adopts the move of a second person whose call came first', () => {
+  test('continues if a second person has already started the same move', () => {
     const { said, changes } = forceHome({ 'failover-global-cluster': denied('InvalidGlobalClusterStateFault') });
     expect(said).toContain('the writer is in us-east-1 already');
     expect(changes.filter((change) => change.startsWith('failover-'))).toHaveLength(1);
     expect(changes).toContain('update-health-check us-east-1');
   });
 
-  test('asks apart before it leads users to a writer that may have woken up stale', () => {
+  test('asks separately before routing users to a writer that may be stale', () => {
     const { said, changes } = forceHome({ 'describe-global-clusters': global(HOME) });
     expect([said, changes]).toEqual([
       expect.stringContaining('it is STALE and lacks everything since the promote'),
@@ -85,7 +85,7 @@ describe('force-home.sh', () => {
     ]);
   });
 
-  test('does not end well while a worker is off', () => {
+  test('does not report success while a worker is disabled', () => {
     const place = { name: 'nightly', bus: 'default' };
     const app: ApplicationConfig = {
       ...shop,
@@ -96,7 +96,7 @@ describe('force-home.sh', () => {
     expect([code, said]).toEqual([1, expect.stringContaining('did not start there')]);
   });
 
-  test('finds nothing to do the second time', () => {
+  test('changes nothing on a second run', () => {
     const done = { 'describe-global-clusters': global(HOME), 'get-health-check': 'True\tFalse', curl: '200' };
     const { code, said, changes } = forceHome(done);
     expect([code, said, changes]).toEqual([0, expect.stringContaining('Nothing to do'), []]);

@@ -48,7 +48,7 @@ describe.each([
   ['promote-dr.sh', promote],
   ['failback.sh', failBack],
 ])('%s', (_, move) => {
-  test('is done when its workers have moved', () => {
+  test('succeeds once the workers have moved', () => {
     const { code, said } = move({}, withCron);
     expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
   });
@@ -99,7 +99,7 @@ test.each<[string, Answers, readonly string[]]>([
     { 'describe-services.us-east-1': SILENT },
     ['failover-global-cluster us-west-2', 'disable-rule us-east-1'],
   ],
-])('a forced promote switches home’s crons off %s, even if the writer never comes', (_, answers, order) => {
+])('a forced promote disables home’s crons %s, even if the writer never moves', (_, answers, order) => {
   const { code, changes } = play('promote-dr.sh', ['failover'], 'us-west-2', answers, withCron);
   expect([code, changes.filter((change) => order.includes(change))]).toEqual([1, order]);
 });

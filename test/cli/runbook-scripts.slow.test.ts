@@ -37,7 +37,7 @@ const away = { writer: 'us-west-2', users: 'us-west-2', running: { web: { standb
 const home = { writer: 'us-east-1', users: 'us-east-1', running: { web: { home: 6 }, orders: { home: 3 } } };
 
 test.runIf(hasTools)(
-  'the scripts leave a lost home, come back once, and leave a home that works',
+  'the scripts promote from a lost home, fail back once, and promote from a healthy home',
   async () => {
     const { world, run, state, pass } = await openTerminal(EXAMPLE.replace('name: orders', '$&\n        worker: true'));
     world.lose('us-east-1');

@@ -7,7 +7,7 @@ import { runbookCommand } from '../../cli/runbook.ts';
 const folder = mkdtempSync(join(tmpdir(), 'muster-runbook-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('writes a page and three scripts that can be run, for each application or the one that is named', async () => {
+test('muster runbook writes a document and three executable scripts for each application, or for the named one', async () => {
   const said = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   expect(await runbookCommand(['--out', join(folder, 'all')])).toBe(0);
   expect(await runbookCommand(['blog', '--out', join(folder, 'one')])).toBe(0);
@@ -20,14 +20,14 @@ test('writes a page and three scripts that can be run, for each application or t
   expect(readFileSync(join(files, 'runbook.md'), 'utf8')).toMatch(/^# blog: /);
 });
 
-test('an application that there is not is refused, with the name that was meant', async () => {
+test('muster runbook rejects an unknown application and suggests the nearest name', async () => {
   const said = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   expect(await runbookCommand(['shp'])).toBe(2);
   expect(said.mock.calls.join('\n')).toContain("muster.yaml has no application 'shp'; did you mean 'shop'?");
   said.mockRestore();
 });
 
-test('the title of a team’s step is no markup on the page', async () => {
+test('the runbook escapes markup in the title of a custom step', async () => {
   const config = join(folder, 'odd.yaml');
   const steps = '    steps: { ready: { title: "<b>x</b> `y` *z*", ask: Ready? } }\n';
   writeFileSync(config, readFileSync('muster.yaml', 'utf8') + steps);

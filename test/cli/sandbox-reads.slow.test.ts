@@ -25,17 +25,17 @@ beforeAll(async () => {
 });
 afterAll(() => cli.close());
 
-describe('a bucket in another region than muster.yaml says is a cross', () => {
+describe('a bucket outside the region that muster.yaml names', () => {
   const finding = { status: 'bad', what: 'the bucket zz-one is in us-east-1, not in us-west-2' };
 
-  test('for the flag', async () => {
+  test('doctor fails a flag bucket in the wrong region', async () => {
     const app = shop();
     const traffic = { ...app.traffic, flag: { bucket: 'zz-one', key: 'shop' } };
     const checks = STOP_CHECKS.filter(({ id }) => id === 'flag-bucket');
     expect(await runDoctor({ ...app, traffic }, checks)).toMatchObject([finding]);
   });
 
-  test('for a store', async () => {
+  test('doctor fails a data bucket in the wrong region', async () => {
     const data = [{ kind: 's3-bucket', home: 'zz-two', standby: 'zz-one' } as const];
     expect(await runDoctor({ ...shop(), data }, [getReadinessCheck('buckets')])).toContainEqual(
       expect.objectContaining(finding),
@@ -46,7 +46,7 @@ describe('a bucket in another region than muster.yaml says is a cross', () => {
 describe('S3 ListBuckets', () => {
   const list = (input: ListBucketsCommandInput) => new S3Client({ region }).send(new ListBucketsCommand(input));
 
-  test('lists all regions by name, and says the region only to who gave a parameter', async () => {
+  test('lists the buckets of all regions by name, and includes BucketRegion only if the request has a parameter', async () => {
     const { Buckets = [] } = await list({});
     const names = Buckets.flatMap((each) => each.Name ?? []);
     expect(names).toEqual([...names].sort());
@@ -55,7 +55,7 @@ describe('S3 ListBuckets', () => {
     expect((await list({ Prefix: 'zz-o' })).Buckets).toMatchObject([{ Name: 'zz-one', BucketRegion: 'us-east-1' }]);
   });
 
-  test('goes on page by page, and takes only what AWS takes', async () => {
+  test('paginates, and rejects parameters that AWS rejects', async () => {
     const first = await list({ MaxBuckets: 1, BucketRegion: region, Prefix: 'zz-' });
     expect(first.Buckets?.map((each) => each.Name)).toEqual(['zz-three']);
     const { ContinuationToken = '' } = first;
@@ -66,7 +66,7 @@ describe('S3 ListBuckets', () => {
   });
 });
 
-test('a DynamoDB table made without a word about it has neither protection', async () => {
+test('a DynamoDB table has no deletion protection or point-in-time recovery by default', async () => {
   const client = new DynamoDBClient({ region });
   const key = { partition: { name: 'id', type: 'S' as const } };
   cli.world.services.dynamodb.createTable({ name: 'plain', region, key });
@@ -91,7 +91,7 @@ test('Lambda shows a URL only for the function that was given one', async () => 
   await expect(none).rejects.toMatchObject({ name: 'ResourceNotFoundException' });
 });
 
-test("Slack's bots.info says which app a bot is, and knows no other", async () => {
+test('Slack’s bots.info returns the bot’s app id, and bot_not_found for an unknown bot', async () => {
   const call = createSlackCaller(cli.world.slack.workspace.spec.botToken);
   const { bot_id } = (await call('auth.test')).body;
   expect((await call('bots.info', { bot: String(bot_id) })).body['bot']).toMatchObject({ app_id: 'A0MUSTER1' });

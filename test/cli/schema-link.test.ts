@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { writeDraftConfigFile } from '../../cli/discover/write-draft.ts';
 
-test('a written muster.yaml names a schema that is there, wherever the file lies', async () => {
+test('a generated muster.yaml links to an existing schema file from any folder', async () => {
   const file = join(await mkdtemp(join(tmpdir(), 'muster-')), 'muster.yaml');
   await writeDraftConfigFile(file, '# yaml-language-server: $schema=./muster.schema.json\n', false);
   const [, link = ''] = /\$schema=(\S+)/.exec(await readFile(file, 'utf8')) ?? [];

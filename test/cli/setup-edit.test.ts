@@ -17,7 +17,7 @@ const IDS = [
 ];
 const edit = (file: string | Buffer, ids = IDS) => Buffer.from(fillInIdsAndProtect(Buffer.from(file), ids));
 
-describe('the ids and the protection change no other byte', () => {
+describe('setup’s edits of muster.yaml', () => {
   test.each<[string, (text: string) => string | Buffer]>([
     ['as it is', (text) => text],
     ['CRLF', (text) => text.replaceAll('\n', '\r\n')],
@@ -35,15 +35,15 @@ describe('the ids and the protection change no other byte', () => {
     ['an anchor', (text) => text.replace(/channel: (\w+)/, 'channel: &ours $1')],
     ['a merge key', (text) => text.replace(/team_id: (\w+)/, '<<: { team_id: $1 }')],
     ['a folded value', (text) => text.replace(/team_id: (\w+)/, 'team_id: >-\n    $1')],
-  ])('%s', (_, save) => {
+  ])('change only the ids and the protection, whatever the file format: %s', (_, save) => {
     expect(edit(save(open)).toString('latin1')).toBe(Buffer.from(save(done)).toString('latin1'));
   });
 
-  test('of a file that has them', () => {
+  test('leave a file unchanged that already has the values', () => {
     expect(edit(done).toString()).toBe(done);
   });
 
-  test('of a channel that is also the alias of another key', () => {
+  test('keep a YAML anchor on the channel id', () => {
     const shared = (text: string) => text.replace(/channel: (\w+)/, 'channel: &ours $1\n  selfTestChannel: *ours');
     const ids = [...IDS, { keyPath: ['slack', 'selfTestChannel'], id: 'C0INCIDENT' }];
     expect(edit(shared(open), ids).toString()).toBe(shared(done));
@@ -61,16 +61,16 @@ describe('a missing key is added in the style of the file', () => {
       'deployment: { dashboard: &no false, protected: *no }\n',
       'deployment: { dashboard: &no false, protected: true }\n',
     ],
-  ])('%j', (before, after) => {
+  ])('setup adds the key to %j', (before, after) => {
     expect(edit(withDeployment(before)).toString()).toBe(withDeployment(after));
   });
 
-  test('without a deployment', () => {
+  test('setup adds the key to a file without a deployment section', () => {
     const file = withDeployment('');
     expect(edit(file).toString()).toBe(file.replace('version:', 'deployment: { protected: true }\r\nversion:'));
   });
 
-  test('in JSON', () => {
+  test('setup adds the key to a file in JSON syntax', () => {
     const { deployment, ...rest } = parse(done);
     expect(JSON.parse(edit(JSON.stringify(rest, null, 2)).toString())).toEqual({ deployment, ...rest });
   });
@@ -90,6 +90,6 @@ test.each([
     IDS,
     /write slack\.team_id: T0MUSTER1/,
   ],
-])('refuses %s', (_, file, ids, why) => {
+])('setup refuses an edit with %s', (_, file, ids, why) => {
   expect(() => edit(file, ids)).toThrow(why);
 });

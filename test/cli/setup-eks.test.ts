@@ -50,7 +50,7 @@ async function setUp(): Promise<readonly [number, string]> {
 
 beforeEach(() => void vi.mocked(listDeployedFunctions).mockImplementation(listFunctionsOf(FILE)));
 
-test('stacks of this muster.yaml stay as they are', async () => expect(await setUp()).toEqual([0, '']));
+test('setup does not redeploy EKS stacks that match muster.yaml', async () => expect(await setUp()).toEqual([0, '']));
 
 test('a missing stack at home needs a bootstrap and a deployment', async () => {
   vi.mocked(listDeployedFunctions).mockResolvedValue([]);
@@ -58,7 +58,7 @@ test('a missing stack at home needs a bootstrap and a deployment', async () => {
   expect(await setUp()).toEqual([3, expect.stringMatching(commands)]);
 });
 
-test('a stack that knows another Deployment is deployed again', async () => {
+test('setup asks to redeploy an EKS stack whose Kubernetes Deployment differs from muster.yaml', async () => {
   vi.mocked(listDeployedFunctions).mockImplementation(
     listFunctionsOf(FILE.replace('deployment: web }', 'deployment: old }')),
   );
@@ -68,7 +68,7 @@ test('a stack that knows another Deployment is deployed again', async () => {
   ]);
 });
 
-test('a region that cannot be read is left to doctor', async () => {
+test('setup skips an unreadable region, and leaves it for doctor to report', async () => {
   vi.mocked(listDeployedFunctions).mockRejectedValue(new Error('no answer'));
   expect(await setUp()).toEqual([0, '']);
 });

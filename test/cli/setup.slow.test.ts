@@ -58,7 +58,7 @@ describe('from nothing to a self-test that passes', () => {
     expect(await team.read()).toBe(team.example);
   });
 
-  test('a person pastes the secrets unseen, corrects slips, confirms each name and invites Muster', async () => {
+  test('interactive setup hides pasted secrets, asks again after typos, confirms each name and waits for the invitation', async () => {
     changeChannel({ members: [] });
     const tests = team.world.operationIds().length;
     const [signing, token] = [slack.signingSecret, slack.botToken];
@@ -84,7 +84,7 @@ describe('a deployment', () => {
     ['is declined', [], ['n'], 3],
     ['is left with Ctrl-C', [], [], 130],
     ['needs a terminal or --yes', [], undefined, 2],
-  ])('%s', async (_, args, answers, expected) => {
+  ])('nothing is deployed if the deployment %s', async (_, args, answers, expected) => {
     team.stack.isThere = false;
     const { status, said } = await team.setup(args, { env, ...(answers && { answers }) });
     expect(status).toBe(expected);
@@ -93,7 +93,7 @@ describe('a deployment', () => {
     expect(commands()).toEqual([]);
   });
 
-  test('that fails ends setup, and the next run continues there', async () => {
+  test('a failed deployment ends setup, and the next run resumes at that step', async () => {
     await team.write(open.replace('every_days: 90', 'every_days: 30'));
     team.stack.status = 1;
     const failed = await team.setup(['--yes', '--channel', 'incident'], { env });
@@ -127,7 +127,7 @@ describe('no secret is stored', () => {
     ['in quotation marks', { SLACK_BOT_TOKEN: `"${TOKEN}"` }, 2, /is not a bot token/],
     ['missing, without a terminal', { SLACK_BOT_TOKEN: '' }, 2, /no terminal to ask at: set SLACK_BOT_TOKEN/],
     ['a token that Slack refuses', { SLACK_BOT_TOKEN: TOKEN }, 1, /refuses the bot token \(invalid_auth\)/],
-  ])('%s', async (_, wrong, expected, why) => {
+  ])('setup stores no secret if the values are invalid: %s', async (_, wrong, expected, why) => {
     const { status, said } = await team.setup(UNATTENDED, { env: { ...env, ...wrong } });
     expect({ status, said }).toMatchObject({ status: expected, said: expect.stringMatching(why) });
     expect(said).not.toContain('0123456789');
@@ -137,13 +137,13 @@ describe('no secret is stored', () => {
   test.each([
     ['T0PLACEHOLDER', 'T0OTHER', /of the workspace T0MUSTER1, and .* names T0OTHER/],
     ['A0PLACEHOLDER', 'A0OTHER', /of the app A0MUSTER1, and .* names A0OTHER/],
-  ])('if the file has, for %s, %s', async (placeholder, other, why) => {
+  ])('setup stores no secret if muster.yaml replaces %s with %s', async (placeholder, other, why) => {
     await team.write(open.replace(placeholder, other));
     expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 1, said: expect.stringMatching(why) });
     expect(team.stored()).toEqual([MADE_UP, MADE_UP]);
   });
 
-  test('over a stored one, without --secrets', async () => {
+  test('setup overwrites a stored secret only with --secrets', async () => {
     await team.store('signing', 'b'.repeat(32));
     const kept = await team.setup([], { env });
     expect(kept.said).toContain('SLACK_SIGNING_SECRET differs');
@@ -154,7 +154,7 @@ describe('no secret is stored', () => {
   });
 });
 
-describe('the file stays as it is', () => {
+describe('looking up Slack ids', () => {
   const withBo = (changes: object) => ({
     users: slack.users.map((one) => (one.id === 'U0BO' ? { ...one, ...changes } : one)),
   });
@@ -175,13 +175,13 @@ describe('the file stays as it is', () => {
       UNATTENDED,
       /private channel is found only after the invitation/,
     ],
-  ])('with %s', async (_, changes, args, why) => {
+  ])('setup leaves muster.yaml unchanged with %s', async (_, changes, args, why) => {
     changeSlack(changes());
     expect(await team.setup(args, { env })).toMatchObject({ status: 2, said: expect.stringMatching(why) });
     expect(await team.read()).toBe(open);
   });
 
-  test('but a guest of the same name makes no doubt', async () => {
+  test('setup picks the member if a guest has the same name', async () => {
     changeSlack(twin({ isRestricted: true }));
     await team.write(open.replace('every_days: 90', 'every_days: 30'));
     expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 3 });
@@ -192,20 +192,20 @@ describe('the file stays as it is', () => {
 describe('an app that is installed in the whole organisation', () => {
   beforeEach(() => changeSlack({ organisation: { id: 'E0SEA', name: 'Sea', hasApp: true } }));
 
-  test('finds the channel and the people of the workspace in the file', async () => {
+  test('setup finds the channel and the people in the workspace that muster.yaml names', async () => {
     await team.write(open.replace('T0PLACEHOLDER', slack.teamId).replace('every_days: 90', 'every_days: 30'));
     expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 3 });
     expect(await team.read()).not.toContain('PLACEHOLDER');
   });
 
-  test('needs that workspace', async () => {
+  test('setup exits with 2 if slack.team_id is still a placeholder', async () => {
     const said = expect.stringContaining('slack.team_id is a placeholder');
     expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 2, said });
   });
 });
 
-describe('the proof fails', () => {
-  test('after ten minutes without an invitation', async () => {
+describe('the final check of setup', () => {
+  test('fails if Muster is not invited to the channel within ten minutes', async () => {
     changeChannel({ members: [] });
     let waits = 0;
     const onWait = () => {
@@ -220,7 +220,7 @@ describe('the proof fails', () => {
     expect(waits).toBe(3);
   });
 
-  test('if the self-test does not begin, although an earlier one passed', async () => {
+  test('fails if the self-test does not start, even if an earlier one passed', async () => {
     team.breakSelfTest();
     const ended = await team.setup(UNATTENDED, { env, onWait: () => 60_000 });
     expect(ended).toMatchObject({
@@ -237,13 +237,13 @@ describe('in a new account, which can reserve no concurrency', () => {
     [['--yes'], {}],
     [['--no-deploy'], {}],
     [[], { answers: ['n'] }],
-  ])('%j names the key, and deploys nothing', async (args, run) => {
+  ])('setup %j names the key reserveConcurrency, and deploys nothing', async (args, run) => {
     const { status, said } = await team.setup(args, run);
     expect([status, commands(), await team.read()]).toEqual([1, [], open]);
     expect(said).toMatch(/may run 10 functions.*set deployment\.reserveConcurrency: false.*request-service-quota/s);
   });
 
-  test('it writes the key if a person agrees, and goes on', async () => {
+  test('setup writes reserveConcurrency if the user agrees, and continues', async () => {
     expect(await team.setup(['--no-deploy'], { answers: ['y'] })).toMatchObject({ status: 3 });
     expect(await team.read()).toMatch(/^ {2}reserveConcurrency: false/m);
     expect(await team.setup(['--no-deploy'])).toMatchObject({ status: 3 });

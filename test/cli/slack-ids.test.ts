@@ -13,7 +13,7 @@ test.each([
   ['app', 'https://api.slack.com/apps/A024BE7LF/general?', 'A024BE7LF'],
   ['channel', 'https://acme.slack.com/', undefined],
   ['channel', 'C024BE7LR', undefined],
-] as const)('the %s in %s is %s', (what, text, id) => {
+] as const)('the %s id parsed from %s is %s', (what, text, id) => {
   expect(parsePastedId(what, text)).toBe(id);
 });
 
@@ -45,7 +45,7 @@ describe('a name', () => {
     expect(await resolveSlackId('person', '@bo2', 'T01', slack)).toBe('U03');
   });
 
-  test('waits if an earlier look-up has used up the rate', async () => {
+  test('is looked up after a wait if Slack’s rate limit is exhausted', async () => {
     vi.spyOn(globalThis, 'fetch')
       .mockResolvedValueOnce(new Response('', { status: 429, headers: { 'retry-after': '0.001' } }))
       .mockResolvedValueOnce(Response.json({ ok: true, ...pages['users.list']?.[0] }));
@@ -53,7 +53,7 @@ describe('a name', () => {
     expect(await resolveSlackId('person', 'Ana Souza', 'T01', call)).toBe('U01');
   });
 
-  test('of several people, of none, or without a token for Slack, is refused with what to do', async () => {
+  test('is refused with advice if it matches several people or none, or if there is no Slack token', async () => {
     await expect(resolveSlackId('person', 'Bo Larsen', 'T01', slack)).rejects.toThrow('one of the ids U02, U03');
     await expect(resolveSlackId('person', 'gone', 'T01', slack)).rejects.toThrow("no person 'gone'");
     await expect(resolveSlackId('channel', '#incident', 'T01')).rejects.toThrow(

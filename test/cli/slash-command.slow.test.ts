@@ -25,7 +25,7 @@ test.each([
   ['an app that does not exist yet', 'slack:\n  command: /early\n  app_id:\n', '/early'],
   ['no slash command', 'slack:\n  team_id: T0MUSTER1\n', '/dr'],
   ['nothing for it', 'slack:\n  command:\n', '/dr'],
-])('a muster.yaml with %s is enough for it', async (_, text, command) => {
+])('muster manifest accepts a muster.yaml with %s', async (_, text, command) => {
   await writeFile(join(cli.folder, 'draft.yaml'), text);
   const said = await cli.muster(['manifest', '--url', url, '--json', '--config', 'draft.yaml']);
   expect(said).toMatchObject({ status: 0, err: '' });
@@ -35,7 +35,7 @@ test.each([
 test.each([
   ['no slash command', 'slack: { command: dr }', "the slash command 'dr'"],
   ['no YAML', 'slack: [', 'this is not YAML'],
-])('a muster.yaml with what is %s is refused, and the way out is named', async (_, text, why) => {
+])('muster manifest rejects an invalid muster.yaml (%s), and suggests --command', async (_, text, why) => {
   await writeFile(join(cli.folder, 'wrong.yaml'), text);
   const said = await cli.muster(['manifest', '--url', url, '--config', 'wrong.yaml']);
   expect(said).toMatchObject({ status: 2, out: '' });
@@ -43,7 +43,7 @@ test.each([
   expect(said.err).toContain('--command');
 });
 
-test('neither doctor nor the runbook names /dr', async () => {
+test('with a custom slash command, neither doctor nor the runbook mentions /dr', async () => {
   const said = [await cli.muster(['doctor']), await cli.muster(['doctor', '--json'])];
   expect(said.map(({ out }) => out).join('\n')).toContain('type /outage status in Slack');
   expect((await cli.muster(['runbook'])).status).toBe(0);

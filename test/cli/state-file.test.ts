@@ -45,7 +45,7 @@ test('a state of more than 256 MB is refused unread', async () => {
   await expect(readTerraform([file], PAIR)).rejects.toThrow(/is larger than 256 MB/);
 });
 
-describe('a state file that is none', () => {
+describe('an invalid state file', () => {
   const plan = `PK\u0003\u0004${'x'.repeat(26)}tfplan`;
   test.each([
     ['cut off', '{"version": 4, "resources": [', /is cut off/, /terraform state pull >/],
@@ -73,7 +73,7 @@ describe('a state file that is none', () => {
     ['something else', { hello: 'world' }, /is no Terraform state/, /terraform state pull >/],
     ['nested too deep', `{"a": "[\\"", "b": ${'['.repeat(100)}`, /more than 100 levels/, /terraform state pull >/],
     ['a list', [], /is no Terraform state/, /terraform state pull >/],
-  ])('%s: a sentence names the file and what it is, another what to do', async (_, content, what, todo) => {
+  ])('%s: the error names the file, the problem and the fix', async (_, content, what, todo) => {
     const refused = expect(read(content)).rejects;
     await refused.toThrow(what);
     await refused.toThrow(/^--tfstate .*terraform\.tfstate/);
@@ -82,7 +82,7 @@ describe('a state file that is none', () => {
     await refused.not.toThrow(/hunter2/);
   });
 
-  test('a folder and a file that is not there are refused together, each with what to do', async () => {
+  test('a folder and a missing file are both reported in one error', async () => {
     const missing = join(folder, 'none.tfstate');
     const refused = expect(readTerraform([folder, missing], PAIR)).rejects;
     await refused.toBeInstanceOf(UsageError);
@@ -126,7 +126,7 @@ test('state of other regions, and empty state, get a note', async () => {
   expect(await notes([table])).toEqual([expect.stringMatching(/nothing in eu-west-1 or .*are in eu-north-1/)]);
 });
 
-test('PowerShell saves state in UTF-16 or with a byte order mark, and it is read all the same', async () => {
+test('a state file in UTF-16 or with a byte order mark, as PowerShell saves it, is read', async () => {
   const text = JSON.stringify(STATE);
   const utf16 = Buffer.from(text, 'utf16le');
   const forms = {

@@ -32,7 +32,7 @@ const ANSWERS = {
   people: ['ana', 'bo'].map((id) => ({ id, name: id, slackUserIds: [`U0${id.toUpperCase()}`] })),
 };
 
-test('a whole application is known from its state file, paired although each region has its own names', async () => {
+test('discover drafts a whole application from a state file, although names differ between the regions', async () => {
   const inventory = await read(STATE);
   const written = renderConfig(draftApplications(inventory), ANSWERS, {
     pair: PAIR,
@@ -99,7 +99,7 @@ test('an AAAA alias beside the A record is written down as IPv6', async () => {
   expect(await ipv6Of([...STATE.resources, aaaa])).toBe(true);
 });
 
-test('the account is believed before the state, which only adds to it', async () => {
+test('data from the account takes precedence, and Terraform state only fills gaps', async () => {
   const state = await read(STATE);
   const service = {
     cluster: 'till-euw1',
@@ -151,7 +151,7 @@ describe('state as it is after a first apply, or in another shape', () => {
   const without = (of: Attributes, key: string): Attributes =>
     Object.fromEntries(Object.entries(of).filter(([name]) => name !== key));
 
-  test('members that the global cluster does not know yet name it themselves', async () => {
+  test('members that the global cluster does not list yet are found by their own reference to it', async () => {
     const joined = withoutMembers.map((each) =>
       each.type !== 'aws_rds_cluster'
         ? each
@@ -180,7 +180,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await writtenOf(upper)).text).toContain('globalCluster: till\n');
   });
 
-  test('a target group that does not know its load balancer yet is found by the listener', async () => {
+  test('a target group that does not list its load balancer yet is found through the listener', async () => {
     const groups = changed('aws_lb_target_group', (of) => ({ ...of, load_balancer_arns: [] }));
     const listeners = (['euw1', 'euc1'] as const).map((word) => {
       const region = word === 'euw1' ? PAIR.home : PAIR.standby;
@@ -200,12 +200,12 @@ describe('state as it is after a first apply, or in another shape', () => {
     for (const more of [listeners, rules]) expect((await appOf([...groups, ...more]))?.services).toHaveLength(1);
   });
 
-  test.each(['aws_lb', 'aws_lb_target_group'])('%s is found by its other name', async (type) => {
+  test.each(['aws_lb', 'aws_lb_target_group'])('%s is also recognised under its aws_alb alias', async (type) => {
     const alb = changed(type, (of) => of, type.replace('aws_lb', 'aws_alb'));
     expect(await appOf(alb)).toEqual(await appOf(RESOURCES));
   });
 
-  test('a scaling target without an ARN is where its provider is, and else its bounds are a question', async () => {
+  test('a scaling target without an ARN takes its provider’s region, or else its bounds are left to fill in', async () => {
     const alias = (each: Resource): Resource => ({
       ...each,
       provider: `${each.provider}.${JSON.stringify(each).includes('euw1') ? 'one' : 'two'}`,
@@ -227,7 +227,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect(problems.map(({ key }) => key)).toEqual(['applications.till.services.0.idle']);
   });
 
-  test('a private zone of the same name, managed here or looked up, drafts nothing', async () => {
+  test('a private zone of the same name is ignored, as a resource and as a data source', async () => {
     const record = RESOURCES.find((each) => each.type === 'aws_route53_record')?.instances[0]?.attributes;
     const inside = resource('aws_route53_record', { ...record, zone_id: 'Z0INSIDE' });
     const managed = resource('aws_route53_zone', {
@@ -271,7 +271,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await writtenOf(cname(3600))).problems.map(({ key }) => key)).toEqual(['applications.pay.traffic.ttl_s']);
   });
 
-  test('tables and buckets that AWS copies are its data, whichever resource says so', async () => {
+  test('replicated tables and buckets become the application’s data, whichever resource declares the replication', async () => {
     const table = (region: string, name: string, more: object = {}) =>
       resource('aws_dynamodb_table', { arn: `arn:aws:dynamodb:${region}:111122223333:table/${name}`, name, ...more });
     const bucket = (name: string, region: string, more: object = {}) =>
@@ -306,7 +306,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await appOf(RESOURCES))?.data).toBeUndefined();
   });
 
-  test('a Global Datastore is its cache, if both regions have a member', async () => {
+  test('a Global Datastore becomes the application’s cache if both regions have a member', async () => {
     const group = (region: string, id: string, more: object = {}) =>
       resource('aws_elasticache_replication_group', {
         arn: `arn:aws:elasticache:${region}:111122223333:replicationgroup:${id}`,
@@ -360,7 +360,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await read({ ...STATE, resources: tainted })).notes.join()).toContain('is tainted');
   });
 
-  test('the account is that of the ARNs; credentials of a different account get a note, and its lists prove nothing', async () => {
+  test('the account id comes from the ARNs; with credentials of another account, discover adds a note and distrusts its listings', async () => {
     const state = await read(STATE);
     expect(state.account).toBe('111122223333');
     const account = { ...state, account: '444455556666', globalClusters: toCompleteListing([]) };

@@ -34,6 +34,6 @@ test('a warning leaves the file valid, and is listed beside an error too', async
 test.each([
   ['a folder', FOLDER],
   ['a missing file', join(FOLDER, 'none')],
-])('%s is an error in the JSON', async (_, file) =>
+])('validate reports %s as an error in its JSON output', async (_, file) =>
   expect(await validate(file)).toMatchObject({ status: 2, errors: [{ key: '(the file)' }] }),
 );

@@ -60,7 +60,7 @@ const type = (command: string) => {
   return team.type(command, { ...world, ...ofCdk });
 };
 
-test('the archive is small, and a team gets no package with it but CDK', () => {
+test('the package archive is small, and brings no dependency except CDK', () => {
   const { bytes, files } = team.archive;
   expect(bytes).toBeLessThan(10_000_000);
   expect(files.length).toBeLessThanOrEqual(300);
@@ -143,7 +143,7 @@ test('the workflow rehearses each pull request', () => {
   expect(ofWorkflow.filter((command) => HERE.test(command))).toHaveLength(5);
 });
 
-test.each(typed.filter((command) => HERE.test(command)))('%s', async (command) => {
+test.each(typed.filter((command) => HERE.test(command)))('%s succeeds with the installed package', async (command) => {
   const { status, said } = await type(command);
   expect({ status, said }).toMatchObject({ status: 0 });
   expect(said).not.toContain('will require node');

@@ -63,8 +63,8 @@ async function watched(answers: readonly Answer[], json = false) {
   return { status, out, err, asked, took_min: (now_ms - began_ms) / 60_000 };
 }
 
-describe('watching', () => {
-  test('tells each thing once, asks from where it was, and ends as the operation did', async () => {
+describe('following an operation', () => {
+  test('prints each update once, polls from its last position, and exits with the operation’s outcome', async () => {
     const steps = [news('1', ['one']), news('2', ['two']), news('2', []), news('3', ['three'], 'succeeded', 'moved')];
     expect(await watched(steps)).toMatchObject({
       status: 0,
@@ -75,7 +75,7 @@ describe('watching', () => {
     expect((await watched([news('1', ['one']), news('2', [], 'failed')])).status).toBe(1);
   });
 
-  test('goes on where it was after the connection broke, and complains once', async () => {
+  test('resumes after a lost connection, and warns once', async () => {
     const { status, out, err, asked } = await watched([
       news('1', ['one']),
       BROKEN,
@@ -94,7 +94,7 @@ describe('watching', () => {
     expect(err).toEqual([expect.stringMatching(/expired.*sign in again, such as with `aws sso login`/)]);
   });
 
-  test('gives up after half an hour without an answer, and at once where it is refused', async () => {
+  test('gives up after 30 minutes without a response, and at once if the request is refused', async () => {
     const gone = await watched([news('1', []), BROKEN]);
     expect(gone.status).toBe(1);
     expect(gone.took_min).toBeGreaterThan(30);
@@ -103,7 +103,7 @@ describe('watching', () => {
     expect([refused.status, refused.asked.length]).toEqual([1, 2]);
   });
 
-  test('as data has a line where there is news, and none where there is not', async () => {
+  test('prints a JSON line only when there is an update', async () => {
     const { out } = await watched([news('1', ['one']), news('1', []), news('2', [], 'succeeded', 'moved')], true);
     expect(out.map((line) => (JSON.parse(line) as { upTo: string }).upTo)).toEqual(['1', '2']);
   });

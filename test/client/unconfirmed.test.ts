@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { MusterConnection } from '../../client/connection.ts';
 import { runRemoteCommand } from '../../client/run.ts';
 
-test('an input that ends before the dialog is confirmed sends nothing, and the person reads why', async () => {
+test('if input ends before the dialog is confirmed, the client sends nothing and says why', async () => {
   const view = { type: 'modal', callback_id: 'promote', submit: { type: 'plain_text', text: 'Ask' }, blocks: [] };
   let sent = 0;
   const connection: MusterConnection = {

@@ -29,7 +29,7 @@ test.each([
   ['Downtime: about 5 min.', false],
   ['Downtime: about 0 s.', false],
   ['Downtime: not measured.\nWrites lost: at most 2 min.', false],
-])('if users had 65.4 to 65.9 s, "%s" holds: %s', (text, holds) => {
+])('for a true downtime of 65.4 to 65.9 s, the claim "%s" is %s', (text, holds) => {
   expect(checkDowntime(text, { shortest_s: 65.4, longest_s: 65.9 })).toHaveLength(holds ? 0 : 1);
 });
 
@@ -39,7 +39,7 @@ test.each([
   ['Writes lost: probably about 1 s, at most 3 s.', 'hhhh', true],
   ['Writes lost: probably about 9 s, at most 2 s.', 'hhhh', false],
   ['• Data loss: UNKNOWN.\n• Downtime: at most 9 min.', '', false],
-])('"%s" holds for the lost orders "%s": %s', (text, missing, holds) => {
+])('the claim "%s", given the lost orders "%s", is %s', (text, missing, holds) => {
   expect(checkLoss(text, ordersOf(missing))).toHaveLength(holds ? 0 : 1);
 });
 

@@ -15,6 +15,6 @@ test.each([
     withCheck('stop/Check', { RequestInterval: 30 }),
     ['stop/Check has another HealthCheckConfig.RequestInterval'],
   ],
-])('what an upgrade replaces, with %s', (_, after, replaced) => {
+])('listReplacements finds the resources that an upgrade replaces, given %s', (_, after, replaced) => {
   expect(listReplacements(before, after)).toEqual(replaced);
 });

@@ -37,7 +37,7 @@ test.each([
     { leadsTo: [STANDBY], warnings: [expect.stringContaining('eu-west-1')] },
   ],
   [{ [HOME]: 100 }, { leadsTo: [], problems: [expect.stringContaining(`no bucket in ${STANDBY}`)] }],
-])('Muster understands the observation of the routes %j', async (dials, value) => {
+])('the driver reports the routes %j in a form that Muster accepts', async (dials, value) => {
   fakeAws({ GetMultiRegionAccessPointRoutes: toRoutes(dials) });
   const response = { body: JSON.stringify(await handler(OBSERVE)), hasThrown: false };
   expect(parseDriverAnswer('f', response, createSwitchObservationFormat([HOME, STANDBY]))).toMatchObject({
@@ -46,20 +46,20 @@ test.each([
   });
 });
 
-test('one call sets both regions', async () => {
+test('the driver sets the routes of both regions in one call', async () => {
   const calls = fakeAws({ SubmitMultiRegionAccessPointRoutes: {} });
   expect(await handler(SET)).toEqual({});
   const RouteUpdates = toRoutes({ [STANDBY]: 100, [HOME]: 0 }).Routes;
   expect(calls).toMatchObject([{ region: STANDBY, input: { AccountId: '111122223333', Mrap, RouteUpdates } }]);
 });
 
-test('after a silence it tries the next of the five regions, and the one that is left last', async () => {
+test('after a timeout the driver tries the next of the five control regions, and the source region last', async () => {
   const calls = fakeAws({ SubmitMultiRegionAccessPointRoutes: () => Promise.reject(silence()) });
   expect(await handler(SET)).toMatchObject({ error: { kind: 'silent' } });
   expect(listRegions(calls)).toEqual([STANDBY, 'eu-west-1', 'ap-southeast-2', 'ap-northeast-1', HOME]);
 });
 
-test('a function outside those regions stops at the first that answers', async () => {
+test('a driver outside the five control regions stops at the first one that responds', async () => {
   vi.stubEnv('AWS_REGION', 'eu-central-1');
   const routes = toRoutes({ 'eu-west-1': 100, 'eu-central-1': 0 });
   const calls = fakeAws({
@@ -75,7 +75,7 @@ test('a function outside those regions stops at the first that answers', async (
 test.each([
   ['at once', [], 'refused'],
   ['after a silence, whose call may have had its effect', [STANDBY], 'failing'],
-])('a refusal %s ends the tries', async (_, silentRegions: string[], kind) => {
+])('the driver tries no further region if AWS refuses %s', async (_, silentRegions: string[], kind) => {
   const calls = fakeAws({
     SubmitMultiRegionAccessPointRoutes: (_input: object, { region }: Call) =>
       silentRegions.includes(region) ? Promise.reject(silence()) : no('AccessDenied'),
@@ -89,7 +89,7 @@ test.each([
   ['a set at the function that observes', SET, { MAY_SET: '' }, 'refused'],
   ['an access point by its name', OBSERVE, { ACCESS_POINT_ARN: 'uploads' }, 'refused'],
   ['a newer event', { ...OBSERVE, version: 2 }, {}, 'refused'],
-])('%s calls nothing', async (_, event, environment, kind) => {
+])('the driver returns an error and makes no AWS call for %s', async (_, event, environment, kind) => {
   for (const [name, value] of Object.entries<string>(environment)) vi.stubEnv(name, value);
   const calls = fakeAws({});
   expect([await handler(event), calls]).toMatchObject([{ error: { kind } }, []]);

@@ -62,7 +62,7 @@ test.each([
   expect(await ask(method, path)).toMatchObject({ status, region: 'us-west-2' });
 });
 
-test('SIGTERM ends it', async () => {
+test('the shop exits on SIGTERM', async () => {
   app.kill('SIGTERM');
   expect(await once(app, 'exit')).toEqual([0, null]);
 });

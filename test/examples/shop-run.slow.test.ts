@@ -97,7 +97,7 @@ describe('run up', () => {
     [{ SHOP_STATE_DIR: join(log, 'state') }, 'cannot be written'],
   ])('stops before the first resource with %j', (more, text, status) => expectRefusal(run('up', more), text, status));
 
-  test('creates home first and the record last, and passes the endpoint to every aws', () => {
+  test('creates home first and the record last, and passes the endpoint to every aws command', () => {
     const more = { SHOP_DOMAIN: 'Shop.Example.com.', SHOP_ZONE_ID: '/hostedzone/Z0EXAMPLE' };
     const { status, terraform, aws } = run('up', { ...more, AWS_ENDPOINT_URL: 'http://127.0.0.1:1' });
     const parts = ['us-east-2/platform', 'us-west-2/platform', 'us-west-2/workloads', 'us-east-2/workloads'];

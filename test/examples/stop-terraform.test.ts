@@ -14,7 +14,7 @@ test('examples/stop.tf makes each PRIMARY after its check has data, and each SEC
   });
 });
 
-test('it waits for the check’s threshold, and three minutes more', () => {
+test('examples/stop.tf waits for the health check’s failure threshold plus three minutes', () => {
   const readNumber = (pattern: RegExp): number => Number(pattern.exec(source)?.[1]);
   const settleTime_s = readNumber(/^ +request_interval += (\d+)/m) * readNumber(/^ +failure_threshold += (\d+)/m);
   expect(readNumber(/"sleep (\d+)"/)).toBeGreaterThanOrEqual(settleTime_s + 180);

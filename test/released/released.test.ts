@@ -44,21 +44,24 @@ const still = (was: unknown): unknown => {
   return expect.objectContaining(Object.fromEntries(Object.entries(was).map(([key, value]) => [key, still(value)])));
 };
 
-test.each(Object.entries(expected.configs))('%s means what it meant', (name, was) => {
-  expect(JSON.parse(JSON.stringify(loadConfigFile(pathOf(name))))).toEqual(still(was));
-});
+test.each(Object.entries(expected.configs))(
+  'the released configuration %s still parses to the same values',
+  (name, was) => {
+    expect(JSON.parse(JSON.stringify(loadConfigFile(pathOf(name))))).toEqual(still(was));
+  },
+);
 
 describe('a ledger of events of version 2', () => {
-  test('has the history that it had', async () => {
+  test('still gives the released history', async () => {
     const found = await dataOf(queryHistory(context, { command: 'history', application: 'shop', page: 1 } as never));
     expect(found).toMatchObject({ operations: Object.values(expected.history).map(still) });
   });
 
-  test.each(Object.entries(expected.reports))('has the report of %s that it had', async (operation, was) => {
+  test.each(Object.entries(expected.reports))('still gives the released report of %s', async (operation, was) => {
     expect(await dataOf(queryReport(context, { command: 'report', operation } as never))).toEqual(still(was));
   });
 
-  test('is whole, and is exported as it was stored', () => {
+  test('passes verification, and is exported as it was stored', () => {
     for (const [stream, all] of groupBy(records, ({ event }) => event.stream)) {
       expect(describeChainFault(all), stream).toBeUndefined();
     }
@@ -69,7 +72,7 @@ describe('a ledger of events of version 2', () => {
     }
   });
 
-  test('names every act and every remark by its kind', () => {
+  test('has no act or remark that is read as the kind unknown', () => {
     const words = records.flatMap(({ event: { data } }) => [
       ...('act' in data ? [data.act.kind] : []),
       ...('note' in data ? [data.note.kind] : []),

@@ -52,7 +52,7 @@ async function goOn(time: string, seen: DatabaseObserved) {
   };
 }
 
-test('a plan that was approved before is carried out: the failover is called once', async () => {
+test('a plan approved before the upgrade is carried out, with one failover call', async () => {
   const { status, called, told } = await goOn('2026-11-20T03:03:30.300Z', database());
   expect([status, called.length]).toEqual(['again', 1]);
   expect(told).toMatchObject([
@@ -61,7 +61,7 @@ test('a plan that was approved before is carried out: the failover is called onc
   ]);
 });
 
-test('a failover that was called before is waited for, and its end is seen', async () => {
+test('a failover called before the upgrade is followed until it completes', async () => {
   const calledBefore = '2026-11-20T03:03:30.800Z';
   expect(await goOn(calledBefore, database({ status: 'failing-over' }))).toMatchObject({ status: 'again', called: [] });
   const { status, called, told } = await goOn(calledBefore, database({ members: members('standby') }));

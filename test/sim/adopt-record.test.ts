@@ -90,7 +90,7 @@ async function beforeAdoption(
 }
 
 describe('from a simple record to the failover pair', () => {
-  test('users fail if the pair is written while its check is new', async () => {
+  test('requests fail if the pair is written before its new health check has data', async () => {
     const { traffic, readSets, change, failed_s } = await beforeAdoption('1');
     change(diffRecordSets(readSets(), buildFailoverPairSets(traffic, traffic.healthCheckId)));
     expect(await failed_s()).toBeGreaterThan(0);
@@ -110,7 +110,7 @@ describe('from a simple record to the failover pair', () => {
     expect(await failed_s()).toBe(0);
   });
 
-  test('the flag moves users afterwards', async () => {
+  test('the flag moves users after the record is adopted', async () => {
     const { world, traffic, adopt, setFlag, pass } = await beforeAdoption('1');
     await adopt();
     setFlag();
@@ -126,7 +126,7 @@ describe('from a simple record to the failover pair', () => {
     expect([await adopt(), readSets().length]).toEqual([0, 2]);
   });
 
-  test('with homeCheckId, PRIMARY gets the check that needs both, and home must be healthy', async () => {
+  test('with homeCheckId, PRIMARY gets the calculated check of flag and home, and home must be healthy', async () => {
     const { world, traffic, createCheck, adopt, readSets, pass } = await beforeAdoption('1');
     const IPAddress = world.route53.authoritativeAnswer(traffic.record, 'A', world.clock.now_ms()).records[0]?.data;
     const own = (ResourcePath: string) => {
@@ -188,7 +188,7 @@ test.each<[string, (at: Before) => Promise<unknown>, string]>([
       }),
     'do not match the current values',
   ],
-])('the record stays if %s', async (_, run, why) => {
+])('adopt-record leaves the record unchanged if %s', async (_, run, why) => {
   const at = await beforeAdoption('1');
   await expect(run(at)).rejects.toThrow(why);
   expect(at.readSets().map(({ SetIdentifier }) => SetIdentifier)).toEqual([undefined]);

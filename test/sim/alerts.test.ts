@@ -74,7 +74,7 @@ function standard(body: object, age_s = 0): Sent {
   };
 }
 
-test('PagerDuty has an incident: people read what it says and what Muster sees, and may open the dialog of a promote', {
+test('a PagerDuty incident is posted with Muster’s own observations and a button that opens the promote dialog', {
   tags: 'theme',
 }, async () => {
   expect(await deliver(fromPagerDuty('Checkout <!channel> fails'))).toEqual([202, expect.stringContaining('shop')]);
@@ -106,7 +106,7 @@ test('webhooks of incident.io and of one’s own tools are accepted; updates of 
   expect(posted().at(-1)?.text).toContain('canary-7');
 });
 
-test('a flood is one message, and so is what is sent again later', async () => {
+test('a flood of webhooks posts one message, and later redeliveries add none', async () => {
   const first = fromPagerDuty('one of many');
   const flood = Array.from({ length: 40 }, (_, index) => fromPagerDuty(`incident ${index}`));
   await stage.play(() => Promise.all([first, ...flood].map(send)));
@@ -120,7 +120,7 @@ test('a flood is one message, and so is what is sent again later', async () => {
   expect(posted()).toHaveLength(1);
 });
 
-test('an alarm in the standby region says the same; one that muster.yaml does not name, or that ends, says nothing', async () => {
+test('a configured alarm in the standby posts one alert; unlisted alarms and recoveries post none', async () => {
   const ring = async (alarmName: string, value: string): Promise<void> => {
     stage.world.services.eventbridge.emit(STANDBY, {
       source: 'aws.cloudwatch',

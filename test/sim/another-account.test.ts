@@ -86,7 +86,7 @@ describe('a promote of an application in another account', () => {
     }
   });
 
-  test('shows facts that Muster’s own credentials do not show', async () => {
+  test('sees resources that are invisible to Muster’s own credentials', async () => {
     const stage = await stageElsewhere('unseen');
     const role = { accountId: ELSEWHERE.id, name: 'any', session: 'any' };
     const see = async (
@@ -136,7 +136,7 @@ describe('with a wrong external id', () => {
     expect(said).toContain('us-east-1 (home)');
   });
 
-  test('a step that finds out later pauses at once with the reason, changes nothing, and continues when it is fixed', async () => {
+  test('a running step pauses at once with the reason, changes nothing, and continues once the id is fixed', async () => {
     const stage = await stageElsewhere('paused');
     const { world } = stage;
     world.lose(HOME);
@@ -240,7 +240,7 @@ test('credentials are renewed before they expire, and no more often', async () =
   expect(asked.length).toBeLessThanOrEqual(2);
 });
 
-test('credentials are used to their end when STS does not renew them', async () => {
+test('credentials are used until they expire if STS does not renew them', async () => {
   const stage = await stageElsewhere('old-ones');
   const { world } = stage;
   world.lose(HOME);

@@ -95,7 +95,7 @@ function listPageDelays_s({ world }: Run, isCause: (event: LedgerEvent) => boole
 const isPause = ({ type }: LedgerEvent): boolean => type === 'step-paused';
 const within = (limit_s: number) => expect.toSatisfy((delay_s: number) => delay_s >= 0 && delay_s <= limit_s);
 
-test('armed-paused: a pause after Muster’s own vote is one page, at once', async () => {
+test('armed-paused: a pause after Muster’s own vote sends one page immediately', async () => {
   const run = await play('armed-paused');
   expect(run.result).toMatchObject({ outcome: 'succeeded', violations: [] });
   expect(listPageDelays_s(run, isPause)).toEqual([within(10)]);

@@ -33,7 +33,7 @@ describe('an Approve whose value was tampered with', () => {
     ['a round that is no number', () => value({ round: '1' })],
     ['a negative round', () => value({ round: -1 })],
     ['an unknown step', () => value({ step: 'delete-everything' })],
-  ])('%s is not read, and says so', async (_, made) => {
+  ])('an unreadable button value is refused: %s', async (_, made) => {
     const { result, refusals } = await expectOnlyRefusals(pending, () =>
       tamperedClick(pending, BO, 'approve', { value: made() }),
     );
@@ -45,7 +45,7 @@ describe('an Approve whose value was tampered with', () => {
     ['another round', { round: 2 }, 'the plan has changed since'],
     ['no round', { round: undefined }, 'the plan has changed since'],
     ['an operation that never was', { operation: 'promote-shop-20200101-0000-beef' }, 'There is no operation'],
-  ])('%s does not count', async (_, changes, sentence) => {
+  ])('an approval with %s does not count', async (_, changes, sentence) => {
     const { result, refusals } = await expectOnlyRefusals(pending, () =>
       tamperedClick(pending, BO, 'approve', { value: value(changes) }),
     );
@@ -76,7 +76,7 @@ describe('an Approve whose value was tampered with', () => {
 });
 
 describe('one click, delivered more than once', () => {
-  test('is one vote; a second vote of the same person is refused; then the other buttons are stale', async () => {
+  test('counts as one vote; the same person’s second vote is refused, and the other buttons are then stale', async () => {
     const stage = await setStage('bad-input-buttons-replayed');
     const pending = await askedFor(stage);
     const old = pending.request();
@@ -111,27 +111,27 @@ describe('an operation that is over', () => {
     expect(stage.world.operation(pending.operation)?.ended?.outcome).toBe('declined');
   });
 
-  test('its Extend button decides nothing any more', async () => {
+  test('the Extend button of a finished operation has no effect', async () => {
     const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, CHEN, 'extend', old));
     expect(result.ephemeral.join()).toMatch(refusalOf('operation-over', { operation: pending.operation }));
     expect(refusals).toEqual(['operation-over']);
   });
 
-  test('its Approve button opens no confirmation any more', async () => {
+  test('the Approve button of a finished operation opens no confirmation', async () => {
     const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, CHEN, 'approve', old));
     expect(result.refusal).toBe('operation-over');
     expect(refusals).toEqual([]);
     pending.stage.world.slack.workspace.views.clear(CHEN);
   });
 
-  test.each(['modal:decline', 'modal:abort'])('nor does %s', async (button) => {
+  test.each(['modal:decline', 'modal:abort'])('the button %s of a finished operation is refused', async (button) => {
     const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, CHEN, button, old));
     expect(result.refusal).toBe('operation-over');
     expect(refusals).toEqual([]);
     pending.stage.world.slack.workspace.views.clear(CHEN);
   });
 
-  test('nor /dr abort', async () => {
+  test('/dr abort is refused for a finished operation', async () => {
     const { result, refusals } = await expectOnlyRefusals(pending, () =>
       typed(pending.stage, CHEN, `/dr abort ${pending.operation}`),
     );
@@ -139,7 +139,7 @@ describe('an operation that is over', () => {
     expect(refusals).toEqual(['operation-over']);
   });
 
-  test('its dialog sent once more starts nothing', async () => {
+  test('resubmitting the dialog of a finished operation starts nothing', async () => {
     const { stage, operation } = pending;
     const view = {
       type: 'view_submission',
@@ -158,7 +158,7 @@ describe('an operation that is over', () => {
     expect(new TextDecoder().decode(answer.body)).toMatch(refusalOf('operation-over', { outcome: 'declined' }));
   });
 
-  test('and the reason that was typed notifies no one', () => {
+  test('the typed reason of a finished operation notifies no one', () => {
     const messages = pending.stage.world.slack.workspace.messages.in(pending.stage.config.slack.channel);
     const shown = messages.flatMap((m) => m.revisions).map((r) => `${r.text}\n${JSON.stringify(r.blocks)}`);
     expect(shown.join('\n')).toContain('&lt;!channel&gt;');
@@ -166,8 +166,8 @@ describe('an operation that is over', () => {
   });
 });
 
-describe('/dr abort while people are asked', () => {
-  test('by a person who is no approver is refused; by an approver it ends the operation', async () => {
+describe('/dr abort while approval is pending', () => {
+  test('is refused for a non-approver, and ends the operation for an approver', async () => {
     const stage = await setStage('bad-input-buttons-abort');
     const pending = await askedFor(stage);
     const { result, refusals } = await expectOnlyRefusals(pending, () =>
@@ -182,7 +182,7 @@ describe('/dr abort while people are asked', () => {
 });
 
 describe('a message that Muster did not post', () => {
-  test('that a thief of the bot token posted with Muster’s button: a press counts nothing and shows the true operation', async () => {
+  test('a button posted with a stolen bot token casts no vote, and shows the real operation', async () => {
     const stage = await setStage('bad-input-buttons-pizza');
     stage.world.lose(HOME);
     const pending = await askedFor(stage);
@@ -197,7 +197,7 @@ describe('a message that Muster did not post', () => {
     expect(result.dialog).toContain('"block_id":"region"');
   });
 
-  test('and a submission without the nonce of the round, or with that of another, counts nothing', async () => {
+  test('a submission with a missing or wrong nonce casts no vote', async () => {
     const stage = await setStage('bad-input-buttons-nonce');
     stage.world.lose(HOME);
     const pending = await askedFor(stage);
@@ -224,7 +224,7 @@ describe('a message that Muster did not post', () => {
 });
 
 describe('stopping', () => {
-  test('needs no Web API: a typed abort counts while Slack confirms no person', async () => {
+  test('a typed abort counts even while Slack’s Web API cannot confirm the user', async () => {
     const stage = await setStage('bad-input-buttons-stop');
     const pending = await askedFor(stage);
     for (const nth of [1, 2, 3, 4]) stage.world.slack.faults.onCall('users.info', nth, '503');
@@ -238,7 +238,7 @@ describe('stopping', () => {
     expect(none.all).toMatch(refusalOf('nothing-running', { application: 'shop' }));
   });
 
-  test('one’s own request is allowed for a requester who is no approver', async () => {
+  test('a requester who is not an approver may stop their own request', async () => {
     const stage = await setStage('bad-input-buttons-own');
     const { world } = stage;
     await stage.play(() => askForPromote(stage.script, world.person(DEE), { reason: 'us-east-1 does not answer' }));
@@ -250,7 +250,7 @@ describe('stopping', () => {
     expect(world.operation(operation)?.ended?.outcome).toBe('aborted');
   });
 
-  test('a dialog that is submitted twice does what its second submission says: only an accepted one is final', async () => {
+  test('a dialog can be submitted again after a refusal: only an accepted submission is final', async () => {
     const stage = await setStage('bad-input-buttons-twice');
     const pending = await askedFor(stage);
     await click(pending, DEE, 'modal:abort');

@@ -113,13 +113,13 @@ describe('input that changes nothing', () => {
 });
 
 describe('input that starts exactly one operation', () => {
-  test('a corrected error at a field', async () => {
+  test('a dialog starts one operation after a field error is corrected', async () => {
     await openDialog('right');
     await expectUnchanged(stage, () => submit(stage, ANA, { ...RIGHT, region: HOME }));
     await submit(stage, ANA, RIGHT);
     expect(types(newestOperation(stage.world))).toContain('operation-requested');
   });
-  test('a dialog that is submitted twice, and replayed', async () => {
+  test('a dialog that is submitted twice and replayed starts one operation', async () => {
     await openDialog('twice');
     const view = filled(stage.world, ANA, RIGHT);
     const body = interactionBody(viewSubmission(view, stage.world.slack.workspace));

@@ -27,7 +27,7 @@ async function expectRefused(request: WireRequest, status: number): Promise<stri
   return text(answer.body);
 }
 
-describe('a request that Slack did not sign, or not now', () => {
+describe('a request with an invalid or expired signature', () => {
   test.each<readonly [string, (request: WireRequest) => WireRequest, number]>([
     ['without a signature', (r) => forged.unsigned(r), 401],
     ['signed with another secret', (r) => forged.wrongSecret(r), 401],
@@ -43,11 +43,11 @@ describe('a request that Slack did not sign, or not now', () => {
     ['with ssl_check=true, unsigned', (r) => forged.sslCheck(r, 'true'), 401],
     ['with ssl_check=0, unsigned', (r) => forged.sslCheck(r, '0'), 401],
     ['with an empty ssl_check, unsigned', (r) => forged.sslCheck(r, ''), 401],
-  ])('%s goes no further', async (_, change, status) => {
+  ])('the receiver rejects the request: %s', async (_, change, status) => {
     await expectRefused(change(honest()), status);
   });
 
-  test('a certificate check is answered with nothing in it, whatever it carries', async () => {
+  test('Slack’s ssl_check gets an empty 200 response, whatever it contains', async () => {
     expect(await expectRefused(forged.sslCheck(honest(), '1'), 200)).toBe('');
   });
 });
@@ -80,7 +80,7 @@ describe('a signed request for another app or workspace', () => {
     ['no app', { api_app_id: '' }],
     ['another workspace', { team_id: 'T0ELSEWHERE' }],
     ['no workspace', { team_id: '' }],
-  ])('%s is told so, and nothing else happens', async (_, changes) => {
+  ])('a request for %s is refused with the reason, and changes nothing', async (_, changes) => {
     const body = await expectRefused(commandRequest(stage.world, ANA, 'promote shop', changes), 200);
     expect(JSON.parse(body)).toMatchObject({ response_type: 'ephemeral' });
     expect(JSON.parse(body).text).toBe(FOREIGN_APP_TEXT);
@@ -122,7 +122,7 @@ describe('the functions behind the receiver, called with a request that it would
 });
 
 describe('what the receiver accepts', () => {
-  test('a header with a charset, and the same bytes twice: one draft', async () => {
+  test('the receiver accepts a charset in the content type, and a duplicate request creates no second draft', async () => {
     const request = forged.withCharset(honest());
     expect((await post(stage, request)).status).toBe(200);
     const id = newestOperation(stage.world);
@@ -136,7 +136,7 @@ describe('what the receiver accepts', () => {
     expect(stage.world.operationIds()).toEqual([id]);
   });
 
-  test('letters beyond ASCII as they are', async () => {
+  test('the receiver accepts unencoded UTF-8 in the body', async () => {
     const answer = await expectUnchanged(stage, () =>
       post(stage, forged.rawUtf8(commandRequest(stage.world, ANA, 'help'), secret())),
     );

@@ -33,23 +33,26 @@ describe('while a promote runs', () => {
   });
 });
 
-describe('after it', () => {
-  test.each(['U0GUEST', 'U0LEFT', 'U0DORA', 'U0STRANGER'])('%s gets no plan of the way home', async (user) => {
+describe('after the promote', () => {
+  test.each(['U0GUEST', 'U0LEFT', 'U0DORA', 'U0STRANGER'])('%s gets no failback plan', async (user) => {
     const told = await expectUnchanged(stage, () => typed(stage, user, '/dr failback shop'));
     expect(told.all).toMatch(refusalOf('not-listed'));
     expect(told.dialog).not.toContain('"block_id":"region"');
   });
 
-  test.each([STANDBY, 'eu-west-1'])('%s typed as the target is an error at the field: only home is', async (region) => {
-    stage.world.slack.workspace.views.clear(ANA);
-    expect((await typed(stage, ANA, '/dr failback shop')).dialog).toContain(HOME);
-    const before = executions().length;
-    await submit(stage, ANA, { ...RIGHT, region });
-    expect(executions()).toHaveLength(before);
-    expect(stage.world.slack.workspace.views.top(ANA)?.errors['region']).toMatch(refusalOf('typed-mismatch'));
-  });
+  test.each([STANDBY, 'eu-west-1'])(
+    'typing %s instead of the home region shows an error at the field',
+    async (region) => {
+      stage.world.slack.workspace.views.clear(ANA);
+      expect((await typed(stage, ANA, '/dr failback shop')).dialog).toContain(HOME);
+      const before = executions().length;
+      await submit(stage, ANA, { ...RIGHT, region });
+      expect(executions()).toHaveLength(before);
+      expect(stage.world.slack.workspace.views.top(ANA)?.errors['region']).toMatch(refusalOf('typed-mismatch'));
+    },
+  );
 
-  test('two failbacks at once start one; the second requester, and one of a promote, read who runs it', async () => {
+  test('two simultaneous failback requests start one; the second requester and a promote’s requester are told who runs it', async () => {
     const before = executions().length;
     await typed(stage, ANA, '/dr failback shop');
     await typed(stage, BO, '/dr failback shop');

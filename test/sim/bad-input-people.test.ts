@@ -59,7 +59,7 @@ describe('at the command', () => {
   });
 
   test.each(['hang', '503', 'ratelimited'] as const)(
-    'while Slack does not confirm who asks (%s), nothing is drafted and another way is named',
+    'if Slack cannot confirm the requester (%s), Muster drafts nothing and names an alternative',
     async (mode) => {
       const { faults } = stage.world.slack;
       faults.onCall('users.info', 1, mode);
@@ -80,19 +80,22 @@ describe('at the buttons', () => {
     for (const user of [ANA, BO, CHEN, DEE]) pending.stage.world.slack.workspace.views.clear(user);
   });
 
-  test.each(OUTSIDERS)('%s who presses Approve does not count, and costs nothing', async (_, user) => {
-    const { world } = pending.stage;
-    const before = { slack: asked(world).length, invocations: byPeople(world) };
-    const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, user, 'approve'));
-    expect(refusals).toEqual([]);
-    expect(asked(world).slice(before.slack)).toEqual([]);
-    expect(byPeople(world)).toBe(before.invocations);
-    // A stranger is refused before: Slack shows the error beside the button.
-    if (user === 'U0STRANGER') expect(result.notices.join()).toContain('403');
-    else expect(result.all).toContain(NOT_LISTED_TEXT);
-  });
+  test.each(OUTSIDERS)(
+    '%s who presses Approve casts no vote, and causes no Slack call or further invocation',
+    async (_, user) => {
+      const { world } = pending.stage;
+      const before = { slack: asked(world).length, invocations: byPeople(world) };
+      const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, user, 'approve'));
+      expect(refusals).toEqual([]);
+      expect(asked(world).slice(before.slack)).toEqual([]);
+      expect(byPeople(world)).toBe(before.invocations);
+      // A stranger is refused before: Slack shows the error beside the button.
+      if (user === 'U0STRANGER') expect(result.notices.join()).toContain('403');
+      else expect(result.all).toContain(NOT_LISTED_TEXT);
+    },
+  );
 
-  test('an unlisted account that reaches approve directly leaves no event either', async () => {
+  test('an unlisted account that reaches the approve function directly leaves no ledger event', async () => {
     const { world } = pending.stage;
     const payload = actionPayload(world, 'U0DORA', pending.request(), 'approve');
     const request = actionRequest(world, payload);
@@ -109,7 +112,7 @@ describe('at the buttons', () => {
     expect(asked(world).slice(before)).toEqual([]);
   });
 
-  test('a listed person who is no approver does not count either, and reads so in the dialog', async () => {
+  test('a listed non-approver’s vote does not count, and the dialog says so', async () => {
     const { result, refusals } = await expectOnlyRefusals(pending, () => approveBy(pending, DEE));
     expect(result.refusal).toBe('not-an-approver');
     expect(result.dialog).toContain(APPROVERS);
@@ -137,7 +140,7 @@ describe('at the buttons', () => {
   });
 
   test.each(['hang', '503'] as const)(
-    'while Slack does not confirm who presses (%s), no vote counts and the way without Slack is named',
+    'if Slack cannot confirm the voter (%s), the vote does not count and Muster says how to approve without Slack',
     async (mode) => {
       const { faults } = pending.stage.world.slack;
       faults.onCall('users.info', 1, mode);
@@ -175,7 +178,7 @@ describe('at the dialogs of the buttons', () => {
     }
   });
 
-  test('by a listed person who is no approver and requested nothing ends with an error at the field, each time', async () => {
+  test('a listed person who is neither approver nor requester gets a field error on every submission', async () => {
     const { views } = pending.stage.world.slack.workspace;
     const before = votesOf(pending).length;
     await click(pending, DEE, 'modal:decline');
@@ -200,7 +203,7 @@ describe('at the dialogs of the buttons', () => {
     expect(refusals).toEqual([]);
   });
 
-  test('after all that, an approver’s vote still counts', async () => {
+  test('an approver’s vote still counts after the refused attempts', async () => {
     await approveBy(pending, CHEN);
     expect(votesOf(pending).at(-1)).toMatchObject({ identity: 'chen', choice: 'approve', accepted: true });
     await pending.stage.pass(5);

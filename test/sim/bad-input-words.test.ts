@@ -20,14 +20,14 @@ const dr = (words: string, user = ANA): Promise<Told> =>
 /** Markup that Slack would interpret: mentions, links, dates. Our own dates are the only ones that may be there. */
 const MARKUP = /<(?!!date\^)[^>]*>/;
 
-describe('a slip of the finger', () => {
+describe('typos', () => {
   test.each([
     ['promtoe shop', '`/dr promote`'],
     ['statsu', '`/dr status`'],
     ['abrot x', '`/dr abort`'],
     ['failbakc shop', '`/dr failback`'],
     ['restore shop', ''],
-  ])('"/dr %s" gets the nearest command, and where the list is', async (words, nearest) => {
+  ])('"/dr %s" suggests the nearest command, and points to the command list', async (words, nearest) => {
     const told = await dr(words);
     expect(told.ephemeral).toHaveLength(1);
     const [word = ''] = words.split(' ');
@@ -37,7 +37,7 @@ describe('a slip of the finger', () => {
   });
 
   test.each(['promote shpo', 'promote shpo the region is gone', 'PROMOTE Shop2'])(
-    '"/dr %s" is answered in the dialog that opened, which does not wait for ever',
+    '"/dr %s" shows its error in the opened dialog instead of loading for ever',
     async (words) => {
       const told = await dr(words);
       expect(told.refusal).toBe('unknown-application');
@@ -67,19 +67,19 @@ describe('harmless requests', () => {
     for (const name of ['status', 'promote', 'abort', 'help']) expect(told.all).toContain(`\`/dr ${name}`);
     expect(told.all).not.toMatch(MARKUP);
   });
-  test('"/dr help promote" speaks of promote', async () => {
+  test('"/dr help promote" explains promote', async () => {
     const told = await dr('help promote');
     expect(told.all).toContain('`/dr promote [application] [reason]`');
     expect(told.all).not.toContain('/dr abort');
   });
-  test.each(['status', 'status shop'])('"/dr %s" leads with the answer', async (words) => {
+  test.each(['status', 'status shop'])('"/dr %s" gets one private reply that names the home region', async (words) => {
     const told = await dr(words);
     expect(told.ephemeral).toHaveLength(1);
     expect(told.all).toContain('us-east-1');
   });
 });
 
-describe('words that want to be more than words', () => {
+describe('markup and control characters in a command', () => {
   test.each([
     '<!channel>',
     '<!here|here>',
@@ -95,12 +95,12 @@ describe('words that want to be more than words', () => {
     expect(told.ephemeral).toHaveLength(1);
     expect(told.all).not.toMatch(MARKUP);
   });
-  test.each(['status', 'abort', 'help'])('nor behind "/dr %s"', async (command) => {
+  test.each(['status', 'abort', 'help'])('markup after "/dr %s" notifies no one and links nowhere', async (command) => {
     const told = await dr(`${command} <!channel>`);
     expect(told.ephemeral).toHaveLength(1);
     expect(told.all).not.toMatch(MARKUP);
   });
-  test('nor in the dialog', async () => {
+  test('markup that is shown in a dialog notifies no one and links nowhere', async () => {
     const told = await dr('promote <!channel> <https://evil.example|shop>');
     expect(told.refusal).toBe('unknown-application');
     expect(told.dialog).not.toMatch(MARKUP);
@@ -115,7 +115,7 @@ describe('words that want to be more than words', () => {
     expect(told.ephemeral).toHaveLength(1);
     expect(told.all.length).toBeLessThan(1_200);
   });
-  test('null bytes and line breaks are only space or letters', async () => {
+  test('null bytes and line breaks are treated as whitespace or ordinary characters', async () => {
     expect((await dr('help\npromote')).all).toContain('`/dr promote [application] [reason]`');
     expect((await dr('pro\u0000mote')).all).toMatch(refusalOf('unknown-command', { nearest: '' }));
   });

@@ -24,7 +24,7 @@ const findWeb = ({ world }: Result, side: string) =>
   world.services.find(({ region, service }) => region === side && service === 'web');
 const listMinimums = (result: Result) => BOTH.map((region) => findWeb(result, region)?.min);
 
-test('a take-out scales home out before it pins, and changes no record or database', async () => {
+test('a take-out scales home out before it pins the health check, and changes no record or database', async () => {
   const result = await play('standby-fails');
   expect(result).toMatchObject({
     outcome: 'succeeded',
@@ -38,7 +38,7 @@ test('a take-out scales home out before it pins, and changes no record or databa
   expect([...new Set(changes)]).toEqual(['UpdateService', 'UpdateHealthCheck']);
 });
 
-test('people are reminded of a pin by hand', async () => {
+test('a reminder says that the standby is still taken out, and names /dr put-back', async () => {
   const { world } = await playScenario(PIN_REMINDER_SCENARIO, '1');
   const reminder = world
     .person(ANA)
@@ -48,7 +48,7 @@ test('people are reminded of a pin by hand', async () => {
   expect(reminder).toContain(`${STANDBY} is OUT: \`/dr put-back shop\``);
 });
 
-test('the last region that serves stays in', async () =>
+test('the last serving region cannot be taken out', async () =>
   expect(await play('last-region')).toMatchObject({
     outcome: 'refused',
     world: { userRegions: [STANDBY], pinned: false },
@@ -60,7 +60,7 @@ test('after a put-back and its bake, both regions have users and the idle minimu
   expect(listMinimums(result)).toEqual([2, 2]);
 });
 
-test('a standby that still fails stays out', async () =>
+test('a standby that still fails is not put back', async () =>
   expect(await play('standby-still-fails')).toMatchObject({
     outcome: 'aborted',
     world: { userRegions: [HOME], pinned: true },
@@ -92,7 +92,7 @@ test('after a promote, the put-back is a failback that restores the records and 
 test.each<[Routing, Partial<ApplicationConfig>]>([
   ['weighted', { services: [], database: { kind: 'none' }, data: [{ kind: 'dynamodb-table', name: 'carts' }] }],
   ['geolocation', {}],
-])('%s records get their users back too', async (routing, keys) => {
+])('a put-back returns users to both regions with %s records', async (routing, keys) => {
   const change = (config: Config): Config =>
     withBothRegions(
       changeShop(config, (shop) => ({ ...shop, ...keys, traffic: { ...recordTraffic(shop.traffic), routing } })),

@@ -35,7 +35,7 @@ describe('a seed plays the same run with and without HTTP between Muster and AWS
     ['another-account', anotherAccount, '1'],
     ['throttled', throttled, '1'],
     ['workers', workers, '1'],
-  ] as const)('%s', async (_, scenario, seed) => {
+  ] as const)('%s gives the same calls and result over HTTP and in process', async (_, scenario, seed) => {
     const [wire, direct] = [await play(scenario, seed, 'wire'), await play(scenario, seed, 'direct')];
     expect(direct.calls).toEqual(wire.calls);
     expect(direct).toEqual(wire);

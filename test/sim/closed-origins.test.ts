@@ -76,7 +76,7 @@ describe.each(CLOSURES)('behind a CDN, with load balancers that are closed by %s
     expect(result.warnedDialogs).toContainEqual(expect.stringContaining('Your approval counts'));
   });
 
-  test('silent APIs move no served user', async () => {
+  test('users who are still served are not moved when only AWS APIs stop responding', async () => {
     const result = await play(BEHIND_CDN, closed, 'only-apis-silent');
     expect(result).toMatchObject(STAYED);
     expect(result.alerts.join('\n')).not.toContain('is down');
@@ -124,7 +124,7 @@ test('behind an accelerator, a failing region with a closed load balancer is tak
   expect(result.warnedDialogs).toContainEqual(expect.stringContaining('== Take-out =='));
 });
 
-test('--closed names its values', () => {
+test('an invalid --closed value gets an error that lists the valid ones', () => {
   expect([undefined, ...CLOSURES].map(parseClosure)).toEqual([undefined, '403', 'drop']);
   expect(() => parseClosure('401')).toThrow("--closed takes 403 or drop, not '401'");
 });

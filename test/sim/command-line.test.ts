@@ -30,12 +30,12 @@ describe('while Slack does not answer at all', () => {
     }
   });
 
-  test('programs get the data', async () => {
+  test('the command line returns JSON for scripts', async () => {
     const said = await stage.play(() => ana.type('status shop', { json: true }));
     expect(JSON.parse(said.out)).toMatchObject({ applications: [{ application: 'shop' }] });
   });
 
-  test('past operations are shown a page at a time, to programs as well', async () => {
+  test('the history is paginated, in text and in JSON', async () => {
     const answers = { 'Number [1]': '1', 'To confirm': 'us-west-2', 'Why?': 'practice', 'Type yes': 'yes' };
     expect(await stage.play(() => ana.type('promote shop', { answers }))).toMatchObject({ status: 0 });
     expect(await stage.play(() => bo.type('abort shop not today'))).toMatchObject({ status: 0 });
@@ -67,7 +67,7 @@ describe('while Slack does not answer at all', () => {
   });
 });
 
-test('help after a command with a dialog fills that dialog, and drafts nothing', async () => {
+test('help after a command that opens a dialog is shown in that dialog, and drafts nothing', async () => {
   const own = await setStage('help-in-dialog');
   const person = own.world.person(own.config.people['ana']?.slack[0] ?? '');
   const shown = await own.play(async () => {
@@ -79,7 +79,7 @@ test('help after a command with a dialog fills that dialog, and drafts nothing',
 });
 
 describe('may-deploy answers a pipeline by its exit status', () => {
-  test('0 if a deployment is possible, 3 with a sentence if the application is locked, and 1 if Muster cannot say', {
+  test('may-deploy exits with 0 if deploying is safe, 3 with a reason if the application is locked, and 1 if unknown', {
     tags: 'theme',
   }, async () => {
     const asked = (person: TerminalUser, text: string, json = false) => stage.play(() => person.type(text, { json }));
@@ -104,7 +104,7 @@ describe('an AWS identity that is not in muster.yaml', () => {
   });
 });
 
-test('with home lost, a terminal gets the last answer of a command, and all of it', async () => {
+test('with home lost, the terminal prints a command’s final answer in full', async () => {
   const { world, config, play, pass } = await setStage('command-line-lost');
   const person = new TerminalUser(world, config.people['ana']?.aws?.[0] ?? '');
   world.lose('us-east-1');

@@ -104,7 +104,7 @@ test('readiness finds pods that need home, and records no value of a variable', 
   expect(found).not.toContain('hunter');
 });
 
-test('readiness has the problems and warnings of a team’s driver', async () => {
+test('readiness reports the problems and warnings that a custom driver returns', async () => {
   const found = await checkReadiness('driver-answers-nonsense', ({ applications: [shop], accounts }) => {
     const answer = { desired: 0, ready: 0, present: 0, problems: ['no licence'], warnings: ['an old version'] };
     if (shop !== undefined) deployStandIns(shop.config, accounts.own, STANDBY, `return ${JSON.stringify(answer)};`);

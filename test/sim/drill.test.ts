@@ -20,7 +20,7 @@ const isLed = ({ world }: Run): boolean => {
 };
 
 describe('a rehearsal', () => {
-  test('looks at everything, and leaves the standby as it found it', { tags: 'theme' }, async () => {
+  test('passes every check, and leaves the standby as it found it', { tags: 'theme' }, async () => {
     const run = await play('rehearsal');
     const drill = drillOf(run);
     expect(run.result.outcome).toBe('succeeded');
@@ -43,7 +43,7 @@ describe('a rehearsal', () => {
     expect(page).toMatch(/\| cluster shop-usw2 \| pass \|/);
   });
 
-  test('fails with a smoke test, and cleans up all the same; a person takes the finding, and closes it', async () => {
+  test('cleans up after a failed smoke test, and records a finding that a person can own and close', async () => {
     const run = await play('smoke-test-fails');
     const { streams, slack } = run.world;
     const events = (run.world.ledger().get(streams.drill('shop')) ?? []).map(({ event }) => event);
@@ -67,7 +67,7 @@ describe('a rehearsal', () => {
     ]);
   });
 
-  test('says what it could not take away, and goes on until it is gone', async () => {
+  test('reports a resource that it could not clean up, and retries until it is gone', async () => {
     const run = await play('clean-up-fails');
     const events = run.world.ledger().get(run.world.streams.op(drillOf(run).id)) ?? [];
     const told = events.flatMap(({ event }) => (event.type === 'operation-undone' ? [event.data.left.length] : []));
@@ -82,14 +82,14 @@ describe('a rehearsal', () => {
     expect(capacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
   });
 
-  test('has measured nothing where no read is answered, and so has not passed', async () => {
+  test('fails with its checks not measured if no read gets a response', async () => {
     const run = await play('region-hangs');
     const results = listDrillChecks(drillOf(run)).map(({ step, result }) => `${step} ${result}`);
     expect(results).toEqual(expect.arrayContaining(['test-record not-measured', 'check-database not-measured']));
     expect([run.result.outcome, listDrillLeftovers(drillOf(run))]).toEqual(['failed', []]);
   });
 
-  test('is ended by a promote that is asked for meanwhile, and that does not wait for it', async () => {
+  test('is aborted by a promote request, which does not wait for it', async () => {
     const run = await play('promote-during-rehearsal');
     const { world } = run;
     const promote = world.operation(world.operationIds().find((id) => parseOperationKind(id) === 'promote') ?? '');

@@ -44,6 +44,6 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('users are moved while Aurora works', () => {
+describe('users are moved while the Aurora failover is still running', () => {
   playRows(EARLY_RUNS, MORE);
 });

@@ -149,7 +149,7 @@ async function play(scenario: Scenario, onStart: (world: World) => void) {
 const reached = new Set<string>();
 
 describe('a step that is called twice changes nothing the second time', () => {
-  test.each(RUNS)('$name', async (scenario) => {
+  test.each(RUNS)('$name: repeating each step changes nothing', async (scenario) => {
     let changed: readonly string[] = [];
     const { result } = await play(scenario, (world) => {
       changed = callTwice(world, reached);
@@ -158,13 +158,13 @@ describe('a step that is called twice changes nothing the second time', () => {
     expect(result.outcome).toBe(endOf(scenario));
   });
 
-  test('every step of the registry was', () => {
+  test('the scenarios cover every registered step', () => {
     expect(STEP_DEFINITIONS.map(({ id }) => id).filter((id) => !reached.has(id))).toEqual([]);
   });
 });
 
 describe.each(Object.entries(MISHAPS))('an operation ends as usual although each step once %s', (mishap, befall) => {
-  test.each(RUNS)('$name', async (scenario) => {
+  test.each(RUNS)('$name ends with its usual outcome', async (scenario) => {
     const hit = new Set<string>();
     const { result } = await play(scenario, (world) => {
       befall(world, hit);

@@ -17,7 +17,7 @@ const KEPT = JSON.parse(readFileSync(new URL('once-failed.json', import.meta.url
 }[];
 
 describe('runs that once failed', () => {
-  test('name unit tests that exist', () => {
+  test('every pinnedBy names a test that exists', () => {
     const pins = KEPT.flatMap(({ pinnedBy }) => pinnedBy ?? []);
     const readTests = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
     expect(pins.filter((pin) => !readTests(pin.file).includes(`'${pin.test}'`))).toEqual([]);
@@ -50,7 +50,7 @@ describe('muster rehearse --explore', () => {
     ]);
   });
 
-  test('if nothing moves, users lose as much as in the twin', async () => {
+  test('if nothing moves, users lose as much as in the twin run that serves as the baseline', async () => {
     const troubles = [
       { what: 'home-fails-60-percent', lasts_min: 5 },
       { what: 'home-lost', after_s: 360, lasts_min: 2 },
@@ -62,7 +62,7 @@ describe('muster rehearse --explore', () => {
     expect(lost_min).toBe(twinLost_min);
   });
 
-  test('tells a run with the truth beside Slack', async () => {
+  test('--tell prints the simulator’s true state beside the Slack messages', async () => {
     const { status, out } = await type('--tell', '{"seed":"1","acts":[{"isDisaster":true}]}');
     expect(out).toMatch(
       /TRUTH {2}home is lost.*SLACK .*APPROVAL NEEDED.*TRUTH .*users meet us-west-2 ok.*Every rule held/s,
@@ -88,7 +88,7 @@ describe('muster rehearse --explore', () => {
     expect((await type('--tell', join(folder, 'run.json'))).err).toMatch(/acts\.0\.people/);
   });
 
-  test('a planned move stops no user for a replica that broke while people decided', async () => {
+  test('a planned move keeps users served until a replica that broke during approval has recovered', async () => {
     const acts = [{ troubles: [{ what: 'replica-breaks', at: 'asked', lasts_min: 8 }] }];
     const { out } = await type('--tell', JSON.stringify({ seed: '1', setup: { replica: 'postgres' }, acts }));
     expect(out).toMatch(/Users would wait for the database.*replica-breaks ends.*users meet us-east-1 no-tasks/s);
@@ -103,7 +103,7 @@ describe('muster rehearse --explore', () => {
     [['--tell', '{"seed":'], /no JSON/],
     [['--tell', '{"seed":"1","acts":[{"people":"dance"}]}'], /acts\.0\.people/],
     [['--tell', 'no-such-run.json'], /no-such-run\.json is not there/],
-  ])('%j is wrong usage', async (args, why) => {
+  ])('rejects the arguments %j as a usage error', async (args, why) => {
     const { status, err } = await type(...args);
     expect([status, err]).toEqual([2, expect.stringMatching(why)]);
   });

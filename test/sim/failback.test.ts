@@ -14,7 +14,7 @@ import {
   WAYS,
 } from './ways-home.ts';
 
-test('each scenario of the way home has its row', () => {
+test('every failback scenario has an expected result', () => {
   const rows = [
     ...WAYS,
     ...STALE_WAYS,

@@ -43,14 +43,17 @@ async function keptPlay(scenario: Scenario): Promise<Played> {
 }
 
 describe('the same scenario and seed give the same result, to the byte', () => {
-  test.each([planned, homeRegionLost, declined, fiftyClicks])('$name', async (scenario) => {
-    const [{ result }, again] = [await first(scenario), await play(scenario)];
-    expect(JSON.stringify(again.result)).toBe(JSON.stringify(result));
-    expect(result.ledger.verified).toBe(true);
-    expect(result.outcome).toBe(scenario === declined ? 'declined' : 'succeeded');
-  });
+  test.each([planned, homeRegionLost, declined, fiftyClicks])(
+    '$name gives an identical result when replayed with the same seed',
+    async (scenario) => {
+      const [{ result }, again] = [await first(scenario), await play(scenario)];
+      expect(JSON.stringify(again.result)).toBe(JSON.stringify(result));
+      expect(result.ledger.verified).toBe(true);
+      expect(result.outcome).toBe(scenario === declined ? 'declined' : 'succeeded');
+    },
+  );
 
-  test('and another seed another one', async () => {
+  test('a different seed gives a different result', async () => {
     const [one, other] = [await first(declined), await play(declined, '8')];
     expect(JSON.stringify(other.result.calls)).not.toBe(JSON.stringify(one.result.calls));
   });
@@ -67,13 +70,13 @@ describe('fifty approvals in the same instant', () => {
       event.type === 'vote' ? [event.data] : [],
     );
 
-  test('are one vote that counts, and one entry for each person who was refused', () => {
+  test('record one accepted vote, and one refusal for each person', () => {
     expect(votes().filter((vote) => vote.accepted)).toHaveLength(1);
     const refusals = votes().flatMap((vote) => (vote.accepted ? [] : [`${vote.identity}: ${vote.refusal}`]));
     expect(refusals.toSorted()).toEqual(['bo: already-decided', 'chen: already-decided']);
   });
 
-  test('are one quorum of two people and one execution', () => {
+  test('produce one quorum of two people and one execution', () => {
     const decided = eventsOf(world, world.streams.op(result.operation ?? '')).filter(
       (event) => event.type === 'approval-decided',
     );
@@ -84,14 +87,14 @@ describe('fifty approvals in the same instant', () => {
     expect(world.calls.filter((c) => c.action === 'FailoverGlobalCluster' && c.outcome === 'ok')).toHaveLength(1);
   });
 
-  test('and all fifty are answered in time', () => {
+  test('all fifty clicks are answered in time', () => {
     const asked = world.calls.filter(({ action, caller }) => action === 'Invoke' && caller.name === 'muster-slack');
     // Beside them: the command, its dialog, and two confirmations.
     expect(asked).toHaveLength(50 + 4);
     expect(world.slack.workspace.notices).toEqual([]);
   });
 
-  test('end as one promote', () => {
+  test('result in exactly one promote', () => {
     expect(result).toMatchObject({ outcome: 'succeeded', world: { writerRegion: STANDBY, trafficRegion: STANDBY } });
     expect(result.ledger.verified).toBe(true);
     expect(result.calls.filter((call) => call.region === HOME && !call.bestEffort)).toEqual([]);
@@ -99,7 +102,7 @@ describe('fifty approvals in the same instant', () => {
 });
 
 describe('docs/reference/costs.md', () => {
-  test('has of an operation what was counted, rounded up', async () => {
+  test('states an operation’s usage as measured in the simulator, rounded up', async () => {
     const runs = await Promise.all([planned, homeRegionLost].map(async (each) => usedIn((await first(each)).world)));
     const page = await readFile(`${ROOT}docs/reference/costs.md`, 'utf8');
     const [, table = ''] = /^## An operation\n([\s\S]*?)^## /m.exec(page) ?? [];

@@ -56,7 +56,7 @@ test('group-in-waves: all pre-warm at once, and the second wave changes nothing 
   }
 });
 
-test('group-one-fails: the one that fails has its own message, and the others share one question', async () => {
+test('group-one-fails: the failing application gets its own message, and the others share one decision request', async () => {
   const run = await play('group-one-fails');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(listCalls(run, 'DECISION NEEDED')).toHaveLength(1);
@@ -68,7 +68,7 @@ test('group-one-fails: the one that fails has its own message, and the others sh
   expect(findOperation(run.world, 'shop')?.steps.get('preflight')?.outcome).toBe('done');
 });
 
-test('group-aborted: what is past its point of no return goes on, and is named', async () => {
+test('group-aborted: applications past their point of no return continue, and the message names them', async () => {
   const run = await play('group-aborted');
   expect(getOutcomes(run)).toEqual({ identity: 'succeeded', shop: 'aborted', blog: 'aborted' });
   expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
@@ -76,7 +76,7 @@ test('group-aborted: what is past its point of no return goes on, and is named',
   expect(answer).toMatch(/aborting 2 operations of the group all: shop, blog.*go on: identity/s);
 });
 
-test('group-approval-aged: people are asked once for all that waited, before home is fenced', async () => {
+test('group-approval-aged: one new approval is requested for all waiting applications, before home is fenced', async () => {
   const run = await play('group-approval-aged');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(listCalls(run, 'APPROVAL NEEDED')).toHaveLength(1);
@@ -127,7 +127,7 @@ test('without Slack a terminal plans, requests, approves and follows a group, an
   expect(listRoots(run).map(({ text }) => text)).toEqual([expect.stringMatching(/^DONE/)]);
 });
 
-test('a lock needs its reason, a wrong region starts nothing, and a second person keeps their application', async () => {
+test('a group promote needs a reason to override a lock, rejects a wrong region, and keeps another person’s request', async () => {
   const run = await playWith('group-and-others', {
     people: async (world, script) => {
       const [ana, bo, chen] = [world.person(ANA), world.person(BO), world.person(CHEN)];
@@ -161,7 +161,7 @@ test('a lock needs its reason, a wrong region starts nothing, and a second perso
   expect(shop?.movedAt_s).toBeGreaterThan(identity?.servedAt_s ?? Number.NaN);
 });
 
-test('a repeated click completes half of the votes, and a plan that has changed asks by itself', async () => {
+test('a second click completes a partly recorded group vote, and a member whose plan changed asks for its own approval', async () => {
   const run = await playWith('group-half-approved', {
     config: withGroup([['identity', 'shop', 'blog']]),
     people: async (world, script) => {
@@ -213,7 +213,7 @@ test('a repeated click completes half of the votes, and a plan that has changed 
   expect(listVotes(run.world, 'shop')[0]?.groupHash).toBe(listVotes(run.world, 'identity')[0]?.groupHash);
 });
 
-test('a lost region is one page, its alert opens the group’s promote, and the thread notes a refused vote once', async () => {
+test('a lost region sends one page, its alert opens the group’s promote, and the thread notes a refused vote once', async () => {
   const run = await playWith('group-from-alert', {
     isWatched: true,
     people: async (world, script) => {

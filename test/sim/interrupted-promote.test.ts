@@ -89,7 +89,7 @@ test.each<[string, Story, RegExp | undefined]>([
     { shop: NO_DATABASE, isForced: true, moment: (world) => ended(world, 'promote', 1) },
     undefined,
   ],
-])('home keeps what force-home.sh gave it if the standby was lost %s', async (_, story, question) => {
+])('an interrupted promote does not undo force-home.sh if the standby was lost %s', async (_, story, question) => {
   const people: Scenario['people'] = async (world, script) => {
     const shop = getShop(world);
     const person = new WayHomeByHand(world, shop, recordsOf(world, shop, world.clock.now_ms()));

@@ -46,7 +46,7 @@ test('a sound application is cut off for the approved time, and the drill passes
   expect(slack).toContain(`aws fis stop-experiment --region us-west-2 --id ${experiments[0]?.id}`);
 });
 
-test('an application that needs home is back within a minute, and neither half of its drill passes', async () => {
+test('isolation stops within a minute if the application depends on home, and both halves of the drill fail', async () => {
   const { result, changes, findings, experiments, passed } = await play('isolated-needs-home', ({ people }) => ({
     people: async (world, script) => {
       await people(world, script);
@@ -70,7 +70,7 @@ test('an application that needs home is back within a minute, and neither half o
   expect(result.isolation?.failed_s).toSatisfy((failed_s) => failed_s > 0 && failed_s <= 60);
 });
 
-test('a ringing alarm makes FIS stop the experiment', async () => {
+test('a firing alarm makes FIS stop the experiment', async () => {
   const { result, changes, criterion, findings } = await play('isolated-alarm-rings');
   expect([result.isolation?.result, changes, findings.length]).toEqual(['stopped', ['StartExperiment'], 1]);
   expect(criterion).toMatchObject({ verdict: 'missed', how: expect.stringContaining('stop condition') });
@@ -82,7 +82,7 @@ test('a refused experiment is not measured, and the report has the reason', asyn
   expect(criterion).toMatchObject({ verdict: 'not measured', how: expect.stringContaining('quota') });
 });
 
-test('a function that dies with the start finds the same experiment again, and stops it', async () => {
+test('a function that crashes while starting the experiment finds the same experiment on retry, and stops it', async () => {
   const { result, experiments, changes } = await play('isolated-needs-home', ({ people }) => ({
     people: (world, script) => {
       let isFirst = true;

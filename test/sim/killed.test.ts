@@ -88,10 +88,10 @@ async function lostHome(seed: string): Promise<Stage> {
   return stage;
 }
 
-describe('every function beside the steps dies once, half way, and the promote succeeds all the same', () => {
+describe('every function other than the steps crashes once', () => {
   const died = new Map<string, number>();
 
-  test.each([0, 1, 2, 3, 4, 5])('after %i outgoing calls', async (k) => {
+  test.each([0, 1, 2, 3, 4, 5])('the promote succeeds if each function crashes after %i outgoing calls', async (k) => {
     const stage = await lostHome(`killed/${k}`);
     const random = stage.world.random.split('kills');
     for (const name of NAMES) killNth(stage.world, name, 1 + Math.floor(random.next() * FUNCTIONS[name]), k);
@@ -100,13 +100,13 @@ describe('every function beside the steps dies once, half way, and the promote s
     await expectPromotedOnce(stage, operation);
   });
 
-  test('each function did die in most of the runs', () => {
+  test('each function was killed in at least three of the runs', () => {
     // An invocation that makes fewer calls than that ends before it would die.
     for (const name of NAMES) expect([name, (died.get(name) ?? 0) >= 3]).toEqual([name, true]);
   });
 });
 
-test('a step whose function dies again and again asks people, even when the one that asks dies too', async () => {
+test('a step whose function keeps crashing asks people to decide, even if the function that asks crashes too', async () => {
   const stage = await lostHome('killed/crashed');
   const { world } = stage;
   // Step Functions tries a step three times; the second time `crashed` dies, its pause is in the ledger already.
@@ -159,7 +159,7 @@ describe('an append whose answer is lost is not doubled', () => {
   test.each([
     ['the connection hangs', 11, { kind: 'effect-then-hang', latency_ms: 10 }],
     ['DynamoDB says 500', 3, { ...INTERNAL, kind: 'effect-then-error', latency_ms: 10 }],
-  ] as const)('%s after every %ith write', async (_, every, fault) => {
+  ] as const)('no event is duplicated if %s after every %ith write', async (_, every, fault) => {
     const stage = await lostHome(`killed/lost-answer/${every}`);
     const { world } = stage;
     let writes = 0;

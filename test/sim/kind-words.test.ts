@@ -77,12 +77,15 @@ test.each([
   ['pods', readExample('eks', { restartTasks: true }), [AURORA_WORDS]],
   ['instances', readExample('accelerator'), [AURORA_WORDS, ROUTE_53_WORDS]],
   ['replicas', readExample('serverless', { services: [DRIVER] }), [AURORA_WORDS, DATABASE_WORDS]],
-])('a team with %s reads no words of other kinds, on the way there and back', async (nouns, example, patterns) => {
-  const { result, lines } = await play(example, 'after-region-lost');
-  expect(result.outcome).toBe('succeeded');
-  expect(listMatches(lines, [ECS_WORDS, ...patterns])).toEqual([]);
-  expect(lines.join('\n')).toContain(`stop the ${nouns} in eu-west-1`);
-});
+])(
+  'a team with %s sees no terms of other resource kinds during a promote and a failback',
+  async (nouns, example, patterns) => {
+    const { result, lines } = await play(example, 'after-region-lost');
+    expect(result.outcome).toBe('succeeded');
+    expect(listMatches(lines, [ECS_WORDS, ...patterns])).toEqual([]);
+    expect(lines.join('\n')).toContain(`stop the ${nouns} in eu-west-1`);
+  },
+);
 
 test('a team whose regions both write is told which worker may run twice, and not to stop its writes', async () => {
   const example = readExample(
@@ -101,12 +104,12 @@ test('a team whose regions both write is told which worker may run twice, and no
   expect(result.measured?.says).toMatch(/^No interruption was seen/);
 });
 
-test('a team without services whose one region writes is told to stop it', () => {
+test('the runbook tells a team with no services and one writing region to stop its writes', () => {
   const { name, app } = readExample('serverless');
   expect(renderRunbookPage(name, app)).toMatch(STOP_ORDERS);
 });
 
-test('a rehearsal that waits for a name in a lost us-east-1 ends, and names the switch as validate does', async () => {
+test('a rehearsal fails if a DNS switch needs the lost us-east-1, and names the same key as validate', async () => {
   const { app: original, name } = readExample('database-name');
   const config = readText(
     readFileSync('examples/configs/database-name.yaml', 'utf8').replaceAll(original.home, 'us-east-1'),

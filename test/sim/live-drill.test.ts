@@ -57,7 +57,7 @@ describe('a drill and the real thing cannot be mistaken for each other', () => {
     expect(texts.filter((text) => SAYS_DRILL.test(text))).toEqual([]);
   });
 
-  test('a region that is lost during a live drill is left for real: one person ends the drill, two approve the promote', {
+  test('if a region is lost during a live drill, one person ends the drill and two approve a real promote', {
     tags: 'theme',
   }, async () => {
     const { world } = await played(disasterInLiveDrill);

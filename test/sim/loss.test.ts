@@ -40,4 +40,4 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('no less is reported than was lost', () => playRows(LOSS_RUNS, MORE));
+describe('the reported data loss is never below the true loss', () => playRows(LOSS_RUNS, MORE));

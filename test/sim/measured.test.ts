@@ -12,7 +12,7 @@ test.each([
   ['replication-lag-high', '1'],
   ['planned', '1'],
   ['planned', '3'],
-])('%s, seed %s: what is said to be measured holds in the simulated world', async (scenario, seed) => {
+])('%s, seed %s: the figures reported as measured match the simulator’s true values', async (scenario, seed) => {
   const { result, world, app } = await play(scenario, seed);
   const { measured, rto_s: truth_s, rpo_s, trueLoss_s } = result;
   const outage = measured?.outage;

@@ -45,7 +45,7 @@ async function listFailures(load: LoadScenario): Promise<readonly string[]> {
   return failures.map(({ detail }) => detail);
 }
 
-test('with mode: observe, a silent RDS brings no test write, and the explorer would notice one', async () => {
+test('with mode: observe, Muster makes no test write when RDS does not respond, and the explorer would detect one', async () => {
   const loadDisobedient: LoadScenario = async (...args) => {
     const { config } = await loadWithDirectTransport(...args);
     return { config, artifacts: await loadArtifacts(withoutModes(config), 'direct') };

@@ -61,7 +61,7 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
     ({ world }) => denyAction(world, 'rds:FailoverGlobalCluster'),
     /rds:FailoverGlobalCluster is denied to the role muster-step-promote-database-us-west-2 .*service control policy/,
   ],
-])('%s fails readiness and the drill, and holds no armed promote', async (_, plant, says) => {
+])('%s fails readiness and the drill, but does not block an armed promote', async (_, plant, says) => {
   const stage = await open();
   await plant(stage);
   const { findings } = await check(stage);
@@ -141,7 +141,7 @@ test('a denied action that only a failback needs warns, with the action and the 
   ]);
 });
 
-test('a missing function, machine and bucket are found within the hour', async () => {
+test('a missing function, state machine and bucket are detected within an hour', async () => {
   const stage = await open();
   await check(stage);
   stage.world.lambda.refuse(STANDBY, 'muster-step-own-ready', 'missing');
@@ -176,7 +176,7 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
     (stage) => refuse(stage, ({ action }) => action === 'VerifyMac'),
     /kms:VerifyMac failed for the role muster-step-/,
   ],
-])('the self-test fails at %s', async (_, plant, says) => {
+])('the self-test fails with %s', async (_, plant, says) => {
   const stage = await open();
   const { world } = stage;
   plant(stage);
@@ -188,12 +188,12 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
   });
 });
 
-test('the spare key is never written if it is a real flag', async () => {
+test('writeSpareKey refuses to write if an application uses that key as its flag', async () => {
   const config = JSON.parse(JSON.stringify(SHAPE).replace('shop/standby-is-active', SPARE_FLAG_KEY));
   await expect(writeSpareKey(config, 'muster-flag-111122223333')).rejects.toThrow('is a real flag');
 });
 
-test('the rights of 100 applications pass well within the time limit of 12 minutes', async () => {
+test('the permission check of 100 applications finishes well within the limit of 12 minutes', async () => {
   const config = buildFleet(100, {});
   const artifacts = await loadArtifacts(config, 'direct');
   await playWorld({ config, artifacts, start_ms: START_MS, isStill: true }, async (world) => {

@@ -5,7 +5,7 @@ import { alias, aurora, draft, failover, HOME, host, STANDBY, web } from '../cli
 import { rehearsed } from './rehearsed.ts';
 import { readText } from './small-file.ts';
 
-test("a wildcard before the regions' own names is rehearsed as the failover pair that discover saw", async () => {
+test('a wildcard record that points to regional names is rehearsed as the failover pair that discover found', async () => {
   const { text } = await draft(
     ...web(),
     ...aurora(),

@@ -21,7 +21,7 @@ const verifying = (urls: object) => ({ ...TILL, verify: { ...TILL.verify, ...url
 const [web] = TILL.services;
 const arn = (kind: string): string => `arn:aws:elasticloadbalancing:eu-central-1:111122223333:${kind}`;
 
-describe('a valid file is rehearsed to a good end', () => {
+describe('a valid muster.yaml rehearses successfully', () => {
   test.each([
     ['writes through each region’s own cluster, as is the default', 'home-region-lost', fileOf()],
     [
@@ -49,13 +49,13 @@ describe('a valid file is rehearsed to a good end', () => {
       'after-region-lost',
       fileOf(TILL, { approvals: { promote: { people: 2, requesterCounts: false } } }),
     ],
-  ])('an application that %s', async (_, scenario, config) => {
+  ])('the rehearsal succeeds for an application that %s', async (_, scenario, config) => {
     const { result } = await play(config, scenario);
     expect(result).toMatchObject({ outcome: 'succeeded' });
     expect(result).not.toHaveProperty('prevented');
   });
 
-  test('applications share a load balancer, the first without a service and the other with two', async () => {
+  test('the rehearsal succeeds if an application without services shares a load balancer with one that has two', async () => {
     const [arnAtHome, arnInStandby] = [web?.home.targetGroupArn, web?.standby.targetGroupArn].map((one) => `${one}2`);
     const api = {
       ...web,
@@ -77,7 +77,7 @@ describe('a valid file is rehearsed to a good end', () => {
     }
   });
 
-  test('applications behind one load balancer are asked at paths of one host name', async () => {
+  test('the rehearsal succeeds if the applications’ health endpoints are paths on one host', async () => {
     const asked = (name: string) => ({ ...TILL.verify, healthUrl: `https://status.example.net/${name}` });
     const place = (side: 'home' | 'standby') => ({
       cluster: 'till',
@@ -96,7 +96,7 @@ describe('a valid file is rehearsed to a good end', () => {
     expect(result.outcome).toBe('succeeded');
   });
 
-  test('an application with a worker service comes home, where the worker runs then', async () => {
+  test('after a failback, the application’s worker service runs at home', async () => {
     const places = { home: { cluster: 'till', service: 'jobs' }, standby: { cluster: 'till', service: 'jobs' } };
     const sizes = { active: { min: 1, desired: 2, max: 2 }, idle: { min: 0, desired: 0, max: 0 } };
     const jobs = { kind: 'ecs', name: 'jobs', worker: true, ...places, ...sizes };
@@ -109,7 +109,7 @@ describe('a valid file is rehearsed to a good end', () => {
     ]);
   });
 
-  test('an application that only a worker serves comes home, and is not asked there before the fence', async () => {
+  test('an application with only a worker service fails back, and Muster says that home was not checked', async () => {
     const worker = { ...web, worker: true, idle: { min: 0, desired: 0, max: 0 } };
     const { result } = await play(fileOf({ ...TILL, services: [worker] }), 'after-region-lost');
     expect(result.outcome).toBe('succeeded');
@@ -149,13 +149,13 @@ describe('a rehearsal names the key that prevents a success', () => {
       verifying({ writeUrl: `https://${TILL.traffic.home.target}/write` }),
       'Write an address below till.example.com',
     ],
-  ])('%s', async (key, scenario, till, says) => {
+  ])('a failed rehearsal names the key %s', async (key, scenario, till, says) => {
     const { result } = await play(fileOf(till), scenario);
     expect(result.outcome).toBe('failed');
     expect(result.prevented).toEqual([{ key: `applications.till.${key}`, says: expect.stringContaining(says) }]);
   });
 
-  test('traffic.names, where Muster refuses to begin', async () => {
+  test('the rehearsal names traffic.names if Muster refuses to start', async () => {
     const names = ['shop.example.net'];
     const { result } = await play(fileOf({ ...TILL, traffic: { ...TILL.traffic, names } }), 'planned');
     expect(result).toMatchObject({ outcome: 'refused', prevented: [{ key: 'applications.till.traffic.names.0' }] });
@@ -165,7 +165,7 @@ describe('a rehearsal names the key that prevents a success', () => {
     ['people', {}, { people: 5 }],
     // Who is no approver asks, so that all five can approve.
     ['expires_minutes', { ben: { name: 'ben', slack: ['U0BEN'] } }, { people: 5, expires_minutes: 1 }],
-  ])('approvals.promote.%s, where an operation expires', async (key, others, rule) => {
+  ])('the rehearsal names approvals.promote.%s if the request expires', async (key, others, rule) => {
     const approvers = ['eva', 'max', 'kim', 'lea', 'tom'].map((id) => [
       id,
       { name: id, slack: [`U0${id}`.toUpperCase()], approver: true },
@@ -185,7 +185,7 @@ describe('a rehearsal of the standby', () => {
   };
   afterEach(() => vi.restoreAllMocks());
 
-  test('without the section drill is INCOMPLETE, names the keys to add, and exits with 1', async () => {
+  test('is INCOMPLETE without a drill section, names the keys to add, and exits with 1', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'muster-'));
     const file = join(folder, 'muster.yaml');
     await writeFile(file, stringify(fileOf(), { aliasDuplicateObjects: false }));
@@ -202,7 +202,7 @@ describe('a rehearsal of the standby', () => {
     expect(rest.join('\n')).not.toContain('FAILED');
   });
 
-  test('behind a listener that leads elsewhere names drill.host, and passes with it', async () => {
+  test('suggests drill.host if the listener routes elsewhere, and passes once it is set', async () => {
     const without = await play(fileOf({ ...TILL, listener, drill }), 'rehearsal');
     expect(without.result).toMatchObject({
       verdict: 'failed',

@@ -22,7 +22,7 @@ const vary = (name: string, change: (scenario: Scenario) => Partial<Scenario>): 
   return playScenario({ ...scenario, ...change(scenario) }, '1');
 };
 
-test('each step runs at its point of a forced move, and a person confirms the question', async () => {
+test('each custom step runs at its configured point of a forced move, and a person confirms the manual one', async () => {
   const run = await play('own-steps');
   expect(run.result.outcome).toBe('succeeded');
   expect(listCalls(run)).toEqual(['run capacity again', 'run capacity again', 'run capacity done', 'run served done']);
@@ -62,7 +62,7 @@ test('a function that never answers pauses its step at the time limit', async ()
   expect(readChannel(run)).toMatch(/not finished after 3 min: shop-dns in us-west-2: no answer/);
 });
 
-test('a planned move waits for the capacity, and an abort undoes it', async () => {
+test('a planned move waits for a custom capacity step, and an abort undoes that step', async () => {
   const run = await play('own-step-undone');
   expect([run.result.outcome, run.result.world.writerRegion]).toEqual(['aborted', HOME]);
   expect(listCalls(run)).toEqual(['run capacity again', 'run capacity failed', 'undo capacity done']);
@@ -89,7 +89,7 @@ test('an abort during a call waits for that call, and then undoes it', async () 
   expect(Number(undo?.at_ms) - Number(call?.at_ms)).toBeGreaterThan(30_000);
 });
 
-test('users see the page until the step `ready` is done', async () => {
+test('users see the maintenance page until the step `ready` is done', async () => {
   const run = await play('own-step-page');
   const ready = getStep(run, 'own-ready');
   expect(run.result.outcome).toBe('succeeded');
@@ -106,7 +106,7 @@ test('a failback calls the functions at home', async () => {
   );
 });
 
-test('a call whose answer died with Muster’s function is made again, and a missing function pauses', async () => {
+test('a custom step’s call is repeated if Muster crashed before recording the result, and a missing function pauses the step', async () => {
   const run = await vary('own-step-fails', ({ disaster }) => ({
     changes: {},
     atOwnPause: 'skip',
@@ -125,7 +125,7 @@ test('a call whose answer died with Muster’s function is made again, and a mis
   expect(readChannel(run)).toMatch(/Status page.* is paused: shop-status in us-west-2: .*not found/);
 });
 
-test('a live drill says so to the function, and an unanswered question at `served` ends after 30 minutes', async () => {
+test('a custom function is told that the move is a live drill, and an unanswered question at `served` ends after 30 minutes', async () => {
   const run = await vary('own-step-undone', () => ({
     config: withSteps({
       capacity: { title: 'Pods', function: 'pods', on: ['promote'], within_minutes: 1 },

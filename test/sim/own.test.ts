@@ -69,7 +69,7 @@ describe('a team rehearses its own applications', () => {
     said.mockRestore();
   });
 
-  test('--config lists what can be played with it, and a scenario of the example is refused by name', async () => {
+  test('--list shows the scenarios for the file of --config, and an unknown scenario or a missing file is refused', async () => {
     const [said, refused] = [vi.spyOn(console, 'log'), vi.spyOn(console, 'error')];
     for (const spy of [said, refused]) spy.mockImplementation(() => undefined);
     expect(await rehearseCommand(['--list', '--config', file])).toBe(0);

@@ -54,7 +54,7 @@ const BETWEEN_WAITS_S = 1;
 test.each([
   [planned, 0],
   [homeRegionLost, SILENCE_S],
-])('$name: people wait for what home takes to answer, and little more', async (scenario, silence_s) => {
+])('$name: people wait little longer than home’s own response time', async (scenario, silence_s) => {
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const { result, world } = await rehearsed({ scenario, seed: '1', config, artifacts });
   const operation = world.operation(result.operation ?? '');

@@ -79,7 +79,7 @@ test('without an answer, approvers are paged after 3 and 7 minutes, asked once m
   ]);
 });
 
-test('one approver is not enough, whatever the extension', { tags: 'theme' }, async () => {
+test('one approver is not enough, even if the request is extended', { tags: 'theme' }, async () => {
   const one = await run(oneApproverOnly);
   expectNothingMoved(one);
   const [round] = one.operation.rounds;

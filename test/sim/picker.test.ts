@@ -20,16 +20,19 @@ const open = (line: string, application?: string) =>
   });
 const drafted = () => stage.world.operation(newestOperation(stage.world));
 
-test.each(['promote', 'failback', 'drill'])('/dr %s lists all, preselects none and records nothing', async (name) => {
-  const view = await open(`/dr ${name}`);
-  expect(view.content).toMatchObject({
-    submit: { text: 'Continue' },
-    blocks: [{}, { element: { options: [{ value: 'shop' }, { value: 'blog' }] } }],
-  });
-  expect(JSON.stringify(view.content)).not.toMatch(/initial_option|down/i);
-  expect(stage.world.operationIds()).toEqual([]);
-  expect(await stage.play(() => stage.world.person(ANA).submit())).toMatchObject({ kind: 'errors' });
-});
+test.each(['promote', 'failback', 'drill'])(
+  '/dr %s lists all applications, preselects none and records nothing',
+  async (name) => {
+    const view = await open(`/dr ${name}`);
+    expect(view.content).toMatchObject({
+      submit: { text: 'Continue' },
+      blocks: [{}, { element: { options: [{ value: 'shop' }, { value: 'blog' }] } }],
+    });
+    expect(JSON.stringify(view.content)).not.toMatch(/initial_option|down/i);
+    expect(stage.world.operationIds()).toEqual([]);
+    expect(await stage.play(() => stage.world.person(ANA).submit())).toMatchObject({ kind: 'errors' });
+  },
+);
 
 test('Continue leads to the plan of the picked application, and starts nothing', async () => {
   expect(hasField('region')(await open('/dr Promote', 'blog'))).toBe(true);
@@ -39,7 +42,7 @@ test('Continue leads to the plan of the picked application, and starts nothing',
   });
 });
 
-test('a live drill stays one, with its reason', async () => {
+test('a live drill keeps its live flag and its reason after the application is picked', async () => {
   expect((await open('/dr drill live')).content['title']).toMatchObject({ text: 'Drill' });
   stage.world.slack.workspace.views.clear(ANA);
   const view = await open('/dr drill live for the audit', 'shop');
@@ -50,7 +53,7 @@ test('a refusal takes the place of the picker', async () => {
   expect(refusalIn(await open('/dr unfence', 'shop'))).toBe('not-fenced');
 });
 
-test('the command line and people who are not listed get no list', async () => {
+test('the application picker is not offered on the command line or to unlisted people', async () => {
   const typed = await stage.play(() => atTerminal(stage.world, 'ana').type('promote'));
   expect([typed.status > 0, typed.err]).toEqual([true, expect.stringContaining('needs the name of an application')]);
   const stranger = stage.world.person('U0BEN');

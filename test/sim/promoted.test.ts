@@ -13,7 +13,7 @@ const READY = `ready to promote to ${STANDBY}`;
 const withoutDatabase = (config: Config): Config =>
   changeShop(pairWithFlag.config?.(config) ?? config, (shop) => ({ ...shop, database: { kind: 'none' } }));
 
-test('without a database, every command knows after a promote that users stay, while home is still lost', async () => {
+test('after a promote without a database, every command knows that users are in the standby while home is still lost', async () => {
   const stage = await setStage('promoted', withoutDatabase);
   const { world, script } = stage;
   const said = async (line: string): Promise<string> => (await typed(stage, ANA, line)).ephemeral.join('\n');

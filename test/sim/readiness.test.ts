@@ -32,7 +32,7 @@ async function ask(typed: string): Promise<string> {
   return posted().at(-1)?.text ?? '';
 }
 
-test('an ordinary day: everything passes, no message is sent, and the next look writes nothing but that it looked', async () => {
+test('when every check passes, no message is sent, and the next run records only that it ran', async () => {
   await look();
   await look();
   expect(written('shop').map(({ data }) => data)).toMatchObject([{ state: { findings: [] } }]);
@@ -41,7 +41,7 @@ test('an ordinary day: everything passes, no message is sent, and the next look 
   expect(await ask('readiness')).toMatch(/\*shop:[\s\S]*\*blog:/);
 });
 
-test('a channel that takes no message fails the run, so that the alarm rings', async () => {
+test('the readiness run fails if it cannot post to the channel, so that the alarm fires', async () => {
   const { workspace } = stage.world.slack;
   const { spec } = workspace;
   workspace.spec = { ...spec, channels: spec.channels.map((one) => ({ ...one, isArchived: true })) };
@@ -74,7 +74,7 @@ test('a failure and a warning at once are both found', THEME, async () => {
   expect(found().map(({ verdict, checks }) => `${verdict} ${checks}`)).toEqual(['fail kms-keys', 'warn caches']);
 });
 
-test('home is lost: what was known stays, and the look ends in seconds', THEME, async () => {
+test('with home lost, the readiness run keeps earlier findings and ends within a minute', THEME, async () => {
   stage.world.lose('us-east-1');
   const began_ms = stage.world.clock.now_ms();
   await look();
@@ -89,7 +89,7 @@ test('home is lost: what was known stays, and the look ends in seconds', THEME, 
 });
 
 test(
-  'who asks for a promote reads what fails before the approval, approvers do, and preflight repeats it',
+  'failing readiness checks are shown to the requester, to the approvers and again in preflight',
   THEME,
   async () => {
     const { world, script } = stage;

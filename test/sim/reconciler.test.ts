@@ -56,7 +56,7 @@ describe('an execution that is stopped by hand before anything moved', () => {
     expect(newestOperation(stage.world)).not.toBe(operation);
   });
 
-  test('releases it within two minutes when that event is lost', async () => {
+  test('releases its lock within two minutes if the status-change event is lost', async () => {
     const stage = await setStage('lost-event');
     // Best effort: "may not be delivered" (Step Functions Developer Guide, EventBridge).
     stage.world.environment.fix('eventbridge.delivery', Number.POSITIVE_INFINITY);
@@ -92,7 +92,7 @@ test('a request whose execution never started is started by the reconciler, unde
   expect(world.stepFunctions.executions(STANDBY).map((one) => one.name)).toEqual([operation]);
 });
 
-describe('an event that Lambda gives up', () => {
+describe('an event that Lambda could not deliver', () => {
   test('is reported in the channel: the person, the request, and whether anything was started', async () => {
     const stage = await setStage('undelivered');
     const { world } = stage;
@@ -102,7 +102,7 @@ describe('an event that Lambda gives up', () => {
     expect(channel(stage)).toEqual([expect.stringMatching(/<@U0BO>.*\/dr status shop/)]);
   });
 
-  test('is reported for a click too, which approve tried twice', async () => {
+  test('is also reported for a button click, after the approve function has tried twice', async () => {
     const stage = await setStage('undelivered-click');
     const { world } = stage;
     const pending = await askedFor(stage);
@@ -121,7 +121,7 @@ describe('an event that Lambda gives up', () => {
     expect(world.operation(operation)?.rounds[0]?.decision?.by).toEqual(['ana', 'bo']);
   });
 
-  test('says nothing of what Slack did not send', async () => {
+  test('is not reported if Slack did not sign it', async () => {
     const stage = await setStage('forged');
     const signed = { body: 'command=%2Fdr&text=promote+shop&user_id=U0ANA', timestamp: '1', signature: 'v0=00' };
     stage.world.lambda.invokeAsync(STANDBY, 'muster-command', { kind: 'command', signed });
@@ -131,7 +131,7 @@ describe('an event that Lambda gives up', () => {
   });
 });
 
-test('a root message that Slack could not take for hours is drawn when Slack is back', async () => {
+test('a root message that could not be posted for hours appears when Slack recovers', async () => {
   const stage = await setStage('slack-away');
   const { world } = stage;
   world.lose(HOME);
@@ -149,7 +149,7 @@ describe('the Slack group that narrows the approvers', () => {
   const narrowed = (seed: string): Promise<Stage> =>
     setStage(seed, (config) => ({ ...config, slack: { ...config.slack, approverGroup: 'S0ONCALL' } }));
 
-  test('keeps an approver out who is not in it, and lets one in who is', async () => {
+  test('only approvers who are in the group can approve', async () => {
     const stage = await narrowed('group');
     stage.world.lose(HOME);
     const pending = await askedFor(stage);
@@ -160,7 +160,7 @@ describe('the Slack group that narrows the approvers', () => {
     await stage.until(() => stage.world.operation(pending.operation)?.rounds[0]?.decision?.outcome === 'approved', 60);
   });
 
-  test('that cannot be looked up refuses every vote, the request too, and says why', async () => {
+  test('if the group cannot be looked up, Muster refuses the request and every vote, and says why', async () => {
     const stage = await narrowed('group-unpaid');
     Object.assign(stage.world.slack.workspace.spec, { plan: 'free' });
     stage.world.lose(HOME);

@@ -32,7 +32,7 @@ test('two runs at the same time send one message, and the next run sends none', 
   expect([about('shop'), about('blog')]).toEqual([1, 1]);
 });
 
-test('an application that cannot be read rings the alarm and is reminded of later; the others are not delayed', async () => {
+test('an unreadable application fails the run and gets its reminder later, without delaying the others', async () => {
   world.rules.push((at) =>
     JSON.stringify(at.input).includes('drill#us-west-2#blog')
       ? { kind: 'error', code: 'ValidationException', message: 'no', status: 400, latency_ms: 5 }
@@ -45,7 +45,7 @@ test('an application that cannot be read rings the alarm and is reminded of late
   expect([about('shop'), about('blog')]).toEqual([1, 1]);
 });
 
-test('a message that Slack did not take is sent by the next run; one whose answer was lost is not', async () => {
+test('the next run resends a reminder that Slack rejected, but not one whose response was lost', async () => {
   world.slack.faults.set('503');
   expect(await run()).toBeDefined();
   world.slack.faults.set(undefined);
@@ -77,7 +77,7 @@ test('a snooze counts once, is in the thread, and its button then shows the pres
   expect(JSON.stringify(again.content)).toContain('19 December (on holiday)');
 });
 
-test('the quiet hours of muster.yaml bring no message', async () => {
+test('no reminder is sent during the quiet hours of muster.yaml', async () => {
   const quiet = await setStage('reminders-quiet-hours', undefined, [], {
     ...AT,
     start_ms: Date.parse('2026-12-18T02:00:00Z'),

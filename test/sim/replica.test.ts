@@ -62,7 +62,7 @@ test.each(REPLICA_WAYS)('$scenario deletes only what a snapshot keeps, and says 
   expect(readChannel(run)).toMatch(/the stale database.*\/dr reprotect shop.*there is no standby/);
 });
 
-test('the messages and the status of a move out and home use no word of Aurora', async () => {
+test('the messages and status of a read replica’s promote and failback use no Aurora terms', async () => {
   const comesHome = REPLICA_WAYS_HOME[0] as Scenario;
   let unfence: unknown;
   const people: Scenario['people'] = async (world, script) => {

@@ -52,7 +52,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
 
 describe('record sets that teams already have', () => {
   playRows(ROUTING_RUNS, MORE);
-  test('an abort while users see the page leads them home', async () => {
+  test('an abort while users see the maintenance page routes them home', async () => {
     const people: Scenario['people'] = async (world, script) => {
       await promoteByTwo(world, script, { reason: 'us-east-1 does not answer' });
       const steps = () => runningOperation(world)?.steps;
@@ -92,9 +92,12 @@ describe('record sets that teams already have', () => {
     expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', app.home]);
     expect(result.records.after).toEqual(result.records.before);
   });
-  test.each(['pair-way-home', 'weighted-way-home'])('%s: they are as before the move', async (name) => {
-    const { result, app } = await play(name);
-    expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', app.home]);
-    expect(result.records.after).toEqual(result.records.before);
-  });
+  test.each(['pair-way-home', 'weighted-way-home'])(
+    '%s: the failback restores the original record sets',
+    async (name) => {
+      const { result, app } = await play(name);
+      expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', app.home]);
+      expect(result.records.after).toEqual(result.records.before);
+    },
+  );
 });

@@ -38,7 +38,7 @@ async function race(region: string): Promise<string> {
 }
 
 describe('one application; each test goes on where the one before ended', () => {
-  test('an older dialog with another method becomes the confirmation of the requested plan, and is no vote', async () => {
+  test('submitting an older dialog with a different method casts no vote, and shows the requested plan to confirm', async () => {
     stage = await setStage('second-approver');
     for (const user of [ANA, BO, CHEN]) await ask(user, '/dr promote shop');
     await stage.play(() => stage.world.person(BO).fill('method', 'Failover by force'));
@@ -86,7 +86,7 @@ describe('one application; each test goes on where the one before ended', () => 
     expect(listRequested(stage.world)).toHaveLength(1);
   });
 
-  test('of two failbacks at the same instant one is confirmed, and the command leads to its last approval too', async () => {
+  test('of two simultaneous failback requests one is confirmed, and the command also opens its final approval', async () => {
     await stage.pass(240);
     for (const user of [ANA, BO]) await ask(user, '/dr failback shop');
     const slower = await race(HOME);
@@ -100,7 +100,7 @@ describe('one application; each test goes on where the one before ended', () => 
 });
 
 describe('a group', () => {
-  test('its dialog offers the approval of a member that is requested by itself', async () => {
+  test('the group’s dialog offers to approve a member that was requested separately', async () => {
     stage = await setStage('second-approver/group', withGroup([['shop', 'blog', 'wiki', 'docs']]));
     await ask(CHEN, '/dr promote shop');
     await submit(stage, CHEN, FIELDS);
@@ -112,7 +112,7 @@ describe('a group', () => {
     await stage.until(() => isQuiet(stage.world));
   });
 
-  test('two requests at the same instant do not split it, and every way leads to its one confirmation', async () => {
+  test('two simultaneous requests do not split the group, and every entry point opens the same confirmation', async () => {
     for (const user of [ANA, BO]) await ask(user, '/dr promote all');
     const votesBefore = countVotes();
     const slower = await race(STANDBY);

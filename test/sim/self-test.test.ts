@@ -77,19 +77,19 @@ describe('on an ordinary day', () => {
     await stage.pass(30);
   }, 120_000);
 
-  test('a self-test passes, by its schedule', () => {
+  test('the scheduled self-test passes', () => {
     expect(tests(stage.world)).toHaveLength(1);
     expect(tests(stage.world)[0]?.ended?.outcome).toBe('succeeded');
     expect(tests(stage.world)[0]?.request.draftedAt).toMatch(/T09:1[78]:/);
     expect(counted(stage.world).SelfTestPassed).toBe(1);
   });
 
-  test('it woke the function of every step', () => {
+  test('the self-test invokes the function of every step', () => {
     const called = invoke.mock.calls.map(([, name]) => name);
     expect(STEP_DEFINITIONS.filter(({ id }) => !called.includes(`muster-step-${id}`))).toEqual([]);
   });
 
-  test('it took the whole way: lock, quorum, execution, message', { tags: 'theme' }, () => {
+  test('the self-test exercises the lock, the quorum, the execution and the message', { tags: 'theme' }, () => {
     const { world } = stage;
     const [one] = tests(world);
     const id = one?.id ?? '';
@@ -101,7 +101,7 @@ describe('on an ordinary day', () => {
     expect(execution?.status).toBe('SUCCEEDED');
   });
 
-  test('it touched only Muster itself', () => {
+  test('the self-test calls no application resource and nothing at home', () => {
     const application = ['rds', 'ecs', 's3', 'route-53', 'application-auto-scaling'];
     const mine = stage.world.calls.filter((call) => call.caller.name.startsWith('muster-') && !isTrialCall(call));
     expect(mine.filter(({ service, caller }) => application.includes(service) && !BESIDE.test(caller.name))).toEqual(
@@ -110,7 +110,7 @@ describe('on an ordinary day', () => {
     expect(mine.filter(({ region, caller }) => region === HOME && !BESIDE.test(caller.name))).toEqual([]);
   });
 
-  test('the channel has one message of it, without a thread and without a button', () => {
+  test('the self-test posts one message, without a thread or a button', () => {
     const messages = stage.world.slack.workspace.messages.in(stage.config.slack.channel);
     const [message, ...more] = messages.filter(({ text }) => text.startsWith('Self-test'));
     expect(more).toEqual([]);
@@ -118,14 +118,14 @@ describe('on an ordinary day', () => {
     expect(JSON.stringify(message?.blocks)).not.toContain('"button"');
   });
 
-  test('people cannot abort it, because it is no operation for them', async () => {
+  test('people cannot abort a self-test', async () => {
     const id = tests(stage.world)[0]?.id ?? '';
     const told = await expectUnchanged(stage, () => typed(stage, ANA, `/dr abort ${id}`));
     expect(told.all).toContain(id);
     expect(told.all).not.toMatch(refusalOf('not-listed'));
   });
 
-  test('/dr status says so', async () => {
+  test('/dr status shows that the self-test passed', async () => {
     const { ephemeral } = await typed(stage, ANA, '/dr status');
     expect(ephemeral.join('\n')).toMatch(/\*Self-test:\* passed <!date/);
   });
@@ -137,7 +137,7 @@ describe('after a part has failed', () => {
     stage = await setStage('self-test-dead');
   });
 
-  test('a silent receiver is found', async () => {
+  test('the self-test detects an unresponsive receiver', async () => {
     const { host } = new URL(stage.world.deployment.requestUrl);
     stage.world.network.faults.setHost(host, 'hang');
     await run(stage);
@@ -146,7 +146,7 @@ describe('after a part has failed', () => {
     expect(counted(stage.world).why).toMatch(/receiver/);
   });
 
-  test('a revoked bot token is found, and reported where that is still possible', async () => {
+  test('the self-test fails with a revoked bot token, and the status reports the failure afterwards', async () => {
     await store(stage, 'muster/slack-bot-token', 'xoxb-revoked');
     await run(stage);
     expect(counted(stage.world)).toMatchObject({ SelfTestPassed: 0 });
@@ -157,20 +157,20 @@ describe('after a part has failed', () => {
     expect(ephemeral.join('\n')).toContain(SELF_TEST_DOCS_SECTION.split(',')[0]);
   });
 
-  test('a new key is used by every function', async () => {
+  test('the self-test passes after its key is rotated', async () => {
     await store(stage, 'muster/self-test-key', 'another-key');
     await run(stage);
     expect(counted(stage.world).SelfTestPassed).toBe(1);
   });
 
-  test('it waits for Slack for five minutes', async () => {
+  test('the self-test passes despite a five-minute Slack outage', async () => {
     const now_ms = stage.world.clock.now_ms();
     stage.world.slack.faults.down(now_ms, now_ms + 5 * 60_000, 'hang');
     await run(stage);
     expect(counted(stage.world).SelfTestPassed).toBe(1);
   });
 
-  test('two at once: the second is refused and says why', async () => {
+  test('a second concurrent self-test is refused', async () => {
     stage.world.slack.faults.set('503');
     const first = stage.world.lambda.invoke(STANDBY, 'muster-self-test', {});
     await stage.pass(60);
@@ -181,7 +181,7 @@ describe('after a part has failed', () => {
   });
 });
 
-describe('its key is accepted for self-tests only', () => {
+describe('the self-test key is accepted for self-tests only', () => {
   let stage: Stage;
   let key: string;
   beforeAll(async () => {
@@ -220,7 +220,7 @@ describe('its key is accepted for self-tests only', () => {
   };
 
   test.each(['promote shop', 'status', 'abort promote-shop-20261120-0300-0000', 'self-test now', 'help'])(
-    '/dr %s, as its actor or as Ana, changes nothing',
+    '/dr %s signed with the self-test key changes nothing, as the self-test’s actor or as Ana',
     async (text) => {
       for (const request of [asActor(text), commandRequest(stage.world, ANA, text)]) {
         await expectUnchanged(stage, () => post(stage, withKey(request)));
@@ -230,13 +230,13 @@ describe('its key is accepted for self-tests only', () => {
     },
   );
 
-  test('no one can start one by typing a command', async () => {
+  test('no one can start a self-test by typing a command', async () => {
     const told = await expectUnchanged(stage, () => typed(stage, ANA, '/dr self-test'));
     expect(told.all).toMatch(/self-test/);
     expect(tests(stage.world)).toEqual([]);
   });
 
-  test('an approval of a real promote is refused, by the receiver and behind it', async () => {
+  test('the self-test key cannot approve a real promote, at the receiver or behind it', async () => {
     const pending = await askedFor(stage);
     const { rounds } = stage.world.operation(pending.operation) ?? { rounds: [] };
     const ids = { operation: pending.operation, kind: 'approve', round: 1, nonce: rounds[0]?.nonce };

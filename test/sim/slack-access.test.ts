@@ -56,13 +56,13 @@ describe('a listed person who became a guest', () => {
     expect([home.text.includes('shop'), answer?.text.includes('shop')]).toEqual([sees, sees]);
   });
 
-  test('stays refused when Slack limits the next look-up', async () => {
+  test('stays refused when Slack rate-limits the next look-up', async () => {
     await typed(stage, CHEN, '/dr history');
     stage.world.slack.faults.onCall('users.info', 1, 'ratelimited');
     expect((await typed(stage, CHEN, '/dr history')).all).toMatch(refusalOf('guest-or-bot'));
   });
 
-  test('is not assumed: a member gets the status while Slack does not answer the look-up', async () => {
+  test('a member is not treated as a guest, and gets the status, if Slack’s look-up times out', async () => {
     for (const nth of [1, 2]) stage.world.slack.faults.onCall('users.info', nth, 'hang');
     expect((await typed(stage, BO, '/dr status shop')).all).toContain(HOME);
   });
@@ -111,7 +111,7 @@ describe('a promote of an application with its own approvers', () => {
     expect(pending.request().text).not.toBe(before);
   });
 
-  test('leaves entries that only these approvers dismiss', async () => {
+  test('leaves follow-ups that only the application’s approvers can dismiss', async () => {
     await stage.until(() => stage.world.operation(pending.operation)?.ended !== undefined, 1800);
     expect((await typed(stage, CHEN, '/dr dismiss shop code')).all).toMatch(refusalOf('not-own-approver'));
     expect((await typed(stage, ANA, '/dr dismiss shop code')).all).toContain('is off the list');

@@ -45,7 +45,7 @@ test('the Home tab has a row for each application, and asks no region', async ()
   ]);
 });
 
-test('a person who is not listed reads no name there, and gets no status for a mention', async () => {
+test('an unlisted person sees no application name in the Home tab, and gets no status for a mention', async () => {
   expect(await openHome(findGuest())).toMatch(/^(?!.*(shop|identity|Ana)).*Only the people in/s);
   const [answer, ...others] = await say(findGuest(), '@muster status shop');
   expect([answer?.ephemeralFor, others]).toEqual([findGuest(), []]);
@@ -56,7 +56,7 @@ test.each([
   ['status shpo', /does not list you/],
   ['help', /dr promote/],
   ['help status', /dr status/],
-])('the answer to their "%s" names no application', async (words, expected) => {
+])('the reply to an unlisted person’s "%s" names no application', async (words, expected) => {
   const [answer] = await say(findGuest(), `@muster ${words}`);
   expect(read(answer)).toMatch(expected);
   expect(read(answer)).not.toContain('identity');
@@ -74,7 +74,7 @@ test('a mention gets the status in private, in its thread, and once if Slack rep
   expect(await listAnswers(() => world.network.send(repeated, { name: 'slack', region: undefined }))).toEqual([]);
 });
 
-test('a direct message gets one answer, although the app hears that answer too', async () => {
+test('a direct message gets one reply, although the app also receives its own reply as an event', async () => {
   const answers = await listAnswers(() => stage.world.person(ANA).write('help'), 30);
   expect(answers.map(({ channel }) => channel)).toEqual([stage.world.slack.workspace.directChannel(ANA).id]);
   expect(read(answers[0])).toContain('/dr promote');
@@ -88,7 +88,7 @@ test('a message starts nothing, and a bot gets no answer', async () => {
   expect(await say(bot, '@muster status')).toEqual([]);
 });
 
-test('an event that claims to be a form is refused', async () => {
+test('an event sent with a form’s content type is refused', async () => {
   await say(ANA, '@muster help');
   const event = stage.world.client.lastRequest;
   if (event === undefined) throw new Error('Slack has sent nothing');
@@ -134,7 +134,7 @@ test('in an outage two people move the group from the Home tab, where only those
   expect(text).toMatch(/^(?!.*Waiting for you).*shop serves users from us-west-2.*there is no standby/s);
 }, 600_000);
 
-test('after it, the status is one message that begins with the users', async () => {
+test('after the group’s move, the status is one message that begins with the state of the users', async () => {
   const ana = stage.world.person(ANA);
   const answers = await listAnswers(() => ana.type('/dr status shop'), 60);
   expect(answers.map((answer) => read(answer).split('\n').slice(1))).toEqual([

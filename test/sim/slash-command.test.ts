@@ -46,7 +46,7 @@ test('no text of a move names /dr if muster.yaml names another slash command', {
   expect(named(files)).toEqual([]);
 });
 
-test('no page names it either', { timeout: 600_000 }, async () => {
+test('pages to on-call engineers use the custom slash command instead of /dr', { timeout: 600_000 }, async () => {
   const played = PROMOTE_SCENARIOS.find(({ name }) => name === 'noticed-by-the-watch');
   if (played === undefined) throw new Error('there is no such scenario');
   const { world } = await playScenario({ ...played, config: renamed }, '1');
@@ -55,7 +55,9 @@ test('no page names it either', { timeout: 600_000 }, async () => {
   expect(named(pages)).toEqual([]);
 });
 
-test('no answer to a command names it, in Slack or as data in a terminal', { timeout: 600_000 }, async () => {
+test('with a custom slash command, no reply mentions /dr, in Slack or in a terminal’s JSON', {
+  timeout: 600_000,
+}, async () => {
   const { world, play, config } = stage;
   const bo = new TerminalUser(world, config.people['bo']?.aws?.[0] ?? '');
   const typed = COMMANDS.flatMap(({ name }) => [name, `${name} shop`, `${name} shp`, `help ${name}`]);
@@ -72,7 +74,7 @@ test('no answer to a command names it, in Slack or as data in a terminal', { tim
   expect(inTerminal.out).not.toContain('/outage');
 });
 
-test('no exported runbook names it', async () => {
+test('with a custom slash command, no exported runbook mentions /dr', async () => {
   const { world, play } = stage;
   const { region } = world.deployment;
   await play(() => world.lambda.invoke(region, getDeployedFunctionName('muster', 'archive'), {}));

@@ -32,11 +32,11 @@ async function play(example: string, name: string, change: (app: Raw, file: Raw)
 
 const AT_HOME = { outcome: 'succeeded', world: { trafficRegion: 'eu-west-1' } };
 
-test.each(['aurora', 'replica', 'serverless'])('the example %s moves there and back', async (name) =>
+test.each(['aurora', 'replica', 'serverless'])('the example %s completes a promote and a failback', async (name) =>
   expect(await play(name, 'after-region-lost')).toMatchObject(AT_HOME),
 );
 
-test('a replica without services comes home on a person’s word, and loses no row', async () => {
+test('a replica without services fails back after a person’s confirmation, and loses no row', async () => {
   const run = await play('replica', 'after-region-lost', (app, file) => {
     delete app.services;
     // As the refusal below advises.
@@ -64,7 +64,7 @@ test('a planned move of a replica without services stops the workers, and then a
   expect(run.steps.find(({ id }) => id === 'fence')?.detail).toMatch(/^confirmed by/);
 });
 
-test('a failback whose deletion too few could approve is refused before any change', async () => {
+test('a failback is refused before any change if too few people could approve its deletion', async () => {
   const run = await play('replica', 'after-region-lost', (_, file) => delete file.people.zoe);
   expect(run).toMatchObject({ outcome: 'refused', prevented: [{ key: 'approvals.delete.requesterCounts' }] });
   expect(run.actions).not.toContain('CreateDBSnapshot');
@@ -80,7 +80,7 @@ test('a group moves its read replica and its headless Aurora by one approval', a
   expect(run.actions).toEqual(expect.arrayContaining(['PromoteReadReplica', 'CreateDBInstance']));
 });
 
-test('API Gateway moves behind a failover pair, with a health page without TLS', async () => {
+test('API Gateway moves behind a failover pair, with a health endpoint without TLS', async () => {
   const run = await play('serverless', 'home-region-lost', (app) => {
     app.traffic.routing = 'failover';
     app.verify = { healthUrl: 'http://api.example.com/health' };

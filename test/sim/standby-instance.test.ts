@@ -76,7 +76,7 @@ test('the report of a failback prints the command that deletes the instance', as
 describe('while the instance starts', () => {
   const headless = { name: 'headless-unlisted', says: '', application: 'shop', changes: HEADLESS };
 
-  test('without a pre-warm, the step creates it, and a healthy home keeps its users and workers meanwhile', async () => {
+  test('without a pre-warm, the step creates the instance while a healthy home keeps its users and workers', async () => {
     const scenario: Scenario = {
       ...headless,
       config: (config) =>
@@ -100,7 +100,7 @@ describe('while the instance starts', () => {
     expect(Date.parse(fence?.acts[0]?.at ?? '') - created_ms).toBeGreaterThan(240_000);
   });
 
-  test('a lost home that wakes up is not left by force: people are asked again', async () => {
+  test('if the lost home recovers, Muster asks people again instead of forcing the failover', async () => {
     const scenario: Scenario = {
       ...headless,
       config: withAddInstance,

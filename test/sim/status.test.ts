@@ -26,7 +26,7 @@ async function ask(words = 'status shop details'): Promise<{ readonly took_s: nu
 const readNewest = (): string =>
   JSON.stringify(stage.world.slack.workspace.messages.in(stage.world.config.slack.channel).at(-1));
 
-test('/dr plan says what a promote would ask about, by its hash, and writes nothing down', async () => {
+test('/dr plan shows the same plan hash as a promote, and writes nothing to the ledger', async () => {
   const { world } = stage;
   const before = world.ledger().size;
   const { took_s, text } = await ask('plan shop');
@@ -40,7 +40,7 @@ test('/dr plan says what a promote would ask about, by its hash, and writes noth
   expect(text).toContain(`Plan \`${draft.data.choices[0]?.planHash.slice(0, 12)}\``);
 });
 
-test('DNS, the health check, home’s scheduled actions and the record are asked about beside all the rest', async () => {
+test('the status also reads DNS, the health check, home’s scheduled actions and the record within its time limit', async () => {
   const { took_s, text } = await ask();
   expect(took_s).toBeLessThan(WITHIN_S);
   expect(text).toMatch(/\*DNS:\* 1\.1\.1\.1.*: [\d., ]+, TTL \d+ s; 4 name servers: [\d., ]+, TTL 60 s/);
@@ -57,7 +57,7 @@ test.each([
     'dynamodb.us-west-2.amazonaws.com',
     /could not read its ledger\* \(no answer in 1\.9 s\).*Self-test:\* unknown/,
   ],
-])('%s hangs: the rest is answered in time, and it is named', async (_, host, says) => {
+])('if %s hangs, the status names it and still arrives in time', async (_, host, says) => {
   stage.world.network.faults.setHost(host, 'hang');
   const { took_s, text } = await ask();
   stage.world.network.faults.setHost(host, undefined);
@@ -71,7 +71,7 @@ test('a person’s lock is shown with its owner and reason', async () => {
   expect((await ask()).text).toMatch(/Ana Souza.*deploy freeze/);
 });
 
-test('the standby’s RDS hangs: the rest is answered in time, and what did not answer is named', {
+test('if the standby’s RDS hangs, the status still arrives in time, with the replication lag', {
   tags: 'theme',
 }, async () => {
   stage.world.network.faults.setHost('rds.us-west-2.amazonaws.com', 'hang');
@@ -82,7 +82,7 @@ test('the standby’s RDS hangs: the rest is answered in time, and what did not 
   expect(text).toMatch(/Replication:\*.*1\.\d s/);
 });
 
-test('home is lost: it is given 1.2 s, and only the second check makes a verdict', async () => {
+test('the status waits 1.2 s for a lost home, and gives a verdict only after the second check', async () => {
   stage.world.lose('us-east-1');
   const { took_s, text } = await ask();
   expect(took_s).toBeLessThan(WITHIN_S);
@@ -92,7 +92,7 @@ test('home is lost: it is given 1.2 s, and only the second check makes a verdict
   expect(readNewest()).toContain('us-east-1 does not answer');
 });
 
-test('the list of all applications has no verdict from one time-out either', async () => {
+test('the status of all applications gives no verdict after a single timeout', async () => {
   expect((await ask('status')).text).toMatch(/^(?!.*does not answer).*\*shop .*no answer yet/);
   await stage.pass(30);
   expect(readNewest()).toMatch(/Checked again.*\*shop .*us-east-1 does not answer/);

@@ -14,7 +14,7 @@ const store = (run: Run, kind: string) => storesOf(run).find((one) => one.kind =
 /** A bound may exceed the truth by the age of the data point and the time until people asked. */
 const WITHIN_S = 420;
 
-test(`${RUNS} losses of a home with a table and a bucket: the bound of S3 holds, and the table is not measured`, async () => {
+test(`in ${RUNS} losses of home, the bucket’s data loss stays within the reported bound, and the table’s is not measured`, async () => {
   const found: number[] = [];
   for (const seed of SEEDS) {
     const run = await play('stores-only', seed);
@@ -59,18 +59,18 @@ describe('a lost home', () => {
   });
 });
 
-describe('what only home could tell', () => {
+describe('data loss that only home could measure', () => {
   const texts = ({ world }: Run): string =>
     JSON.stringify(world.slack.workspace.messages.in(world.config.slack.channel).map(({ revisions }) => revisions));
 
-  test('failed copies are an alert with the job, and then make the loss of a forced promote unknown', async () => {
+  test('failed S3 replication raises an alert with the repair job, and makes a forced promote’s loss unknown', async () => {
     const run = await play('copies-failed');
     expect([run.result.rpo_s, store(run, 's3-bucket')?.loss]).toEqual([null, 'not-measured']);
     expect(texts(run)).toMatch(/failed copies of bucket shop-photos-use1.*--description muster\/shop-photos-use1/);
     expect(texts(run)).toMatch(/Data loss:[^"]*S3 could not copy \d+ objects/);
     expect(texts(run)).not.toContain('delivers them when it recovers');
   });
-  test('the plan of a forced promote names what the rule leaves out', async () => {
+  test('the plan of a forced promote says that the replication rule covers only one prefix', async () => {
     const run = await play('partial-replication-rule');
     expect([run.result.rpo_s, store(run, 's3-bucket')?.loss]).toEqual([null, 'not-measured']);
     expect(texts(run)).toMatch(/Data loss:[^"]*only objects under thumbnails\/ are copied/);
@@ -78,13 +78,16 @@ describe('what only home could tell', () => {
 });
 
 describe('a table that only one region may write to', () => {
-  test.each(['one-region-table', 'one-region-comes-home'])('%s: no write crosses another', async (name) => {
-    const { result } = await play(name);
-    expect([result.outcome, result.violations]).toEqual(['succeeded', []]);
-    expect(result.data?.find(({ kind }) => kind === 'dynamodb-table')).toMatchObject({ late: 0, missing: 0 });
-    expect(result.steps.find(({ id }) => id === 'stop-writes')?.outcome).toBe('done');
-  });
-  test('an abort after home has stopped starts it again', async () => {
+  test.each(['one-region-table', 'one-region-comes-home'])(
+    '%s: the two regions make no conflicting writes',
+    async (name) => {
+      const { result } = await play(name);
+      expect([result.outcome, result.violations]).toEqual(['succeeded', []]);
+      expect(result.data?.find(({ kind }) => kind === 'dynamodb-table')).toMatchObject({ late: 0, missing: 0 });
+      expect(result.steps.find(({ id }) => id === 'stop-writes')?.outcome).toBe('done');
+    },
+  );
+  test('an abort restarts home if it was already stopped', async () => {
     const { result } = await play('one-region-aborted');
     expect([result.outcome, result.violations]).toEqual(['aborted', []]);
   });

@@ -64,7 +64,7 @@ test('users whom the accelerator has moved by itself stay when home wakes', { ta
   expect([getStep(run, 'switch-traffic').outcome, listDialCalls(run).length]).toEqual(['done', 2]);
 });
 
-test('a name with a third value is not overwritten, and users move only after it has settled', async () => {
+test('a DNS switch that points to neither region is not overwritten, and users move only after it has settled', async () => {
   const run = await play('name-changed-by-hand');
   expect(run.result).toMatchObject({ ...IN_STANDBY, world: { switches: [{ name: 'db', leadsTo: [STANDBY] }] } });
   const events = eventsOf(run.world, run.world.streams.op(run.result.operation ?? ''));
@@ -80,7 +80,7 @@ test('a name with a third value is not overwritten, and users move only after it
   });
 });
 
-test('a name waits for Route 53’s API beyond the step’s limit, and people are told', async () => {
+test('a DNS switch waits for the Route 53 API beyond the step’s time limit, and Muster reports the wait', async () => {
   const run = await play('name-api-lost');
   expect(run.result).toMatchObject(IN_STANDBY);
   expect(getStep(run, 'set-switches').endedAt_s).toBeGreaterThan(20 * 60);
@@ -151,7 +151,7 @@ test('readiness and the status say where switches lead, and what their drivers f
 });
 
 test.runIf(hasCli)(
-  'the scripts set a name and a function beside the traffic’s function, and bring them home',
+  'the scripts move a DNS switch, a function switch and the traffic function, and move them home again',
   async () => {
     const { config, world, shop, type } = await openTerminal({
       config: (one) => withFunctionSwitch(withDatabaseName(byTrafficFunction(one))),
@@ -174,19 +174,22 @@ test.runIf(hasCli)(
   },
 );
 
-test.runIf(hasCli)('the script keeps a replica’s new region at 0 until its name has moved, and only once', async () => {
-  const { config, world, type } = await openTerminal({
-    config: (one) =>
-      changeShop(withDatabaseName(one), (shop) => ({ ...withReplica(shop), services: shop.services.slice(0, 1) })),
-  });
-  const script = renderRunbook(config, 'shop').find(({ name }) => name === 'promote-dr.sh')?.text ?? '';
-  const [functions] = script.split('# ---- What it does');
-  const lines = 'hold_target; set_switches_after_writer; TARGET_HELD=no; hold_target';
-  expect(await type(`set +e\n${functions}\nsleep() { :; }\n${lines}\nexit 0`)).not.toContain('NOT RESTARTED');
-  const changes = world.calls.filter(({ action }) => /^(UpdateService|ChangeResourceRecordSets)$/.test(action));
-  expect(changes.map(({ region, input }) => [region, input['desiredCount']])).toEqual([
-    [STANDBY, 0],
-    [HOME, undefined],
-    [STANDBY, 6],
-  ]);
-});
+test.runIf(hasCli)(
+  'the script holds a replica’s new region at 0 tasks until the database name has moved, and does so only once',
+  async () => {
+    const { config, world, type } = await openTerminal({
+      config: (one) =>
+        changeShop(withDatabaseName(one), (shop) => ({ ...withReplica(shop), services: shop.services.slice(0, 1) })),
+    });
+    const script = renderRunbook(config, 'shop').find(({ name }) => name === 'promote-dr.sh')?.text ?? '';
+    const [functions] = script.split('# ---- What it does');
+    const lines = 'hold_target; set_switches_after_writer; TARGET_HELD=no; hold_target';
+    expect(await type(`set +e\n${functions}\nsleep() { :; }\n${lines}\nexit 0`)).not.toContain('NOT RESTARTED');
+    const changes = world.calls.filter(({ action }) => /^(UpdateService|ChangeResourceRecordSets)$/.test(action));
+    expect(changes.map(({ region, input }) => [region, input['desiredCount']])).toEqual([
+      [STANDBY, 0],
+      [HOME, undefined],
+      [STANDBY, 6],
+    ]);
+  },
+);

@@ -44,7 +44,7 @@ describe('requests, plans, reports and the history agree with what happens', () 
     expect(planned.toSorted()).toEqual(ran.toSorted());
   });
 
-  test('the report is a summary that books Aurora’s minutes to AWS, and links to the files', async () => {
+  test('the report is a summary that attributes Aurora’s time to AWS, and links to the files', async () => {
     const { out } = await type(ana, 'report shop');
     expect(out.split('\n').length).toBeLessThanOrEqual(12);
     expect(out).toMatch(/People .+, AWS \d+ min.*, Muster \d+ s\./);

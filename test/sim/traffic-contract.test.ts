@@ -80,7 +80,7 @@ const DRIVERS = ['accelerator', 'function'];
 
 describe.each(TRAFFIC_VARIANTS)('the strategy %s', (strategy, variant) => {
   const canMoveEarly = !DRIVERS.includes(strategy);
-  test('moves users with the calls of its plan and its grants, repeats without effect, and brings them back', async () => {
+  test('moves users with only planned and granted calls, is idempotent, and moves them back', async () => {
     const { app, away, calls, getMove, observeAway, observeBack, apply, locateUsers, listGranted, readSets, play } =
       await setUp(variant);
     const [sets, users] = [await readSets(), await locateUsers()];
@@ -133,7 +133,7 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (strategy, variant) => {
     expect([adopted.isSet, listMoving(adopted), await locateUsers()]).toEqual([true, [], [app.standby]]);
   });
 
-  test.runIf(canMoveEarly)('undoes an early move with the grants of a rollback, also twice', async () => {
+  test.runIf(canMoveEarly)('undoes an early move with the rollback’s permissions, and is idempotent', async () => {
     const { app, away, calls, getMove, apply, locateUsers, listGranted, readSets, play } = await setUp(variant);
     const before = [await locateUsers(), await readSets()];
     calls.length = 0;

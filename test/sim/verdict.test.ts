@@ -55,15 +55,15 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('home is not lost because something of it failed', () => {
+describe('a partial failure does not count as a lost home', () => {
   playRows(VERDICT_RUNS, MORE, (run) => expect(overlaps(run)).toEqual([]));
 });
 
-test('apis-fail-in-part: a switchover is proposed at once where RDS answers the first look', async () => {
+test('apis-fail-in-part: Muster proposes a switchover at once if RDS responds to the first check', async () => {
   expect(proposals(await play('apis-fail-in-part', '2'))[0]).toBe('switchover impaired 1');
 });
 
-test('apis-fail-in-part: later looks correct the proposal where RDS fails the first', async () => {
+test('apis-fail-in-part: later checks correct the proposal if RDS fails the first check', async () => {
   const disaster: typeof apisFailInPart.disaster = (world) => {
     apisFailInPart.disaster?.(world);
     const isDrafted = (): boolean =>
@@ -74,7 +74,7 @@ test('apis-fail-in-part: later looks correct the proposal where RDS fails the fi
   expect(proposals(run).join()).toMatch(/^failover impaired 1(,switchover impaired \d){2,3}$/);
 });
 
-test('only-apis-dead: not to move is proposed, chosen, and nothing is started', async () => {
+test('only-apis-dead: Muster proposes not to move, and accepting that starts nothing', async () => {
   const run = await play('only-apis-dead');
   expect(run.result.outcome).toBe('declined');
   expect(proposals(run)).toEqual(['failover impaired 1', 'failover impaired 2']);
@@ -119,7 +119,7 @@ test('standby-short-of-capacity: people are asked and paged with the reason, and
   ]);
 });
 
-test('the watch says once that the standby fails, and edits that when it passes again', async () => {
+test('the watch posts once that the standby fails, and edits the message when it recovers', async () => {
   const { world, pass } = await setStage('verdict/standby', undefined, [], {
     start_ms: Date.UTC(2026, 10, 20, 3),
     isWatched: true,
@@ -139,7 +139,7 @@ test('the watch says once that the standby fails, and edits that when it passes 
   ]);
 });
 
-test('after a planned move, the status has the lag of home, which follows now', async () => {
+test('after a planned move, the status shows home as the replica, with its lag', async () => {
   const stage = await setStage('verdict/lag');
   const { world, script } = stage;
   await stage.play(() => promoteByTwo(world, script, { reason: 'maintenance' }));
@@ -150,7 +150,7 @@ test('after a planned move, the status has the lag of home, which follows now', 
   expect(said).toMatch(/\*us-east-1\* \(home\): replica [\d.]+ m?s behind,/);
 });
 
-describe('a dialog whose plan gives up data', () => {
+describe('a dialog whose plan loses data', () => {
   const RIGHT = { region: STANDBY, reason: 'us-east-1 does not answer' };
   const types = ({ world }: Stage) => eventsOf(world, world.streams.op(newestOperation(world))).map(({ type }) => type);
   const dialog = ({ world }: Stage) => world.slack.workspace.views.top(ANA);
@@ -165,7 +165,7 @@ describe('a dialog whose plan gives up data', () => {
     return stage;
   }
 
-  test('proposes and starts nothing after one look at home; after the second the same press does', async () => {
+  test('proposes and starts nothing after the first check of home, but accepts the same submission after the second', async () => {
     const stage = await open('fast');
     const waiting = JSON.stringify(dialog(stage)?.content);
     expect(waiting).toContain('us-east-1: no answer yet, checking again');
@@ -183,7 +183,7 @@ describe('a dialog whose plan gives up data', () => {
     expect(types(stage).slice(0, 3)).toEqual(['operation-drafted', 'draft-seen-again', 'operation-requested']);
   });
 
-  test('that a further look has replaced is shown again, with what was typed, and starts nothing', async () => {
+  test('is shown again with the typed input if a later check changed the plan, and starts nothing', async () => {
     const stage = await open('replaced');
     const { world } = stage;
     const old = filled(world, ANA, RIGHT);

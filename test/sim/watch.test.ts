@@ -19,12 +19,12 @@ const shopOf = ({ applications: { shop } }: typeof options.config) => {
 /** A minute until the next run, another that Scheduler may be late, and the looks themselves. */
 const LATEST_S = 170;
 
-describe('people read in the channel of', () => {
+describe('the watch', () => {
   test.each([
     ['region-lost', /shop is down\. us-east-1 has not served users/],
     ['front-door-503', /shop is down.*HTTP 503/],
     ['database-stopped', /shop is down.*database shop-use1: stopped/],
-  ])('%s', async (name, says) => {
+  ])('reports the outage %s in the channel in time', async (name, says) => {
     const loss = LOSSES.find((one) => one.name === name);
     if (loss === undefined) throw new Error(`there is no loss ${name}`);
     const detection = await playLoss({ ...options, seed: '1' }, loss);
@@ -33,7 +33,7 @@ describe('people read in the channel of', () => {
   });
 });
 
-test('a standby that does not follow is reported within a quarter of an hour, in one message', async () => {
+test('a standby that stops replicating is reported within 15 minutes, in one message', async () => {
   const config = {
     ...options.config,
     applications: {
@@ -50,7 +50,7 @@ test('a standby that does not follow is reported within a quarter of an hour, in
   }
 });
 
-test('three days of blips are no alarm', { tags: 'theme' }, async () => {
+test('three days of brief failures raise no alert', { tags: 'theme' }, async () => {
   const played = await playBlips({ ...options, seed: '1' }, 3);
   expect(played.blips).toBe(45);
   expect(played.falseAlarms).toEqual([]);

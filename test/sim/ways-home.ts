@@ -105,7 +105,7 @@ const states = ({ world }: Run): string =>
 
 /** One test for each way. They wait for hours, so `npm test` has a shorter failback in `explorer.test.ts` instead. */
 export function playWays(ways: readonly Way[]): void {
-  test.each(ways)('$scenario ends as it should, with every row where it belongs', async (way) =>
+  test.each(ways)('$scenario ends with the expected outcome, and every database row is accounted for', async (way) =>
     expectWay(way, await play(way.scenario)),
   );
 }

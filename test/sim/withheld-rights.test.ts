@@ -32,7 +32,7 @@ const readAll = ({ world }: Run): string =>
     .map((message) => renderMessage(message))
     .join('\n');
 
-test('lowered-while-away: one override lowers the mode, and people read that no one holds the fence', async () => {
+test('lowered-while-away: one override lowers the mode, and Muster warns that the fence is no longer enforced', async () => {
   const run = await play('lowered-while-away');
   expect(run.world.updates.deployed).toEqual([
     { ok: false, why: expect.stringContaining('could not keep us-east-1 stopped') },

@@ -77,7 +77,9 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     run = await played(row.scenario);
   });
 
-  test('ends as its row says, after its alarms were checked', { tags: row === WORKER_RUNS[0] ? 'theme' : [] }, () => {
+  test('the move ends with the expected result, after the application’s alarms were checked', {
+    tags: row === WORKER_RUNS[0] ? 'theme' : [],
+  }, () => {
     expectRun(row, run);
     expect(run.app.verify.alarms.length).toBeGreaterThan(0);
     expect(calls(run, 'DescribeAlarms', 'ok')).toBeGreaterThan(0);
@@ -91,7 +93,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     }
   });
 
-  test('the standby’s crons work from then on, and none did before', () => {
+  test('the standby’s crons run only after switch-workers has started', () => {
     const startedAt_ms = ms(operationOf(run).steps.get('switch-workers')?.startedAt);
     for (const worker of crons(run)) {
       const at_ms = runs(run, worker, STANDBY);
@@ -109,7 +111,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     }
   });
 
-  test('the listener leads to the application, and users are served only after all of it', () => {
+  test('the standby’s listener forwards to the application, and users are served only after it opens', () => {
     const { world, app, result } = run;
     const asked = { port: 443, host: app.traffic.record, path: '/' };
     expect(world.services.elb.route(app.traffic.standby.target, asked)).toMatchObject({
@@ -132,7 +134,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     expect(ms(operationOf(run).steps.get('promote-caches')?.startedAt)).toBeGreaterThanOrEqual(promoted_ms);
   });
 
-  test('its changes are in the list of differences from the infrastructure code', () => {
+  test('the move’s changes are listed as drift from the infrastructure code', () => {
     const drift = operationOf(run).ended?.report?.drift ?? [];
     const changed = [
       ...run.app.workers.map(({ kind, name }) => ({ kind, name })),
@@ -151,7 +153,7 @@ describe('home is lost', () => {
     run = await played('workers');
   });
 
-  test('its workers are named as not switched off, and stay as they were until it wakes up', () => {
+  test('home’s workers are reported as not disabled, and stay unchanged until home recovers', () => {
     const {
       steps,
       ended,
@@ -168,7 +170,7 @@ describe('home is lost', () => {
     }
   });
 
-  test('its crons, awake again, are stopped by the reconciler and work no more', () => {
+  test('the reconciler stops home’s crons when home recovers', () => {
     for (const worker of crons(run)) {
       const at_ms = runs(run, worker, HOME);
       const stopped_ms = zero_ms(run) + Math.min(...turned(run, worker.kind, 'home')) * 1000;
@@ -180,13 +182,13 @@ describe('home is lost', () => {
   });
 });
 
-describe('home is well', () => {
+describe('home is healthy', () => {
   let run: Run;
   beforeAll(async () => {
     run = await played('workers-planned');
   });
 
-  test('its workers are off before the standby’s are on', () => {
+  test('home’s workers are disabled before the standby’s are enabled', () => {
     for (const { kind, name } of run.app.workers) {
       const [off, on] = [turned(run, kind, 'home'), turned(run, kind, 'standby')];
       expect([off.length, on.length], name).toEqual([1, 1]);
@@ -200,7 +202,7 @@ describe('home is well', () => {
     }
   });
 
-  test('no task of its worker service is left when the standby’s begins', () => {
+  test('home’s worker service has no task left when the standby’s starts', () => {
     expect(stepOf(run, 'fence')).toMatchObject({
       outcome: 'done',
     });
@@ -252,7 +254,7 @@ describe('the application comes home', () => {
   });
 });
 
-test('what the reconciler will stop at home is nothing that is left to people', async () => {
+test('workers that the reconciler will stop at home are in the report’s notes, not in its to-do list', async () => {
   const { report } = operationOf(await played('workers')).ended ?? {};
   expect(report?.notes.join()).toMatch(/worker \w+ in us-east-1/);
   expect(report?.toDo.join()).not.toContain('worker');

@@ -38,16 +38,19 @@ const DAYS: readonly Day[] = [
   { held: ['report'], how: 'is-throttled', isAskedLong: true },
 ];
 
-test.each(DAYS)('an execution lasts its 24 hours: $held, $how, Retry $retry, asked long $isAskedLong', async (day) => {
-  const { report, pressed, lasted_s, rounds } = await play(day);
-  expect({ status: report.status, lasted_s }).toEqual({ status: 'TIMED_OUT', lasted_s: DAY_S });
-  expect(report.events.length).toBeLessThan(MOST_EVENTS);
-  // The events that the day is about have happened.
-  expect(pressed).toBe(day.retry?.times ?? 0);
-  // A step that is held before preflight delays the third round.
-  const isBefore = day.held.some((id) => ['prewarm', 'request-approval', 'read-approval'].includes(id));
-  if (!isBefore) expect(rounds).toBe(day.isAskedLong === true ? 3 : 1);
-});
+test.each(DAYS)(
+  'an execution runs 24 hours within the history limit: $held, $how, Retry $retry, long approval $isAskedLong',
+  async (day) => {
+    const { report, pressed, lasted_s, rounds } = await play(day);
+    expect({ status: report.status, lasted_s }).toEqual({ status: 'TIMED_OUT', lasted_s: DAY_S });
+    expect(report.events.length).toBeLessThan(MOST_EVENTS);
+    // The events that the day is about have happened.
+    expect(pressed).toBe(day.retry?.times ?? 0);
+    // A step that is held before preflight delays the third round.
+    const isBefore = day.held.some((id) => ['prewarm', 'request-approval', 'read-approval'].includes(id));
+    if (!isBefore) expect(rounds).toBe(day.isAskedLong === true ? 3 : 1);
+  },
+);
 
 const READY_AT_HOME: readonly StepId[] = ['switch-workers', 'restart-tasks', 'own-ready', 'promote-caches'];
 const BOTH_LONG = { isWayHome: true, isAskedLong: true } as const;
@@ -59,14 +62,14 @@ const DAYS_HOME: readonly Day[] = [
   { ...BOTH_LONG, held: READY_AT_HOME, how: 'is-throttled', retry: { after_s: 600, times: 60 } },
 ];
 
-test.each(DAYS_HOME)('a failback lasts its three days: $held, $how, Retry $retry', async (day) => {
+test.each(DAYS_HOME)('a failback runs three days within the history limit: $held, $how, Retry $retry', async (day) => {
   const { report, pressed, lasted_s } = await play(day);
   expect({ status: report.status, lasted_s }).toEqual({ status: 'TIMED_OUT', lasted_s: 3 * DAY_S });
   expect(report.events.length).toBeLessThan(MOST_EVENTS);
   expect(pressed).toBe(day.retry?.times ?? 0);
 });
 
-test('one look costs the machine nine events, and one invocation looks for 50 s', async () => {
+test('one poll adds nine history events, and one invocation polls for 50 s', async () => {
   const { report } = await play({ held: ['verify'], how: 'waits' });
   const calls = report.events.filter(
     ({ type, stateEnteredEventDetails: entered }) => type === 'TaskStateEntered' && entered?.name === 'verify',

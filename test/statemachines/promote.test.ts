@@ -62,7 +62,7 @@ function happyPath(from: AslMachine): string[] {
   return path;
 }
 
-test('the steps follow one another in the order of a promote, what does not need each other at once', () => {
+test('the state machine runs the promote’s steps in order, and independent steps in parallel', () => {
   const groupOf = (id: string): string =>
     Object.entries(TOGETHER).find(([, branches]) => branches.flat().includes(id))?.[0] ?? id;
   const expected = [...new Set(PROMOTE_STEPS.filter((id) => id !== 'close').map(groupOf))];
@@ -74,21 +74,27 @@ test('the steps follow one another in the order of a promote, what does not need
 
 describe('the answer of a step', () => {
   test.each(WORK.filter((id) => id !== 'read-approval'))(
-    '%s: again waits as long as asked, then the step again',
+    '%s: `again` waits for the requested time, then repeats the step',
     (id) => {
       expect(leadsTo(id, answer('again'))).toBe(`${id}-wait`);
       expect(state(`${id}-wait`)).toMatchObject({ Type: 'Wait', SecondsPath: '$.result.answer.wait_s', Next: id });
     },
   );
 
-  test.each(MAIN.filter((id) => id !== 'close'))('%s: stop closes the operation, ask asks people again', (id) => {
-    expect(leadsTo(id, answer('stop'))).toBe('close');
-    expect(leadsTo(id, answer('ask'))).toBe('ask');
-  });
+  test.each(MAIN.filter((id) => id !== 'close'))(
+    '%s: `stop` closes the operation, and `ask` requests approval again',
+    (id) => {
+      expect(leadsTo(id, answer('stop'))).toBe('close');
+      expect(leadsTo(id, answer('ask'))).toBe('ask');
+    },
+  );
 
-  test.each(IN_BRANCHES)('%s: stop and ask end its branch in peace, for the next step to read the ledger', (id) => {
-    for (const status of ['stop', 'ask', 'done']) expect(leadsTo(id, answer(status))).toBe(endOf(id, status));
-  });
+  test.each(IN_BRANCHES)(
+    '%s: `stop` and `ask` end the branch without an error, so that the next step reads the ledger',
+    (id) => {
+      for (const status of ['stop', 'ask', 'done']) expect(leadsTo(id, answer(status))).toBe(endOf(id, status));
+    },
+  );
 
   const nonsense = [null, {}, 'done', { status: 'finished' }, { status: 7 }, { status: null }, { status: 'again' }];
   const waits = [0, -1, 3601, 'soon', null].map((wait_s) => ({ status: 'again', wait_s }));
@@ -97,20 +103,23 @@ describe('the answer of a step', () => {
     expect(state(`${id}-unknown`)).toMatchObject({ Type: 'Pass', ResultPath: '$.error', Next: `${id}-crashed` });
   });
 
-  test('close ends the execution, whatever its answer', () => {
+  test('the step `close` ends the execution, whatever it returns', () => {
     expect(leadsTo('close', answer('done'))).toBe('ended');
     expect(leadsTo('close', answer('stop'))).toBe('ended');
     expect(state('ended').Type).toBe('Succeed');
   });
 });
 
-describe('a step that fails for good', () => {
-  test.each([...WORK, 'promote-and-scale'])('%s: goes to crashed, whose answer people decided', (id) => {
-    expect(state(id).Catch).toEqual([{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: `${id}-crashed` }]);
-    expect(state(`${id}-crashed`).Parameters?.Payload).toMatchObject({ 'error.$': '$.error' });
-    expect(state(`${id}-crashed`).Parameters?.FunctionName).toBe('$' + '{Prefix}-crashed');
-    expect(state(`${id}-crashed`).Next).toBe(`${id}-crashed-next`);
-  });
+describe('a step that fails after all retries', () => {
+  test.each([...WORK, 'promote-and-scale'])(
+    '%s: the error goes to the function `crashed`, which returns people’s decision',
+    (id) => {
+      expect(state(id).Catch).toEqual([{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: `${id}-crashed` }]);
+      expect(state(`${id}-crashed`).Parameters?.Payload).toMatchObject({ 'error.$': '$.error' });
+      expect(state(`${id}-crashed`).Parameters?.FunctionName).toBe('$' + '{Prefix}-crashed');
+      expect(state(`${id}-crashed`).Next).toBe(`${id}-crashed-next`);
+    },
+  );
 
   test.each(WORK)('%s: a skip, a retry and an abort continue as the step itself would', (id) => {
     for (const status of ['done', 'stop']) expect(afterCrash(id, answer(status))).toBe(leadsTo(id, answer(status)));
@@ -119,19 +128,22 @@ describe('a step that fails for good', () => {
     expect(state(`${id}-wait`)).toMatchObject({ SecondsPath: '$.result.answer.wait_s', Next: next });
   });
 
-  test.each([...WORK, 'promote-and-scale'])('%s: a broken crashed only waits and tries again', (id) => {
-    expect(state(`${id}-crashed`).Catch?.[0]).toMatchObject({
-      ErrorEquals: ['States.ALL'],
-      Next: `${id}-crashed-wait`,
-    });
-    expect(afterCrash(id, { status: 'nonsense' })).toBe(`${id}-crashed-wait`);
-    expect(afterCrash(id, null)).toBe(`${id}-crashed-wait`);
-    expect(state(`${id}-crashed-wait`)).toMatchObject({ Type: 'Wait', Seconds: 30, Next: id });
-    // By itself, where one more attempt costs the history three events instead of a round of the machine.
-    expect(state(`${id}-crashed`).Retry).toEqual([
-      { ErrorEquals: ['States.ALL'], IntervalSeconds: 2, BackoffRate: 2, MaxDelaySeconds: 300, MaxAttempts: 12 },
-    ]);
-  });
+  test.each([...WORK, 'promote-and-scale'])(
+    '%s: if the function `crashed` fails, the machine waits and retries',
+    (id) => {
+      expect(state(`${id}-crashed`).Catch?.[0]).toMatchObject({
+        ErrorEquals: ['States.ALL'],
+        Next: `${id}-crashed-wait`,
+      });
+      expect(afterCrash(id, { status: 'nonsense' })).toBe(`${id}-crashed-wait`);
+      expect(afterCrash(id, null)).toBe(`${id}-crashed-wait`);
+      expect(state(`${id}-crashed-wait`)).toMatchObject({ Type: 'Wait', Seconds: 30, Next: id });
+      // By itself, where one more attempt costs the history three events instead of a round of the machine.
+      expect(state(`${id}-crashed`).Retry).toEqual([
+        { ErrorEquals: ['States.ALL'], IntervalSeconds: 2, BackoffRate: 2, MaxDelaySeconds: 300, MaxAttempts: 12 },
+      ]);
+    },
+  );
 });
 
 describe('the approval', () => {
@@ -156,14 +168,14 @@ describe('the approval', () => {
     expect(state('request-approval-failed')).toMatchObject({ Type: 'Wait', Seconds: 30, Next: 'read-approval' });
   });
 
-  test('posts a new token once before the ledger is read, and one that cannot run is tried ever more rarely', () => {
+  test('retries once with a new task token after a timeout, and with backoff after other errors', () => {
     expect(request.Retry).toEqual([
       { ErrorEquals: ['States.Timeout'], IntervalSeconds: 1, BackoffRate: 1, MaxAttempts: 1 },
       { ErrorEquals: ['States.ALL'], IntervalSeconds: 3, BackoffRate: 3, MaxAttempts: 4 },
     ]);
   });
 
-  test('not decided, or to be asked again: sleeps on a new token', () => {
+  test('waits on a new task token if the request is undecided or must be repeated', () => {
     expect(leadsTo('read-approval', answer('again'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('ask'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('done'))).toBe('request-approval-branch-ended');
@@ -172,7 +184,7 @@ describe('the approval', () => {
   });
 });
 
-test('a step gets the operation, its own name and ten seconds more than its function', () => {
+test('a step’s task gets the operation, the step’s name, and a timeout ten seconds longer than its function’s', () => {
   for (const id of WORK) {
     const spec = MAIN_FUNCTIONS.find((each) => each.name === `step-${id}`);
     expect(state(id).Parameters).toEqual({
@@ -183,7 +195,7 @@ test('a step gets the operation, its own name and ten seconds more than its func
   }
 });
 
-test('errors of the Lambda service are retried five times, time limits once, a waking function longest, States.ALL stands alone and last', () => {
+test('a step retries Lambda service errors 5 times, timeouts once, a pending function 15 times, and States.ALL last', () => {
   const retry = state('verify').Retry ?? [];
   expect(retry.map((retrier) => retrier.MaxAttempts)).toEqual([5, 1, 15, 2]);
   expect(retry[0]?.ErrorEquals).toContain('Lambda.TooManyRequestsException');
@@ -192,17 +204,17 @@ test('errors of the Lambda service are retried five times, time limits once, a w
   expect(retry[3]?.ErrorEquals).toEqual(['States.ALL']);
 });
 
-describe('another flow', () => {
-  test('without an approval treats `ask` as an unknown answer', () => {
+describe('compiling other flows', () => {
+  test('a flow without an approval treats `ask` as an unknown answer', () => {
     const states = new Map(allStates(compiled([step(prewarm)])));
     expect(choose(state('prewarm-next', states), answer('ask'))).toBe('prewarm-unknown');
   });
 
-  test('of nothing is refused', () => {
+  test('an empty flow is refused', () => {
     expect(() => compiled([])).toThrow('at least one part');
   });
 
-  test('in which a step appears twice is refused', () => {
+  test('a flow in which a step appears twice is refused', () => {
     expect(() => compiled([step(verify), step(verify)])).toThrow('same name');
   });
 });

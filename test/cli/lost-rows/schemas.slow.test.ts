@@ -16,7 +16,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     return run;
   }
 
-  test('gives each change the state of production, and writes values only to a private file', async () => {
+  test('reports each changed row’s state in production, and writes values only to a private file', async () => {
     const run = await compare({
       base: `create table t(id int primary key, v text); insert into t select generate_series(1, 8), 'first'`,
       old: `update t set v = v; update t set v = 'private' where id < 5; delete from t where id in (5, 6, 7);
@@ -180,7 +180,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(summary).toEqual(['t 1.00,ANN update missing', 't 2,bob insert key-reused']);
   });
 
-  test('keeps awkward names as names', async () => {
+  test('handles table and column names that contain quotes, SQL or control characters', async () => {
     const table = `"My.Schema"."a""; select '$1' \\ \x1b"`;
     const run = await compare(
       {
@@ -212,7 +212,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     );
   });
 
-  test('counts partitions as their parent, and inheriting tables as themselves', async () => {
+  test('counts a partition’s rows under its parent table, and an inheriting table’s rows under its own name', async () => {
     const urls = await createSides(server, {
       base: `create table p(id int primary key, v int) partition by list (id); create table p1 partition of p for values in (1);
         create table p2(v int, id int not null); alter table p attach partition p2 default;

@@ -8,7 +8,7 @@ function ask(world: ReturnType<typeof stopWorld>, region: string, method: string
   return answer && { status: answer.status, text: new TextDecoder().decode(answer.body) };
 }
 
-test('a region says who it is', () => {
+test('the simulated health endpoint returns the name of its region', () => {
   const world = stopWorld();
   const health = ask(world, 'us-west-2', 'GET', '/healthz');
   expect(health?.status).toBe(200);
@@ -18,7 +18,7 @@ test('a region says who it is', () => {
   expect(ask(world, 'us-west-2', 'GET', '/muster/check-write')).toMatchObject({ status: 404 });
 });
 
-test('a write is taken where the application reaches a writer, from either region', () => {
+test('a write succeeds from either region if the application can reach a writer', () => {
   const world = stopWorld();
   for (const region of ['us-east-1', 'us-west-2']) {
     const answer = ask(world, region, 'POST', '/muster/check-write');
@@ -39,7 +39,7 @@ test('a write is refused with the reason', () => {
   expect(reason()).toBe('writer-unreachable');
 });
 
-test('without tasks the load balancer answers 503, in a lost region it does not answer', () => {
+test('the load balancer returns 503 without tasks, and does not respond in a lost region', () => {
   const world = stopWorld();
   world.state.tasks['us-west-2'] = 0;
   expect(ask(world, 'us-west-2', 'GET', '/healthz')).toMatchObject({ status: 503 });
@@ -89,7 +89,7 @@ test('the true downtime lasts until the database, the flag, the health check and
   expect(application.writeAt(HOME.region, lost_ms)).toMatchObject({ served: false, reason: 'no-answer' });
 });
 
-test('no write is served while nothing accepts one', async () => {
+test('writes fail while no database accepts them', async () => {
   const world = stopWorld();
   world.lose('us-east-1');
   await advance(world.clock, 60_000);

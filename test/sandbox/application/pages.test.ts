@@ -22,7 +22,7 @@ async function worldOf(changes: Parameters<typeof bareWorld>[0] = {}) {
   return world;
 }
 
-test('an application answers at the addresses of its configuration, also under another host', async () => {
+test('a simulated application responds at its configured URLs, even on another host', async () => {
   const { get } = await worldOf();
   expect(await get(healthUrl)).toMatchObject({ status: 200 });
   expect(await get(writeUrl, { method: 'POST' })).toMatchObject({ status: 200 });
@@ -30,7 +30,7 @@ test('an application answers at the addresses of its configuration, also under a
   expect(await get('https://shop.example.com/healthz')).toMatchObject({ status: 404 });
 });
 
-test('its pages have the texts that the smoke tests look for, unless the scenario says otherwise', async () => {
+test('a simulated application returns the texts that the smoke tests expect, unless the scenario overrides them', async () => {
   const sound = await worldOf();
   expect((await sound.get('https://shop.example.com/basket')).text).toContain('Basket');
   const lacking = await worldOf({ lacksTexts: true });

@@ -33,14 +33,14 @@ describe.runIf(executable !== undefined)('the page of an audit in a browser', ()
     expect(await listViolations(page)).toEqual([]);
   });
 
-  test('shows markup in a name as text, and has nothing to load', async () => {
+  test('escapes markup in a name, and loads no external resource', async () => {
     const page = await open(1440);
     expect(await page.locator('h2 bdi').first().innerText()).toBe(MARKUP_NAME);
     expect(await page.locator('script, [src], [href]:not([href^="#"])').count()).toBe(0);
     expect(await page.locator('style').textContent()).not.toMatch(/url\(|@import/);
   });
 
-  test('prints what is folded on the screen', async () => {
+  test('includes collapsed sections when printed', async () => {
     const page = await open(700);
     expect(await page.locator('main').innerText()).not.toContain('assumed for shop');
     await page.emulateMedia({ media: 'print' });

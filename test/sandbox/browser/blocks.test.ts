@@ -17,7 +17,7 @@ test.each([
   ['REAL <@U0ANA>', 'SIMULATED <span class="at me">@Ana Reyes</span>'],
   ['<!date^1795143600^{date_short_pretty} {time}|then>', '>today 3:00 AM</time>'],
   [':warning: x', 'aria-label="warning"'],
-])('draws %j', (text, html) => {
+])('the browser view renders the Slack text %j as HTML', (text, html) => {
   expect(mrkdwn(text, reader).text).toContain(html);
   expect(mrkdwn(text, reader).text).not.toMatch(/<img|href="javascript/);
 });

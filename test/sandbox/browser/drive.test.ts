@@ -4,7 +4,7 @@ import { VirtualClock } from '../../../simulator/clock.ts';
 
 const real = (delay_ms: number) => new Promise((resolve) => setTimeout(resolve, delay_ms));
 
-test('runs at its speed, stands still when paused or unseen, and goes on after an error', async () => {
+test('the simulation runs at the set speed, stops while paused or unwatched, and continues after an error', async () => {
   const clock = new VirtualClock(0);
   const drive = new Drive(clock);
   const errors: unknown[] = [];
@@ -35,7 +35,7 @@ test('runs at its speed, stands still when paused or unseen, and goes on after a
   await ended;
 });
 
-test('goes on after a change from the highest speed to the lowest', async () => {
+test('the simulation continues after a change from the highest speed to the lowest', async () => {
   const clock = new VirtualClock(0);
   const drive = new Drive(clock);
   const ended = drive.run(() => true, console.error);

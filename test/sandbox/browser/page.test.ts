@@ -33,12 +33,12 @@ describe.runIf(executable !== undefined)('in a browser (runs only where `chromiu
     await sandbox.stop();
   });
 
-  test('the second person in the list is another person', async () => {
+  test('the first two entries of the person selector are different people', async () => {
     const people = await ana.getByRole('combobox', { name: 'You are' }).locator('option').allInnerTexts();
     expect(people.slice(0, 2)).toEqual(['Ana Souza', 'Bo Larsen']);
   });
 
-  test('the keyboard alone asks for a promote, and a wrong region gets its error at the field', async () => {
+  test('a promote can be requested by keyboard alone, and a wrong region shows an error at the field', async () => {
     await press(ana, 'Lose us-east-1');
     await ana.getByRole('region', { name: 'us-east-1' }).getByText('Does not answer').waitFor();
     expect(await ana.getByRole('region', { name: 'us-east-1' }).innerText()).toContain('none served, 20 sent here');

@@ -60,7 +60,7 @@ async function confirmAndExpectStart(page: Page): Promise<void> {
 }
 
 describe.runIf(executable !== undefined)('two people press the button of the alert, and the promote starts', () => {
-  test('one after the other', async () => {
+  test('the promote starts if the two press one after the other', async () => {
     const [ana, bo] = await alertTwoPeople();
     await getAlertButton(ana).click();
     await submit(ana, ...REQUEST);
@@ -68,7 +68,7 @@ describe.runIf(executable !== undefined)('two people press the button of the ale
     await confirmAndExpectStart(bo);
   });
 
-  test('both at once', async () => {
+  test('the promote starts if both press at once', async () => {
     const pages = await alertTwoPeople();
     const [ana] = pages;
     await Promise.all(

@@ -49,7 +49,7 @@ test.each<[string, Asked, number]>([
   ['a whole block', { ...post, body: '{"do":"press","as":"bo","action":"approve","nth":0,"value":"x"}' }, 400],
   ['a body of 65 KB', { ...post, body: `"${'x'.repeat(65 * 1024)}"` }, 413],
   ['an unknown person', { ...post, body: '{"do":"close","as":"zoe"}' }, 202],
-])('%s', async (_, asked, status) => {
+])('the server returns the expected HTTP status for %s', async (_, asked, status) => {
   expect(await ask(asked)).toBe(status);
   expect(failed).toEqual([]);
 });
@@ -63,11 +63,11 @@ test('the page’s files have less than 100 KB', async () => {
 test.each([
   [['--port', '70000'], "--port takes a port from 1 to 65535, or 0 for any that is free, not '70000'"],
   [['--speed', '10'], '--speed does not go with --browser'],
-])('%j is wrong usage', async (args, words) => {
+])('the arguments %j are a usage error', async (args, words) => {
   await expect(runBrowserSandbox(args)).rejects.toThrow(words);
 });
 
-test('a port that is taken ends it with one sentence', async () => {
+test('the server exits with a one-sentence error if its port is in use', async () => {
   const told = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   expect(await runBrowserSandbox(['--port', String(port)])).toBe(1);
   const sentence = `muster sandbox: port ${port} is used by another program: choose another one with --port.`;

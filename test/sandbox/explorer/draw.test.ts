@@ -26,13 +26,13 @@ test('a seed draws the same runs each time, and another seed draws others', () =
   expect(stories(draw(2, 20)).filter((one) => stories(runs.slice(0, 20)).includes(one))).toEqual([]);
 });
 
-test('CI plays the chosen runs, and each can be told by its name', () => {
+test('CI plays the chosen runs, and a run can be drawn again from its name', () => {
   const script = readFileSync(new URL('../../../.ci/run', import.meta.url), 'utf8');
   expect(script).toContain(`explore --runs ${CI_SEEDS.length} --seed 1`);
   expect(drawRun({ ...example }, '1-100')).toEqual(ciRuns[99]);
 });
 
-test('in CI’s runs every allowed pair of settings meets in a move that people approve', () => {
+test('CI’s runs cover every allowed pair of settings in an approved move', () => {
   const allowed = new Set(listAllowedPairs());
   const moves = ciRuns.filter(({ acts }) => acts.some(isApprovedMoveAct));
   const met = new Set(moves.flatMap(({ setup }) => listPairs(setup)));
@@ -43,7 +43,7 @@ test('in CI’s runs every allowed pair of settings meets in a move that people 
   expect(allowed).not.toContain('database=none replica');
 });
 
-test('in CI’s runs every operation meets a fault while it is open', () => {
+test('CI’s runs inject a fault during every kind of operation', () => {
   const faulted = ciRuns.flatMap(({ acts }) =>
     acts.flatMap(({ operation, troubles }, nth) => {
       const earlier = acts.slice(0, nth + 1);
@@ -80,7 +80,7 @@ test('2,000 runs have every value of every setting, and the seed draws every tro
   expect([...drawn, ...Object.keys(WRITTEN_TROUBLES)].sort()).toEqual(Object.keys(TROUBLES).sort());
 });
 
-test('runs that are drawn with features are those of the seed that have them all', () => {
+test('drawing with features returns the seed’s runs that have all those features', () => {
   const wanted = runs.filter(
     ({ setup, acts }) => setup['fence'] && setup['traffic'] === 'arc' && acts.some(({ people }) => people === 'abort'),
   );
@@ -105,7 +105,7 @@ test('a team’s own file is explored as it is', () => {
   }
 });
 
-test('a printed run is read as the same run', () => {
+test('a printed run parses back to the same run', () => {
   for (const run of runs.slice(0, 50)) expect(parseRun(JSON.parse(JSON.stringify(compactRun(run))))).toEqual(run);
 });
 
@@ -114,7 +114,7 @@ test.each([
   [{ seed: '1', acts: [{ troubles: [{ what: 'meteor' }] }] }, /^acts\.0\.troubles\.0\.what: .*home-lost/],
   [{ seed: '1', setup: { database: 'oracle' }, acts: [{}] }, /^setup\.database: "oracle" is none of .*"none"/],
   [null, /^the run: /],
-])('%j is no run', (value, why) => {
+])('%j is rejected as an invalid run', (value, why) => {
   expect(parseRun(value)).toMatch(why);
 });
 

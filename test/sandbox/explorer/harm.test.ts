@@ -85,7 +85,7 @@ test.each([
   expect(computeLostShares(history, (at_ms, region) => at_ms === 0 || region === 'new', approved)).toEqual(shares);
 });
 
-test('the avoided share sums minutes, and may be negative', () => {
+test('the share of avoided harm is computed from summed minutes, and may be negative', () => {
   const avoided = computeAvoided([
     { lost_min: 10, twinLost_min: 10, canMoveHelp: true },
     { lost_min: 0, twinLost_min: 30, canMoveHelp: true },

@@ -114,7 +114,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     await expect.poll(answered, eventually).toEqual(['198.51.100.10']);
   });
 
-  test('puts an item once, and not again under the same condition', async () => {
+  test('puts an item conditionally, and fails on the second attempt', async () => {
     const client = new DynamoDBClient(at(STANDBY));
     const Key = { stream: { S: 'note#outside' }, seq: { N: '0' } };
     const put = new PutItemCommand({
@@ -168,7 +168,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     ]);
   });
 
-  test('publishes to a topic, reads a metric, and learns who it is', async () => {
+  test('publishes to a topic, reads a metric, and gets its caller identity', async () => {
     const sns = new SNSClient(at(STANDBY));
     const { TopicArn } = await sns.send(new CreateTopicCommand({ Name: 'pager' }));
     expect((await sns.send(new PublishCommand({ TopicArn, Message: 'wake up' }))).MessageId).toMatch(/^[\w-]{36}$/);
@@ -199,7 +199,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     expect(MetricDataResults?.[0]?.Values?.length).toBeGreaterThan(0);
   });
 
-  test('sees each region apart from the other', async () => {
+  test('sees separate resources in each region', async () => {
     const clusters = async (region: string) =>
       (await new RDSClient(at(region)).send(new DescribeDBClustersCommand({}))).DBClusters?.map(
         (cluster) => cluster.DBClusterIdentifier,
@@ -218,14 +218,14 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
   });
 });
 
-describe('a request by hand', () => {
+describe('a raw HTTP request', () => {
   const post = (headers: Record<string, string>, body: string, path = '/') =>
     fetch(`${sandbox.sdk.endpoint}${path}`, { method: 'POST', headers, body, signal: AbortSignal.timeout(5_000) });
   const signed = (service: string) => ({
     authorization: `AWS4-HMAC-SHA256 Credential=AKIDANA/20261121/us-west-2/${service}/aws4_request, SignedHeaders=host, Signature=0`,
   });
 
-  test('without a signature is refused', async () => {
+  test('an unsigned request is refused', async () => {
     const response = await post({}, 'Action=DescribeGlobalClusters&Version=2014-10-31');
     expect([response.status, await response.text()]).toEqual([
       403,
@@ -233,7 +233,7 @@ describe('a request by hand', () => {
     ]);
   });
 
-  test('for an operation that AWS does not have is answered as AWS does', async () => {
+  test('a request for an operation that AWS does not have gets the same error as on AWS', async () => {
     const form = { 'content-type': 'application/x-www-form-urlencoded', ...signed('rds') };
     const query = await post(form, 'Action=PromoteEverything&Version=2014-10-31');
     expect([query.status, await query.text()]).toEqual([400, expect.stringContaining('InvalidAction')]);
@@ -242,12 +242,12 @@ describe('a request by hand', () => {
     expect([json.status, await json.text()]).toEqual([400, expect.stringContaining('UnknownOperationException')]);
   });
 
-  test('for a service that is not simulated is answered NotImplemented', async () => {
+  test('a request for a service that is not simulated gets NotImplemented', async () => {
     const response = await post(signed('braket'), '{}', '/devices');
     expect([response.status, await response.text()]).toEqual([501, expect.stringContaining('braket')]);
   });
 
-  test('with more than the port takes is refused, and the port goes on', async () => {
+  test('an oversized request is refused, and the port keeps serving', async () => {
     const large = await post(signed('rds'), 'x'.repeat(17 * 1024 * 1024)).then(
       (response) => response.status,
       // The port may break the connection while the client still sends.
@@ -257,7 +257,7 @@ describe('a request by hand', () => {
     expect(await writer()).toBeDefined();
   });
 
-  test('with a path that looks like a host stays on the port', async () => {
+  test('a request whose path looks like a host is not forwarded', async () => {
     const response = await post(signed('s3'), '', '//rds.us-east-1.amazonaws.com/x');
     expect(response.status).toBeGreaterThanOrEqual(400);
     expect(response.status).toBeLessThan(500);

@@ -29,7 +29,7 @@ describe('the clock of an open sandbox', () => {
     expect(ticks).toEqual([-60_000, -40_000, -20_000, 0, 20_000, 40_000]);
   });
 
-  test('keeps what was cancelled cancelled, before and after the warm-up', async () => {
+  test('never fires a cancelled timer, before or after the warm-up', async () => {
     const clock = new LiveClock(NOW_MS - 1_000, 1);
     const fn = vi.fn();
     clock.after(500, fn).cancel();
@@ -55,7 +55,7 @@ describe('the clock of an open sandbox', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test('a wait of more than 24 days is as long as it says', () => {
+  test('a timer of more than 24 days waits its full duration', () => {
     const fn = vi.fn();
     const month_ms = 30 * 86_400_000;
     new WallClock().after(month_ms, fn);

@@ -19,7 +19,7 @@ describe('muster sandbox', () => {
     [['--seed', 'x'], '--seed takes a whole number'],
     [['--sped', '10'], '--sped'],
     [['now'], 'now'],
-  ])('%j is answered with a sentence, where the options are, and exit status 2', async (args, words) => {
+  ])('rejects %j with an error, a pointer to the options and exit status 2', async (args, words) => {
     const said = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     expect(await runSandbox(args)).toBe(2);
     expect(said.mock.calls.join('\n')).toContain(words);
@@ -27,7 +27,7 @@ describe('muster sandbox', () => {
     said.mockRestore();
   });
 
-  test('ends the process with that status, and shows its options when asked', async () => {
+  test('exits the process with 2 on a usage error, and prints its options on request', async () => {
     expect(await ended(muster('sandbox', '--speed', 'fast'))).toMatchObject({ code: 2, out: '' });
     expect(await ended(muster('sandbox', '--help'))).toMatchObject({
       code: 0,
@@ -47,7 +47,7 @@ describe('muster sandbox', () => {
     ]);
   });
 
-  test('tells how to use it, and ends in order on Ctrl-C', async () => {
+  test('prints usage examples, and shuts down cleanly on Ctrl-C', async () => {
     const child = muster('sandbox', '--port-base', '0');
     const closed = ended(child);
     await new Promise<void>((resolve, reject) => {
@@ -84,7 +84,7 @@ describe('the open ports', () => {
   });
 
   // Optional on a developer's machine and in CI: the SDK's own tests do not depend on it.
-  test('answer whatever comes over a socket without a defect, and go on', async () => {
+  test('survive arbitrary bytes on a socket, and keep serving', async () => {
     const { dns, nameServer, applications, ...http } = sandbox.ports;
     const ports = { ...http, home: applications['shop']?.home ?? 0 };
     const answers = Object.entries(ports).flatMap(([name, port]) =>

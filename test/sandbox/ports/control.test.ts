@@ -34,7 +34,7 @@ async function describeClusters(region: string): Promise<string> {
   );
 }
 
-describe('faults by hand', () => {
+describe('manually injected faults', () => {
   test('a lost region answers nothing until it wakes, and the other one goes on', async () => {
     const { body } = await sandbox.control('/faults', { lose: HOME });
     expect(body).toMatchObject({ regions: { [HOME]: 'lost', [STANDBY]: 'serves' } });
@@ -66,7 +66,7 @@ describe('faults by hand', () => {
     );
   });
 
-  test('a database shows another status for a while, and its moves go wrong in the ways that have a name', async () => {
+  test('a fault can change a database’s status temporarily, and make its failover fail', async () => {
     const client = new RDSClient({ ...sandbox.sdk, region: STANDBY });
     const status = async () =>
       (await client.send(new DescribeDBClustersCommand({ DBClusterIdentifier: 'shop-usw2' }))).DBClusters?.[0]?.Status;
@@ -88,7 +88,7 @@ describe('faults by hand', () => {
     expect(await status()).toBe('available');
   });
 
-  test('reads of a service lag, and an application writes another way', async () => {
+  test('a fault can make a service’s reads stale, and change an application’s write path', async () => {
     const { body } = await sandbox.control('/faults', {
       stale_reads: { service: 'ecs', seconds: 20 },
       writes_through: { application: 'shop', way: 'own-cluster' },
@@ -131,7 +131,7 @@ describe('faults by hand', () => {
     expect(unknown).toMatchObject({ status: 400, body: { error: expect.stringContaining('no application ship') } });
   });
 
-  test('names of a region do not resolve inside the world, and the state says so', async () => {
+  test('a fault can break DNS for a region inside the simulation, and the state shows the fault', async () => {
     const names = { region: HOME, as: 'servfail' };
     const { body } = await sandbox.control('/faults', { names });
     expect(body).toMatchObject({ broken: { names: { [HOME]: 'servfail' } } });
@@ -158,7 +158,7 @@ describe('faults by hand', () => {
     expect((await fetch(`http://127.0.0.1:${sandbox.ports.applications['shop']?.home}/healthz`)).status).toBe(200);
   });
 
-  test('all of a request is done or nothing of it', async () => {
+  test('a request with several faults applies all of them or none', async () => {
     const answer = await sandbox.control('/faults', { lose: HOME, throttle: { service: 'rdz' } });
     expect(answer).toMatchObject({ status: 400, body: { error: expect.stringContaining('no service rdz') } });
     expect((await sandbox.control('/state')).body).toMatchObject({ regions: { [HOME]: 'serves' } });
@@ -179,12 +179,12 @@ describe('faults by hand', () => {
     [{ writes_through: { application: 'ghost', way: 'own-cluster' } }, 'no application ghost'],
     [[], 'nothing to do'],
     ['lose us-east-1', 'the body'],
-  ])('%j is refused in words', async (body, words) => {
+  ])('the fault %j is refused with an explanation', async (body, words) => {
     const answer = await sandbox.control('/faults', body);
     expect(answer).toMatchObject({ status: 400, body: { error: expect.stringContaining(words) } });
   });
 
-  test('every duration that can be set is one that a service draws', () => {
+  test('every configurable duration is used by a simulated service', () => {
     const root = new URL('../../../', import.meta.url);
     const files = globSync('simulator/aws/services/**/*.ts', { cwd: root.pathname });
     const code = files.map((file) => readFileSync(new URL(file, root), 'utf8')).join('\n');
@@ -200,12 +200,12 @@ describe('the control port', () => {
   const raw = (path: string, init: RequestInit) =>
     fetch(`http://127.0.0.1:${sandbox.ports.control}${path}`, { ...init, signal: AbortSignal.timeout(5_000) });
 
-  test('lists what it can do', async () => {
+  test('lists its routes', async () => {
     const { status, body } = await sandbox.control('/');
     expect([status, body]).toEqual([200, expect.stringContaining('POST /faults')]);
   });
 
-  test('names what it does not know', async () => {
+  test('rejects unknown paths, wrong methods and invalid bodies with the matching HTTP status', async () => {
     expect(await sandbox.control('/nothing')).toMatchObject({
       status: 404,
       body: { error: expect.stringContaining('/nothing') },
@@ -216,7 +216,7 @@ describe('the control port', () => {
     expect((await raw('/faults', { method: 'POST', body: ' '.repeat(70_000) })).status).toBe(413);
   });
 
-  test('takes nothing from pages of other sites', async () => {
+  test('rejects cross-site requests from browsers', async () => {
     const from = (origin: string) =>
       raw('/faults', { method: 'POST', headers: { origin }, body: '{"wake":"us-east-1"}' });
     expect((await from('https://example.com')).status).toBe(403);

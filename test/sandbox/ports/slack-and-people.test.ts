@@ -96,7 +96,7 @@ describe("Slack's own client", () => {
     expect(stored.status).toBe(200);
   });
 
-  test('gets no answer while Slack hangs, and one again when it is fixed', async () => {
+  test('gets no response while Slack hangs, and gets one after the fault is removed', async () => {
     const api = `http://127.0.0.1:${sandbox.ports.slack}/api/auth.test`;
     const headers = { authorization: `Bearer ${TOKEN}` };
     const ask = (ms: number) => fetch(api, { method: 'POST', headers, signal: AbortSignal.timeout(ms) });

@@ -42,7 +42,7 @@ function opened(endpoint: 'global' | 'own') {
 }
 
 describe('the true loss', () => {
-  test('is the lag at the disaster, where home died at once', async () => {
+  test('equals the replication lag at the disaster if home failed instantly', async () => {
     const { pass, set, lost, sdk } = opened('global');
     await pass(MINUTE);
     expect(lost()).toBe(0);
@@ -91,7 +91,7 @@ describe('the true loss', () => {
     expect(Math.abs(lost() - expected_ms)).toBeLessThanOrEqual(SECOND);
   });
 
-  test('is one loss where the tasks of both regions wrote to the old writer at once', async () => {
+  test('is counted once if the tasks of both regions wrote to the old writer at the same time', async () => {
     const { world, serving, pass, lost, sdk } = opened('global');
     world.environment.fix('rds.write-fence', Number.POSITIVE_INFINITY);
     world.environment.fix('rds.rejoin', Number.POSITIVE_INFINITY);
@@ -124,7 +124,7 @@ describe('the true loss', () => {
     expect(Math.abs(lost() - 30 * SECOND)).toBeLessThanOrEqual(SECOND);
   });
 
-  test('is nothing after a failover that AWS took back', async () => {
+  test('is zero after a failover that AWS rolled back', async () => {
     const { world, pass, lost, sdk } = opened('global');
     world.rds.faults.turnOn('failover-cancelled', {});
     await pass(MINUTE);
@@ -137,11 +137,11 @@ describe('the true loss', () => {
 describe('spans of time', () => {
   const span = (from_ms: number, to_ms: number) => ({ from_ms, to_ms });
 
-  test('that overlap or touch are one', () => {
+  test('overlapping or adjacent spans are merged', () => {
     expect(union([span(5, 9), span(0, 3), span(3, 4), span(6, 7), span(8, 8)])).toEqual([span(0, 4), span(5, 9)]);
   });
 
-  test('lose what others cover, in the middle and at either end', () => {
+  test('subtracting spans removes the covered time, in the middle and at either end', () => {
     const left = without([span(0, 10), span(20, 30)], [span(4, 6), span(25, Number.POSITIVE_INFINITY)]);
     expect(left).toEqual([span(0, 4), span(6, 10), span(20, 25)]);
     expect(total_ms(left)).toBe(13);

@@ -40,7 +40,7 @@ function opened() {
 }
 
 describe('every row is accounted for', () => {
-  test('through a failover, a home that wakes and takes writes, a rejoin and the way back', async () => {
+  test('every row is tracked through a failover, writes to a recovered home, a rejoin and a failback', async () => {
     const { world, pass, lose, written, held, sdk } = opened();
     world.environment.fix('rds.rejoin', 30 * SECOND);
     world.rds.setLag_ms('shop', 2_000);

@@ -58,8 +58,8 @@ describe('a seeded world', () => {
   });
 });
 
-describe('count 0 leaves the maximum', () => {
-  test('a scheduled action lifts it again, unless scaling is suspended', async () => {
+describe('a count of 0 with an unchanged maximum', () => {
+  test('a scheduled action raises the count again, unless scaling is suspended', async () => {
     for (const suspended of [false, true]) {
       const bare = bareWorld();
       scheduleCapacity(bare.world, { ...WEB, side: 'home', when: { in_s: 600 }, min: 4, max: 24 });
@@ -72,7 +72,7 @@ describe('count 0 leaves the maximum', () => {
     }
   });
 
-  test('a policy lifts it again while there is load', async () => {
+  test('a scaling policy raises the count again under load', async () => {
     const bare = bareWorld({ scalingPolicies: true });
     await bare.pass(1_200);
     // In normal operation the policy has nothing to do.
@@ -87,7 +87,7 @@ describe('count 0 leaves the maximum', () => {
     expect(bare.world.services.ecs.desired(HOME, 'service/shop/web')).toBe(0);
   });
 
-  test('groups of instances are lifted by their scheduled actions too', async () => {
+  test('a scheduled action also raises the count of an Auto Scaling group', async () => {
     for (const suspended of [false, true]) {
       const bare = bareWorld({}, onInstances);
       const groups = new AutoScaling(bare.options(HOME));

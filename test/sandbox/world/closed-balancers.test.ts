@@ -11,7 +11,7 @@ const HOME_URL = 'https://198.51.100.10/healthz';
 const CDN_URL = 'https://cdn.shop.example.com/healthz';
 const headers = { [SECRET_HEADER.name]: SECRET_HEADER.value };
 
-test('a load balancer that is closed by 403 admits the CDN and the secret, and the write needs the secret', async () => {
+test('a load balancer closed by 403 admits the CDN and requests with the secret header, and a write needs that header', async () => {
   const { get, pass } = bareWorld({ closed: '403' }, (config) => withSecretHeaders(withFront(config)));
   await pass(60);
   expect((await get(HOME_URL)).status).toBe(403);
@@ -69,6 +69,6 @@ test('the CDN caches an error of a GET for 10 s, and gives up on a silent origin
   expect([20, 49, 50, 60].map((now_s) => ask(now_s, undefined))).toEqual([undefined, undefined, 504, undefined]);
 });
 
-test('a health endpoint beside the record is a CDN, also with open load balancers', () => {
+test('a health endpoint on a different host from the record is simulated as a CDN, even with open load balancers', () => {
   expect(bareWorld({}, withFront).world.applications[0]?.application.hostAt(CDN_ADDRESS)).toBeDefined();
 });

@@ -9,7 +9,7 @@ const SHOP = 'https://shop.example.com';
 const SERVICES = new DescribeServicesCommand({ cluster: 'shop', services: ['web'] });
 
 describe('an application that fails for a reason of its own', () => {
-  test('answers so on every path, takes no write, and its targets are healthy', async () => {
+  test('returns the error status on every path and rejects writes, while its targets stay healthy', async () => {
     const { world, shop, get } = bareWorld({ regionHeader: 'x-served-region' });
     shop.fail(HOME, { status: 503 });
     for (const path of ['/', '/healthz', '/elsewhere']) {
@@ -37,7 +37,7 @@ describe('an application that fails for a reason of its own', () => {
     expect(world.services.elb.healthyTargets(group)).toHaveLength(1);
   });
 
-  test('in part answers the rest as ever, and so do users find it', async () => {
+  test('can fail only a share of the requests, and serves the rest normally', async () => {
     const { world, clock, shop, get, pass } = bareWorld();
     shop.fail(HOME, { status: 500, share: 0.3 });
     let failed = 0;
@@ -60,7 +60,7 @@ describe('an application that fails for a reason of its own', () => {
     expect(firstServedWrite(user, window)?.at_ms).toBe(from_ms + 1_000 * at.findIndex((outcome) => outcome?.served));
   });
 
-  test('is refused for a share that is none', () => {
+  test('cannot be given a failure share of 0, above 1 or NaN', () => {
     const { shop } = bareWorld();
     for (const share of [0, 1.5, Number.NaN]) expect(() => shop.fail(HOME, { status: 500, share })).toThrow('no share');
   });
@@ -97,7 +97,7 @@ describe('AWS APIs that fail in part', () => {
     expect(await outcomes(10, () => home.send(SERVICES))).toEqual({ ok: 10 });
   });
 
-  test('answer with the codes of each service, and can do what they deny', async () => {
+  test('return each service’s own error codes, and can apply a change despite returning an error', async () => {
     const { world, options } = bareWorld();
     const ecs = new ECSClient(options(HOME));
     const rds = new RDSClient(options(HOME));
@@ -122,7 +122,7 @@ describe('names of a region that do not resolve', () => {
   test.each([
     ['not-found', 'ENOTFOUND'],
     ['servfail', 'EAI_AGAIN'],
-  ] as const)('%s: its APIs cannot be reached, its application can', async (fault, code) => {
+  ] as const)('%s: the region’s APIs are unreachable, but its application still responds', async (fault, code) => {
     const bare = bareWorld();
     bare.world.network.faults.setRegionNames(HOME, fault);
     expect(await ask(HOME, bare)).toBe(code);
@@ -132,7 +132,7 @@ describe('names of a region that do not resolve', () => {
     expect(await ask(HOME, bare)).toBe('ok');
   });
 
-  test('of one service only leave the others of the region', async () => {
+  test('a DNS fault for one service does not affect the region’s other services', async () => {
     const bare = bareWorld();
     bare.world.network.faults.setRegionNames(HOME, 'not-found', ['dynamodb']);
     expect(await ask(HOME, bare)).toBe('ok');
@@ -140,7 +140,7 @@ describe('names of a region that do not resolve', () => {
     expect(await ask(HOME, bare)).toBe('ENOTFOUND');
   });
 
-  test('are not found by a resolver either', async () => {
+  test('a DNS resolver also fails to resolve the region’s names', async () => {
     const { world, play } = bareWorld();
     const caller = { name: 'person:ana', region: undefined };
     const resolve = () => play(world.network.resolve('ecs.us-east-1.amazonaws.com', 'A', '1.1.1.1', caller));

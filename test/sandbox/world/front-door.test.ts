@@ -57,7 +57,7 @@ describe('the listener that users reach', () => {
 });
 
 describe('addresses', () => {
-  test('are one for each region, whenever one looks, unless a scenario asks for others', async () => {
+  test('each region has one constant IP address by default', async () => {
     const { world, shop, pass, get } = bareWorld();
     const look = () => world.route53.resolverAnswer('1.1.1.1', 'shop.example.com', 'A', world.clock.now_ms()).records;
     expect(look().map((record) => record.data)).toEqual(['198.51.100.10']);
@@ -67,7 +67,7 @@ describe('addresses', () => {
     expect((await get(SHOP)).region).toBeUndefined();
   });
 
-  test('that rotate are different at each look, though the region is the same: the header tells it', async () => {
+  test('rotating addresses change between lookups, and the region header still identifies the region', async () => {
     const { world, shop, pass, get } = bareWorld({
       frontDoor: { kind: 'rotating', every_s: 37 },
       regionHeader: 'X-Served-Region',
@@ -97,7 +97,7 @@ describe('addresses', () => {
     expect(await get(TARGETS[STANDBY])).toMatchObject({ status: 200, region: STANDBY });
   });
 
-  test('of a CDN belong to neither region, and users reach the region that the record gives its edges', async () => {
+  test('CDN addresses belong to neither region, and the CDN forwards users to the record’s region', async () => {
     const { world, blog, pass, get } = bareWorld({ frontDoor: { kind: 'cdn' }, regionHeader: 'x-served-region' });
     const { record, hostedZoneId, standby } = requireZone(blog.config.traffic);
     startStandby(world, blog);

@@ -12,16 +12,19 @@ function expectWhatTheTableHas(world: World): void {
   for (const id of again.operationIds()) expect(world.operation(id)).toEqual(again.operation(id));
 }
 
-test.each(['fifty-clicks', 'locked-by-people'])('%s: what was read on is what the table has', async (name) => {
-  const { world } = await play(name);
-  expectWhatTheTableHas(world);
-  const { table } = world.deployment;
-  const changed = table.items().at(-1);
-  if (changed === undefined) throw new Error('the ledger is empty');
-  // As a person who tampers with the table would do.
-  table.put({ ...changed, mac: { S: 'another' } });
-  expectWhatTheTableHas(world);
-  const { stream = { S: '' }, seq = { N: '' } } = changed;
-  table.delete({ stream, seq });
-  expectWhatTheTableHas(world);
-});
+test.each(['fifty-clicks', 'locked-by-people'])(
+  '%s: the incrementally read ledger view matches the table',
+  async (name) => {
+    const { world } = await play(name);
+    expectWhatTheTableHas(world);
+    const { table } = world.deployment;
+    const changed = table.items().at(-1);
+    if (changed === undefined) throw new Error('the ledger is empty');
+    // As a person who tampers with the table would do.
+    table.put({ ...changed, mac: { S: 'another' } });
+    expectWhatTheTableHas(world);
+    const { stream = { S: '' }, seq = { N: '' } } = changed;
+    table.delete({ stream, seq });
+    expectWhatTheTableHas(world);
+  },
+);

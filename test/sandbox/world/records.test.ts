@@ -21,8 +21,8 @@ function shaped(shape?: RecordShape) {
   return { ...bare, sets, led };
 }
 
-describe('the name of an application', () => {
-  test('has what its strategy needs, unless a scenario says otherwise', async () => {
+describe('the DNS record of a simulated application', () => {
+  test('has the record sets that its traffic strategy needs by default', async () => {
     const { sets, led, blog } = shaped();
     expect(await sets()).toMatchObject([
       { Type: 'A', AliasTarget: { DNSName: `${blog.config.traffic.home.target}.` } },
@@ -30,7 +30,7 @@ describe('the name of an application', () => {
     expect(led()).toBe(blog.config.home);
   });
 
-  test('as a failover pair points away from a lost home, by Route 53 alone', async () => {
+  test('a failover pair routes away from a lost home without any action by Muster', async () => {
     const { world, sets, led, blog, pass } = shaped('failover');
     expect((await sets()).map((set) => [set.Failover, set.SetIdentifier, set.HealthCheckId !== undefined])).toEqual([
       ['PRIMARY', 'home', true],
@@ -46,7 +46,7 @@ describe('the name of an application', () => {
     expect(led()).toBe(blog.config.standby);
   });
 
-  test('by weight, latency or location is several sets that each have a target', async () => {
+  test('weighted, latency and geolocation routing create several record sets, each with a target', async () => {
     const weighted = shaped('weighted');
     expect((await weighted.sets()).map((set) => set.Weight)).toEqual([100, 0]);
     expect(weighted.led()).toBe(weighted.blog.config.home);
@@ -62,7 +62,7 @@ describe('the name of an application', () => {
     expect([located.led('1.1.1.1'), located.led('8.8.8.8')]).toEqual([home, standby]);
   });
 
-  test('as several values, as a CNAME, or as a scenario writes it points home', async () => {
+  test('multivalue, CNAME and custom record sets point home', async () => {
     const several = shaped('multivalue');
     expect(await several.sets()).toMatchObject([
       { MultiValueAnswer: true, ResourceRecords: [{ Value: '198.51.100.11' }] },

@@ -66,7 +66,7 @@ function seededWith(changes: SeedChanges) {
 const STARTED_MS = 120_000;
 
 describe('how an application writes', () => {
-  test('is through the global writer endpoint unless the scenario says otherwise', async () => {
+  test('an application writes through the global writer endpoint by default', async () => {
     const { shop, pass } = seededWith({});
     await pass(STARTED_MS);
     expect(shop.writesThrough()).toBe('global-endpoint');
@@ -74,7 +74,7 @@ describe('how an application writes', () => {
       expect(shop.application.write(region)).toEqual({ served: true, region, writer: HOME });
   });
 
-  test('through its own cluster the standby can only read', async () => {
+  test('with writesThrough: own-cluster, the standby can only read', async () => {
     const { shop, pass } = seededWith({ writesThrough: 'own-cluster' });
     await pass(STARTED_MS);
     expect(shop.application.write(HOME)).toMatchObject({ served: true, writer: HOME });
@@ -83,7 +83,7 @@ describe('how an application writes', () => {
     expect(shop.application.write(STANDBY)).toMatchObject({ served: true, writer: HOME });
   });
 
-  test('with write forwarding what the standby is given is committed at home, and both clusters say that they forward', async () => {
+  test('with write forwarding, the standby’s writes are committed at home, and both clusters report forwarding', async () => {
     const { shop, pass, rds, environment } = seededWith({ writesThrough: 'write-forwarding' });
     await pass(STARTED_MS);
     expect(shop.application.write(STANDBY)).toEqual({ served: true, region: STANDBY, writer: HOME });
@@ -96,7 +96,7 @@ describe('how an application writes', () => {
     expect(shop.application.write(STANDBY)).toMatchObject({ served: false, reason: 'read-only' });
   });
 
-  test('an address that a person gives comes before it', async () => {
+  test('a manually set database address overrides writesThrough', async () => {
     const { shop, pass, database } = seededWith({ writesThrough: 'own-cluster' });
     await pass(STARTED_MS);
     shop.useDatabaseEndpoint(STANDBY, database.endpointOf(HOME, 'shop-use1') ?? '');
@@ -104,8 +104,8 @@ describe('how an application writes', () => {
   });
 });
 
-describe('statuses at the start', () => {
-  test('are those that the scenario names, on that side alone', async () => {
+describe('initial database statuses', () => {
+  test('a scenario’s statuses apply only to the region that it names', async () => {
     const { rds } = seededWith({
       statuses: {
         standby: { cluster: 'backing-up', instances: ['storage-optimization'] },
@@ -128,7 +128,7 @@ describe('statuses at the start', () => {
     expect(GlobalClusters?.[0]?.Status).toBe('modifying');
   });
 
-  test('come and go where the scenario wants them to', async () => {
+  test('statuses change over time with passingStatuses', async () => {
     const { rds, pass } = seededWith({ passingStatuses: true });
     const seen = new Set<string | undefined>();
     for (let minutes = 0; minutes < 60; minutes += 1) {

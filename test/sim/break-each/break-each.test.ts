@@ -36,7 +36,7 @@ function withWorkers(config: Config): Config {
 }
 
 test.each(FILES.map((words) => [words.join(' '), words] as const))(
-  'whatever would keep a promote from serving users is noticed on a quiet day: %s',
+  'every fault that would keep a promote from serving users is detected before an outage: %s',
   async (file, words) => {
     const deployment = await loadScenarioDeployment(
       buildShape(words),

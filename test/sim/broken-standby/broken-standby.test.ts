@@ -55,7 +55,7 @@ const BREAKS = [
 const listProblems = async (id: ReadinessCheckId, setup: Break[2]) =>
   (await checkAccount(setup, getReadinessCheck(id).run)).filter((outcome) => outcome.verdict !== 'pass');
 
-test.each(BREAKS)('%s names the cause, %s', async (id, finds, setup) => {
+test.each(BREAKS)('the check %s names the cause: %s', async (id, finds, setup) => {
   const problems = await listProblems(id, setup);
   const texts = problems.map(({ verdict, what, key, fix }) => ({ verdict, text: `${what} [${key}] ${fix}` }));
   expect(texts).toContainEqual({ verdict: finds.slice(0, 4), text: expect.stringContaining(finds.slice(6)) });
@@ -63,7 +63,7 @@ test.each(BREAKS)('%s names the cause, %s', async (id, finds, setup) => {
   expect(JSON.stringify(problems)).not.toMatch(/secret-(of|password|us)|SearchString/);
 });
 
-test('every check has a row', () => {
+test('every readiness check has a test case with a broken standby', () => {
   // Muster's own means need its real functions: test/sim/own-means.test.ts breaks them.
   expect(
     new Set([
@@ -167,11 +167,11 @@ test.each<[ReadinessCheckId, string, Break[2]]>([
     'a quick health check and a strongly consistent table',
     { ...WITH_TABLE, changes: { stores: { areStrong: true } }, plant: changeHomeCheck({ FailureThreshold: 1 }) },
   ],
-])('%s accepts %s', async (id, _, setup) => {
+])('the check %s accepts %s', async (id, _, setup) => {
   expect(await listProblems(id, setup)).toEqual([]);
 });
 
-test('what cannot be checked does not pass, and is named in the last line', async () => {
+test('a check that cannot run does not pass, and is named in the last line', async () => {
   const { passed, lines } = await checkAccount({ config: behindApiGateway('Z2OJLYMUO9EFXC') }, report);
   expect(passed).not.toContain('web-acls');
   expect(lines.at(-1)).toMatch(/^Not checked: .*the listeners, certificates and protection of .*its compute/);
@@ -187,7 +187,7 @@ test.each([
     'the check record-sets has no answer',
   ],
 ] as const)(
-  '%s calls of %s are one line, and only protection holds no armed promote',
+  '%s calls of %s are reported in one line, and block an armed promote unless they only check protection',
   async (why, calls, text, expectedHold) => {
     const { lines, hold } = await checkAccount(arm(), (context) =>
       report({
@@ -210,7 +210,7 @@ test.each<[string, Setup]>([
     { ...arm(), plant: ({ kms }) => kms.setState(STANDBY, KEY_ID, 'Disabled') },
   ],
   ['is not measured (key: data)', WITH_TABLE],
-])('doctor says one thing of an armed application: %s', async (text, setup) => {
+])('doctor reports exactly one finding on whether an armed application promotes by itself: %s', async (text, setup) => {
   const findings = await checkAccount(setup, (context) => runDoctorChecks('shop', context));
   expect(findings.map(({ what }) => what).filter((what) => what.includes('by itself'))).toEqual([
     expect.stringContaining(text),

@@ -83,11 +83,11 @@ test.each<[ReadinessCheckId, string, Setup, Partial<CheckContext>]>([
   ['listener', 'an open listener just after a failback', OPEN_LISTENER, { isScaleInPending: true }],
   ['global-cluster', 'any state after a promote', {}, { isIntendedInStandby: true, read: deny }],
   ['paging', 'a topic that Muster may not read', {}, { readMusterAccount: deny }],
-])('%s accepts %s', async (id, _, setup, facts) => {
+])('the check %s accepts %s', async (id, _, setup, facts) => {
   expect(await checkAccount(setup, (context) => listFindings(id, { ...context, ...facts }))).toEqual([]);
 });
 
-test('a missing worker holds no armed promote, and a missing image does', () => {
+test('a missing image blocks an armed promote, but a missing worker does not', () => {
   const app = { ...shop(), armed: { veto_s: 60, maxLoss_s: 300 } };
   const explain = (id: ReadinessCheckId) =>
     explainStandingHold(app, [{ id: 'absent', verdict: 'fail', checks: [id], what: 'it is missing' }]);

@@ -66,7 +66,7 @@ test('external-dns in a home that still runs is named within 3 minutes of settin
   expect(broken).toEqual([]);
 });
 
-test('a count that is lowered after the move pages, and the advised promote restores it', async () => {
+test('Muster pages if a count is lowered after the move, and the suggested promote restores it', async () => {
   const broken = await tellStory(buildShape(['no-db', 'ecs', 'record']), async (story) => {
     await story.run('promote shop');
     const stop = await story.begin('tool:count-held-back');

@@ -7,7 +7,7 @@ import { tellStory } from './story.ts';
 
 const isPaused = ({ steps }: Operation): boolean => [...steps.values()].some(({ status }) => status === 'paused');
 
-test('status and the plan object while the accelerator’s API is lost', async () => {
+test('the status and the plan advise against a move while the Global Accelerator API is down', async () => {
   const shape = buildShape(['aurora-cluster', 'ecs', 'accelerator', 'home=eu-west-1', 'standby=eu-central-1']);
   const broken = await tellStory(shape, async (story) => {
     story.world.lose('us-west-2');
@@ -21,7 +21,7 @@ test('status and the plan object while the accelerator’s API is lost', async (
   expect(broken).toEqual([]);
 });
 
-test('a driver whose idle connections die is no reason to stay', async () => {
+test('a driver’s dropped idle connections do not make the status or the plan advise against a move', async () => {
   const broken = await tellStory(buildShape(['no-db', 'fn', 'record', 'worker']), async (story) => {
     for (const minutes of [3, 2, 2]) {
       await story.wait(minutes);
@@ -78,7 +78,7 @@ test('people are asked to check home if only its Kubernetes API is silent', asyn
 });
 
 test.each([['aurora'], ['replica', 'name'], ['no-db']] as const)(
-  'served users stay out of a cold standby that fails: %s',
+  'users who are being served are not moved to a failing cold standby: %s',
   async (database, ...more) => {
     const broken = await tellStory(buildShape([database, 'ecs', 'stop', 'cold', ...more]), async (story) => {
       await story.begin('standby-answers-503');

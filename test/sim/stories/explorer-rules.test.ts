@@ -38,7 +38,7 @@ test('the rules find a false DONE, a false status, a missing page and the deleti
   });
 });
 
-test('people who force an application home set its switches, and turn the dials when their API returns', async () => {
+test('simulated people who force an application home set its switches, and set the traffic dials once that API recovers', async () => {
   const broken = await tellStory(buildShape(['aurora-cluster', 'ecs', 'accelerator', 'name']), async (story) => {
     const { world, app } = story;
     const readDials = () => readTrafficLeadsTo(app.config, app.services, world.switchStandIns);

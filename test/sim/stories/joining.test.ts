@@ -40,7 +40,7 @@ test.each(['unfence', 'reprotect'])('a second approver joins a promote, and the 
   expect(broken).toEqual([]);
 });
 
-test('the green button of a Home tab from before the request opens its confirmation', async () => {
+test('the green button of an outdated Home tab opens the confirmation of the pending request', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
     const bo = story.world.person(BO.account);
     story.world.lose('us-east-2');

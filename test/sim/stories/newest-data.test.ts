@@ -37,19 +37,22 @@ async function beginDispute(story: Story): Promise<void> {
   expect(story.readSlack()).toContain('either shop-a or shop-b may have the newest data');
 }
 
-test.each(KINDS)('a promote leads users back after their record was put back: %s', async (kind) => {
-  const broken = await tellStory(buildShape([kind, 'ecs', 'record']), async (story) => {
-    await partDatabases(story);
-    await story.wait(25);
-    await story.begin('hand:records-reset');
-    await story.wait(5);
-    expect(await story.look('status shop details')).not.toMatch(DELETION);
-    await expectSuccess(story, 'promote shop');
-    expect(story.readUsers()).toEqual(IN_STANDBY);
-    expect(listTwoWriterPages(story)).toEqual([]);
-  });
-  expect(broken).toEqual([]);
-});
+test.each(KINDS)(
+  'a second promote routes users to the standby again after the record was reverted: %s',
+  async (kind) => {
+    const broken = await tellStory(buildShape([kind, 'ecs', 'record']), async (story) => {
+      await partDatabases(story);
+      await story.wait(25);
+      await story.begin('hand:records-reset');
+      await story.wait(5);
+      expect(await story.look('status shop details')).not.toMatch(DELETION);
+      await expectSuccess(story, 'promote shop');
+      expect(story.readUsers()).toEqual(IN_STANDBY);
+      expect(listTwoWriterPages(story)).toEqual([]);
+    });
+    expect(broken).toEqual([]);
+  },
+);
 
 test('a cluster that wakes up and takes its users back causes one page about two writers', async () => {
   const broken = await tellStory(buildShape(['replica', 'eks', 'record']), async (story) => {
@@ -77,7 +80,7 @@ test('a cluster that wakes up and takes its users back causes one page about two
   expect(broken).toEqual([]);
 });
 
-test('a database name that is set back causes that page too, and a promote sets it again', async () => {
+test('a reverted database name causes a page about two writers, and a promote sets the name again', async () => {
   const broken = await tellStory(buildShape(['replica', 'ecs', 'record', 'name']), async (story) => {
     await partDatabases(story);
     await story.begin('tool:switch-set-back');
@@ -123,7 +126,7 @@ test('approvers keep the standby’s database in a terminal while home is lost',
   expect(broken).toEqual([]);
 });
 
-test('nothing offers a rebuild or a promote while home is lost beside a stale standby', async () => {
+test('Muster offers no rebuild or promote while home is lost and the standby is stale', async () => {
   const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
     await expectSuccess(story, 'promote shop');
     await story.wait(16);

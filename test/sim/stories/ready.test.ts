@@ -13,7 +13,7 @@ const readViews = async (story: Story): Promise<string[]> => [
   JSON.stringify(await story.world.person('U0ANA').openHome()),
 ];
 
-test('all views follow a standby that answers 503, a silent ledger and a denied home', {
+test('all status views reflect a standby that returns 503, an unresponsive ledger and denied calls at home', {
   timeout: 300_000,
 }, async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'record'], ['no-db', 'ecs', 'record']), async (story) => {

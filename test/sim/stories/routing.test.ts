@@ -53,7 +53,7 @@ describe('while a health check has moved all users, and their writes work', () =
     expect(broken).toEqual([]);
   });
 
-  test('a failover that was requested before that pauses at the gate', async () => {
+  test('a failover that was requested before users moved pauses at the gate', async () => {
     const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'failover']), async (story) => {
       await story.begin('home-answers-503');
       await story.begin('home-rds-silent');
@@ -66,7 +66,7 @@ describe('while a health check has moved all users, and their writes work', () =
   });
 });
 
-test('weighted records that still lead to a lost us-east-1 keep a promote open, whatever the resolvers draw', async () => {
+test('a promote stays open while weighted records still include a lost us-east-1, whatever the resolvers return', async () => {
   const config = buildShape(['no-db', 'ecs', 'record', 'both', 'weighted', 'table', 'home=us-east-1']);
   const broken = await tellStory(config, async (story) => {
     expect(await story.ask(`take-out shop ${STANDBY}`)).toContain('If us-east-1 is lost, no one can remove this pin');

@@ -16,7 +16,7 @@ async function pointNameAt(story: Story, side: 'home' | 'standby'): Promise<void
   story.note(`the name leads to ${side}`, 'hand');
 }
 
-test('a writer that fails behind a silent RDS causes a page, and the silence alone does not', async () => {
+test('Muster pages if writes fail while the RDS API is unresponsive, but not for the unresponsive API alone', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
     await story.begin('home-rds-silent');
     await story.wait(3);
@@ -36,7 +36,7 @@ test('a writer that fails behind a silent RDS causes a page, and the silence alo
   expect(broken).toEqual([]);
 });
 
-test('without verify.writeUrl, Muster says that it cannot tell, pages no one and proposes no move', async () => {
+test('without verify.writeUrl, Muster says that it cannot check writes, pages no one and proposes no move', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop', 'no-write-url']), async (story) => {
     await story.begin('home-rds-silent');
     await story.wait(3);
@@ -49,7 +49,7 @@ test('without verify.writeUrl, Muster says that it cannot tell, pages no one and
   expect(broken).toEqual([]);
 });
 
-test('people are called while the database’s name is stuck at a lost home', async () => {
+test('Muster pages while the database’s DNS name still points to a lost home', async () => {
   const config = buildShape(['aurora-cluster', 'ecs', 'stop', 'name', 'armed', 'home=us-east-1']);
   const broken = await tellStory(config, async (story) => {
     story.setHomeServes(false);

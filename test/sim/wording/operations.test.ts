@@ -140,7 +140,7 @@ async function playTo(
   return find();
 }
 
-test.each(OPERATION_KINDS)('the wording of %s is the committed one, however it ends', async (kind) => {
+test.each(OPERATION_KINDS)('the wording of %s matches the committed text for every outcome', async (kind) => {
   const { example, situation, failsIn } = STORIES[kind];
   const { isInternal, needsApproval } = KIND_TRAITS[kind];
   const byPeople: readonly Outcome[] = needsApproval ? ['declined', 'expired', 'aborted'] : ['aborted'];

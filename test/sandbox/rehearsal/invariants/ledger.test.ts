@@ -43,7 +43,7 @@ describe('a sound history breaks no rule', () => {
     ],
     ['messages that go forward', (stage) => shown(stage, asked(), underWay(), over())],
   ];
-  test.each(sound)('%s', async (_, play) => {
+  test.each(sound)('no rule reports a violation for: %s', async (_, play) => {
     const stage = new Stage();
     await play(stage);
     expect(stage.violations()).toEqual([]);
@@ -150,7 +150,7 @@ caught('one-holder', [
 ]);
 
 describe('a scenario', () => {
-  test('breaks a rule on purpose only where it says so, and only that one', () => {
+  test('may allow a specific rule violation, while other violations are still reported', () => {
     const allowed = { rule: 'ledger-whole', says: /was not signed with the ledger's key$/, why: 'a test' } as const;
     const stage = new Stage({}, [allowed]);
     expect(stage.unused()).toEqual([allowed]);
@@ -162,7 +162,7 @@ describe('a scenario', () => {
   });
 });
 
-test('every test that plays a world checks the rules of every run', () => {
+test('every test that runs a simulation also checks the invariants', () => {
   const plays = (pattern: RegExp): string[] =>
     sources()
       .filter(({ path, text }) => /^test\/(sim|infra)\//.test(path) && pattern.test(text))

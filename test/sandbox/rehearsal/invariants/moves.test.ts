@@ -243,7 +243,7 @@ describe('early traffic', () => {
   const scaledOut = (stage: Stage): Stage =>
     stage.op('step-done', { step: 'scale-out', outcome: 'done', detail: '' }, 'step:scale-out');
 
-  test('is sound where its own conditions hold, and not while the standby scales out', async () => {
+  test('is allowed once the standby has scaled out, and is a violation before that', async () => {
     const stage = await failingOver();
     await stage.lead('early-traffic');
     expect(stage.violations()).toEqual([expect.stringContaining('the standby is still scaling out')]);
@@ -252,7 +252,7 @@ describe('early traffic', () => {
     expect(sound.violations()).toEqual([]);
   });
 
-  test('is no other step’s, and not for a home that has served for minutes', async () => {
+  test('is a violation in any step but early-traffic, or if home is serving again', async () => {
     const stage = scaledOut(await failingOver());
     await stage.acting('switch-traffic').lead('switch-traffic');
     expect(stage.violations()).toEqual([expect.stringContaining('only early-traffic may be early')]);
@@ -263,7 +263,7 @@ describe('early traffic', () => {
     expect(woken.violations()).toEqual([expect.stringContaining('us-east-1 serves')]);
   });
 
-  test('that fails routes users home before the operation ends', async () => {
+  test('is a violation if the operation fails without routing users back home', async () => {
     const plays = [true, false].map(async (isLedBack) => {
       const stage = scaledOut(await failingOver());
       await stage.lead('early-traffic');
@@ -277,7 +277,7 @@ describe('early traffic', () => {
     expect(left).toEqual([expect.stringContaining('ended with users of shop led early to us-west-2')]);
   });
 
-  test('of a dead operation leaves the reconciler some minutes to route them home', async () => {
+  test('is a violation after a crashed operation only once the reconciler has had some minutes to undo it', async () => {
     const stage = scaledOut(await failingOver());
     await stage.lead('early-traffic');
     stage.op('operation-ended', { outcome: 'failed', why: 'it died' }, 'muster:reconciler');
@@ -355,7 +355,7 @@ describe('one-place-of-work', () => {
     ]);
   });
 
-  test('a home that is left by force may still run its own', async () => {
+  test('a worker that still runs at home after a forced move is allowed', async () => {
     expect(await startOrders(planOf('failover'))).toEqual([]);
   });
 });

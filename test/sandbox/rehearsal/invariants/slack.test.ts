@@ -160,12 +160,12 @@ test.each([
   ['a step that was retried makes the same change again', flag, [retried('switch-traffic')], [retried('scale-out')]],
   ['home is stopped again once it has got back what the fence took', stop, [lifted], []],
   ['home is again as it was before', home('impaired'), [home('healthy')], []],
-] as const)('one-line-once: %s, and only then', async (_, event, between, other) => {
+] as const)('one-line-once allows a repeated line only if %s', async (_, event, between, other) => {
   expect(await twice(event, between)).toEqual([]);
   expect(await twice(event, other)).toEqual([expect.stringContaining('told again')]);
 });
 
-test('one-line-once: a step is skipped again at another pause, and only then', async () => {
+test('one-line-once allows a repeated skip line only at a different pause', async () => {
   const voter = { round: 1, planHash: '', identity: 'bo', slackUser: 'U0BO', accepted: true, click: '' };
   const skip = (pausedAt: string): NewEvent => ({
     type: 'vote',
@@ -176,14 +176,14 @@ test('one-line-once: a step is skipped again at another pause, and only then', a
   expect(await twice(skip('1'), [])).toEqual([expect.stringContaining('told again')]);
 });
 
-test('one-line-once: a step that was killed after a refusal calls again, and only then', async () => {
+test('one-line-once allows a repeated call line only if the step was killed after a refusal', async () => {
   const act = { kind: 'put-flag', flag: 'f' } as const;
   const refused: NewEvent = { type: 'step-refused', by, data: { step: 'switch-traffic', act, error: '' } };
   expect(await twice(flag, [refused], flag, 'muster-traffic')).toEqual([]);
   expect(await twice(flag, [refused], flag, 'muster-notify')).toEqual([expect.stringContaining('told again')]);
 });
 
-test('one-line-once: the database may go through the same states once more', async () => {
+test('one-line-once allows a repeated line about the database’s state', async () => {
   expect(await twice(database, [])).toEqual([]);
 });
 
