@@ -4,7 +4,7 @@ import { FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
 import type { Resource, Template, Templates } from './template.ts';
 
 /**
- * What the stacks cost while nothing happens, as far as the templates decide it: rows of docs/reference/costs.md, word
+ * What the stacks cost while nothing happens, as far as the templates decide it: rows of docs/internals/cost-model.md, word
  * for word. Prices and their sources stand on that page.
  */
 export interface Bill {

@@ -13,7 +13,7 @@ beforeAll(async () => {
   const config = await loadConfigOrExample();
   await loadArtifacts(config);
   bill = billOf(await synthesize(config), config);
-  page = await readFile(`${ROOT}docs/reference/costs.md`, 'utf8');
+  page = await readFile(`${ROOT}docs/internals/cost-model.md`, 'utf8');
   idle = (/^## Idle, a month\n([\s\S]*?)^## /m.exec(page)?.[1] ?? '').split('\n').filter((line) => /^\| /.test(line));
 });
 
@@ -27,14 +27,14 @@ function rowsUpTo(sum: string): { readonly above: readonly string[]; readonly su
 const MUSTER = 'Muster itself';
 const STOP = 'One application with `stop`';
 
-describe('docs/reference/costs.md', () => {
+describe('docs/internals/cost-model.md', () => {
   test('has the rows that the templates make, word for word', () => {
     expect(bill.muster.length).toBeGreaterThan(5);
     expect(bill.stop.length).toBeGreaterThan(2);
     const missing = [...bill.muster, ...bill.stop].filter((row) => !idle.includes(row));
     expect(
       missing,
-      `write into docs/reference/costs.md instead of the rows of the same name:\n${missing.join('\n')}`,
+      `write into docs/internals/cost-model.md instead of the rows of the same name:\n${missing.join('\n')}`,
     ).toEqual([]);
   });
 
@@ -43,17 +43,20 @@ describe('docs/reference/costs.md', () => {
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
   });
 
-  test('begins with both totals', () => {
+  test('has the sums that costs.md and the README quote', async () => {
     const ends = sumOf([MUSTER, STOP].map((what) => rowsUpTo(what).sum)).split(' to ');
     const [low, high] = ends.map((end) => Math.round(Number(end)));
-    expect(page).toContain(`**Idle: ${low} to ${high} USD a month.`);
+    const summary = await readFile(`${ROOT}docs/reference/costs.md`, 'utf8');
+    expect(summary).toContain(`**Idle: ${low} to ${high} USD a month.`);
+    for (const what of [MUSTER, STOP]) expect(summary).toContain(`| ${sumOf(rowsUpTo(what).above)} |`);
+    expect(await readFile(`${ROOT}README.md`, 'utf8')).toContain(`${low} to ${high} USD a month`);
   });
 
   test.each([MUSTER, STOP])('the sum of %s is that of the rows above it', (what) => {
     const { above, sum } = rowsUpTo(what);
     const right = `| **${what}** | | | **${sumOf(above)}** |`;
     expect(above.length).toBeGreaterThan(2);
-    expect(sum, `write into docs/reference/costs.md:\n${right}`).toBe(right);
+    expect(sum, `write into docs/internals/cost-model.md:\n${right}`).toBe(right);
   });
 });
 

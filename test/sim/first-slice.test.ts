@@ -101,10 +101,10 @@ describe('fifty approvals in the same instant', () => {
   });
 });
 
-describe('docs/reference/costs.md', () => {
+describe('docs/internals/cost-model.md', () => {
   test('states an operation’s usage as measured in the simulator, rounded up', async () => {
     const runs = await Promise.all([planned, homeRegionLost].map(async (each) => usedIn((await first(each)).world)));
-    const page = await readFile(`${ROOT}docs/reference/costs.md`, 'utf8');
+    const page = await readFile(`${ROOT}docs/internals/cost-model.md`, 'utf8');
     const [, table = ''] = /^## An operation\n([\s\S]*?)^## /m.exec(page) ?? [];
     for (const kind of KINDS) {
       const most = Math.max(...runs.map((used) => used[kind]));

@@ -1,6 +1,6 @@
 import { ACCOUNT, type World } from '../../sandbox/world/world.ts';
 
-/** What AWS would bill of a run, by the words of docs/reference/costs.md. */
+/** What AWS would bill of a run, by the words of docs/internals/cost-model.md. */
 type Used = Readonly<Record<(typeof KINDS)[number], number>>;
 
 export const KINDS = [
