@@ -28,7 +28,7 @@ export const isOperationStream = (kind: StreamKind): boolean => STREAM_SCOPES[ki
 /**
  * A stream's name, which is the partition key of the ledger: `op#us-west-2#promote-shop-20261120-2314-7f3a`. It
  * contains the region that writes it. A replicated table also has other regions' streams, and Muster never writes those
- * here (docs/reference/deployment.md, "Choices you cannot change after the first deployment").
+ * here (docs/internals/decisions/approvals.md, "Permanent choices").
  */
 export type Stream = `${StreamKind}#${string}#${string}`;
 

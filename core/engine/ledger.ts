@@ -388,7 +388,7 @@ export type EventType = keyof EventData;
 /**
  * The version of the types and fields of events. Events are never rewritten, and `parseStoredEvent` (stored.ts) translates older
  * ones. A reader refuses an event that is newer than itself, because a state without it would be wrong
- * (docs/reference/deployment.md, "Choices you cannot change after the first deployment").
+ * (docs/internals/decisions/approvals.md, "Permanent choices").
  */
 export const EVENT_VERSION = 6;
 
