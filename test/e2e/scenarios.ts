@@ -32,7 +32,7 @@ export interface Scenario {
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   upgrade: {
     summary: 'the last release promotes, and this checkout fails back on the same ledger',
-    startsAt: '8e3499f1',
+    startsAt: 'b0cb6341',
     async play(world) {
       const promoted = await promoteByForce(world);
       await world.upgrade();
