@@ -7,12 +7,12 @@ export const COUNT_DRIVER_SCRIPT = bash`
 count_driver_list_target_groups() { :; }
 count_driver_restart() { log "$NAME is NOT RESTARTED, because a driver has no restart: restart it yourself"; }
 
-# count_driver_call FUNCTION VERB [FIELDS]: prints the answer. If it fails, it prints why, in words that classify_error knows.
+# count_driver_call FUNCTION VERB [FIELDS]: prints the driver's response, or an error that classify_error recognizes.
 count_driver_call() {
   local folder thrown answer status=0
   folder=$(mktemp -d) || return 1
   printf '{"version":1,"do":"%s","application":"%s","name":"%s","region":"%s"%s}' "$2" "$APP" "$NAME" "$REGION" "$\{3:-}" >"$folder/event"
-  # A function that was idle may throw once, on a connection that has died.
+  # Try twice: an idle Lambda function may throw once because of a stale connection.
   for _ in 1 2; do
     thrown=$(aws lambda invoke --region "$REGION" --function-name "$1" --payload "fileb://$folder/event" \
       --query FunctionError "$folder/answer" 2>&1) || status=1

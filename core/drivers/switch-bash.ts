@@ -52,7 +52,7 @@ call_switch_function() {
   local folder thrown
   folder=$(mktemp -d) || return 1
   printf %s "$2" >"$folder/event"
-  # A function that was idle may throw once, on a connection that has died.
+  # Try twice: an idle Lambda function may throw once because of a stale connection.
   for _ in 1 2; do
     thrown=$(aws lambda invoke --region "$TO" --function-name "$1" --payload "fileb://$folder/event" --query FunctionError "$folder/answer")
     [ "$thrown" = Unhandled ] || break
@@ -62,7 +62,7 @@ call_switch_function() {
   rm -rf "$folder"
   [ "$thrown" = None ] && [[ $SWITCH_ANSWER != *'"error":{'* ]]
 }
-# Succeeds if it leads to $TO alone, and sets SETTLE_S.
+# Succeeds if the switch points only to $TO. Sets SETTLE_S, the seconds that clients need to follow a change.
 observe_function_switch() {
   local settle='"settle_s":([0-9]+)'
   SETTLE_S=0

@@ -157,7 +157,7 @@ describe('values of muster.yaml', () => {
       ).toEqual([]);
       if (!name.endsWith('.sh')) continue;
       // A word that the script does not know ends it before it calls anything: what was set until then is enough.
-      const set = text.slice(0, text.indexOf('# ---- How it calls'));
+      const set = text.slice(0, text.indexOf('# ---- Helpers'));
       const said = execFileSync('bash', ['-c', `${set}\nprintf %s "$GLOBAL"`], { encoding: 'utf8' });
       expect(said).toBe(evil);
     }

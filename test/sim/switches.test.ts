@@ -158,7 +158,7 @@ test.runIf(hasCli)(
     });
     const call = (script: string, line: string): Promise<string> => {
       const [functions] = (renderRunbook(config, 'shop').find(({ name }) => name === script)?.text ?? '').split(
-        '# ---- What it does',
+        '# ---- Main steps',
       );
       return type(`set +e\n${functions}\nsleep() { :; }\n${line}\nexit 0`);
     };
@@ -182,7 +182,7 @@ test.runIf(hasCli)(
         changeShop(withDatabaseName(one), (shop) => ({ ...withReplica(shop), services: shop.services.slice(0, 1) })),
     });
     const script = renderRunbook(config, 'shop').find(({ name }) => name === 'promote-dr.sh')?.text ?? '';
-    const [functions] = script.split('# ---- What it does');
+    const [functions] = script.split('# ---- Main steps');
     const lines = 'hold_target; set_switches_after_writer; TARGET_HELD=no; hold_target';
     expect(await type(`set +e\n${functions}\nsleep() { :; }\n${lines}\nexit 0`)).not.toContain('NOT RESTARTED');
     const changes = world.calls.filter(({ action }) => /^(UpdateService|ChangeResourceRecordSets)$/.test(action));

@@ -6,7 +6,7 @@ export const EC2_SCRIPT = bash`
 ec2_list_target_groups() { :; }
 ec2_restart() { log "$NAME is NOT RESTARTED: restart the application on its instances yourself"; }
 
-# Weighted instances count their units, whose sum may be printed as 6.0.
+# HEALTHY is the sum of the instances' weights, which the AWS CLI may print as a decimal such as 6.0.
 ec2_read_count() {
   local output
   output=$(aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
@@ -16,7 +16,7 @@ ec2_read_count() {
   HEALTHY=$\{HEALTHY%.*}
 }
 
-# An instance that is not in service works on while it drains, or while a lifecycle hook holds it.
+# Counts all instances that are not terminated: they keep working while they drain or wait for a lifecycle hook.
 ec2_count_remaining() {
   aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
     --query "length(AutoScalingGroups[0].Instances[?LifecycleState!='Terminated'])"
@@ -29,7 +29,7 @@ ec2_read_bounds() {
 
 ec2_set_capacity() {
   if [ "$4" = true ]; then
-    # Named: without names the termination of instances is suspended, too.
+    # List the processes explicitly. Without a list, AWS also suspends the termination of instances.
     aws autoscaling suspend-processes --region "$REGION" --auto-scaling-group-name "$SERVICE" \
       --scaling-processes AZRebalance AlarmNotification Launch ScheduledActions || return 1
   fi

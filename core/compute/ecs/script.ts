@@ -8,7 +8,7 @@ ecs_list_target_groups() {
     --query "services[0].[taskSets[].loadBalancers[].targetGroupArn,loadBalancers[?targetGroupArn=='$TARGET_GROUP'||advancedConfiguration.alternateTargetGroupArn=='$TARGET_GROUP'].[targetGroupArn,advancedConfiguration.alternateTargetGroupArn][]][][]"
 }
 
-# ECS runs one task of a DAEMON service on each instance, and takes no count for it.
+# Also reads STRATEGY, because a DAEMON service runs one task per instance and its desired count cannot be set.
 ecs_read_count() {
   local output state
   output=$(aws ecs describe-services --region "$REGION" --cluster "$CLUSTER" --services "$SERVICE" \
@@ -18,7 +18,8 @@ ecs_read_count() {
   [ "$state" = ACTIVE ] || COUNT=None
 }
 
-# A task leaves the running count when it is told to stop, and works on while it drains and ends. A call takes 100 tasks.
+# Counts the tasks that have not stopped. ECS's running count omits draining tasks, which can still write. describe-tasks
+# accepts 100 tasks per call.
 ecs_count_remaining() {
   local status output index count remaining=0 tasks
   for status in RUNNING STOPPED; do
@@ -40,7 +41,7 @@ ecs_read_bounds() {
     --query 'ScalableTargets[0].[MinCapacity,MaxCapacity,SuspendedState.DynamicScalingInSuspended]'
 }
 
-# Bounds first, or scaling undoes the count.
+# Set the scaling bounds first, or auto scaling would revert the desired count.
 ecs_set_capacity() {
   [ "$STRATEGY" != DAEMON ] || return 0
   if [ "$SCALING_MIN" != None ]; then

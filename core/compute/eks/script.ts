@@ -25,7 +25,8 @@ eks_run() {
   return 1
 }
 
-# The first call is a raw one, because kubectl tries any other five times. A fence waits only once for a cluster that fails it.
+# Tests the connection with a raw request first, because kubectl tries other requests five times. During a fence, a cluster
+# that failed this test is not tried again.
 eks_kubectl() {
   local file=$KUBE_FOLDER/$REGION-$CLUSTER
   if [ ! -f "$file" ]; then
@@ -64,7 +65,8 @@ eks_read_count() {
   read -r COUNT HEALTHY <<<"$\{output:-None 0}"
 }
 
-# A terminating pod has left the Deployment's counts, and may still write. A count that was set back has no pods at first.
+# Counts pods as well as replicas. A terminating pod is missing from the Deployment's counts but may still write, and a
+# Deployment that was just scaled up again has no pods yet.
 eks_count_remaining() {
   local output wanted counted selector pods others marker=$KUBE_FOLDER/told-$REGION-$NAME
   output=$(eks_kubectl get deployment "$DEPLOYMENT" --subresource scale \
@@ -78,7 +80,7 @@ eks_count_remaining() {
   max "$(max "$wanted" "$counted")" "$(grep -c '^[^+]' <<<"$pods")"
 }
 
-# Pods can start and stop without the right to list autoscalers.
+# A failure to list autoscalers is only logged, because the Deployment can be scaled without that permission.
 eks_read_bounds() {
   local output low high
   output=$(eks_list_autoscalers) || { clear_denial; log "the autoscaler of $NAME in $REGION could not be read, and keeps its bounds" >&2; }
@@ -94,7 +96,7 @@ eks_set_bounds() {
   done <<<"$output"
 }
 
-# Bounds first, or the autoscaler undoes the count. At 0 it rests, so it keeps its bounds.
+# Set the autoscaler's bounds first, or it would revert the count. At 0 replicas it is inactive and needs no change.
 eks_set_capacity() {
   if [ "$2" != 0 ] && [ "$SCALING_MIN" != None ]; then
     eks_set_bounds "$1" "$3" || { clear_denial; log "the autoscaler of $NAME in $REGION could not be set, and may undo the count"; }

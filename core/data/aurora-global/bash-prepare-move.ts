@@ -22,7 +22,7 @@ may_source_write() {
   return 1
 }
 
-# Two looks, 5 seconds apart: one burst of lost packets is no lost region.
+# Checks home's database twice, 5 seconds apart, so that brief packet loss is not mistaken for a lost region.
 propose_method() {
   local first second
   first=$(read_source_status)
@@ -93,7 +93,8 @@ export const renderFailbackBash = (): string => bash`
 ADVICE_IF_REFUSED="Users are still served in $FROM. Look at both clusters in the RDS console, then run this script again."
 ADVICE_IF_CANCELLED="Users are still served in $FROM. Run this script again."
 
-# A region that has just woken up may still name itself as the writer, and lack everything since a failover.
+# Exits unless both regions name the same writer. A region that has just recovered may still name itself, although it lacks
+# every write since the failover.
 require_agreed_writer() {
   local writer
   writer=$(aws rds describe-global-clusters --region "$FROM" --global-cluster-identifier "$GLOBAL" \
@@ -102,7 +103,7 @@ require_agreed_writer() {
 A cluster that has just woken up may be STALE. Nothing was changed. Run this script again when both regions name the same writer."
 }
 
-# Connected, available, with an instance, and its lag below the limit; an unknown lag is not zero.
+# Succeeds if the cluster is connected, available, has an instance, and its lag is known and below the limit.
 is_in_sync() {
   local lag
   read_cluster && read_global_cluster || return 1

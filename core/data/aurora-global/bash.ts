@@ -7,7 +7,7 @@ import { bash } from '../../base/shell.ts';
 export const renderDatabaseCallsBash = (): string => bash`
 # ---- The database ----
 
-# The cluster that takes over: TO_ARN, TO_STATUS, ENDPOINT, SUCCESSOR (None: not tagged as stale).
+# Reads the cluster in $TO. Sets TO_ARN, TO_STATUS, ENDPOINT and SUCCESSOR (None: not tagged as stale).
 read_cluster() {
   local output
   output=$(aws rds describe-db-clusters --region "$TO" --db-cluster-identifier "$TO_CLUSTER" \
@@ -25,8 +25,8 @@ read_source_status() {
   read_status aws rds describe-db-clusters --region "$FROM" --db-cluster-identifier "$FROM_CLUSTER" --query 'DBClusters[0].Status'
 }
 
-# The global cluster: STATUS, MOVE_STATUS and MOVE_TARGET (None: no move is under way), WRITER, MEMBER_COUNT, how the
-# cluster that takes over follows (MEMBER, SYNC), and how the secondary does (SECONDARY_SYNC).
+# Reads the global cluster. Sets STATUS, MOVE_STATUS and MOVE_TARGET (None: no move is under way), WRITER, MEMBER_COUNT,
+# MEMBER and SYNC (membership and replication status of the cluster in $TO), and SECONDARY_SYNC (the secondary's status).
 read_global_cluster() {
   local output
   if ! output=$(aws rds describe-global-clusters --region "$TO" --global-cluster-identifier "$GLOBAL" --query "GlobalClusters[0].[
@@ -47,12 +47,12 @@ is_moving() {
   case $STATUS in failing-over | switching-over) return 0 ;; esac
   [ "$TO_STATUS" = promoting ]
 }
-# In no global cluster, and no longer on its way out of it: a writer of its own.
+# Succeeds if the cluster in $TO has finished leaving the global cluster, and so is an independent writer.
 is_standalone() { [ "$MEMBER" = None ] && [ "$TO_STATUS" != promoting ]; }
-# Approvers have kept the other region's database, which this one does not follow.
+# Succeeds if the cluster in $TO is tagged as replaced by the database in $FROM, and does not replicate from it.
 is_stale() { [[ $SUCCESSOR == *":$FROM:"* ]] && { [ "$MEMBER" = None ] || [ "$MEMBER_COUNT" = 1 ]; }; }
 
-# Some instance of the cluster that takes over takes connections.
+# Succeeds if at least one instance of the cluster in $TO accepts connections.
 has_serving_instance() {
   local status statuses
   statuses=$(aws rds describe-db-instances --region "$TO" --filters "Name=db-cluster-id,Values=$TO_CLUSTER" \
@@ -73,14 +73,15 @@ is_writer() {
   has_serving_instance
 }
 
-# It has ended, this way or the other. A control plane may lag behind its own answer: one quiet look proves nothing.
+# Succeeds once the writer has moved or AWS has abandoned the move. RDS may report an accepted move late, so the move counts
+# as abandoned only after 12 polls in a row show none.
 has_move_ended() {
   if is_writer; then return 0; fi
   if [ "$WRITER" != "$TO_ARN" ] && ! is_moving; then IDLE_POLLS=$((IDLE_POLLS + 1)); else IDLE_POLLS=0; fi
   [ "$IDLE_POLLS" -ge 12 ]
 }
 
-# In the region of the primary: it gives up nothing that it has.
+# Requests a switchover, which loses no data. The call must go to the current primary's region.
 call_switchover() {
   local region=$\{WRITER#arn:*:rds:}
   aws rds switchover-global-cluster --region "$\{region%%:*}" --global-cluster-identifier "$GLOBAL" \
@@ -95,7 +96,7 @@ call_detach() {
     --db-cluster-identifier "$TO_ARN" --query GlobalCluster.Status
 }
 
-# The newest lag of the last so many minutes, in ms; None: there is no data point. Of two metrics the larger counts.
+# read_lag_ms MINUTES: prints the newest lag in that period (the larger of two metrics), or None without a data point.
 read_lag_ms() {
   local replication rpo
   replication=$(read_newest_metric AuroraGlobalDBReplicationLag "$1") || return 1
@@ -124,7 +125,8 @@ adopt_move() {
     return 1
   fi
 }
-# start_database_move METHOD: a state that AWS refuses may pass, or be the move of a second person who runs this script.
+# start_database_move METHOD: retries if AWS rejects the cluster's state. The state may be temporary, or someone else may
+# have started the same move.
 start_database_move() {
   local output started_s
   started_s=$(date +%s)
@@ -136,7 +138,7 @@ start_database_move() {
     sleep 10
   done
 }
-# Waits until the writer is there.
+# Waits until the writer is in $TO.
 await_database_move() {
   IDLE_POLLS=0
   wait_for "$STUCK_AFTER_S" "the database" has_move_ended || die "After $((STUCK_AFTER_S / 60)) minutes the writer has not moved: $PROGRESS. $ADVICE_IF_REFUSED"

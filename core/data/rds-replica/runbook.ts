@@ -120,8 +120,8 @@ function formatFailbackSection(application: string, app: ReplicaApp & HasMode): 
 
 const renderReadInstanceBash = (): string => bash`
 # ---- The database ----
-# The instance that takes over: TO_STATUS, SOURCE (None: it is no replica), ENGINE, RETENTION, SUCCESSOR (None: not known as stale),
-# REPLICATION.
+# Reads the instance in $TO. Sets TO_STATUS, SOURCE (None: not a replica), ENGINE, RETENTION, SUCCESSOR (None: not tagged as
+# stale) and REPLICATION.
 read_instance() {
   local answer
   answer=$(aws rds describe-db-instances --region "$TO" --db-instance-identifier "$TO_CLUSTER" --query "DBInstances[0].[
@@ -131,7 +131,7 @@ read_instance() {
   PROGRESS="$TO_CLUSTER is $TO_STATUS, its source is $SOURCE"
 }
 is_standalone() { read_instance && [ "$SOURCE" = None ]; }
-# A stale instance has no source either. Users are led to the one that is in use.
+# Checks the tag and DNS too, because neither a promoted nor a stale instance has a replication source.
 has_moved() { is_standalone && [ "$SUCCESSOR" = None ] && is_dns_switched; }
 read_source() {
   read_status aws rds describe-db-instances --region "$FROM" --db-instance-identifier "$FROM_CLUSTER" --query "DBInstances[0].$1"
@@ -140,7 +140,8 @@ read_source_status() { read_source DBInstanceStatus; }
 `;
 
 const renderPromotionBash = (): string => bash`
-# The largest lag of the last so many minutes. MySQL and MariaDB may show 0 after home is lost. -1000: the replication is broken.
+# read_lag_ms MINUTES: prints the largest lag in that period, or -1000 if replication is broken. MySQL and MariaDB may
+# report 0 after home is lost.
 read_lag_ms() {
   local now lag
   now=$(date +%s)
@@ -150,7 +151,7 @@ read_lag_ms() {
   case $lag in None | '') echo None ;; *) echo "$(($\{lag%.*} * 1000))" ;; esac
 }
 
-# A source without backups can have no replica, and the way home needs one.
+# Promotes the replica with backups enabled. A failback needs a replica of this instance, which requires backups.
 call_promotion() {
   read_instance || return 1
   [ "$SOURCE" != None ] || return 0
@@ -227,7 +228,7 @@ writes since you left $TO, and start capacity and move users by hand: runbook.md
   [ "$REPLICATION" = replicating ] ||
     WARNING="THE REPLICATION IS BROKEN ($REPLICATION): the loss is UNKNOWN, whatever lag is printed above, and may be days."
 }
-# A stale instance and one that this script has promoted look the same, so the script tags its own.
+# The script tags the instance that it promotes, because a promoted and a stale instance otherwise look the same.
 read_tag() {
   aws rds describe-db-instances --region "$1" --db-instance-identifier "$2" --query "DBInstances[0].TagList[?Key=='$3']|[0].Value"
 }
@@ -237,7 +238,7 @@ mark_promotion() {
   aws rds add-tags-to-resource --region "$TO" --resource-name "$(read_arn "$TO" "$TO_CLUSTER")" --tags "Key=$FORCED_TAG,Value=$FROM" ||
     log "NOT TAGGED: a second run of this script will take $TO_CLUSTER for a stale one."
 }
-# The tag tells Muster and the other scripts which of the two writers counts.
+# Tags the instance in $FROM as stale, so that Muster and the other scripts know which writer has the current data.
 mark_source_stale() {
   local writer
   writer=$(read_arn "$TO" "$TO_CLUSTER") || die "RDS in $TO does not show $TO_CLUSTER. Run this again."

@@ -12,7 +12,7 @@ const DIALS_BASH = bash`
 read_group() {
   with_short_timeout aws globalaccelerator describe-endpoint-group --region "$DIAL_REGION" --endpoint-group-arn "$1" --query "EndpointGroup.$2"
 }
-# set_dial ARN PERCENT. Given endpoints, AWS would resolve each again, those of a lost region too.
+# set_dial ARN PERCENT. Omits the endpoints, because AWS would resolve each again, including those of a lost region.
 set_dial() {
   with_short_timeout aws globalaccelerator update-endpoint-group --region "$DIAL_REGION" --endpoint-group-arn "$1" \
     --traffic-dial-percentage "$2" --query EndpointGroup.TrafficDialPercentage >/dev/null
@@ -39,7 +39,7 @@ await_endpoint() {
   log "the traffic dial is 100 in $TO, and 0 in $FROM"
   wait_for 180 "Global Accelerator" is_endpoint_healthy || die "USERS HAVE NOT MOVED: Global Accelerator avoids $TO as unhealthy. Target groups without a healthy target:$(list_groups_at_fault '' | grep . || echo ' none found')
 Give each a healthy target, or remove it from the load balancer. Then run this script again."
-  # Without a region header, an early answer of $FROM would count for $TO.
+  # Wait for the dials to take effect: without a region header, a response from $FROM would be mistaken for one from $TO.
   [ -n "$REGION_HEADER" ] || sleep 30
 }
 check_traffic() {
@@ -53,7 +53,7 @@ check_traffic() {
 is_routed_home() {
   [[ $(read_group "$FROM_ENDPOINTS" TrafficDialPercentage) =~ ^0(\.0)?$ && $(read_group "$TO_ENDPOINTS" TrafficDialPercentage) == [1-9]* ]] && is_endpoint_healthy
 }
-# While the API is lost with $FROM, only the silence of that region shows that an answer comes from $TO.
+# DIALS_LEFT=yes: the dials could not be set. Users then count as moved only if $FROM no longer serves.
 DIALS_LEFT=no
 has_switch_moved_users() {
   local PROGRESS

@@ -38,7 +38,7 @@ require_movable_name() {
   grep -qE "^[a-z-]*(to|from|name)$TAB|$TAB\[null\]$TAB" <<<"$sets" || die "No record set of $NAME leads to a load balancer of muster.yaml: move it by hand in the console."
 }
 
-# Adds to HOME_SETS those of this name and type that led home, unless they are known or lead there already.
+# Adds to HOME_SETS the record sets of this name and type that used to lead home, unless one is saved or leads home now.
 identify_home_sets() {
   local candidates chosen number numbers=''
   candidates=$(list_sets from | cut -f2,3,5)
@@ -62,14 +62,14 @@ plan_set_change() {
   case $place in to | own-name) return ;; from | beside-from) ;; *) [ "$id" = '[null]' ] || return ;; esac
   if [ "$TO" = "$STANDBY" ]; then
     MOVED_SETS=$MOVED_SETS$name_type$TAB$id$TAB$check$TAB$evaluates$'\n'
-    # The check asks home. When it fails, Route 53 answers with another set, so it stays only if all lead to the standby.
+    # The health check probes home, and its failure would send users to another set. Keep it only if all lead to the standby.
     [ -z "$(list_sets 'elsewhere|beside-to|own-name')" ] || check=None
     evaluates=False
   else
     [ "$id" = '[null]' ] || [ "$place" != from ] || identify_home_sets
     saved=$(nl <<<"$HOME_SETS" | grep -F "$TAB$name_type$TAB$id" | tail -n 1 | cut -f2-)
     [ -n "$saved" ] || [ "$id" = '[null]' ] || return
-    # A check that another set has too asks the standby.
+    # Drop a health check that another record set shares, because that check probes the standby.
     [ "$(list_sets '[a-z-]*' | grep -cF "$TAB$check$TAB")" = 1 ] || check=None
     case $saved in *"$TAB"*"$TAB"*) IFS=$TAB read -r _ _ check evaluates <<<"$saved" ;; esac
   fi
@@ -94,7 +94,7 @@ plan_record_changes() {
 is_change_in_sync() {
   PROGRESS=$(aws route53 get-change --region us-east-1 --id "$CHANGE_ID" --query ChangeInfo.Status) && [ "$PROGRESS" = INSYNC ]
 }
-# Before anything moves: users could not follow a record that this cannot change.
+# Checks that this script can change the record sets, before anything moves.
 check_traffic() {
   CHANGES=unknown
   plan_record_changes && return

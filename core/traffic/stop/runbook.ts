@@ -44,7 +44,7 @@ check_traffic() {
     log "USERS MAY NOT FOLLOW: $RECORD could not be read, and the flag moves them only if it has the failover pair. If it has none, run this again once Route 53’s API in us-east-1 answers you"
   elif [ -z "$pair" ]; then
     log "$RECORD does not follow the flag, so this script changes its record sets"
-    # That replaces this function too.
+    # use_record_sets redefines check_traffic, so the call below is not recursive.
     use_record_sets
     check_traffic
   fi
@@ -117,7 +117,7 @@ route_home() {
   log "the flag is gone, and the health check watches again"
   sleep "$settle_s"
 }
-# Disabled and not inverted: always healthy, whatever the flag says.
+# Succeeds if the health check is disabled and not inverted. It then always passes, and users stay home despite the flag.
 is_held_home() {
   [ "$(with_short_timeout aws route53 get-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" \
     --query 'HealthCheck.HealthCheckConfig.[Disabled,Inverted]')" = $'True\tFalse' ]

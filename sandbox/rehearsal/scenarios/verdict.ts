@@ -32,7 +32,7 @@ function silentOnce(world: World, for_ms: number): void {
   const addresses = application.addressesOf(HOME);
   let ends_ms: number | undefined;
   world.rules.unshift(({ action, caller, region, service }) => {
-    // The request for the health page may be on its way before the first call arrives at home.
+    // The request for the health endpoint may be on its way before the first call arrives at home.
     if (ends_ms === undefined && caller.name.endsWith('-command'))
       for (const address of addresses) world.network.faults.setHost(address, 'hang');
     // Route 53 is served from home's region too, and is not home's.
@@ -110,7 +110,7 @@ export const standbyFails: Scenario = {
   application: 'shop',
   isWatched: true,
   people: async (world, script) => {
-    // The watch sees the standby pass, and so knows that its health page does not need the writer.
+    // The watch sees the standby pass, and so knows that its health endpoint does not need the writer.
     await script.pause(70, 90);
     const ana = world.person(ANA);
     await askForPromote(script, ana, { reason: 'maintenance in us-east-1' });

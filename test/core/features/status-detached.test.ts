@@ -14,7 +14,7 @@ const GLOBAL_ENDPOINT = changeShop(config, (shop) => ({
   database: shop.database.kind === 'aurora-global' ? { ...shop.database, writesThrough: 'global' } : shop.database,
 }));
 
-/** Users reach the standby, whose health page answers. Its cluster has left the global one. */
+/** Users reach the standby, whose health endpoint answers. Its cluster has left the global one. */
 function detachStandby(): Topology {
   const topology = topologyOf({ traffic: 'standby' });
   const { at, database } = topology;
@@ -42,7 +42,7 @@ function createDetach(writtenAt: string | null): Operation {
 
 test.each([
   ['people have detached it', [], 'unknown'],
-  ['a promote has only asked the health page', [createDetach(null)], 'unknown'],
+  ['a promote has only asked the health endpoint', [createDetach(null)], 'unknown'],
   ['a promote has written', [createDetach(later(299))], 'all'],
 ])(
   'the status says that users can write to a detached standby only after a verified write: %s',

@@ -57,7 +57,7 @@ test.each<[string, Placement, number, string]>([
   ['all is well', withSwitch([HOME]), 0, 'all'],
   ['only the follower’s RDS is silent', placementOf({ standby: 'api-silent' }), 0, 'all'],
   ['a failback has left the standby stale', withSwitch([HOME], { writer: STANDBY, oldRegion: HOME }), 0, 'all'],
-  ['the health page fails', withSwitch([STANDBY], { home: 'failing' }), 0, 'none'],
+  ['the health endpoint fails', withSwitch([STANDBY], { home: 'failing' }), 0, 'none'],
   ['the users’ name is closed to Muster', placementOf({ home: 'api-silent', users: 'silent' }), 0, 'unknown'],
   ['a switch leads to a second writer', withSwitch([STANDBY], { writer: STANDBY, oldRegion: HOME }), 0, 'unknown'],
   ['a switch may lead to a second writer', withSwitch('unread', { writer: STANDBY, oldRegion: HOME }), 0, 'unknown'],

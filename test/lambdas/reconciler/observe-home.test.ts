@@ -86,7 +86,7 @@ describe('a check of home', () => {
   test.each<[string, Reply | Error | 'silence', Probe['result']]>([
     ['serves', { status: 200 }, 'ok'],
     ['leads elsewhere', { status: 302 }, 'ok'],
-    ['does not find its own health address', { status: 404 }, 'failing'],
+    ['does not find its own health endpoint', { status: 404 }, 'failing'],
     ['fails', { status: 503 }, 'failing'],
     ['fails in a new way', { status: 199 }, 'failing'],
     ['breaks off', new Error('ECONNRESET'), 'silent'],

@@ -63,7 +63,7 @@ async function look(alarms: Answer = quiet, of: ApplicationConfig = app()) {
 const health = (): Sent[] => net.sent.filter(({ path }) => path === '/healthz');
 const writes = (): Sent[] => net.sent.filter(({ path }) => path === '/muster/check-write');
 
-/** The nth request to the health address is answered so. */
+/** The nth request to the health endpoint is answered so. */
 function atCheck(nth: number, reply: Reply | Error): void {
   let count = 0;
   net.ask = ({ path }) => {

@@ -12,24 +12,24 @@ import { bash } from '../../../base/shell.ts';
  * A kind that needs more than rights in IAM also defines `KIND_check_access`, which logs why it fails.
  */
 export const CAPACITY_BASH = bash`
-# ---- Services: each function is for the one that each_from_service or each_to_service names ----
+# ---- Services: each function acts on the current service of each_from_service or each_to_service ----
 
 check_service_access() { ! declare -F "$KIND"_check_access >/dev/null || "$KIND"_check_access; }
 
-# The target groups in which its tasks may be: a blue/green deployment moves them from one to another.
+# Prints every target group that may hold the service's tasks. A blue/green deployment alternates between groups.
 list_target_groups() {
   local found
   found=$("$KIND"_list_target_groups 2>/dev/null | tr -s '\t ' '\n' | grep '^arn:' | sort -u)
   echo "$\{found:-$TARGET_GROUP}"
 }
 
-# count_targets GROUP CONDITION: how many targets of the group have such a state.
+# count_targets GROUP CONDITION: prints the number of targets whose health state matches CONDITION.
 count_targets() {
   aws elbv2 describe-target-health --region "$REGION" --target-group-arn "$1" \
     --query "length(TargetHealthDescriptions[?TargetHealth.State$2])" 2>/dev/null || echo 0
 }
 
-# What is wanted of it now (COUNT), and how many of it run and are healthy (HEALTHY).
+# Sets COUNT to the service's desired count, and HEALTHY to the capacity that is running and healthy.
 read_service() {
   local target_arn healthy=0
   STRATEGY='' INSTANCES='' READ_ERROR=''
@@ -48,7 +48,7 @@ read_service() {
   fi
 }
 
-# The bounds of its scaling (SCALING_MIN and SCALING_MAX; None: it has no scaling), and whether it is suspended (SUSPENDED).
+# Reads the service's auto scaling. Sets SCALING_MIN and SCALING_MAX (None: no auto scaling), and SUSPENDED.
 read_scaling_bounds() {
   local output
   output=$("$KIND"_read_bounds) || return 1
@@ -56,14 +56,15 @@ read_scaling_bounds() {
   if [ "$SUSPENDED" = True ]; then SUSPENDED=true; else SUSPENDED=false; fi
 }
 
-# Without users, scaling goes to its minimum. On EKS that takes 15 seconds.
+# Raises the minimum to the desired count, or auto scaling would remove idle capacity before users arrive. On EKS that
+# happens within 15 seconds.
 hold_count() {
   if [ "$SCALING_MIN" = None ] || [ "$SCALING_MIN" -ge "$DESIRED" ]; then return 0; fi
   log "$NAME in $REGION: its minimum becomes $DESIRED, or scaling would remove what is idle. Set it to $SCALING_MIN when users have arrived"
   SCALING_MIN=$DESIRED
 }
 
-# At least its active capacity, and its scaling works again.
+# Scales the service to at least its active capacity, and resumes its auto scaling.
 scale_out_service() {
   if read_service && read_scaling_bounds; then
     [ "$SCALING_MIN" = None ] || { SCALING_MIN=$(max "$SCALING_MIN" "$MIN") && SCALING_MAX=$(max "$SCALING_MAX" "$MAX"); }
@@ -80,7 +81,7 @@ scale_out_service() {
 scale_out_unless_worker() { [ "$WORKER" = yes ] || scale_out_service; }
 scale_out_if_worker() { [ "$WORKER" = no ] || scale_out_service; }
 
-# Enough of it runs and is healthy to let users in; the rest starts meanwhile.
+# Succeeds if the service has enough healthy capacity to receive users. The rest may still be starting.
 is_service_up() {
   read_service || { PROGRESS="$PROGRESS $NAME not seen"; return 1; }
   PROGRESS="$PROGRESS $NAME $HEALTHY of $DESIRED"
@@ -101,7 +102,7 @@ are_workers_up() {
   each_to_service is_up_if_worker
 }
 
-# The capacity for users, in the region that takes over.
+# Starts the services in $TO, except workers, and waits until they can receive users.
 start_user_services() {
   print_heading "Start the capacity in $TO"
   each_to_service scale_out_unless_worker || die "What is named above does not start in $TO."
@@ -109,8 +110,8 @@ start_user_services() {
     die "After 15 minutes too little runs: $PROGRESS. Find the cause: $START_ADVICE"
 }
 
-# Nothing of it runs any more: count and minimum 0, scaling suspended. Best effort.
-# SOURCE_SILENT keeps the others from waiting for a region that has given no answer at all. An error is an answer.
+# stop_service sets the count and the minimum to 0, and suspends auto scaling (best effort). If the region has not answered
+# any call, it sets SOURCE_SILENT, so that the other services are skipped. A refused call counts as an answer.
 SOURCE_ANSWERED=no
 stop_service() {
   local failure
@@ -143,7 +144,7 @@ is_service_stopped() {
 }
 is_worker_stopped() { [ "$WORKER" = no ] || is_service_stopped; }
 
-# At most its idle capacity.
+# Scales the service down to at most its idle capacity.
 scale_in_service() {
   read_service && read_scaling_bounds || return 1
   [ "$SCALING_MIN" = None ] || { SCALING_MIN=$(min "$SCALING_MIN" "$IDLE_MIN") && SCALING_MAX=$(min "$SCALING_MAX" "$IDLE_MAX"); }
@@ -151,6 +152,6 @@ scale_in_service() {
   "$KIND"_set_capacity "$SCALING_MIN" "$COUNT" "$SCALING_MAX" "$SUSPENDED" && log "$NAME in $REGION: $COUNT wanted"
 }
 
-# New tasks instead of those that may hold connections to the old writer.
+# Replaces the service's tasks, which may still hold connections to the old writer.
 restart_service() { "$KIND"_restart; }
 `;

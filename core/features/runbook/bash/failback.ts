@@ -2,7 +2,7 @@ import { bash } from '../../../base/shell.ts';
 
 /** The main part of `failback.sh`, in the order of core/operations/failback.ts. */
 export const FAILBACK_MAIN_BASH = bash`
-# ---- What it does ----
+# ---- Main steps ----
 METHOD=switchover
 check_caller
 if [ "$ACTION" = idle ]; then

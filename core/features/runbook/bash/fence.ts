@@ -5,9 +5,10 @@ import { bash } from '../../../base/shell.ts';
  * its listeners. The fence is best effort, and counts as confirmed only when AWS shows the services stopped.
  */
 export const FENCE_BASH = bash`
-# ---- The fence: what is left must not write ----
+# ---- The fence: stop all writes in the region that the application leaves ----
 
-# A rule that answers users with 503 has this word in its answer. Muster adds the host, because a neighbour's fence must stay.
+# Fence rules carry this marker in their 503 response. Muster adds the host, so that lifting one application's fence leaves
+# the others in place.
 FENCE_MARKER=muster-fence
 list_fence_rules() {
   aws elbv2 describe-rules --region "$HOME_REGION" --listener-arn "$1" --query "Rules[?contains(to_string(Actions), '$FENCE_MARKER')
@@ -25,7 +26,7 @@ close_listener() {
     return 0
   fi
   [ -z "$rules" ] || return 0
-  # This rule answers everybody. Muster itself closes one application of several.
+  # The rule below blocks all requests, so skip a listener that may be shared. Only Muster can block one application.
   if [ "$group_count" -gt 1 ]; then
     log "$1 leads to several target groups, perhaps of other applications: no user is turned away there"
     return 0
@@ -50,7 +51,7 @@ are_workers_stopped() {
   each_from_service is_worker_stopped
 }
 
-# A database that has just woken up may still name itself as the writer, so DNS must agree.
+# Checks both the database and DNS, because a database that has just recovered may wrongly name itself as the writer.
 require_source_unused() {
   local risk="what runs in $FROM may be what serves users."
   has_moved || die "$APP is not seen to run in $TO: $risk"
@@ -58,18 +59,18 @@ require_source_unused() {
 Go on only if you know that users are in $TO." "$FROM"
 }
 
-# Everything in the region that is left. FENCED says whether nothing is seen to run there.
+# Stops the services in $FROM and, at home, closes the listeners. Sets FENCED=yes only if all services are seen stopped.
 fence_source() {
   FENCED=no SOURCE_SILENT=no
   each_from_service stop_service || true
   if [ "$SOURCE_SILENT" = no ]; then
     [ "$FROM" != "$HOME_REGION" ] || each_home_listener close_listener
-    # Without a service in muster.yaml, nothing shows what runs there.
+    # If muster.yaml lists no service, the fence cannot be confirmed.
     if [ "$SERVICE_COUNT" != 0 ] && wait_for 15 "$FROM" are_services_stopped; then FENCED=yes; fi
   fi
   [ "$FENCED" = yes ] || log "NOT CONFIRMED that nothing runs in $FROM. When it wakes up, run: bash $SCRIPT fence"
 }
-# A switchover fences the old writer by itself: only what works by itself is stopped.
+# Stops only the worker services, which run without requests. A switchover makes the old writer read-only anyway.
 fence_workers() {
   SOURCE_SILENT=no
   each_from_service stop_if_worker || die "A worker in $FROM could not be stopped: two regions would do the same work."

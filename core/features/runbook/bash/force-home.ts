@@ -5,9 +5,9 @@ import { bash } from '../../../base/shell.ts';
  * unreachable.
  */
 export const FORCE_HOME_MAIN_BASH = bash`
-# ---- What it does ----
+# ---- Main steps ----
 
-# Two observations, 5 seconds apart: one burst of lost packets is no lost region.
+# Checks twice, 5 seconds apart, so that brief packet loss is not mistaken for a lost region.
 require_lost_standby() {
   local first second override="If you know better, and accept a loss of data: bash $SCRIPT failover"
   first=$(read_source_status)

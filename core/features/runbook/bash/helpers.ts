@@ -2,20 +2,20 @@ import { bash } from '../../../base/shell.ts';
 
 /** Bash helpers for calling AWS, logging, prompting and polling. They also work with bash 3.2, which macOS ships. */
 export const HELPERS_BASH = bash`
-# ---- How it calls AWS, talks, asks and waits ----
+# ---- Helpers: AWS calls, logging, prompts and polling ----
 export AWS_PAGER='' AWS_MAX_ATTEMPTS=3 AWS_STS_REGIONAL_ENDPOINTS=regional
 READ_TIMEOUT_S=20
 PROGRESS=''
 
-# Says why AWS turned the caller away. It is a file, because most calls run in a subshell.
+# Holds the last credentials or permission error. A variable would not work, because most calls run in a subshell.
 DENIAL_FILE=$(mktemp) || DENIAL_FILE=/dev/null
 remove_denial_file() { [ ! -f "$DENIAL_FILE" ] || rm -f "$DENIAL_FILE"; }
 trap remove_denial_file EXIT
 trap 'echo "
 INTERRUPTED: AWS finishes the calls that it has accepted. To do the rest, run: bash $SCRIPT $ACTION" >&2; exit 130' INT TERM
 
-# Every call ends: a region that is lost takes connections and never answers. In a rehearsal AWS_ENDPOINT_URL names the
-# sandbox: version 1 of the command line ignores it for RDS in us-east-1, and would move the real database.
+# Wraps the AWS CLI with timeouts, because a lost region may accept connections and never answer. Passes a rehearsal's
+# AWS_ENDPOINT_URL explicitly: CLI version 1 ignores the variable for RDS in us-east-1, and would move the real database.
 aws() {
   local errors status
   { errors=$(command aws --output text --cli-connect-timeout 3 --cli-read-timeout "$READ_TIMEOUT_S" \
@@ -32,7 +32,7 @@ aws() {
 is_denied() { [ -s "$DENIAL_FILE" ]; }
 clear_denial() { : >"$DENIAL_FILE"; }
 
-# For what may be lost, and must not hold up anything: one try of 3 seconds.
+# Runs a command with one attempt and a 3-second timeout per AWS call, so that a lost region cannot stall the script.
 with_short_timeout() {
   local READ_TIMEOUT_S=3 AWS_MAX_ATTEMPTS=1
   export AWS_MAX_ATTEMPTS
@@ -42,14 +42,14 @@ with_short_timeout() {
 log() { printf '%s  %s\n' "$(date -u +%H:%M:%S)" "$*"; }
 print_heading() { clear_denial; printf '\n== %s\n' "$*"; }
 
-# A denied call is the cause, whatever its caller concluded from the missing answer.
+# Exits with an error. If AWS denied a call, prints the denial instead of the given message, as it is the real cause.
 die() {
   if is_denied; then set -- "$(cat "$DENIAL_FILE"), then run: bash $SCRIPT $ACTION"; fi
   printf '\nSTOPPED: %s\nYou may run this script again at any time: it looks first, and does what remains.\n' "$*" >&2
   exit 1
 }
 
-# Typing the name shows that the question was read.
+# confirm QUESTION WORD: exits unless you type WORD, which shows that you have read the question.
 confirm() {
   local answer=''
   clear_denial
@@ -94,12 +94,12 @@ classify_error() {
   esac
 }
 
-# GNU's date first, then that of macOS.
+# Formats epoch seconds as UTC. Tries the syntax of GNU date, then that of macOS.
 format_utc() { date -u -d "@$1" +%FT%TZ 2>/dev/null || date -u -r "$1" +%FT%TZ; }
 max() { if [ "$1" -gt "$2" ]; then echo "$1"; else echo "$2"; fi; }
 min() { if [ "$1" -lt "$2" ]; then echo "$1"; else echo "$2"; fi; }
 
-# Whose credentials these are, and whether Muster works on the same application: two who move one database are one too many.
+# Checks that your credentials belong to the right account, and that Muster is not moving the same application now.
 check_caller() {
   local who account partition kind running
   who=$(aws sts get-caller-identity --region "$TO" --query '[Account,Arn]') ||

@@ -2,7 +2,7 @@ import { bash } from '../../../base/shell.ts';
 
 /** The main part of `promote-dr.sh`, in the order of core/operations/promote.ts. */
 export const PROMOTE_MAIN_BASH = bash`
-# ---- What it does ----
+# ---- Main steps ----
 move_planned() {
   ADVICE_IF_REFUSED="If it hangs or home dies meanwhile, and losing data is better than waiting: bash $SCRIPT failover"
   confirm "A SWITCHOVER of $APP from $FROM to $TO. Nothing is lost; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
@@ -32,7 +32,7 @@ move_forced() {
   print_heading "$\{START_HEADING:-Move the writer, and start the capacity in $TO meanwhile}"
   start_database_move "$METHOD"
   hold_target || each_to_service scale_out_unless_worker || true
-  # In a silent region each try takes 3 seconds, so they are made while the writer moves.
+  # If $FROM does not answer, each call costs 3 seconds, so its workers are disabled while the writer moves.
   [ "$SOURCE_SILENT" = no ] || each_from_worker try_switch_worker_off || true
   [ "$TARGET_HELD" = yes ] || start_worker_services
   run_own_capacity
@@ -45,7 +45,7 @@ finish_promote() {
   print_heading "Capacity in $TO"
   wait_for 900 "$TO" are_user_services_up || die "After 15 minutes too little runs: $PROGRESS. Find the cause: $START_ADVICE"
   print_heading 'Workers and listener'
-  # After a forced move, the region that is left need not answer.
+  # A worker that cannot be disabled in $FROM is a failure only in a switchover. In a forced move, $FROM may be down.
   each_from_worker try_switch_worker_off || [ "$METHOD" != switchover ] || WORKERS_STOPPED=no
   switch_workers_on
   set_switches_before_users

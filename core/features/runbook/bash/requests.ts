@@ -8,9 +8,9 @@ export const REQUESTS_BASH = bash`
 # REGION_HEADER, if any) and TURNED_AWAY (yes after 401, 403 or an unanswered handshake).
 send_request() {
   local output options=(-sS -m 5 -D - -o /dev/null -w 'connected=%{time_connect}\n%{http_code}' -X "$1" --connect-to "::$3:" "$2")
-  # With the headers, a CDN would serve this request even while it fails its users.
+  # Omit verify.headers when testing a CDN as a user: with them, the CDN may serve this request while it fails users.
   if [ "$\{4:-} $HAS_FRONT" != 'as-user yes' ] && load_headers_for "$2"; then
-    # Other users of this computer can read a program's arguments. -q ignores a .curlrc, which may follow redirects.
+    # Pass the headers on stdin, because other local users can read arguments. -q ignores .curlrc, which may enable redirects.
     output=$(printf '%s\n' "$SECRET_HEADERS" | curl -q -H @- "$\{options[@]}" 2>&1)
   else
     output=$(curl "$\{options[@]}" 2>&1)

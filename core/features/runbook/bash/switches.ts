@@ -27,8 +27,8 @@ set_switches() {
   [ "$TARGET_HELD" = no ] || release_target
 }
 
-# A task keeps its connections to an old database that stays writable. So the tasks that take over stay at 0 until the switches
-# have settled. Returns 1 if they need not.
+# hold_target keeps the services in $TO stopped until the switches have settled, because tasks would stay connected to an
+# old database that is still writable. Returns 1 if no hold is needed.
 hold_unless_set() { "observe_$\{SWITCH_KIND}_switch" || TARGET_HELD=yes; }
 hold_target() {
   local SOURCE_SILENT=no SOURCE_ANSWERED=yes

@@ -7,7 +7,7 @@ import { bash } from '../../../base/shell.ts';
 export const WORKERS_BASH = bash`
 # ---- Workers: crons and consumers that must work in one region only ----
 
-# switch_worker on|off, for the one that each_from_worker or each_to_worker names.
+# switch_worker on|off: enables or disables the current worker of each_from_worker or each_to_worker.
 switch_worker() {
   local flag=--enabled verb=enable-rule state=ENABLED
   if [ "$1" = off ]; then flag=--no-enabled verb=disable-rule state=DISABLED; fi
@@ -27,12 +27,12 @@ is_mapping_disabled() {
 }
 try_switch_worker_off() { with_short_timeout switch_worker off; }
 
-# Users wait for no cron or consumer, so a failure is told at the end.
+# A worker that fails does not delay moving users. The failure is recorded here, and reported at the end.
 WORKERS_STARTED=yes WORKERS_STOPPED=yes
 start_worker_services() { each_to_service scale_out_if_worker || WORKERS_STARTED=no; }
 switch_workers_on() { each_to_worker switch_worker on || WORKERS_STARTED=no; }
 
-# The last heading. The advice after it holds in any case, because users have moved.
+# Waits for the workers and prints the final heading. Does not exit if they fail: the advice that follows still applies.
 print_outcome() {
   [ "$WORKERS_STARTED" = no ] || wait_for 900 "workers in $TO" are_workers_up || WORKERS_STARTED=no
   if [ "$WORKERS_STARTED $WORKERS_STOPPED" = 'yes yes' ]; then print_heading 'DONE'; else print_heading 'Users have moved, but not all workers'; fi
@@ -42,14 +42,14 @@ require_workers_moved() {
   [ "$WORKERS_STARTED" = yes ] || die "Users are in $TO, but a worker that is named above did not start there."
 }
 
-# AWS sets to its default what it is not given again, so it is given everything that it answered.
+# update-schedule resets every omitted field to its default, so send back the whole schedule with the new state.
 set_schedule_state() {
   local line found kept='"State": "'$1'"'
   found=$(aws scheduler get-schedule --region "$REGION" --name "$ID" --group-name "$GROUP" --output json) || return 1
   while IFS= read -r line; do
     case $line in
       '{' | '}' | '    "Arn": '* | '    "CreationDate": '* | '    "LastModificationDate": '* | '    "State": '*) ;;
-      # One that has passed is refused, and one to come must stay.
+      # Give up on a schedule with a start date: AWS rejects a past date, and a future date must not be dropped.
       '    "StartDate": '*) log "the schedule $ID has a start date"; return 1 ;;
       '    "'*) kept="$\{kept%,}, $line" ;;
       *) kept="$kept$line" ;;
@@ -76,8 +76,8 @@ is_led_by_switch() {
   ! resolve_name "$1" "$FROM_TARGET" | grep -Fx "$2" >/dev/null && has_switch_moved_users
 }
 
-# One resolver must answer for NAME_HOST, and all that do must lead to the region that takes over.
-# The addresses of a CDN or of API Gateway tell no region, so the application's own word comes first.
+# Succeeds if at least one resolver answers for NAME_HOST, and all answers lead to $TO. The application's region header
+# takes precedence, because the address of a CDN or of API Gateway does not identify a region.
 is_host_switched() {
   local resolver answer
   PROGRESS=''
@@ -98,20 +98,20 @@ is_host_switched() {
 }
 find_lagging_host() { [ -n "$LAGGING_HOST" ] || is_host_switched || LAGGING_HOST=$NAME_HOST; }
 
-# Every name must have moved. LAGGING_HOST: the first that has not. ADDRESS: where users of HOST are led.
+# Succeeds if all hosts lead to $TO. Sets LAGGING_HOST to the first that does not, and ADDRESS to the address of HOST.
 is_dns_switched() {
   ADDRESS='' LAGGING_HOST=''
   each_host find_lagging_host
   [ -z "$LAGGING_HOST" ]
 }
 
-# probe_url METHOD URL HOST [as-user]: through the address that users are given.
+# probe_url METHOD URL HOST [as-user]: sends a request to the address that users get. Needs a 2xx that is not from $FROM.
 probe_url() {
   send_request "$1" "$2" "$(find_user_address "$3" "$ADDRESS")" "$\{4:-}"
   PROGRESS="$2 answers $HTTP_STATUS$\{ANSWERED_BY:+ from $ANSWERED_BY}"
   [[ $HTTP_STATUS == 2?? && $ANSWERED_BY != "$FROM" ]]
 }
-# LAST_CHECK says which check has failed.
+# Checks DNS, the health endpoint and a test write. After a failure, LAST_CHECK names the check that failed.
 is_served() {
   local attempt
   LAST_CHECK=routing
@@ -124,7 +124,7 @@ is_served() {
   PROGRESS="users are served, and a write was taken"
 }
 
-# An allow-list turns this computer away every time, and in both regions. If only one region does, that one is broken.
+# Detects an allow-list, which rejects this computer every time. If $FROM serves this computer, a rejection is a fault.
 is_closed_to_caller() {
   local attempt
   send_request GET "$HEALTH_URL" "$FROM_TARGET"
@@ -134,7 +134,7 @@ is_closed_to_caller() {
     [ "$TURNED_AWAY" = yes ] || return 1
   done
 }
-# Where this computer may not ask, routing and healthy targets suffice.
+# Like is_served, but if this computer is denied access, accepts correct DNS and healthy targets, and says so.
 is_verified() {
   is_served && return 0
   [ "$LAST_CHECK" != routing ] && [ "$TURNED_AWAY" = yes ] || return 1
@@ -150,7 +150,7 @@ is_verified() {
 add_healthy_targets() {
   [ -z "$TARGET_GROUP" ] || HEALTHY_COUNTS="$HEALTHY_COUNTS $(with_short_timeout count_targets "$TARGET_GROUP" "=='healthy'")"
 }
-# Users may get answers from the region that is left. SOURCE_EVIDENCE says why, and SOURCE_ADDRESS where a write reaches it.
+# Succeeds if $FROM may still serve users. Sets SOURCE_EVIDENCE to the reason, and SOURCE_ADDRESS for a test write.
 is_source_serving() {
   local direct_status HEALTHY_COUNTS=''
   has_command curl || return 1
@@ -192,7 +192,7 @@ verify_traffic() {
  * lambdas/steps/switch-listener/step.ts.
  */
 export const SWITCH_LISTENER_BASH = bash`
-# The target group that has the tasks, of those between which deployments move them.
+# Sets ACTIVE_TARGET_GROUP to the blue/green target group with the most targets that are not draining.
 find_active_target_group() {
   local target_arn count largest=0
   [ "$TARGET_GROUP" = "$LISTENER_TARGET_GROUP" ] || return 0
@@ -207,7 +207,7 @@ switch_listener() {
   each_to_service find_active_target_group
   kinds=$(aws elbv2 describe-listeners --region "$TO" --listener-arns "$LISTENER" --query 'Listeners[0].DefaultActions[].Type') ||
     die "The load balancer in $TO does not show the listener $LISTENER."
-  # Given one action, AWS forgets the others: those that decide who gets in must stay.
+  # modify-listener replaces all default actions, so a listener that authenticates users must be changed by hand.
   case $kinds in
     *authenticate* | *jwt*) confirm "Make the listener $LISTENER forward to $ACTIVE_TARGET_GROUP in the console, and keep its other actions." "$TO" ;;
     *) aws elbv2 modify-listener --region "$TO" --listener-arn "$LISTENER" --query 'Listeners[0].ListenerArn' \
@@ -218,7 +218,7 @@ switch_listener() {
 
 /** A bash function that promotes a Global Datastore's cache, following lambdas/steps/promote-caches/step.ts. */
 export const CACHES_BASH = bash`
-# ---- Caches: the one in the region that takes over takes writes ----
+# ---- Caches: make the cache in $TO the primary ----
 
 # promote_cache GLOBAL_DATASTORE GROUP_AT_HOME GROUP_IN_THE_STANDBY
 promote_cache() {
