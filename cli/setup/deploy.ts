@@ -28,8 +28,7 @@ export async function confirmAndDeploy(
     // With --yes, also turn off CDK's own confirmation prompt for IAM changes.
     ['deploy', stackId, ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
   ];
-  const folderText = cwd === process.cwd() ? '' : `, from ${cwd}`;
-  console.log(`\n${reason}. To deploy it in account ${account}, region ${region}${folderText}:`);
+  console.log(`\n${reason}. To deploy it in account ${account}, region ${region}${formatFolder(cwd)}:`);
   for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
   if (isFirstDeployment && stackId === 'Muster' && context.config.deployment.protected)
     console.log(
@@ -55,7 +54,9 @@ export async function offerHomeStacks(context: SetupContext): Promise<void> {
     // Skip a home region that cannot be read. `muster doctor` reports that.
     if (await hasHeartbeatAlarm(target.prefix, home).catch(() => true)) continue;
     const commands = [...(await listBootstrapCommands(context, home, appArgs)), ['deploy', `Home-${home}`, ...appArgs]];
-    console.log(`\nOptional: a stack in ${home} tells you if ${target.region} is lost, and keeps the runbooks:`);
+    console.log(
+      `\nOptional: a stack in ${home} tells you if ${target.region} is lost, and keeps the runbooks. To deploy it${formatFolder(cwd)}:`,
+    );
     for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
     if (prompt === undefined || flags.yes === true || flags['no-deploy'] === true) continue;
     if (!isYes(await prompt(`Deploy Home-${home} now? [y/N] `))) continue;
@@ -69,6 +70,8 @@ const listBootstrapCommands = async (
   appArgs: readonly string[],
 ): Promise<string[][]> =>
   (await needsBootstrap(account, region)) ? [['bootstrap', `aws://${account}/${region}`, ...appArgs]] : [];
+
+const formatFolder = (cwd: string): string => (cwd === process.cwd() ? '' : `, from ${cwd}`);
 
 const quoteIfNeeded = (arg: string): string => (/^[\w./:-]+$/.test(arg) ? arg : shellQuote(arg));
 
