@@ -60,10 +60,10 @@ describe('the fence before a detach', () => {
     ['is throttled', { 'describe-services.us-east-1': THROTTLED }],
     ['is deleted', { 'describe-services.us-east-1': '0\t0\tINACTIVE' }],
     ['is silent after another has answered', { 'describe-services.then': SILENT }],
-  ])('stops the rest, closes the listener and asks if a service %s', (_, answers) => {
+  ])('closes the listener first, stops the rest and asks if a service %s', (_, answers) => {
     const { said, changes } = detach(answers);
     expect(said).toMatch(/is NOT FENCED[\s\S]*TWO REGIONS MAY WRITE/);
-    expect(changes.slice(-2)).toEqual(['update-auto-scaling-group us-east-1', 'create-rule us-east-1']);
+    expect([changes[0], changes.at(-1)]).toEqual(['create-rule us-east-1', 'update-auto-scaling-group us-east-1']);
   });
 
   test.each<[string, Answers, boolean]>([
