@@ -88,7 +88,8 @@ describe('a table that only one region may write to', () => {
     },
   );
   test('an abort restarts home if it was already stopped', async () => {
-    const { result } = await play('one-region-aborted');
+    const { result, world } = await play('one-region-aborted');
+    expect(world.services.ecs.runningTasks('us-east-1', 'shop', 'web').length).toBeGreaterThanOrEqual(6);
     expect([result.outcome, result.violations]).toEqual(['aborted', []]);
   });
 });
