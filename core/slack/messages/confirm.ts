@@ -103,6 +103,7 @@ export function renderPauseDecisionModal(
     section(
       `*${pause?.cause === 'question' ? 'Question:' : 'Paused because'}* ${quoteText(pause?.why ?? 'it is paused', 1_500)}`,
     ),
+    ...(pause?.cause === 'question' ? [] : [context(`See docs/reference/steps.md, section "${step}".`)]),
     ...listStepLinkTexts(operation, state)
       .slice(0, 1)
       .map((links) => context(links)),
