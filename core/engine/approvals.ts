@@ -334,7 +334,7 @@ function checkRoundVote(
   }
   if (request.choice === 'extend' && countExtensions(round) >= MAX_EXTENSIONS) {
     const minutes = String(MAX_EXTENSIONS * EXTENSION_MINUTES);
-    return refuse('extended-enough', { minutes, at: round.deadline, command: repeatCommand.command });
+    return refuse('extended-enough', { minutes, at: round.deadline, ...repeatCommand });
   }
   if (!isApproval(request.choice)) return undefined;
   const others = formatRemainingApprovers(ballot, round);

@@ -3,6 +3,7 @@ import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerRecord } from '../../../core/engine/ledger.ts';
 import { isSameRequest } from '../../../core/engine/same-request.ts';
+import { getRepeatCommandParts } from '../../../core/plan/live-drill.ts';
 import type { CommandName, CommandOf } from '../../../core/slack/commands.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
 import { loadOperation } from '../../engine/ledger.ts';
@@ -50,7 +51,7 @@ export async function showPlan(
       ? showJoin(context, request, [holder])
       : refuseCommand(planResult.failure);
   }
-  const notOpenedRefusal = refuse('dialog-not-opened', { command: kind, application });
+  const notOpenedRefusal = refuse('dialog-not-opened', getRepeatCommandParts(planResult.value.draft.choices[0].plan));
   if (viewId === undefined) return refuseCommand(notOpenedRefusal);
   await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });
   const tryShowDraft = async (): Promise<boolean> => {
