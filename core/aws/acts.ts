@@ -6,8 +6,8 @@ import type { Capacity } from './capacity.ts';
 export type MoveMethod = 'switchover' | 'failover' | 'detach';
 
 /**
- * An act of a step or of the reconciler, as the ledger has it: a kind and its parameters. core/engine/format/acts.ts
- * turns it into words. `isSameAct` decides whether it was done already.
+ * One action by a step or the reconciler, usually an AWS write call, as the ledger stores it: a kind and its
+ * parameters. core/engine/format/acts.ts formats it as text. `isSameAct` detects a repeated action.
  */
 export type Act =
   | {
@@ -88,7 +88,7 @@ export type Act =
   | { readonly kind: 'call-function'; readonly name: string; readonly region: string }
   | { readonly kind: 'start-experiment'; readonly template: string; readonly region: string; readonly cutFrom: string }
   | { readonly kind: 'stop-experiment'; readonly id: string }
-  /** Ends the fence that another operation maintains. */
+  /** Lifts the fence (the enforced shutdown of a region) that another operation maintains. */
   | { readonly kind: 'end-fence'; readonly region: string; readonly operation: string }
   /** Muster observed the writer in `region`. This is no AWS call, but still counts as a point of no return. */
   | { readonly kind: 'writer-seen'; readonly region: string }

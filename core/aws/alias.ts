@@ -3,7 +3,7 @@ import { coversHost, isWildcardName, normalizeHostName } from '../base/host-name
 
 export type AddressType = 'A' | 'AAAA';
 
-/** Returns the record types that users need, one for each family of addresses. */
+/** Returns the DNS record types that the application needs: A for IPv4, and AAAA if it also uses IPv6. */
 export const listAddressTypes = (traffic: TrafficConfig | { readonly ipv6: boolean }): readonly AddressType[] =>
   'ipv6' in traffic && traffic.ipv6 ? ['A', 'AAAA'] : ['A'];
 

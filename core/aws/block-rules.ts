@@ -106,7 +106,7 @@ function planCatchAllRule(listenerArn: string, rules: readonly ListenerRule[]): 
 interface ListenerContext {
   readonly rules: readonly ListenerRule[];
   readonly ownTargetGroups: readonly string[];
-  /** Priorities of rules that are about to be made. */
+  /** Listener rule priorities that are reserved for rules that have not been created yet. */
   readonly reservedPriorities: readonly number[];
 }
 

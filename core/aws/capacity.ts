@@ -10,8 +10,8 @@ export interface Capacity {
   /** True if the autoscaler is inactive because the count is 0, as in Kubernetes. `min` has no effect then. */
   readonly isResting?: true;
   /**
-   * The suspended parts of scaling, by AWS's names, sorted: ECS's three switches, or a group's processes. Left out if
-   * they stay as they are.
+   * The sorted AWS names of the suspended auto scaling features: ECS's three suspend flags, or an Auto Scaling group's
+   * processes. Omit the field to leave them unchanged.
    */
   readonly suspended?: readonly string[];
 }
@@ -83,7 +83,7 @@ export function planServiceStop(observed: ServiceObserved, scalingToSuspend: rea
 /** Returns how many tasks must be healthy before traffic moves: `percent` of `desired`, rounded up. */
 export const getMinHealthyCount = (desired: number, percent: number): number => Math.ceil((desired * percent) / 100);
 
-/** Returns whether enough of a service runs, and is healthy behind its load balancer if it has one. */
+/** Returns whether enough of a service's tasks are running, and are healthy behind its load balancer if it has one. */
 export function isServiceUp(observed: ServiceObserved, wantedCount: number): boolean {
   // A daemon runs once on each instance, whatever count is wanted.
   const requiredCount = observed.isDaemon === true ? Math.min(wantedCount, observed.desired) : wantedCount;
@@ -104,7 +104,7 @@ export function formatScalingProgress(observed: ServiceObserved, desired: number
   return `${observed.name}: ${observed.running} of ${desired} running${healthyText}`;
 }
 
-/** Why a service cannot be stopped by its count (ECS API reference, UpdateService, `desiredCount`). */
+/** Explains why an ECS daemon service cannot be scaled to 0 (ECS API reference, UpdateService, `desiredCount`). */
 export const DAEMON_STOP_HINT = 'it is a DAEMON service, which takes no count: stop it by hand';
 
 /** Returns notices for the parts of home that a forced move cannot stop. */

@@ -22,7 +22,10 @@ export interface Change {
   readonly call?: OwnStepEvent;
 }
 
-/** The event of a team's own step. `operation`, `point` and `do` together are its idempotency key. */
+/**
+ * The event sent to the Lambda function of a custom step. `operation`, `point` and `do` together are its idempotency
+ * key.
+ */
 export interface OwnStepEvent {
   readonly version: 1;
   readonly do: 'run' | 'undo';

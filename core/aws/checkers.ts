@@ -5,7 +5,10 @@ export interface CheckerReport {
   readonly checkedAt_ms: number;
 }
 
-/** An endpoint passes if more than this share of the checkers says so (Developer Guide, "How Amazon Route 53 determines ..."). */
+/**
+ * An endpoint passes if more than this fraction of Route 53's checkers reports success (Developer Guide, "How Amazon
+ * Route 53 determines ...").
+ */
 const CHECKER_QUORUM_SHARE = 0.18;
 /** A health check probes from at least three regions. Fewer reports mean that it is still propagating to the checkers. */
 const MIN_CHECKER_COUNT = 3;

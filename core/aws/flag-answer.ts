@@ -6,7 +6,7 @@ interface FlagAnswer {
   readonly body: string;
 }
 
-/** Resolves to undefined if the endpoint gives no answer. */
+/** Sends a request to the failover flag's HTTP endpoint. Resolves to undefined if there is no response. */
 export type AskFlag = (url: string) => Promise<FlagAnswer | undefined>;
 
 interface CheckedAddress {

@@ -275,7 +275,7 @@ function formatManualChange(writtenSet: RecordSet, currentSet: RecordSet | undef
   return `${setLabel} was changed by hand: ${removedParts.join(', ') || 'no such part'}, now ${addedParts.join(', ') || 'without it'}`;
 }
 
-/** Everything that a person may have changed: policy, target, TTL, health check. */
+/** Lists the record set's settings that a person may have edited: routing policy, target, TTL and health check. */
 function listSetSettings(set: RecordSet): readonly string[] {
   const { routing, target, healthCheckId, evaluatesHealth } = summarizeRecordSet(set);
   return [

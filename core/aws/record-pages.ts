@@ -22,7 +22,10 @@ interface RecordPage<Set> {
   readonly NextRecordIdentifier?: string | undefined;
 }
 
-/** Returns all sets that decide where the users of a name go. Route 53 lists the sets of a name together. */
+/**
+ * Reads all A, AAAA and CNAME record sets of a DNS name, across result pages. Route 53 lists the sets of a name
+ * together.
+ */
 export async function readAllRecordSets<Set extends RecordSet>(
   HostedZoneId: string,
   name: string,

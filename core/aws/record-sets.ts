@@ -6,7 +6,7 @@ import { type Area, parseArea } from './geolocation.ts';
 
 export type TrafficNamesAndTargets = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
 
-/** Route 53's API is in this region alone. Its DNS answers and health checks are everywhere. */
+/** The only region that hosts Route 53's control plane. DNS resolution and health checks run globally. */
 export const ROUTE_53_REGION = 'us-east-1';
 
 /** A record set of one of the application's names, of a type that decides where users go: A, AAAA or CNAME. */

@@ -7,7 +7,7 @@ export interface ConflictingSchedule {
   readonly description: string;
 }
 
-/** Scheduled actions that set a service below what the plan wants for it. */
+/** Returns the scheduled scaling actions that would scale a service below its planned capacity. */
 export function findConflictingSchedules(
   plan: { readonly to: string; readonly capacity: readonly ({ readonly service: string } & CapacityConfig)[] },
   schedules: readonly ScheduledActionObserved[],

@@ -14,7 +14,7 @@ export const STALE_SNAPSHOT_PREFIX = 'muster-stale-';
 export interface SnapshotObserved {
   readonly id: string;
   readonly arn: string;
-  /** The name of its cluster. */
+  /** The name of the cluster from which the snapshot was taken. */
   readonly cluster: string;
   /** RDS's status, which may be any text. */
   readonly status: string;
@@ -23,7 +23,7 @@ export interface SnapshotObserved {
   /** `DbClusterResourceId` of its cluster. A new cluster with the same name has a different one. */
   readonly clusterResourceId?: string | undefined;
   readonly encrypted?: boolean;
-  /** The key that it is encrypted with. */
+  /** The KMS key that encrypts the snapshot. */
   readonly kmsKey?: string | undefined;
   /** The id of the operation that created the snapshot, read from its tag. */
   readonly operation?: string | undefined;

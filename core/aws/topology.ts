@@ -103,7 +103,10 @@ export interface DatabaseObserved {
   readonly globalVersion?: string | undefined;
   /** The standby's replication lag. After promotion, this is its last lag as a secondary, which bounds the data loss. */
   readonly lag: Observed<LagPoint>;
-  /** Home's lag, from CloudWatch there. Left out unless the standby writes and home was asked. */
+  /**
+   * Home's replication lag, from CloudWatch in the home region. Set only if the standby is the writer and Muster
+   * queried home.
+   */
   readonly homeLag?: Observed<LagPoint>;
   /** Set only if the standby's database is an RDS instance outside Aurora. */
   readonly replica?: ReplicaObserved;
@@ -128,11 +131,11 @@ export interface ServiceObserved {
   readonly restingMin?: number;
   /** Other workloads that run next to this service in the source region, and that Muster does not stop. */
   readonly neighbours?: readonly string[];
-  /** The suspended parts of its scaling, by AWS's names, sorted. Left out if it has no scaling target. */
+  /** The sorted AWS names of the service's suspended auto scaling features. Absent if it has no scaling target. */
   readonly suspended?: readonly string[];
   /** True for an ECS DAEMON service, which runs one task on each instance and accepts no desired count. */
   readonly isDaemon?: true;
-  /** Another tool that sets the count, if a driver names one. */
+  /** The external tool that manages the replica count, such as Argo CD, if the driver reports one. */
   readonly managedBy?: string;
   /** Healthy targets, where a target group is configured. */
   readonly healthy: number | undefined;
@@ -161,13 +164,13 @@ export interface TrafficObserved {
    * switch driver, true if only one of its two sources, the switch or the response header, gave a result.
    */
   readonly isIncomplete?: true;
-  /** True if the driver's switch disagrees with `answer`, so traffic may shift again at any time. */
+  /** True if the routing that the traffic driver reports disagrees with `answer`, so traffic may shift again at any time. */
   readonly isAgainstSwitch?: true;
-  /** The regions that the driver's switch avoids as unhealthy. Left out if there are none. */
+  /** The regions that the traffic driver's router avoids as unhealthy. Absent if there are none. */
   readonly avoidedRegions?: readonly string[];
   /** The Global Accelerator traffic dials. Set only if both regions serve and the accelerator's API responded. */
   readonly dials?: Dials;
-  /** Why a move could not set the driver's switch. */
+  /** Why a move would be unable to change the routing through the traffic driver. */
   readonly switchFailure?: Unobserved;
   readonly hasSilentResolver?: true;
   readonly addresses: readonly string[];

@@ -16,7 +16,7 @@ export const CONTROLLERS_GUIDE = 'docs/guides/controllers.md';
  */
 export const MANIFEST_DOUBT_SUFFIX = ', if its manifest still sets that';
 
-/** Returns the tool that manages a part. Without `name`, any part of that sort counts. */
+/** Returns the external tool that manages a resource of type `part`. Without `name`, any resource of that type matches. */
 export const findTool = (
   controllers: readonly Controller[],
   part: Controller['part'],

@@ -1,4 +1,7 @@
-/** The metric that the reconciler writes to each home region every minute. An alarm there rings if it stops. */
+/**
+ * The metric that the reconciler writes to each home region every minute. An alarm there fires if the metric stops
+ * arriving.
+ */
 export const HEARTBEAT_METRIC = { namespace: 'Muster', name: 'Heartbeat' } as const;
 
 /** Returns the name of the heartbeat alarm, which is also the name of its SNS topic. */

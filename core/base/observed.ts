@@ -19,7 +19,7 @@ export const unknown = (why: string, code?: string): Unobserved => ({
   ...(code === undefined ? {} : { code }),
 });
 
-/** No answer came in time. */
+/** Returns whether the read failed because no response arrived in time. */
 export const isUnanswered = (observed: Observed<unknown>): boolean => !observed.known && observed.code === 'silent';
 
 /** The error code for a read that was not attempted, because Muster had no credentials for the application's account. */
@@ -31,11 +31,11 @@ export const lacksCredentials = (observed: Observed<unknown>): boolean =>
 export const isDenialCode = (code = ''): boolean =>
   /^(AccessDenied\w*|UnauthorizedOperation|AuthorizationError\w*|Forbidden|NotAuthorized|403)$/.test(code);
 
-/** AWS answered that Muster lacks the right. */
+/** Returns whether the read failed because AWS denied access. */
 export const isDenied = (observed: Observed<unknown> | undefined): boolean =>
   observed?.known === false && isDenialCode(observed.code);
 
-/** AWS answered that there is no such resource. */
+/** Returns whether the read failed because the resource does not exist. */
 export const isNotFound = (observed: Observed<unknown> | undefined): boolean =>
   observed?.known === false && /NotFound/.test(observed.code ?? '');
 

@@ -71,7 +71,7 @@ export type ReadinessCheckId = (typeof READINESS_CHECK_IDS)[number];
 
 /**
  * Checks of Muster's own resources and permissions. They never block a move, because IAM's policy simulation may be
- * wrong, and Route 53 may move users without the flag.
+ * wrong, and Route 53 may move users even if Muster cannot write the S3 failover flag.
  */
 export const MEANS_CHECK_IDS: readonly ReadinessCheckId[] = ['flag-endpoint', 'flag-bucket', 'own-parts', 'own-rights'];
 

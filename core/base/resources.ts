@@ -1,6 +1,6 @@
 import type { ServiceConfig, WorkerConfig } from './config/schema.ts';
 
-/** Everything that an operation changes. */
+/** The types of resources that an operation can change. */
 export type ResourceKind =
   | ServiceConfig['kind']
   | WorkerConfig['kind']

@@ -1,4 +1,4 @@
-/** The two places of an application, as muster.yaml names them. */
+/** The two roles that a region can have for an application, as muster.yaml names them. */
 export const SIDES = ['home', 'standby'] as const;
 export type Side = (typeof SIDES)[number];
 

@@ -1,4 +1,7 @@
-/** The applications read in one minute. Five stay far below AWS's rate limits, so a small deployment reads all at once. */
+/**
+ * How many applications a periodic job reads per minute. Five stay far below AWS's rate limits, and let a small
+ * deployment read all of its applications at once.
+ */
 const APPLICATIONS_PER_TURN = 5;
 
 interface Cycle {

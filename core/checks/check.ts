@@ -64,7 +64,7 @@ export interface Means {
 
 /** The health endpoint's responses, directly from each load balancer and through the public host name. */
 export interface EndpointAnswers {
-  /** The sides whose load balancer is closed to Muster. */
+  /** The sides (home or standby) whose load balancer does not accept Muster's probes. */
   readonly closedSides: readonly Side[];
   /** The HTTP status at each load balancer. Undefined without an answer. */
   readonly statuses: Readonly<Record<Side, number | undefined>>;
@@ -90,7 +90,7 @@ export interface CheckContext {
   readonly lastWriter?: LastWriter | undefined;
   /** The services in the standby whose scaling Muster has suspended, and will resume. */
   readonly servicesSuspendedByMuster?: readonly string[];
-  /** A failback has left the standby, and Muster has not made it idle again yet. */
+  /** True after a failback, until Muster has scaled the standby back to its idle capacity. */
   readonly isScaleInPending?: boolean;
   /** Reads from Muster's own account, even before Muster is deployed. Undefined if the caller has no access to it. */
   readonly readMusterAccount?: ReadAws | undefined;

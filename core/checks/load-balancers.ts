@@ -65,7 +65,7 @@ export function readAppBalancers(context: CheckContext, side: Side): Promise<rea
   return Promise.all([findTargetBalancer(context, side), ...ofServices]);
 }
 
-/** Returns what `readParts` finds at each pair of the application's load balancers. */
+/** Calls `readParts` for each home/standby pair of the application's load balancers, and returns the results. */
 export async function readBalancerParts<T>(
   context: CheckContext,
   readParts: (pair: Pair<LoadBalancer>) => Pairs<T> | Promise<Pairs<T>>,

@@ -6,7 +6,7 @@ export interface NeededRight {
   /** Null for Muster's own account. */
   readonly account: string | null;
   readonly action: string;
-  /** No promote needs the action, so a denial only warns. */
+  /** True if only a failback needs the action, so that a denial is a warning instead of a failure. */
   readonly isFailbackOnly?: true;
   /** The region that gets the call. */
   readonly region: string;

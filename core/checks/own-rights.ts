@@ -220,7 +220,7 @@ const postpone = (subject: string, why: string): CheckOutcome => ({
 export const keepLastResult = (outcome: CheckOutcome, subject: string): CheckOutcome =>
   outcome.verdict === 'unknown' && outcome.id.startsWith('silent ') ? postpone(subject, outcome.what) : outcome;
 
-/** The rights are checked by the first run of each day, UTC, and by every run until they pass. */
+/** Returns whether to check the IAM permissions now: in the first run of each UTC day, and in every run until they pass. */
 export const areRightsDue = (
   last: { readonly passed: readonly string[]; readonly notChecked?: readonly string[] },
   lastRunStart_ms: number,

@@ -22,7 +22,7 @@ export interface ServiceContainers {
   /** How to change these containers, as the start of a fix: `register a task definition`. */
   readonly changeAction: string;
   readonly containers: readonly Container[];
-  /** The parts that Muster has no means to read. */
+  /** The parts of the container configuration that Muster cannot read. */
   readonly notChecked: readonly string[];
   /** Set if the containers could not be read in this run. A check returns this outcome to keep its earlier findings. */
   readonly unreadOutcome?: CheckOutcome;

@@ -30,7 +30,10 @@ interface ContainerSource {
   readonly missingReason: string;
 }
 
-/** Returns the containers that a driver names. The check `count-drivers` shares the call, and reports its failures. */
+/**
+ * Returns the containers that a driver reports. The `count-drivers` check uses the same cached call, and reports its
+ * errors.
+ */
 export async function readDriverContainers(
   { service, functionName, missingReason }: ContainerSource,
   { app, read }: CheckContext,

@@ -2,7 +2,7 @@ import type { Side } from '../base/side.ts';
 import type { CountObserveEvent } from '../drivers/protocol.ts';
 import type { ComputeRules, ServiceOfKind } from './rules.ts';
 
-/** A service whose count a driver's functions observe and set. */
+/** A service whose replica count Muster reads and sets through a driver's Lambda functions. */
 export type DriverService = ServiceOfKind<'eks' | 'function'>;
 
 /** Returns the fields by which a driver knows the service in a region. */

@@ -13,7 +13,7 @@ export const listServicesOfKind = <Kind extends ServiceConfig['kind']>(
 ): readonly ServiceOfKind<Kind>[] =>
   services.filter((service): service is ServiceOfKind<Kind> => service.kind === kind);
 
-/** What the runbook says beside a kind's commands. */
+/** The explanatory text that the runbook shows with a compute kind's commands. */
 export interface ComputeAdvice {
   /** Describes the expected output of the commands that scale the service to 0. */
   readonly stopResult: string;
@@ -21,7 +21,7 @@ export interface ComputeAdvice {
   readonly startFailure: string;
   /** A sentence for people who scale by hand. */
   readonly scaleNote?: string;
-  /** What the commands need beside bash, the AWS command line and rights in IAM. */
+  /** The commands' prerequisites, other than bash, the AWS CLI and IAM permissions. */
   readonly needs?: { readonly program: string; readonly access: string };
 }
 
@@ -29,7 +29,10 @@ export interface ComputeAdvice {
 export interface ComputeRules {
   /** The display name of the platform that runs the service, such as `ECS`. */
   readonly title: string;
-  /** The name of the API that starts and stops the service, for use in a sentence. A plan objects while that API fails. */
+  /**
+   * The name of the API that starts and stops the service, for use in a sentence. While that API fails, the plan
+   * advises against the move.
+   */
   readonly neededApi: string;
   /** The unit of the service's count, in the singular, such as `task` or `pod`. */
   readonly countNoun: string;

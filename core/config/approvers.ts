@@ -2,7 +2,7 @@ import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schem
 import { formatCount } from '../base/units.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 
-/** An application's list may name only approvers, and enough of them for a promote. */
+/** Checks that an application's `approvers` list names only approvers, and enough of them to approve a promote. */
 export function checkOwnApprovers({ approvers }: ApplicationConfig, { people, approvals }: Config): KeyProblem[] {
   if (approvers === undefined) return [];
   const allIds = Object.keys(people).filter((id) => people[id]?.approver);

@@ -2,7 +2,7 @@ import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schem
 import { SIDES, type Side } from '../base/side.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 
-/** A thing in AWS that an operation writes to, and where `muster.yaml` names it. */
+/** An AWS resource that an operation changes, and the place where `muster.yaml` names it. */
 interface ExclusiveResource {
   /** A key that uniquely identifies the resource, for finding duplicates. */
   readonly label: string;

@@ -62,7 +62,10 @@ export function checkDriverTraffic({ armed, drill, home, traffic, verify }: Appl
   ].filter((problem) => problem !== false);
 }
 
-/** Rejects a name or a record that two switches share, and a record that an application's `traffic` already moves. */
+/**
+ * Rejects a name or a record that two `switches` entries share, and a record that an application's `traffic` already
+ * moves.
+ */
 export function checkSwitches({ applications }: Config): KeyProblem[] {
   const ownerByRecord = new Map<string, string>();
   const trafficOwners = new Map(

@@ -17,7 +17,7 @@ interface TeamFunction {
 
 const RANK_BY_MODE: Readonly<Record<Mode, number>> = { observe: 0, drill: 1, move: 2 };
 
-/** Returns each use of a team's Lambda function: as a driver, an own step or a smoke test. */
+/** Returns each use of a team's Lambda function: as a driver, a custom step or a smoke test. */
 export function listTeamFunctions(app: ApplicationConfig): readonly TeamFunction[] {
   const describe = (name: string, side: Side, path: Path, neededMode: Mode): TeamFunction => ({
     name,

@@ -9,7 +9,10 @@ export interface AddedInstance {
 }
 
 export interface PlannedInstance extends AddedInstance {
-  /** When the instance is created: before the writer moves for a headless cluster, or after users move for a small one. */
+  /**
+   * When the instance is created: before the writer moves if the cluster has no instance, or after traffic moves if its
+   * instances are too small.
+   */
   readonly when: 'before-move' | 'after-move';
   /** True if the instance remains from an earlier operation, so that the move need not wait for its creation. */
   readonly isPresent?: true;

@@ -125,7 +125,7 @@ export interface FailbackDecision extends Pick<DatabaseDecision, 'plan' | 'why' 
   readonly loss_s: Observed<number> | undefined;
 }
 
-/** The plan that replaces a stuck one, and what people read about it. */
+/** The database plan that replaces a stuck one, with the text that explains it to approvers. */
 export interface DatabaseFallback extends Pick<DatabasePlan, 'method' | 'fallback'> {
   readonly why: string;
   readonly warnings: readonly string[];

@@ -159,7 +159,10 @@ export interface MoveRules {
   readonly findCallObstacle:
     | ((observed: DatabaseObserved, fencedAt: string | undefined, mayOthersWrite?: boolean) => CallObstacle | undefined)
     | null;
-  /** Returns a change to make before an existing writer is adopted, such as removing its stale tag, or undefined. */
+  /**
+   * Returns a change to make before Muster accepts an already promoted database as the writer, such as removing its
+   * stale tag, or undefined.
+   */
   readonly findAdoptionAct?: (observed: DatabaseObserved) => Act | undefined;
   /**
    * Returns the plan's texts about fencing the region `from`. `until` says when the fence of a forced move ends.

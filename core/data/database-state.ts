@@ -86,8 +86,8 @@ export const findMember = (database: DatabaseObserved, arn: string): GlobalMembe
   database.members.find((member) => member.clusterArn === arn);
 
 /**
- * Returns whether the cluster stands alone. It is in no global cluster, follows no other cluster, and its promotion is
- * over.
+ * Returns whether the cluster is standalone: it is in no global cluster, has no replication source, and is not being
+ * promoted.
  */
 export function isStandalone(database: DatabaseObserved): boolean {
   if (!database.standbyCluster.known) return false;

@@ -44,7 +44,7 @@ export const getMoveRules = ({ database }: { readonly database: DatabasePlanOrNo
 
 export const hasDatabase = (app: AppWithDatabase): boolean => getDatabaseRules(app).parts.length > 0;
 
-/** Returns whether the plan moves a writer, or adopts its move. */
+/** Returns whether the plan moves the database writer, or accepts a move of the writer that has already begun. */
 export const isWriterMove = <Plan extends { readonly database: DatabasePlanOrNone }>(
   plan: Plan,
 ): plan is Plan & { readonly database: DatabasePlan } => getMoveRules(plan).decidingStep === 'promote-database';

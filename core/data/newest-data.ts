@@ -24,7 +24,7 @@ export interface NewestDataFacts {
 
 export type NewestData =
   | { readonly holder: Side; readonly proof: 'replication' | 'tag' | 'ledger' | 'only-one' }
-  /** The evidence conflicts, so only people can tell. */
+  /** The evidence conflicts, so a person must decide which database has the newest data. */
   | { readonly holder: 'disputed'; readonly why: string; readonly proof?: undefined }
   /** `unproven`: the databases were separated outside Muster. `unobserved`: RDS does not show their state right now. */
   | { readonly holder: 'unproven' | 'unobserved'; readonly proof?: undefined };

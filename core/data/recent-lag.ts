@@ -1,6 +1,6 @@
 import type { MetricPoint } from '../aws/stores.ts';
 
-/** The watch reads the lags at this interval. */
+/** The interval at which the `watch` function reads replication lags. */
 export const REPLICATION_CHECK_INTERVAL_MINUTES = 5;
 
 /**

@@ -11,7 +11,7 @@ export interface ForcedPromotion {
   readonly copyNames: Readonly<Record<'base' | 'old', string>>;
   /** Undefined if this operation did not call the promotion. */
   readonly calledAt: string | undefined;
-  /** Until when the standby certainly had everything. Undefined if that was not measured. */
+  /** The time up to which all writes are known to have reached the standby. Undefined if that was not measured. */
   readonly copiedUntil: string | undefined;
   /** When Muster saw the new writer. A database at home that was created later is not the old writer. */
   readonly promotedAt: string;
@@ -22,7 +22,7 @@ export interface ForcedPromotion {
 
 /** A temporary database that people restore beside production. Commands are lines for bash or zsh. */
 export interface RestoredCopy {
-  /** Where its data comes from, in sentences. */
+  /** Text that explains where the copy's data comes from. */
   readonly explanation: string;
   readonly restoreCommands: readonly string[];
   /** Prints `host:port`. */

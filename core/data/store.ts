@@ -1,6 +1,6 @@
 import type { StoreConfig } from '../base/config/data.ts';
 
-/** The direction of a copy: from the region that writes to the one that follows. */
+/** The direction of replication, from the source region to the replica's region. */
 export interface ReplicationDirection {
   readonly from: string;
   readonly to: string;
@@ -30,7 +30,7 @@ export const isWithinMetricWindow = (at: string, now_ms: number): boolean =>
 /** The direction and type of a move, for estimating a store's data loss. */
 export interface StoreMove extends ReplicationDirection {
   readonly isForced: boolean;
-  /** The source may have been lost before the oldest data point. */
+  /** True if the source region may have failed before the oldest metric data point. */
   readonly mayOutagePredateMetrics?: boolean;
 }
 
@@ -52,7 +52,7 @@ export const findStoreCopyFaults = (
   { kind, name }: Pick<StoreLoss, 'kind' | 'name'>,
 ): readonly CopyFault[] => knownFaults?.find((entry) => entry.kind === kind && entry.name === name)?.faults ?? [];
 
-/** What a move loses of one store, and how Muster knows that. */
+/** The data that one table or bucket may lose in a move, and the evidence for that estimate. */
 export interface StoreLoss {
   readonly kind: StoreConfig['kind'];
   /** The table, or home's bucket. */
@@ -81,7 +81,7 @@ export const createUnboundedLoss = (faults: readonly CopyFault[]): LossEstimate 
   faults,
 });
 
-/** Returns the loss of a planned move, which loses nothing if the region that takes over has everything. */
+/** Returns a store's data loss in a planned move, which is zero if the target region has received all writes. */
 export function toPlannedMoveLoss(verdict: ReplicationVerdict): LossEstimate {
   if (verdict.follows === 'yes') return createNoLoss(verdict.says);
   return verdict.maxLoss_s === undefined

@@ -100,7 +100,7 @@ set_name_switch() {
 }
 `;
 
-/** How people set one of `switches` without Muster. */
+/** The runbook's instructions for setting one `switches` entry by hand. */
 interface SwitchRunbook {
   readonly commands: readonly string[];
   /** Defines `observe_$SWITCH_KIND_switch` and `set_$SWITCH_KIND_switch`, which read the variables. */

@@ -10,7 +10,10 @@ interface SwitchKind {
    * the new writer.
    */
   readonly canPrecedeWriter: boolean;
-  /** The name of the API that sets the switch, for use in a sentence. A plan objects while that API fails. */
+  /**
+   * The name of the API that sets the switch, for use in a sentence. While that API fails, the plan advises against the
+   * move.
+   */
   readonly neededApi: string;
   /** True if setting the switch needs Route 53's API in us-east-1. */
   readonly needsRoute53: boolean;
@@ -43,7 +46,7 @@ export const listSwitchesOfKind = <Kind extends SwitchConfig['kind']>(
  */
 export const reverseSwitch = (config: SwitchConfig): SwitchConfig => ('home' in config ? swapSides(config) : config);
 
-/** Returns the switch that moves the team's own name for the database's writer, if there is one. */
+/** Returns the `switches` entry that repoints the team's own DNS name for the database writer, if there is one. */
 export const findDatabaseNameSwitch = (app: HasSwitches): SwitchOf<'route53-name'> | undefined =>
   listSwitchesOfKind(app, 'route53-name').find(
     ({ home }) => /\.rds\.amazonaws\./i.test(home) && !/\.cluster-ro-/i.test(home),

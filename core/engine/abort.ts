@@ -32,7 +32,10 @@ export interface AbortState {
   readonly abort: AcceptedAbort | undefined;
 }
 
-/** Counts the `no-return` entries for an act since its last withdrawal. More than one means that the call was retried. */
+/**
+ * Counts the `no-return` entries for one call (`act`) since they were last withdrawn. More than one means that the call
+ * was retried.
+ */
 export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): number {
   const withdrawalIndex = events.findLastIndex(
     ({ type, data }) => type === 'no-return-withdrawn' && isSameAct(data.act, act),

@@ -174,7 +174,7 @@ export function isRequestCountedAsVote(
   return rule.requesterCounts && round.planHash === operation.rounds[0]?.planHash;
 }
 
-/** A vote from a button or a command, before it is judged. */
+/** A vote from a button or a command, before `evaluateVote` accepts or rejects it. */
 export interface VoteRequest {
   /** The voter's account: a Slack user, or an AWS principal on the command line. */
   readonly slackUser: string;

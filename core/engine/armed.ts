@@ -50,7 +50,7 @@ export function findArmedVote(operation: Pick<Operation, 'request'>, round: Appr
   );
 }
 
-/** Returns whether the approval in force is Muster's own. */
+/** Returns whether the current approval is Muster's automatic one (`armed`), rather than one by people. */
 export const isApprovedByMuster = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
   rounds
     .findLast(({ decision }) => decision?.outcome === 'approved')

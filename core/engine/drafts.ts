@@ -2,12 +2,12 @@ import { isMove } from '../plan/plan.ts';
 import type { LedgerEvent, PlanChoice } from './ledger.ts';
 import type { Terms } from './terms.ts';
 
-/** The choice that starts nothing. It is the default if Muster proposes to stay. */
+/** The dialog option that starts no operation. It is the default if Muster advises against moving. */
 export const STAY_CHOICE = 'stay';
 
 /** The present state of a draft. Later checks of home may have replaced the first proposal. */
 interface DraftState {
-  /** Muster's proposal comes first. */
+  /** The plans that the requester can choose from. Muster's proposal comes first. */
   readonly choices: readonly [PlanChoice, ...PlanChoice[]];
   /** How often the dialog was replaced because a later check saw a different state. */
   readonly revision: number;

@@ -34,7 +34,8 @@ export function listMinimumsToRelease(
   /** `restore-infrastructure-code` passes true, because it calls this function before its own start is recorded. */
   hasCodePlanStarted = holder.steps.has('restore-infrastructure-code'),
 ): readonly HeldMinimum[] {
-  // Where both regions serve, the end of the bake sets home's minimum (lambdas/reconciler/idle-minimums.ts).
+  // Skip an application that both regions serve: lambdas/reconciler/idle-minimums.ts sets home's minimum after
+  // `bake_minutes`.
   if (servesBoth(getApprovedApp(holder)) && !isMoveFromHome(holder.plan) && isSuccessfulMove(holder)) return [];
   const heldSince = holder.steps.get('verify')?.endedAt ?? holder.ended?.at;
   if (heldSince === undefined || holder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];

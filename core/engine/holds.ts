@@ -20,11 +20,11 @@ interface HeldStep extends Pick<StepDefinition, 'id' | 'runsWithoutApproval'> {
 
 type HoldFlags = Pick<EventData['step-paused'], 'isAfterInterruption' | 'isWriterBack' | 'lostRegion'>;
 
-/** What the runner does in place of the step. */
+/** What the step runner does instead of running a step that is blocked. */
 export type Hold =
   | { readonly do: 'wait'; readonly says?: string }
   | { readonly do: 'pause'; readonly why: string; readonly flags: HoldFlags }
-  /** Asks for a forced plan. The step goes on if the region answers after all. */
+  /** Asks approvers for a forced plan. The step continues if the lost region responds again. */
   | { readonly do: 'replan'; readonly why: string }
   | { readonly do: 'end'; readonly why: string };
 

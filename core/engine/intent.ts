@@ -7,7 +7,10 @@ import type { LedgerEvent } from './ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
 import { secondsSince } from './waiting.ts';
 
-/** Returns the intent that the newest approval recorded. Ledgers before version 4 have none, so it comes from the plan. */
+/**
+ * Returns the intent (where the application should run) that the newest approval recorded. Ledgers before version 4
+ * have none, so it comes from the plan.
+ */
 export const getIntent = (operation: Operation): Intent =>
   findApprovedRound(operation)?.decision?.intent ?? deriveIntent(operation.plan);
 
@@ -31,13 +34,16 @@ export const isSuccessfulMove = ({ ended, plan }: Operation): boolean => ended?.
 const hasApprovedMoveBegun = (operation: Operation): boolean =>
   mayHaveMovedApplication(operation) && findApprovedRound(operation) !== undefined;
 
-/** Returns whether an operation's intent is in force. Once in force, the intent stays so whatever the outcome is. */
+/**
+ * Returns whether an operation's intent (where the application should run) has taken effect. From then on it applies,
+ * however the operation ends.
+ */
 const isIntentCommitted = (operation: Operation): boolean =>
   isSuccessfulMove(operation) || hasApprovedMoveBegun(operation);
 
 /**
- * Returns the operation whose intent is in force, or undefined if the application was never moved. A newer request
- * changes nothing about that until it is committed itself. Pure.
+ * Returns the operation that determines where the application should run, or undefined if it was never moved. A newer
+ * request replaces that operation only once `isIntentCommitted` holds for it. Pure.
  */
 export const findIntentHolder = (operationsNewestFirst: readonly Operation[]): Operation | undefined =>
   operationsNewestFirst.find(isIntentCommitted);
@@ -101,8 +107,8 @@ export function isFencing(operation: Operation): boolean {
 }
 
 /**
- * Returns the operation whose fence stands now, or undefined if there is none. `operationsNewestFirst` are the operations of one
- * application. Pure.
+ * Returns the operation that currently keeps a region fenced, or undefined if there is none. `operationsNewestFirst`
+ * are the operations of one application. Pure.
  */
 export function findFenceHolder(operationsNewestFirst: readonly Operation[]): Operation | undefined {
   const [newest] = operationsNewestFirst;

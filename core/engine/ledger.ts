@@ -22,7 +22,10 @@ import type { Verdict } from './verdict/reasons.ts';
 export type StepOutcome = 'done' | 'adopted' | 'skipped' | 'not-needed' | 'unconfirmed' | 'failed';
 export type OperationOutcome = 'succeeded' | 'declined' | 'expired' | 'refused' | 'aborted' | 'failed';
 
-/** All events: event type -> its data. A feature adds its own where it defines them (core/features/findings/events.ts). */
+/**
+ * Maps each ledger event type to its data. Features extend this interface in their own files, as
+ * core/features/findings/events.ts does.
+ */
 export interface EventData {
   /**
    * In the self-test's drill# stream: a person's slash command arrived from Slack. Written at most once in several
@@ -33,7 +36,7 @@ export interface EventData {
   'operation-drafted': {
     readonly kind: OperationKind;
     readonly application: string;
-    /** Muster's proposal comes first. A person may choose one of the others instead. */
+    /** The plans that the requester can choose from. Muster's proposal comes first. */
     readonly choices: readonly PlanChoice[];
     readonly requester: string;
     /** The account that asked: a Slack user, or an AWS principal on the command line. */
@@ -64,7 +67,7 @@ export interface EventData {
   'operation-requested': {
     readonly reason: string;
     readonly choice: MethodChoice;
-    /** Why the request is not the requester's own vote. Left out if it is. */
+    /** Why the request does not count as the requester's approval. Absent if it counts. */
     readonly notCounted?: string;
     /** The locks that the requester overrode, and why. Absent if the application was not locked. */
     readonly override?: LockOverride;
@@ -102,7 +105,10 @@ export interface EventData {
   'approval-waiting': { readonly round: number; readonly token: string };
   'approval-decided': {
     readonly round: number;
-    /** `not-needed`: the step could make the approved call after all. Not in ledgers before version 4. */
+    /**
+     * `not-needed`: the approval was no longer needed, because the originally approved call succeeded. Not in ledgers
+     * before version 4.
+     */
     readonly decision: 'approved' | 'declined' | 'expired' | 'not-needed';
     readonly by: readonly string[];
     /** The head of the vote# stream at the decision, so that an audit can detect deleted votes. */
@@ -119,7 +125,7 @@ export interface EventData {
     readonly round: number;
     readonly stage: number;
     readonly error: string;
-    /** This stage has failed before. */
+    /** True if sending this stage's page has failed before. */
     readonly isRetry?: true;
   };
   /** Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window (armed.ts). */
@@ -159,7 +165,7 @@ export interface EventData {
     /** True if the step is stalled and may need a person's help (core/engine/stall.ts). */
     readonly isStalled?: true;
   };
-  /** A step's note. `refused` names an act that AWS rejected without effect, and that the step will retry. */
+  /** A step's note. `refused` names a call that AWS rejected without effect, and that the step will retry. */
   'step-noted': { readonly step: StepId; readonly note: Note; readonly refused?: Act };
   /** Where the writer is according to AWS, written when that changes. `writer` is null if AWS names none. */
   'database-observed': {
@@ -184,13 +190,16 @@ export interface EventData {
     readonly canSkip?: true;
     /** The step waits for an earlier wave of the group to serve users. Skip ends that wait, but does not skip the step. */
     readonly isOfWave?: true;
-    /** The move would not help users. Skip overrules that, and the step still does its work. */
+    /** True if the step paused because the move would not help users. Skip overrules that check, and the step still runs. */
     readonly isGate?: true;
-    /** Muster did not run for a while, and the application may be home. Retry says that no one has moved it there. */
+    /**
+     * True if the step paused because Muster was down for a while, and people may have moved the application home
+     * meanwhile. Retry confirms that no one has.
+     */
     readonly isAfterInterruption?: true;
     /** The writer was moved back to the source region outside Muster. */
     readonly isWriterBack?: true;
-    /** `why` is a team's own question. Retry confirms it, and ends the step. */
+    /** True if `why` is the question of a custom step. Retry then means "confirmed", and ends the step. */
     readonly isQuestion?: true;
     /** The step is stalled but keeps retrying during the pause. If it succeeds, the pause ends. */
     readonly isStalled?: true;
@@ -201,7 +210,7 @@ export interface EventData {
     /** The region whose loss caused the pause. The pause ends when it answers again. */
     readonly lostRegion?: string;
   };
-  /** People chose Retry, or overruled the gate with Skip. Any other Skip ends the step and is recorded as `step-done`. */
+  /** People chose Retry, or chose Skip on an `isGate` pause. Any other Skip ends the step and is recorded as `step-done`. */
   'step-resumed': { readonly step: StepId; readonly choice: 'retry' | 'skip'; readonly by: string };
   /** The group's earlier waves serve users, or a person skipped the wait. The step's time limits count from this event. */
   'wave-released': { readonly step: StepId };
@@ -218,7 +227,10 @@ export interface EventData {
    * the wrong region.
    */
   'fence-acting': { readonly act: Act; readonly change: Change; readonly runsTwice?: true };
-  /** People have to act: something was moved outside Muster, or the guard goes on refusing a change. */
+  /**
+   * A person must intervene: something was moved outside Muster, or the safety checks in core/steps/guard.ts keep
+   * refusing a change.
+   */
   'intent-blocked': { readonly cause: 'moved' | 'refused'; readonly command: string; readonly says: string };
   /**
    * The intended state is back after a change outside Muster. `workers` records the restart of workers that Muster had
@@ -253,8 +265,8 @@ export interface EventData {
   /** Resources of home that were restored after its fence was lifted. `left` are those that failed. */
   'home-restored': Adjustments;
   /**
-   * The bake after a planned move is over, and the old side has its idle capacity. `left` are the services that could
-   * not be set.
+   * `bake_minutes` have passed since a planned move, and the source region was scaled to its idle capacity. `left`
+   * lists the services that could not be scaled.
    */
   'side-scaled-in': Adjustments & { readonly region: string };
   /**
@@ -267,7 +279,7 @@ export interface EventData {
     readonly snapshot: string | null;
     readonly says: string;
   };
-  /** vote#: every vote, the refused ones too. */
+  /** In the vote# stream: one event for every vote, including refused votes. */
   vote: {
     readonly round: number;
     readonly planHash: string;
@@ -282,7 +294,7 @@ export interface EventData {
     readonly groupHash?: string;
     readonly accepted: boolean;
     readonly refusal?: string;
-    /** The click's own id: a click delivered twice is one vote. */
+    /** The unique id of the button click, so that a duplicate delivery counts as one vote. */
     readonly click: string;
   };
   /**
@@ -305,7 +317,7 @@ export interface EventData {
    */
   'message-posted': { readonly channel: string; readonly ts: string; readonly isOfGroup?: true };
   'thread-told': { readonly opSeq: number; readonly voteSeq: number; readonly isOfGroup?: true };
-  /** view# of a group's first member: what people were notified of. */
+  /** In the view# stream of a group's first member: records which notifications were sent for the group. */
   'group-notified': {
     readonly keys: readonly string[];
     /** The thread reply with the buttons of the group's open question. `question-closed` records their removal. */

@@ -23,22 +23,22 @@ export type Note =
   | { readonly kind: 'deletion-waits' | 'recreation-waits' | 'snapshot-requested' }
   /** Route 53's id of the change. */
   | { readonly kind: 'record-change-accepted'; readonly change: string }
-  /** A switch was observed. `isSet` says whether it points only at the target region. */
+  /** A `switches` entry was read. `isSet` says whether it points only at the target region. */
   | { readonly kind: 'switch-seen'; readonly name: string; readonly isSet: boolean }
   /**
-   * The switches have settled, so the target's tasks may start. `unstopped` names services that may still run older
-   * tasks.
+   * The changes to the `switches` entries have propagated, so the target's tasks may start. `unstopped` names services
+   * that may still run older tasks.
    */
   | { readonly kind: 'target-released'; readonly unstopped: readonly string[] }
   | { readonly kind: 'health-check-pinned' }
-  /** Route 53 shows the standby's health check as the plan wants it. */
+  /** Route 53 confirms that the standby's health check has the planned setting. */
   | { readonly kind: 'rotation-set' }
   /**
-   * The bake is over, and both serving regions have `idle.min`. If `isStandbyOut`, home serves alone and has
-   * `active.min`.
+   * `bake_minutes` have passed, and both serving regions are back at `idle.min`. With `isStandbyOut`, the standby is
+   * out of rotation, so home serves alone at `active.min`.
    */
   | { readonly kind: 'idle-minimums-set'; readonly isStandbyOut: boolean }
-  /** No record set leads home any more. */
+  /** No DNS record set points to the home region any more. */
   | { readonly kind: 'records-moved' }
   /** Replication has been in sync since this time (UTC, ISO 8601). */
   | { readonly kind: 'in-sync'; readonly since: string }
@@ -49,7 +49,10 @@ export type Note =
   | { readonly kind: 'fence-broken' }
   /** A change was undone outside Muster, and no step pauses for it. People are told once for each `subject`. */
   | { readonly kind: 'set-back'; readonly subject: string; readonly says: string }
-  /** The gate starts or stops holding back the first change that affects users. */
+  /**
+   * The gate, the last check of whether the move will help, starts or stops blocking the first change that affects
+   * users.
+   */
   | { readonly kind: 'gate-closed'; readonly says: string }
   | { readonly kind: 'gate-opened' }
   /** All health checks have passed since this time. Lets a verification continue across Lambda invocations. */
@@ -73,9 +76,9 @@ export type Note =
   | { readonly kind: 'old-worker-disabled'; readonly worker: string }
   /** Only some of the remaining workers were seen enabled. They are listed by their names in muster.yaml. */
   | { readonly kind: 'some-workers-started'; readonly workers: readonly string[]; readonly services: readonly string[] }
-  /** The minimum of each service is the approved one again. */
+  /** Each service's temporarily raised minimum capacity is back at its approved value. */
   | { readonly kind: 'minimum-released' }
-  /** A headless standby has an instance now. */
+  /** The standby's Aurora cluster, which had no DB instance, now has one. */
   | { readonly kind: 'instance-serves'; readonly instance: string }
   /**
    * These four notes track the larger instance that an undersized standby gets after the move. `commands` makes that

@@ -71,7 +71,7 @@ export interface Operation extends CurrentPlan {
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The operation while it is folded. Steps and notes grow in place. */
+/** The mutable state of an operation while its events are replayed. Steps and notes are appended in place. */
 type FoldState = Mutable<Omit<Operation, 'steps' | 'notes'>> & {
   readonly steps: Map<StepId, StepState>;
   readonly notes: Operation['notes'][number][];
@@ -120,7 +120,7 @@ export function foldOperation(
   }
   for (const event of votes) state.rounds = foldVote(event, state.rounds);
   state.noReturn = standingNoReturns[0] ?? findObservedNoReturn(state);
-  // `promote-database` fences home again before it retries its call, so its newest act renews a lifted fence.
+  // `promote-database` fences home again before it retries its call, so its newest call renews a lifted fence.
   const lastActAt = state.steps.get('promote-database')?.acts.at(-1)?.at;
   // Ignore these times in ledgers before version 4, so that their stored reports keep their hashes.
   const moveAttemptTimes = firstEvent.v >= 4 ? [lastCalledAt, lastActAt] : [];

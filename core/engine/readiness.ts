@@ -29,7 +29,7 @@ export interface Readiness {
   readonly passed: readonly ReadinessCheckId[];
   /** Worst first. */
   readonly findings: readonly ReadinessFinding[];
-  /** The findings that people were told of. */
+  /** The findings that have already been reported in Slack. */
   readonly told: readonly NotifiedFinding[];
   /** The parts of this application that no check can see. Older records lack it. */
   readonly notChecked?: readonly string[];
@@ -54,7 +54,7 @@ export interface TableLag {
   readonly at: string;
 }
 
-/** One check of all applications. */
+/** One run of the readiness checks over all applications. */
 export interface ReadinessRun {
   readonly applications: number;
   readonly calls: number;

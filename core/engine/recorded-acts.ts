@@ -1,7 +1,7 @@
 import { isSameAct } from '../aws/acts.ts';
 import type { EventData, LedgerEvent } from './ledger.ts';
 
-/** A step's act as the ledger recorded it, with the time when AWS accepted or refused the call. */
+/** A step's AWS call as the ledger recorded it, with the time when AWS accepted or refused the call. */
 export type RecordedAct = EventData['step-acting'] & {
   readonly at: string;
   readonly acceptedAt?: string;
@@ -10,8 +10,8 @@ export type RecordedAct = EventData['step-acting'] & {
 };
 
 /**
- * Marks the act as accepted by AWS. Replaces `before` with the state just before the accepted attempt, because the
- * first attempt may have been minutes earlier.
+ * Marks the recorded call as accepted by AWS. Replaces `before` with the state just before the accepted attempt,
+ * because the first attempt may have been minutes earlier.
  */
 export function markActAccepted(
   recorded: RecordedAct,

@@ -4,7 +4,10 @@ import type { PlanFacts } from '../plan/plan.ts';
 /** How a changed resource relates to the infrastructure code, as read at the end. */
 export type DriftState = 'set-back' | 'differs' | 'not-seen';
 
-/** How long users could not write (core/steps/report/outage.ts). Its parts are whole seconds that add up to the whole. */
+/**
+ * How long users could not write (core/steps/report/outage.ts). The duration is split into phases, rounded to whole
+ * seconds so that they sum to the total.
+ */
 export interface Outage {
   /** UTC, ISO 8601. */
   readonly since: string;
@@ -19,7 +22,10 @@ export interface Outage {
   readonly most_s?: number | null;
   /** The move only rerouted users, and no observation found them failing. Not in ledgers before version 6. */
   readonly isUnseen?: true;
-  /** Seconds until the watch had told people. Left out if the watch did not see the outage (core/features/watch/notifications.ts). */
+  /**
+   * Seconds from the start of the outage until the watch alerted people. Left out if the watch did not see the outage
+   * (core/features/watch/notifications.ts).
+   */
   readonly noticing_s?: number;
   /**
    * `deciding_s` lasts until the request, `approval_s` from then until the quorum, and `muster_s` from then until the
@@ -73,7 +79,7 @@ export interface Report {
   /** The changed resources. `after` is the value read at the end or, if that read failed, the value that Muster set. */
   readonly drift: readonly (Change & { readonly now: DriftState })[];
   readonly noStandbySince: string | null;
-  /** The state of the side that was left. Left out if Muster did not check it. */
+  /** The state of the move's source region, which is now the passive one. Absent if Muster did not check it. */
   readonly standby?: string;
   /** After a failback: what was kept and lost since the application left home, and what may be deleted when. */
   readonly failback?: readonly string[];

@@ -11,16 +11,16 @@ import type { StepId } from './steps.ts';
 const hasActed = ({ steps }: Operation, step: StepId): boolean => (steps.get(step)?.acts.length ?? 0) > 0;
 
 /**
- * Returns whether a take-out or put-back has changed the standby's rotation, or found it already changed. Its capacity
- * changes are not rolled back after that.
+ * Returns whether a take-out or put-back has taken the standby out of rotation or put it back, or found that already
+ * done. Its capacity changes are not rolled back after that.
  */
 export const hasSetRotation = (operation: Operation): boolean =>
   operation.notes.some(({ note }) => note.kind === 'rotation-set') ||
   (operation.plan.rotation !== undefined && operation.noReturn !== undefined);
 
 /**
- * Returns the newest take-out if no put-back has followed it. The pin in AWS remains the source of truth, because
- * people may have changed it by hand. Pure.
+ * Returns the newest take-out if no put-back has followed it. The routing setting in AWS remains the source of truth,
+ * because people may have changed it by hand. Pure.
  */
 export function findStandingTakeOut(newestFirst: readonly Operation[]): Operation | undefined {
   const newest = newestFirst.find(hasSetRotation);
@@ -39,8 +39,8 @@ export function areUsersPromoted(newestFirst: readonly Operation[]): boolean {
 }
 
 /**
- * Returns the put-back or failback that made both regions serve again, and the end of its bake. Undefined if a newer
- * operation has changed that. Pure.
+ * Returns the put-back or failback that made both regions serve again, and when its `bake_minutes` end. Undefined if a
+ * newer operation has changed that. Pure.
  */
 export function findReturnToBothRegions(
   newestFirst: readonly Operation[],
@@ -66,13 +66,16 @@ export function hasRaisedCounts(newestFirst: readonly Operation[], app: Applicat
 }
 
 /**
- * Returns the dials from the step's first record of them. A retry records them again, possibly with one dial already
- * changed.
+ * Returns the original Global Accelerator traffic dials, as the step first recorded them. A retry records them again,
+ * possibly with one dial already changed.
  */
 const findDialsBefore = ({ steps }: Operation, step: StepId): Dials | undefined =>
   steps.get(step)?.acts.find(({ change }) => change?.dialsBefore !== undefined)?.change?.dialsBefore;
 
-/** Returns the dials with which both regions served before this take-out, or after this put-back. Undefined if it turned none. */
+/**
+ * Returns the traffic dials from before this take-out or after this put-back, when both regions were serving. Undefined
+ * if the operation changed no dial.
+ */
 export function findDialsOfRotation(operation: Operation): Dials | undefined {
   const { rotation } = operation.plan;
   const dialsBefore = findDialsBefore(operation, 'set-rotation');

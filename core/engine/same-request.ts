@@ -13,7 +13,7 @@ export function isSameRequest(operation: Operation, kind: OperationKind, isLiveD
   return plan.kind === kind && (getRunMode(plan) === 'live drill') === isLiveDrill;
 }
 
-/** Returns whether another operation of the application does the draft's work, or has done it since the draft was made. */
+/** Returns whether the draft is redundant, because another operation is doing the same work or has done it since. */
 export function isOvertakenBy(draft: Operation, other: Operation): boolean {
   const { application, id, plan, request } = draft;
   if (other.id === id || other.application !== application || request.requestedAt !== undefined) return false;

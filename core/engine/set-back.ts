@@ -29,7 +29,7 @@ export interface RepeatedChange {
 
 /**
  * Describes a change that was reverted outside Muster and must be repeated. Returns undefined if the repeat does not
- * prove a revert: a switch or a worker may take minutes to show a change.
+ * prove a revert: a `switches` entry or a worker may take minutes to show a change.
  */
 export function describeUndoneChange(
   { act, change, managedBy }: RepeatedChange,

@@ -9,7 +9,7 @@ import { orientAppForRebuild } from '../plan/direction.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { StepRules } from './steps.ts';
 
-/** A side of the move, in either direction: the region that is left, or the one that takes over. */
+/** The source (`from`) or target (`to`) region of a move, whichever direction it has. */
 type PlanSide = 'from' | 'to';
 
 /** What a step may do in AWS, by name. infra/grants maps each one to its IAM statements. */
@@ -129,7 +129,7 @@ export const DRILL_CHECK_DEFAULTS = {
   dataSchema: DrillStepCheckData,
 } as const;
 
-/** The properties of steps that ask people or end the operation. */
+/** The defaults for steps that handle approvals or end the operation. */
 export const INTERNAL_STEP_DEFAULTS = {
   side: 'to',
   isShown: false,

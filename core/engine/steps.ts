@@ -1,6 +1,6 @@
 import type { OwnStepPoint } from '../base/config/own-steps.ts';
 
-/** What the engine must know of a step: how people may decide about it, and what becomes of its changes. */
+/** The rules that the engine applies to a step: approval, skipping, pauses, and rollback of its changes. */
 export interface StepRules {
   /** The step's title in messages and reports. */
   readonly title: string;

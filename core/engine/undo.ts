@@ -26,13 +26,13 @@ export type RestoreTarget = { readonly change: Change; readonly side: Side } & (
   /** Routes users that `early-traffic` moved back home. */
   | { readonly kind: 'traffic' }
   /**
-   * Points a switch back at `side`. Only for an application without a database, because otherwise switches follow the
-   * writer.
+   * Points a `switches` entry back at `side`. Only for an application without a database, because otherwise switches
+   * follow the writer.
    */
   | { readonly kind: 'switch'; readonly switch: SwitchConfig }
-  /** The team's function is asked to undo this call. */
+  /** Invokes a custom step's Lambda function to undo its earlier call. */
   | { readonly kind: 'function'; readonly call: OwnStepEvent }
-  /** The database instance that Muster added is deleted. */
+  /** Deletes the database instance that Muster added. */
   | { readonly kind: 'instance' }
   /** Deletes the test DNS record that a drill pointed at the standby. */
   | { readonly kind: 'record'; readonly record: string }
@@ -95,8 +95,8 @@ function toMinimumOnly(setting: DesiredSetting): DesiredSetting {
 
 /**
  * Returns what to restore at home once its fence is lifted: every change since home was last in its normal state. An
- * operation that adopts a begun move finds home stopped already, so the oldest change has the original state.
- * `operationsNewestFirst` begins with the operation whose fence was lifted. Pure.
+ * operation that continues an earlier, unfinished move finds home stopped already, so the oldest change has the
+ * original state. `operationsNewestFirst` begins with the operation whose fence was lifted. Pure.
  */
 export function planHomeRestore(
   operationsNewestFirst: readonly Operation[],
@@ -121,7 +121,10 @@ export function planHomeRestore(
   );
 }
 
-/** Returns the reconciler's fence acts, except the worker stops that were already handled at the last `intent-met` event. */
+/**
+ * Returns the changes that the reconciler made to fence home, except the worker stops that were already handled at the
+ * last `intent-met` event.
+ */
 export const listFenceActsInForce = ({ home }: Operation): Operation['home']['fenceActs'] =>
   home.fenceActs.filter(({ at, runsTwice }) => runsTwice !== true || at > (home.intentMetAt ?? ''));
 

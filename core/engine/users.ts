@@ -87,7 +87,10 @@ function wasFencedSince(operation: Operation, users: UsersObserved): boolean {
   return fenceEvents.some(({ at }) => at > users.at && at <= (ended?.at ?? at));
 }
 
-/** Returns whether the move takes the writer from these users, or stops their region. A change of DNS interrupts no one. */
+/**
+ * Returns whether the move interrupts these users, by moving their database writer or stopping their region. A DNS
+ * change alone interrupts no one.
+ */
 export function isInterruptedByMove(operation: Operation, { regions, writer }: UsersObserved): boolean {
   const { plan, steps } = operation;
   const mayBeInOldRegion = regions.length === 0 || regions.includes(plan.from);
@@ -95,7 +98,7 @@ export function isInterruptedByMove(operation: Operation, { regions, writer }: U
   return writer === plan.from || (mayBeInOldRegion && stopsOldRegion);
 }
 
-/** Returns whether these users write to the database that the move has left behind. */
+/** Returns whether these users still write to the source region's database, which the move has replaced as the writer. */
 export const isWritingToOldDatabase = ({ plan }: Operation, { regions, writer }: UsersObserved): boolean =>
   getMoveRules(plan).oldDatabaseAfterMove === 'stale' && writer === plan.to && regions.includes(plan.from);
 

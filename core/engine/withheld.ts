@@ -11,7 +11,7 @@ import type { DesiredSetting } from './undo.ts';
 export const isWithheldByMode = ({ plan }: Operation, app: ApplicationConfig | undefined): boolean =>
   !mayRun(app, plan.kind);
 
-/** Returns why the deployed mode lets an operation change nothing more, or undefined if it may go on. */
+/** Returns why the deployed `mode` forbids further changes by the operation, or undefined if it may continue. */
 export function findWithheldReason(operation: Operation, { applications }: Config): string | undefined {
   const app = applications[operation.application];
   return isWithheldByMode(operation, app)

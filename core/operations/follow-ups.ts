@@ -39,7 +39,7 @@ export type FollowUp =
       readonly reprotectCommand?: string;
       /** With `standby`: true if the stale database is the standby's, after a failback. */
       readonly isStandbyStale?: true;
-      /** With `fence`: when the region was seen stopped, if it has fallen silent since. UTC, ISO 8601. */
+      /** With `fence`: when the region was seen stopped, if it has become unreachable since. UTC, ISO 8601. */
       readonly stoppedAt?: string;
       /** With `fence`: the services that Muster cannot read although the region responds. */
       readonly unread?: string;

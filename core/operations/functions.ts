@@ -187,7 +187,7 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     schedule: 'cron(52 * * * ? *)',
     environment: {},
   },
-  // Reminds people to rehearse. An hour that is missed is made up for by the next one.
+  // Sends drill reminders every hour. If a run is missed, the next run sends its reminders.
   {
     name: 'reminders',
     bundle: 'reminders',

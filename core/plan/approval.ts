@@ -87,7 +87,7 @@ function findWriterOrTargetChange(databasePlan: DatabasePlan, observed: Database
     return `the target was ${targetArn} and is now ${cluster.value.arn}`;
   }
   // A database that people chose may be tagged as stale until the move removes the tag. Check only that it is not a
-  // follower.
+  // replica.
   if (databasePlan.choice !== undefined)
     return findMember(observed, targetArn)?.isWriter === false
       ? `${targetArn} follows another database now`
@@ -96,7 +96,8 @@ function findWriterOrTargetChange(databasePlan: DatabasePlan, observed: Database
   const currentWriterArn =
     cluster.known && getWriterKind(observed, targetArn) !== undefined ? targetArn : globalWriterArn;
   if (method === 'adopt') {
-    // At planning, the writer was in the target or moving there. If neither is true now, there is nothing to adopt.
+    // At planning, the writer was in the target or moving there. If neither is true now, the plan's assumption no
+    // longer holds.
     if (currentWriterArn === targetArn || getWriterMovement(observed) === 'moving') return undefined;
     return `the writer was ${writerArn === targetArn ? 'there' : 'being moved'} and is now ${currentWriterArn ?? 'unknown'}`;
   }

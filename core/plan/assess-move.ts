@@ -29,7 +29,7 @@ export interface Evidence {
   readonly earlier?: EarlierEvidence | undefined;
   /** The application's record sets, as read from Route 53's API. */
   readonly recordSets?: Observed<readonly RecordSetSummary[]> | undefined;
-  /** In every check of home, only APIs of AWS failed (proposal.ts). */
+  /** True if every check of home found only AWS APIs failing (proposal.ts). */
   readonly doOnlyApisFail?: boolean;
 }
 
@@ -58,7 +58,10 @@ const OBJECTIONS: Readonly<Record<Objection['code'], (facts: Case) => string | u
       .join('. ') || undefined,
 };
 
-/** Returns whether a move would leave users better off than waiting. Alerts, plans and the gate all ask this. Pure. */
+/**
+ * Returns whether a move would leave users better off than waiting. Used by alerts, plans, and the last check before a
+ * move affects users. Pure.
+ */
 export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidence): Assessment {
   const { placement, earlier } = evidence;
   const users = countUserChecks(placement, move.from);

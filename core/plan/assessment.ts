@@ -30,6 +30,6 @@ export interface EarlierEvidence {
    * home's users.
    */
   readonly hasResolverNearHome?: boolean;
-  /** The application came home outside Muster, as by `force-home.sh`, and no failback has followed. */
+  /** True if the application was moved home outside Muster, for example by `force-home.sh`, and no failback has followed. */
   readonly wasForcedHome?: boolean;
 }

@@ -44,7 +44,7 @@ export function areRecordsPromoted(
     : (wereUsersPromoted ?? (intendedRegion === app.standby || isReplanning === true));
 }
 
-/** Returns whether the standby is out of rotation. False if its pin could not be read. */
+/** Returns whether the standby is out of rotation. False if its routing setting could not be read. */
 export const isStandbyOut = ({ isStandbyOut: pin }: Pick<Topology, 'isStandbyOut'>): boolean =>
   pin?.known === true && pin.value;
 

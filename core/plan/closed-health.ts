@@ -22,8 +22,8 @@ export function judgeTargets(services: readonly Observed<TargetStates>[]): Obser
 
 function countTargets(states: TargetStates): Observed<{ readonly healthy: number; readonly total: number }> {
   const staying = states.filter((state) => state !== 'draining');
-  // These states give no health: no listener uses the group, as behind a maintenance page, or its health checks are
-  // off.
+  // These target states say nothing about health: no listener uses the group, as behind a maintenance page, or its
+  // health checks are off.
   if (staying.length > 0 && staying.every((state) => state === 'unused' || state === 'unavailable'))
     return unknown('it does not check its targets');
   return known({ healthy: staying.filter((state) => state === 'healthy').length, total: staying.length });
@@ -31,7 +31,7 @@ function countTargets(states: TargetStates): Observed<{ readonly healthy: number
 
 /**
  * Returns the health of a region that blocks Muster's direct probes, as seen through the CDN or accelerator that routes
- * to it. A region that rejects the direct probe with an HTTP status never counts as silent.
+ * to it. A region that rejects the direct probe with an HTTP status never counts as unreachable.
  */
 export const judgeByFront = (direct: HealthAnswer, { isTurnedAway: _, ...front }: HealthAnswer): HealthAnswer => ({
   ...front,

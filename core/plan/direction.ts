@@ -8,10 +8,10 @@ import type { Plan } from './plan.ts';
 import type { Topology } from './topology.ts';
 
 /**
- * Returns an application from the view of a plan: the side that is left is `home`, and the side that takes over is
- * `standby`. muster.yaml says where an application belongs, and a plan's `from` and `to` say where it goes. For a
- * failback, the two sides are exchanged. So every step, fence and traffic rule is written once, for a move away from
- * `home`. The standby's listener and alarms and home's fence belong to their own side, and are not exchanged
+ * Returns an application oriented for a plan: the source region becomes `home`, and the target region `standby`.
+ * muster.yaml says where an application belongs, and a plan's `from` and `to` say where it goes. For a failback, the
+ * two sides are exchanged. So every step, fence and traffic rule is written once, for a move away from `home`. The
+ * standby's listener and alarms and home's fence belong to their own side, and are not exchanged
  * (docs/internals/decisions/moves.md, "Failback"). Pure.
  */
 export function orientAppForMove(

@@ -13,8 +13,8 @@ import { findOwnStep } from './own-steps.ts';
 const WRITE_STOP_DURATION_S = [40, 330] as const;
 
 /**
- * The low and high estimate until all cached answers of a switch expire. A DNS name with a TTL of 60 s needs two
- * minutes.
+ * The low and high estimate of how long clients may cache the old value of a `switches` entry. A DNS name with a TTL of
+ * 60 s needs two minutes.
  */
 const SWITCHES_DURATION_S = [60, 120] as const;
 

@@ -130,8 +130,8 @@ const isRunningAtLeast = (observed: Topology['homeServices'][number] | undefined
   observed?.known === true && observed.value.running >= desired;
 
 /**
- * Returns the dials to restore: those in the ledger, or else the current ones. If those give home no traffic, opens
- * both fully.
+ * Returns the traffic dials to restore: those in the ledger, or else the current ones. If those give home no traffic,
+ * sets both to 100 %.
  */
 function planRestoredDials({ home, standby }: ApplicationConfig, { recordedDials, traffic }: Topology): Dials {
   const dials = recordedDials ?? (traffic.known ? traffic.value.dials : undefined);

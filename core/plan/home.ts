@@ -14,7 +14,7 @@ export type HomeVerdict = 'healthy' | 'impaired' | 'lost';
 export const HOME_PARTS = ['frontDoor', 'database', 'controlPlane', 'capacity'] as const;
 /** The parts of home: the application's endpoint, its database, the AWS APIs that manage both, and the running tasks. */
 export type HomePart = (typeof HOME_PARTS)[number];
-/** `unknown` means that Muster could not tell. That is no failure. */
+/** `unknown` means that Muster could not determine the part's state. It does not count as a failure. */
 export type HomePartVerdict = HomeVerdict | 'unknown';
 export type HomePartVerdicts = Readonly<Record<HomePart, HomePartVerdict>>;
 
@@ -33,7 +33,7 @@ export interface Probe {
   readonly detail: string;
   /** The probe counts. Set only if the health endpoint was probed several times. */
   readonly checks?: Checks;
-  /** AWS answered that Muster lacks the right. */
+  /** True if AWS denied Muster access. */
   readonly isDenied?: true;
   /**
    * Set if the load balancer blocks Muster's probes (closed.ts). `front` and `targets` name the indirect source of the
@@ -69,7 +69,7 @@ export const HOME_SAMPLE_INTERVAL_S = 5;
 
 const isHealthyProbe = ({ result }: Probe): boolean => result === 'ok' || result === 'throttled';
 
-/** Returns whether probes fail only because AWS denies Muster's calls. That says nothing against the region. */
+/** Returns whether probes fail only because AWS denies Muster's calls. That does not mean that the region is unhealthy. */
 export const areProbesOnlyDenied = (probes: readonly Probe[]): boolean =>
   probes.some(({ isDenied }) => isDenied) &&
   probes.every((probe) => probe.isDenied || isHealthyProbe(probe) || ['untold', 'fenced'].includes(probe.result));
@@ -77,7 +77,7 @@ export const areProbesOnlyDenied = (probes: readonly Probe[]): boolean =>
 export const RIGHTS_ADVICE = 'look for a service control policy or a permissions boundary that denies Muster’s roles';
 
 /**
- * Returns home's verdict from one check of all its parts. If all are silent, home is lost. If all are ok or throttled,
+ * Returns home's verdict from one check of all its parts. If none responds, home is lost. If all are ok or throttled,
  * it is healthy. Anything between is impaired, and a person decides. The running capacity counts only in its own part.
  */
 export function evaluateHomeProbes(probes: readonly Probe[]): HomeVerdict {

@@ -31,7 +31,7 @@ export interface PlannedLoad {
 
 export const NO_GROWTH: PlannedLoad = { grown: [] };
 
-/** The region that a move leaves. */
+/** The source region of a move. */
 export interface SourceRegion {
   readonly region: string;
   /** The observed services, in the order of muster.yaml. */

@@ -129,7 +129,7 @@ export interface PlanObservation {
  */
 export type HomeResponse = 'silent' | 'answered' | 'not-asked';
 
-/** The check after the approval. */
+/** The observation that `preflight` makes after the approval. */
 export interface PreflightObservation {
   readonly at: string;
   readonly lag: Observed<LagPoint>;
@@ -157,11 +157,11 @@ export function computeCurrentLossBound_s(atPlan: PlanObservation, preflight: Pr
 /** What is known at the end of a forced move. */
 export interface ForcedMoveFacts {
   readonly from: string;
-  /** Until when the new writer certainly has everything. */
+  /** The time up to which all writes are known to have reached the new writer. */
   readonly replicatedUntil: Observed<string>;
-  /** Since when home was silent in every check, including the last one. Undefined if it was not. */
+  /** The time since which home has been unreachable in every check. Undefined if it responded to the last check. */
   readonly silentSince: string | undefined;
-  /** Since when Muster saw nothing of the application run at home. */
+  /** The time since which Muster has seen the application completely stopped at home. */
   readonly fencedAt: string | undefined;
   /** Why something in the standby could write to the old writer. Undefined if nothing could. */
   readonly whyCrossRegionWrites: string | undefined;

@@ -17,7 +17,8 @@ export function listNeeds(
   return [
     ...listDatabaseAndComputeNeeds(plan),
     ...(trafficMove?.needs ?? []),
-    // After `force-home.sh` the health check ignores the flag, and only the pin moves users.
+    // After `force-home.sh` the health check ignores the S3 flag, so users move only when Route 53's API forces the
+    // check to unhealthy.
     ...(trafficMove?.needsPin && wasForcedHome ? [{ api: 'route-53', region: ROUTE_53_REGION } as const] : []),
     ...switches.map(
       (config): Need => ({ api: 'switch-driver', name: config.name, title: getSwitchKind(config).neededApi }),

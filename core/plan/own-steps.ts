@@ -3,7 +3,7 @@ import type { OwnStepConfig, OwnStepPoint } from '../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 
-/** Returns the team's own step at a point of this kind of operation, or undefined if it has none. */
+/** Returns the custom step (`steps` in muster.yaml) at this point of the operation, or undefined if it has none. */
 export function findOwnStep(
   point: OwnStepPoint,
   app: Pick<ApplicationConfig, 'steps'> | undefined,

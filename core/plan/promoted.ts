@@ -20,7 +20,10 @@ export function isPromoteComplete(app: ApplicationConfig, topology: Topology): b
   return hasCapacity && isMovedToStandby(app, topology);
 }
 
-/** Returns whether the writer, the switches and the users are in the standby. A service may still lack capacity. */
+/**
+ * Returns whether the writer, the `switches` entries and the users are in the standby. A service may still lack
+ * capacity.
+ */
 export function isMovedToStandby(app: ApplicationConfig, topology: Topology): boolean {
   const placement = toPlacement(topology, app);
   if (findOldWriterUse(placement, app) !== undefined || listStraySwitches(placement).length > 0) return false;
@@ -49,8 +52,8 @@ export function areUsersInStandby(
 
 /**
  * Returns whether users may be in the standby only because of a Route 53 failover, which ends when home recovers. With
- * a database, the writer's location proves a deliberate move. Without one, the flag or the record sets do. The ledger
- * is the last resort, because people may have undone its move by hand.
+ * a database, the writer's location proves a deliberate move. Without one, the S3 failover flag or the record sets do.
+ * The ledger is the last resort, because people may have undone its move by hand.
  */
 function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, lastMove, recordSets }: Topology): boolean {
   const { standby, traffic } = app;

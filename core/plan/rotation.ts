@@ -96,7 +96,8 @@ export function planPutBack(
   if (rules === undefined) return err(refuseServesHome(application, app));
   const rotation = planRotation(rules, app, topology, false);
   if (!rotation.ok) return rotation;
-  // Allow a put-back even if the pin was removed by hand, because it also lowers the minimum that the take-out raised.
+  // Allow a put-back even if the standby was returned to rotation by hand, because a put-back also lowers the minimum
+  // that the take-out raised.
   const mayBeOut =
     isStandbyOut(topology) || topology.rotationHistory?.wasTakenOut === true || topology.isStandbyOut?.known === false;
   if (!mayBeOut && !topology.isReplanning) return err(refuse('nothing-to-put-back', { application }));
@@ -143,7 +144,7 @@ function planRotation(
     : err(refuse('account-closed', { account, why: accessError, stack: getAccessStackName(account) }));
 }
 
-/** Returns a refusal if home cannot take all users, or if the pin would not send them there. */
+/** Returns a refusal if home cannot take all users, or if taking the standby out of rotation would not send them there. */
 function findTakeOutRefusal(application: string, app: ApplicationConfig, topology: Topology): Refusal | undefined {
   const { home, standby } = app;
   const placement = toPlacement(topology, app);

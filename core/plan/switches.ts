@@ -7,7 +7,7 @@ import { hasSwitches, listSwitchesOfKind } from '../drivers/switches.ts';
 
 type HasDatabasePlan = { readonly database: DatabasePlanOrNone };
 
-/** Returns why the tasks of the region that takes over may write to the old writer, or null if no switch lets them. */
+/** Returns how a `switches` entry could let the target region's tasks write to the old writer, or null if none could. */
 export const findSwitchWriteRisk = (app: ApplicationConfig): string | null =>
   hasDatabase(app) && hasSwitches(app) ? 'a switch leads to the old writer until it has moved' : null;
 
@@ -19,7 +19,7 @@ export const findSwitchWriteRisk = (app: ApplicationConfig): string | null =>
 export const canTargetWriteToOldDatabase = (app: Pick<ApplicationConfig, 'switches'>, plan: HasDatabasePlan): boolean =>
   hasSwitches(app) && getMoveRules(plan).oldDatabaseAfterMove === 'stale';
 
-/** Returns whether the fence of a planned move stops the target too. */
+/** Returns whether a planned move must stop the application in the target region as well as in the source region. */
 export const stopsBothRegions = (app: Pick<ApplicationConfig, 'switches'>, plan: HasDatabasePlan): boolean =>
   needsWritesStopped(plan) && canTargetWriteToOldDatabase(app, plan);
 

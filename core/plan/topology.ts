@@ -94,15 +94,21 @@ export interface Topology {
   readonly keptDatabase?: string | undefined;
   /** Whether a promote has moved the record sets, from the ledger. Absent if Muster did not read it. */
   readonly wereUsersPromoted?: boolean;
-  /** The dials that a put-back or a failback restores, from the ledger. Absent if it has none. */
+  /** The traffic dials that a put-back or a failback restores, from the ledger. Absent if it has none. */
   readonly recordedDials?: Dials | undefined;
-  /** Whether the standby's health check is pinned, or its dial is 0. Absent unless both regions serve. */
+  /**
+   * Whether the standby is out of rotation: its health check is forced to unhealthy, or its traffic dial is 0. Absent
+   * unless both regions serve.
+   */
   readonly isStandbyOut?: Observed<boolean> | undefined;
   /**
    * Where both regions serve: whether the ledger shows a take-out in effect, or counts that Muster raised. Absent if
    * not read.
    */
   readonly rotationHistory?: { readonly wasTakenOut: boolean; readonly hasRaisedCounts: boolean } | undefined;
-  /** Whether the flag holds users in the standby. Absent if another fact shows that (`isMoveShownOnlyByRouting`, promoted.ts). */
+  /**
+   * Whether the S3 failover flag is set, which routes users to the standby. Absent if another fact shows that
+   * (`isMoveShownOnlyByRouting`, promoted.ts).
+   */
   readonly flag?: Observed<boolean> | undefined;
 }

@@ -23,7 +23,7 @@ export interface UsersObserved {
   readonly canWrite: UserAccess['canWrite'] | 'unknown';
   /** The regions in which users can write. */
   readonly regions: readonly string[];
-  /** Where DNS leads. Empty if that is not known. */
+  /** The regions that DNS resolves to. Empty if that is unknown. */
   readonly routedTo: readonly string[];
   /** The writer's region. Null if it is unknown, while the writer moves, or if there is no database. */
   readonly writer: string | null;

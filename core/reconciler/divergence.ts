@@ -191,8 +191,8 @@ export function describeExternalMove(
 }
 
 /**
- * Returns the message about a change that the guard has refused for longer than DNS needs to propagate. Undefined if
- * there is no such change, or if it was already reported. Pure.
+ * Returns the message about a change that the guard (core/steps/guard.ts) has refused for longer than DNS needs to
+ * propagate. Undefined if there is no such change, or if it was already reported. Pure.
  */
 export function describeGuardRefusal(
   operation: Operation,

@@ -68,8 +68,8 @@ export function findDueScaleIn(
   const bake = findBake(newestFirst, app);
   if (bake === undefined || !isAdjustmentDue(Date.parse(bake.endsAt), bake.operation.home.scaledIn, now_ms))
     return undefined;
-  // Wait for the rollback of a newer request's pre-warm in that region. It restores the bake's capacity, which would
-  // undo the scale-in.
+  // Wait for the rollback of a newer request's pre-warm in that region. It restores the full capacity that the region
+  // had after the move, which would undo the scale-in.
   return hasLaterPendingRollback(bake.operation.plan.from, bake.operation, newestFirst, app)
     ? undefined
     : bake.operation;

@@ -22,8 +22,8 @@ export interface Bake {
 }
 
 /**
- * Returns the bake after a planned and verified move, or undefined if there is none. The old side keeps its capacity
- * for `bake_minutes`. A newer move ends the bake, because it decides what runs there. Pure.
+ * Returns the bake: the `bake_minutes` after a planned and verified move in which the source region keeps its capacity.
+ * Undefined if there is none. A newer move ends the bake, because it decides what runs there. Pure.
  */
 export function findBake(newestFirst: readonly Operation[], app: ApplicationConfig): Bake | undefined {
   const operation = findIntentHolder(newestFirst);

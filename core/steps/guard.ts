@@ -124,8 +124,8 @@ function checkRegionUnused(region: string, placement: Placement): GuardRefusal |
 }
 
 /**
- * Refuses to lower capacity after a bake if the old region's database no longer replicates. It did when the bake began,
- * so a person has detached it and may be about to send users there.
+ * Refuses to lower capacity after `bake_minutes` if the old region's database no longer replicates. It did right after
+ * the move, so a person has detached it and may be about to send users there.
  */
 export function checkBakeEnd({ kind, region }: GuardedChange, { writer }: Placement): GuardRefusal | undefined {
   return kind === 'lower-capacity' && writer?.known === true && writer.value.hasNoFollower
@@ -145,7 +145,7 @@ function checkRoute(region: string, placement: Placement): GuardRefusal | undefi
   const [canWriteThere, access] = [canWriteIfRoutedTo(placement, region), getUserAccess(placement)];
   const canNoOneWrite = access.known && access.value.canWrite === 'none';
   const areUsersThere = listPossibleUserRegions(placement).join() === region;
-  // If the load balancer is closed to Muster and gives no target health, accept running tasks as evidence.
+  // If the load balancer blocks Muster's probes and gives no target health, accept running tasks as evidence.
   const mayServeUnseen =
     !canWriteThere.known &&
     canWriteThere.code === CLOSED_CODE &&

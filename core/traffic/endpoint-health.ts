@@ -3,8 +3,9 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
 
 /**
- * Returns whether a target group with these states makes its whole load balancer unhealthy (Global Accelerator Developer Guide,
- * "Ensure health check access for your accelerator"). A target without health checks is `unavailable`, and is not blamed.
+ * Returns whether a target group with these states makes its whole load balancer unhealthy (Global Accelerator
+ * Developer Guide, "Ensure health check access for your accelerator"). A target without health checks is `unavailable`,
+ * and does not count as unhealthy.
  */
 export const lacksHealthyTarget = (states: readonly (string | undefined)[]): boolean =>
   !states.some((state) => state === 'healthy' || state === 'unavailable');

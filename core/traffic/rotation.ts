@@ -8,7 +8,7 @@ import { groupBy } from '../base/group-by.ts';
 import { normalizeHostName } from '../base/host-names.ts';
 import type { Side } from '../base/side.ts';
 
-/** Returns why a pin of the standby's health check would not send all users home, one sentence each. Pure. */
+/** Returns why forcing the standby's health check to unhealthy would not send all users home, one sentence each. Pure. */
 export function listTakeOutProblems(app: ApplicationConfig, sets: readonly RecordSetSummary[]): readonly string[] {
   const checkId = getStandbyCheckId(app);
   return listRoutedGroups(app, sets).flatMap(({ label, home, standby, all }) => [
@@ -66,7 +66,7 @@ function listRoutedGroups({ traffic }: ApplicationConfig, sets: readonly RecordS
   });
 }
 
-/** Returns the command that takes the standby out, or puts it back, without Muster. */
+/** Returns the command that takes the standby out of rotation, or puts it back, without Muster. */
 export const formatRotationCommand = (healthCheckId: string, isOut: boolean): string =>
   `aws route53 update-health-check --health-check-id ${healthCheckId} ${isOut ? '--disabled --inverted' : '--no-disabled --no-inverted'}`;
 

@@ -16,15 +16,15 @@ export interface TrafficPlan {
   readonly names?: readonly string[];
   readonly target: string;
   /**
-   * For the strategy `stop`: `lifted` if the move deletes the flag that holds users in the standby. Undefined if it
-   * sets it.
+   * For the strategy `stop`: `lifted` if the move deletes the S3 flag that routes users to the standby. Undefined if
+   * the move creates the flag.
    */
   readonly flag?: 'lifted';
   /** The dials that a failback restores. Left out unless both regions serve behind an accelerator. */
   readonly dials?: Dials;
 }
 
-/** What a take-out or a put-back sets: the standby's health check, or the dials. */
+/** The setting that takes the standby out of rotation or puts it back: its Route 53 health check, or the traffic dials. */
 export type RotationSwitch =
   | { readonly healthCheckId: string; readonly dials?: never }
   | { readonly dials: Dials; readonly healthCheckId?: never };
@@ -34,9 +34,9 @@ export interface RotationRules {
   /** The service of AWS that routes users. */
   readonly serviceName: string;
   readonly apiRegion: string;
-  /** What a promote does with a standby that is out, as a sentence. */
+  /** A sentence that explains how a promote treats a standby that is out of rotation. */
   readonly promoteNotice: string;
-  /** Why users may still reach a standby that is out, although home works. */
+  /** Why users may still reach a standby that is out of rotation, even though home is healthy. */
   readonly leakCause: string;
   planSwitch(isOut: boolean, recordedDials: Dials | undefined): RotationSwitch;
   /** Returns the commands for a manual take-out (`isOut`) or put-back. */
@@ -54,11 +54,11 @@ export interface TrafficMove {
   readonly region: string;
   readonly calls: readonly string[];
   /**
-   * The APIs that the move needs. A plan objects while one of them fails. Empty if the move uses only a data plane that
-   * survives a lost region.
+   * The APIs that the move needs. While one of them fails, the plan advises against the move. Empty if the move uses
+   * only a data plane that survives a lost region.
    */
   readonly needs: readonly Need[];
-  /** What the calls change, for people. */
+  /** A human-readable description of what the calls change. */
   readonly changeText: string;
   /** True if the move is complete only after the flag's health check has been pinned to unhealthy. */
   readonly needsPin: boolean;
@@ -101,7 +101,7 @@ export interface TrafficRules {
   readonly configProblems: readonly KeyProblem[];
   /** Seconds from the change until Route 53 answers with the other region. The TTL comes on top. */
   readonly propagation_s: number;
-  /** Route 53 may move users by itself, and back when home answers again. */
+  /** True if Route 53 can fail users over without Muster, and back again when home recovers. */
   readonly canFailOverWithoutMuster: boolean;
   /** True if the record sets may give different answers depending on the resolver's location. */
   readonly canRouteByLocation: boolean;
@@ -111,13 +111,13 @@ export interface TrafficRules {
   readonly failbackExtras: {
     readonly planFields: Pick<TrafficPlan, 'flag'>;
     readonly notices: readonly string[];
-    /** Returns a warning if the failback does not restore the switch as the promote found it. */
+    /** Returns a warning if the failback does not restore the traffic setting from before the promote. */
     readonly findSettingWarning?: (
       before: string,
       regions: { readonly home: string; readonly standby: string },
     ) => string | undefined;
   };
-  /** Returns whether the switch still leads home. Null if the record sets do not show that. */
+  /** Returns whether traffic is still routed to home. Null if the record sets do not show that. */
   readonly isRoutedHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
   reverseSides(): TrafficConfig;
   /** Returns why users of these record sets would not follow a move, or undefined if they would. */
@@ -134,7 +134,7 @@ export interface TrafficRules {
 export interface TrafficRunbook {
   /** The commands that move users by hand, with the real resource names filled in. */
   readonly commands: readonly string[];
-  /** What people do if users do not arrive. */
+  /** Troubleshooting advice for when traffic does not reach the target region. */
   readonly troubleshooting: string;
   /**
    * Bash that defines `check_traffic`, `route_to_standby` and `route_home`, and for a lost standby `is_routed_home` and

@@ -8,7 +8,7 @@ const KeyPrefixSchema = v.pipe(
   v.regex(/^(?!s3:\/\/)[^*]*$/, "write only the beginning of the keys, without bucket or *, such as 'orders/'"),
 );
 
-/** A store of data beside the database, which AWS replicates by itself. */
+/** A data store other than the database (a DynamoDB table or S3 bucket), which AWS replicates automatically. */
 const StoreSchema = v.variant(
   'kind',
   [

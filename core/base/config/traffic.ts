@@ -113,7 +113,10 @@ export const TrafficSchema = v.variant(
       ...sharedTrafficEntries,
       /** The shape of the team's record sets, for simulations. A real move reads them from Route 53. */
       routing: v.optional(v.picklist(ROUTINGS, `write one of ${ROUTINGS.join(', ')}`)),
-      /** With `serves: both`: the health check of the standby's record sets. A take-out pins it. */
+      /**
+       * With `serves: both`: the health check of the standby's record sets. A take-out forces this check to report
+       * unhealthy.
+       */
       standbyCheckId: v.optional(awsNameSchema('standbyCheck')),
     }),
     v.strictObject({

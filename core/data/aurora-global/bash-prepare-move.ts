@@ -1,6 +1,6 @@
 import { bash } from '../../base/shell.ts';
 
-/** Chooses the method of a promote with a database, by the rules of core/plan/proposal.ts and method.ts. */
+/** Returns bash that chooses how a promote moves the database, by the rules of core/plan/proposal.ts and method.ts. */
 export const renderChooseMethodBash = (): string => bash`
 # ---- Switchover or failover ----
 ADVICE_IF_REFUSED="If engine versions differ or it hangs, there is one way left, which changes the database endpoint: bash $SCRIPT detach"
@@ -87,7 +87,7 @@ aws rds modify-db-cluster --region $FROM --db-cluster-identifier $FROM_CLUSTER -
 }
 `;
 
-/** Checks whether home can take over again, by the rules of home-state.ts and rules.ts. */
+/** Returns bash that checks whether home can take over again, by the rules of home-state.ts and rules.ts. */
 export const renderFailbackBash = (): string => bash`
 # ---- Home's database ----
 ADVICE_IF_REFUSED="Users are still served in $FROM. Look at both clusters in the RDS console, then run this script again."
@@ -144,7 +144,10 @@ runbook.md, \"Home's database is stale or gone\"."
 has_moved() { read_cluster && read_global_cluster && [ "$WRITER" = "$TO_ARN" ]; }
 `;
 
-/** Checks whether home can take over from a lost standby, by the rules of home-state.ts. It asks only home. */
+/**
+ * Returns bash that checks whether home can take over from a lost standby, by the rules of home-state.ts. It calls only
+ * the home region.
+ */
 export const renderForceHomeBash = (): string => bash`
 # ---- Home's database ----
 ADVICE_IF_REFUSED="Run this script again. If that does not help, wait for $FROM or call AWS Support."

@@ -71,7 +71,7 @@ export function evaluateHomeDatabase(app: AuroraApp, facts: FailbackFacts): Home
   return evaluateReplication(homeCluster, member.synchronization, homeDatabase.value);
 }
 
-/** Judges a home cluster that does not follow the active writer. The data of the two has diverged. */
+/** Classifies a home cluster that does not replicate from the active writer, so that their data has diverged. */
 function evaluateDetachedHome(app: AuroraApp, facts: FailbackFacts, homeCluster: ClusterObserved): HomeDatabaseState {
   const homeRole = homeCluster.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
   const staleReason = `${homeCluster.arn} is ${homeRole}, and does not follow the active writer in ${app.standby}`;

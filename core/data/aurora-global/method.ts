@@ -133,7 +133,10 @@ function chooseRequestedMethod(input: MethodInput, choice: MethodDecision['metho
   return chooseSwitchover(input, why);
 }
 
-/** A switchover waits until all data has arrived. It needs a primary that answers and a standby that follows. */
+/**
+ * Chooses a switchover if one is possible. It waits until all data is replicated, so it needs a reachable primary and a
+ * replicating standby.
+ */
 function chooseSwitchover(input: MethodInput, why: string): Result<MethodDecision, Refusal> {
   const writer = findWriter(input.observed);
   const blocker = findSwitchoverBlocker(input);

@@ -39,7 +39,7 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   maySnapshotLostWrites: true,
   standbyCommands: [],
   fallback: plan.fallback && buildFallback(plan.fallback, `The ${plan.method} did not come to its end`),
-  // A switchover itself waits until everything is copied.
+  // No check is needed before the call, because an Aurora switchover waits for replication to catch up.
   findCallObstacle: null,
   describeFence: (from) => ({
     until: `${from} follows the new writer`,

@@ -54,8 +54,9 @@ export function planAuroraPromote(
   if (!decisionResult.ok) return decisionResult;
   const decision = decisionResult.value;
   if (decision.plan.method === 'none') return decisionResult;
-  // Refuse to adopt a headless cluster, because Muster adds its instance only before a move that it makes itself.
-  // Without an instance the standby cannot take writes, and its tasks may keep writing to home's cluster.
+  // Refuse an already promoted cluster that has no instance, because Muster adds its instance only before a move that
+  // it makes itself. Without an instance the standby cannot take writes, and its tasks may keep writing to home's
+  // cluster.
   const instanceRefusal = decision.plan.method === 'adopt' ? checkHasInstance(context) : undefined;
   if (instanceRefusal !== undefined) return err(instanceRefusal);
   const { planFields, notices } = planAddedInstance(
@@ -154,8 +155,8 @@ export function checkNoMoveElsewhere(
 
 /**
  * Returns whether a writer that is already in the standby came there by force. After a switchover, the old primary
- * rejoins as `connected` at once. After a failover, it does so only when it has copied everything again. In doubt, the
- * move was forced.
+ * rejoins as `connected` at once. After a failover, it does so only when it has copied everything again. If in doubt,
+ * assume a forced move.
  */
 function mayHaveMovedByForce({ app, observed, target }: PlanningContext): boolean {
   const homeMembers = observed.members.filter(

@@ -39,7 +39,7 @@ function checkMembership({ globalCluster }: AuroraConfig, observed: DatabaseObse
   if (member === undefined)
     return createFailedCheck(name, 'the standby’s cluster is no member: nothing is copied to it');
   const { synchronization } = member;
-  // Aurora leaves the status out if it has nothing to report. Then the lag shows whether data is copied.
+  // Aurora may omit the synchronization status. In that case, rely on the lag to show whether replication works.
   if (synchronization === undefined) return createPassedCheck(name, 'it is a member');
   return synchronization === 'connected'
     ? createPassedCheck(name, 'connected')

@@ -4,7 +4,7 @@ import { formatMilliseconds } from '../../base/units.ts';
 import type { ReplicationDirection } from '../store.ts';
 import { evaluateTableReplication, MAX_TABLE_LAG_MS } from './table.ts';
 
-/** Older latencies say nothing about the writes that are on their way now. */
+/** The maximum age of a usable latency data point. Older points say nothing about the writes now in flight. */
 const MAX_LATENCY_AGE_S = 600;
 /** The multiple of the replication latency to wait for the last writes, as AWS advises for a healthy region. */
 const DRAIN_SAFETY_FACTOR = 10;

@@ -85,7 +85,7 @@ function warnOfSettings({ database }: ReplicaApp, writer: RdsInstance, replica: 
   ];
 }
 
-/** Returns undefined if home has a replica that works. */
+/** Plans the rebuild of home's instance. Returns undefined if home already has a working replica. */
 function decideRebuild(homeInstance: RdsInstance | undefined): Rebuild | undefined {
   const status = homeInstance?.DBInstanceStatus ?? '';
   if (homeInstance === undefined) return { stale: null };

@@ -14,7 +14,7 @@ const isForcedHome = (instance: RdsInstance | undefined): boolean =>
   instance?.TagList?.some(({ Key }) => Key === FORCED_HOME_TAG) === true &&
   findReplicationSourceArn(instance) === undefined;
 
-/** Returns the ARN of the instance that this one follows. RDS names a source in its own region without an ARN. */
+/** Returns the ARN of the instance that this one replicates from. RDS names a source in its own region without an ARN. */
 export function findReplicationSourceArn(instance: RdsInstance): string | undefined {
   const { DBInstanceArn: arn = '', ReadReplicaSourceDBInstanceIdentifier: source } = instance;
   if (!source) return undefined;

@@ -24,7 +24,7 @@ import { listReplaceStandbyCommands } from './replace-standby.ts';
 
 const STALE_STANDBY_DOC = 'docs/on-call/troubleshooting.md, section "A stale standby"';
 
-/** Returns a refusal if the standby's instance is missing, or is not what Muster can move. */
+/** Returns a refusal if the standby's instance is missing, or has a setup that Muster does not support. */
 export function checkReplicaInstances(app: ReplicaApp, { replica }: DatabaseObserved): Refusal | undefined {
   const unsupported =
     replica === undefined
@@ -127,8 +127,8 @@ function decideIfMoveIsPlanned(
 }
 
 /**
- * An instance may be adopted if it was still replicating this shortly before the outage. A failback takes longer, so a
- * standby that a failback left stale does not qualify.
+ * Muster accepts an already promoted instance as the writer if it was still replicating this shortly before the outage.
+ * A failback takes longer, so a standby that a failback left stale does not qualify.
  */
 const MAX_UNREPLICATED_BEFORE_OUTAGE_S = 30 * 60;
 
@@ -141,7 +141,8 @@ function canAdopt(app: ReplicaApp, facts: PromoteFacts, { lagPoints: [newest] }:
   const { areUsersInStandby, at, databaseChoice, home, isReplanning, since } = facts;
   const { holder } = findNewestData(app, facts);
   if (holder === 'home') return false;
-  // When replanning, the running operation has already seen the instance as a replica, or has adopted it.
+  // When replanning, the running operation has already seen the instance as a replica, or has accepted it as the
+  // writer.
   if (holder === 'standby' || databaseChoice !== undefined || isReplanning || areUsersInStandby) return true;
   const lostFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
   const wasReplicaUntilOutage = newest !== undefined && newest.age_s - lostFor_s <= MAX_UNREPLICATED_BEFORE_OUTAGE_S;

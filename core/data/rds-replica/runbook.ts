@@ -54,7 +54,7 @@ export function createReplicaRunbook(
   };
 }
 
-/** A script that stops before any change. */
+/** Returns a script that prints the refusal and exits without changing anything. */
 const renderRefusingScript = (refusalText: string): readonly string[] => [
   renderReadInstanceBash(),
   `prepare_move() { die "${refusalText}"; }\nstart_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }`,

@@ -18,7 +18,7 @@ export const isFenceConfirmed = (fence: FenceState): boolean => fence === 'fence
 export type FenceLiftCause =
   /** Home holds the active writer, and it is the only one. */
   | 'home-writes'
-  /** Home follows the new writer again. */
+  /** Home's database replicates from the new writer again. */
   | 'rejoined'
   /** There is no database, and users were moved back. */
   | 'users-led-back'

@@ -3,7 +3,7 @@ import { stopsBothRegions } from '../../plan/switches.ts';
 import { decideFence, type FenceDecision, type FenceScope } from './decide.ts';
 import type { FenceObservation } from './observation.ts';
 
-/** Returns the fence of the region that takes over, or undefined if the move stops only the region that it leaves. */
+/** Returns what to stop in the target region, or undefined if the move stops only the source region. */
 export function findTargetFenceScope({ app, parts, plan }: FenceScope): FenceScope | undefined {
   if (!stopsBothRegions(app, plan)) return undefined;
   return {
@@ -13,7 +13,10 @@ export function findTargetFenceScope({ app, parts, plan }: FenceScope): FenceSco
   };
 }
 
-/** Decides the fence of both regions as one. It is confirmed only when both have stopped. Pure. */
+/**
+ * Combines the fence decisions of the source and target regions. The fence is confirmed only when both have stopped.
+ * Pure.
+ */
 export function decideBothFences(observation: FenceObservation, scope: FenceScope): FenceDecision {
   const source = decideFence(observation, scope);
   const targetScope = findTargetFenceScope(scope);

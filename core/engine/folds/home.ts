@@ -46,7 +46,10 @@ export interface HomeHistory {
   readonly intentBlocked: TimestampedEventData<'intent-blocked'> | undefined;
   /** When the intended state was last reached again after a change outside Muster. */
   readonly intentMetAt: string | undefined;
-  /** The scale-in of the source region after a planned move's bake. Undefined while that region keeps its capacity. */
+  /**
+   * The scale-in of the source region `bake_minutes` after a planned move. Undefined while that region keeps its
+   * capacity.
+   */
   readonly scaledIn: TimestampedEventData<'side-scaled-in'> | undefined;
   /**
    * The latest state of the rescue snapshot, which holds the old writer's unreplicated writes. Undefined while the

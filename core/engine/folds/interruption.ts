@@ -63,7 +63,7 @@ const getSecondsBetween = (from: string, to: string): number => (Date.parse(to) 
 export const needsInterruptionCheck = ({ plan, steps }: Pick<ActivityFoldState, 'plan' | 'steps'>): boolean =>
   KIND_TRAITS[plan.kind].movesTo === 'standby' && steps.get('preflight')?.status === 'done';
 
-/** Returns the gap in the stream that is not settled, or undefined if there is none. Pure. */
+/** Returns the unresolved interruption (a period in which Muster did not run), or undefined if there is none. Pure. */
 export function findUnsettledInterruption(state: ActivityFoldState, now: string): Interruption | undefined {
   const { activity } = state;
   if (activity === undefined || !needsInterruptionCheck(state)) return undefined;

@@ -39,6 +39,6 @@ export interface HomeEvidence extends PlanWithFacts {
 export const getLastHomeVerdict = ({ home: { lastObservation }, facts }: HomeEvidence): HomeVerdict =>
   lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : facts.verdict;
 
-/** Returns whether the move leaves a home that was silent when Muster last checked it. */
+/** Returns whether the move leaves a home that was unreachable when Muster last checked it. */
 export const isHomeLost = (operation: HomeEvidence): boolean =>
   operation.lostRegion?.region === operation.plan.from || getLastHomeVerdict(operation) === 'lost';

@@ -9,7 +9,7 @@ export interface PauseEvidence extends HomeEvidence {
 interface PauseRules {
   /** The field of the event that stores this cause. */
   readonly flag: keyof StoredPause;
-  /** Skip is not offered, because the next step would pause too. */
+  /** True if this cause would pause the next step too, so the Skip button is not offered. */
   readonly pausesEveryStep?: true;
   /** Returns whether the pause ends automatically with the event at `at`. Absent if only people or the step can end it. */
   readonly isOver?: (state: PauseEvidence, at: string) => boolean;
@@ -18,7 +18,7 @@ interface PauseRules {
 type PauseCause = 'interrupted' | 'region-lost' | 'writer-back' | 'gate' | 'wave' | 'question' | 'stalled';
 
 export const PAUSE_RULES: Readonly<Record<PauseCause, PauseRules>> = {
-  // One Retry settles the interruption, and so continues parallel steps too.
+  // A single Retry resolves the interruption, so it also resumes the steps that are paused in parallel.
   interrupted: {
     flag: 'isAfterInterruption',
     pausesEveryStep: true,
@@ -26,7 +26,8 @@ export const PAUSE_RULES: Readonly<Record<PauseCause, PauseRules>> = {
   },
   'region-lost': { flag: 'lostRegion', isOver: ({ lostRegion }) => lostRegion === undefined },
   'writer-back': { flag: 'isWriterBack', pausesEveryStep: true },
-  // The gate's pause ends when home is lost, because staying there no longer helps users.
+  // The gate pauses a move that would not help users. That pause ends when home is lost, because staying is then no
+  // better.
   gate: { flag: 'isGate', isOver: isHomeLost },
   wave: { flag: 'isOfWave' },
   question: { flag: 'isQuestion' },

@@ -23,7 +23,7 @@ export interface OperationRequest {
   readonly draftedAt: string;
   readonly requestedAt: string | undefined;
   readonly reason: string;
-  /** Why the request is not the requester's own vote. Undefined if it is. */
+  /** Why the request does not count as the requester's approval. Undefined if it counts. */
   readonly notCountedReason: string | undefined;
   /** The locks that the requester overrode, and why. Undefined if the application was not locked at the request. */
   readonly lockOverride: LockOverride | undefined;

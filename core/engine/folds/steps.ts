@@ -14,7 +14,7 @@ export interface StepState {
   readonly detail: string;
   readonly data: unknown;
   readonly acts: readonly RecordedAct[];
-  /** The newest act that AWS accepted and then cancelled. `firstCalledAt` is the time of the oldest such call. */
+  /** The newest call that AWS accepted and then cancelled. `firstCalledAt` is the time of the oldest such call. */
   readonly lastCancellation:
     | (EventData['step-cancelled'] & { readonly at: string; readonly firstCalledAt: string })
     | undefined;
@@ -29,9 +29,9 @@ export interface StepState {
   readonly waitEndedAt?: string;
   /** When people last chose Retry. Failures before it no longer count. */
   readonly resumedAt: string | undefined;
-  /** People have overruled the gate's objections. */
+  /** True if an approver overruled the gate, the last check of whether the move will help users. */
   readonly isGateSkipped?: true;
-  /** When people last overruled the gate. */
+  /** When an approver last overruled the gate (see `isGateSkipped`). */
   readonly gateSkippedAt?: string;
   /** How often people chose Retry. */
   readonly retryCount: number;

@@ -3,7 +3,7 @@ import { replaceArnsWithNames } from '../../base/shorten.ts';
 import type { NoReturn } from '../abort.ts';
 import { formatCapacity, formatResource } from './resources.ts';
 
-/** Returns an act in plain words, for the thread, the report and refusals. */
+/** Formats a recorded action as plain text, for the Slack thread, the report and refusals. */
 export function formatAct(act: Act): string {
   switch (act.kind) {
     case 'set-capacity': {

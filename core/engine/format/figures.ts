@@ -30,7 +30,7 @@ export function formatDowntime(outage: Outage): string {
     : `${Math.floor(least_s / 60)} to ${Math.ceil(most_s / 60)} min`;
 }
 
-/** Returns the lag that shows what a forced move probably lost, or undefined if none does. */
+/** Returns the replication lag as an estimate of a forced move's data loss, or undefined if the lag cannot indicate it. */
 export function findProbableLoss({
   ended,
   plan,

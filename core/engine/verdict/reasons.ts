@@ -26,7 +26,7 @@ export interface Verdict {
   readonly notChecked: readonly string[];
 }
 
-/** What one source adds to a verdict. Passes and warnings add nothing. */
+/** The contribution of one source of evidence to a readiness verdict. Passes and warnings contribute nothing. */
 export type VerdictPart =
   | (Omit<Reason, 'verdict'> & { readonly verdict: ReadinessVerdict })
   | { readonly notChecked: string };

@@ -43,8 +43,8 @@ export const createArmedHold = (why: ArmedHold['why'], says: string): ArmedHold 
 declare module '../../engine/ledger.ts' {
   interface EventData {
     /**
-     * In the watch# stream: Muster's decision to move or hold during an open alert. `alertSeq` is the sequence number
-     * of the `watch-told` event whose message shows the decision.
+     * In the watch# stream: Muster's decision whether to promote automatically during an open alert. `alertSeq` is the
+     * sequence number of the `watch-told` event whose message shows the decision.
      */
     'armed-decided': { readonly decision: ArmedDecision; readonly alertSeq: number | null };
   }
@@ -62,7 +62,7 @@ export interface ArmedFacts {
   readonly readinessCheckedAt: string | undefined;
 }
 
-/** Decides whether Muster moves an application without people. A fact that is unknown means `hold`. Pure. */
+/** Decides whether Muster promotes an application automatically. Any unknown fact gives `hold` (do not promote). Pure. */
 export const decideArmedPromote = (facts: ArmedFacts, plannedMove: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
   findHoldBeforePlan(facts) ?? findPlanHold(facts.app, plannedMove) ?? { does: 'move' };
 
@@ -71,13 +71,13 @@ export const findHoldBeforePlan = (facts: ArmedFacts): ArmedHold | undefined =>
 
 const TRANSIENT_HOLD_REASONS: readonly ArmedHold['why'][] = ['home-answers', 'checkers-disagree', 'busy'];
 
-/** Returns whether a decision is a hold that may end within minutes by itself. */
+/** Returns whether the decision is `hold` (do not promote) for a reason that may clear by itself within minutes. */
 export const isTransientHold = (decision: ArmedDecision): decision is ArmedHold =>
   decision.does === 'hold' && TRANSIENT_HOLD_REASONS.includes(decision.why);
 
 /**
- * Replaces the text of a transient hold with that of a longer-lasting reason, if one applies. Otherwise people might
- * wait for an automatic promote that will never start. Pure.
+ * Replaces the text of a temporary `hold` decision with that of a longer-lasting reason, if one applies. Otherwise
+ * people might wait for an automatic promote that will never start. Pure.
  */
 export function withLastingHoldText(hold: ArmedHold, facts: ArmedFacts): ArmedHold {
   const { app, placements } = facts;
@@ -104,7 +104,10 @@ const MAX_CHECK_GAP_S = 120;
 const isRegionProvenSilent = (placement: Placement, region: string): boolean =>
   isRegionLost(placement, region) && (getRegionPlacement(placement, region).frontDoor.known || placement.dns.known);
 
-/** Returns a hold unless both the watch and Route 53's health checkers report that home is lost. */
+/**
+ * Returns a `hold` decision (do not promote) unless both the watch and Route 53's health checkers report that home is
+ * lost.
+ */
 export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
   const { home, standby } = facts.app;
   const samples = facts.placements.slice(-MAX_WATCH_SAMPLES);

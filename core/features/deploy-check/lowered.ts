@@ -104,7 +104,10 @@ function hasOpenRollback(
   );
 }
 
-/** Returns when the bake after this operation ends, or undefined if it has none, or if its capacity is lowered already. */
+/**
+ * Returns when the operation's `bake_minutes` end. Undefined if they do not apply, or if the extra capacity is already
+ * removed.
+ */
 function findOpenBakeEnd_ms(
   operation: Operation,
   newestFirst: readonly Operation[],

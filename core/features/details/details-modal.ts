@@ -40,7 +40,7 @@ interface DetailsView {
   readonly config: Config;
   /** The address of the operation's message. Undefined if it has none. */
   readonly messageUrl: string | undefined;
-  /** A later operation has moved the application, so the commands of this one would do harm. */
+  /** True if a later operation has moved the application, so that this operation's commands would now do harm. */
   readonly isOutdated: boolean;
   /** Set for a failback: the earlier promote, whose lost rows are in the failback's rescue snapshot. */
   readonly promote?: Operation | undefined;

@@ -27,7 +27,7 @@ export function toMemberPlan(operation: Operation, config: Config): MemberPlan {
   };
 }
 
-/** Returns why a plan needs a decision of its own, or undefined if it can go with its group. */
+/** Returns why a plan must be approved separately from its group, or undefined if the group's approval can cover it. */
 export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'facts'>): string | undefined {
   const advice = `Decide on it by itself: \`/dr promote ${plan.application}\`.`;
   if (isAwaitingRecheck({ plan, facts })) return `Its checks of ${plan.from} did not finish. ${advice}`;

@@ -14,7 +14,7 @@ const MAX_NAMES = 3;
 
 export const hasOwnApprovers = (member: Operation): boolean => getApprovedApp(member)?.approvers !== undefined;
 
-/** Returns the same text for members with the same list of approvers, and '' for those without a list. */
+/** Returns a grouping key that is equal for applications with the same `approvers` list, and '' for those without a list. */
 export const getTeamKey = (member: Operation): string => getApprovedApp(member)?.approvers?.toSorted().join('+') ?? '';
 
 /** Returns who must still approve which members: `1 of Bo, Chen for shop; Dee for blog`. */

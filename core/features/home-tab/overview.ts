@@ -29,7 +29,7 @@ export interface OverviewRecords {
   readonly records: StatusLedgerRecords;
 }
 
-/** What Muster knows of an application without asking a region. */
+/** The state of an application according to the ledger alone, without live AWS reads. */
 export interface ApplicationOverview {
   readonly application: string;
   readonly app: ApplicationConfig;
@@ -42,7 +42,7 @@ export interface ApplicationOverview {
   readonly home: 'answers' | 'lost' | 'unknown';
   /**
    * Where both regions serve: which region fails, or whether the standby is taken out. `out-and-well` means that the
-   * standby is out, but healthy enough to put back. Undefined in all other cases.
+   * standby is out of rotation, but healthy enough to put back. Undefined in all other cases.
    */
   readonly rotation: 'home-fails' | 'standby-fails' | 'out' | 'out-and-well' | undefined;
   /** When a move left the application in the standby. Null if no move has. */

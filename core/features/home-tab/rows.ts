@@ -132,7 +132,7 @@ function formatUsers({ application, app, awaySince, outageSince, users }: Applic
   return `${formatUsersLine(facts)} Recorded ${formatPastTime(users.at, now)}.`;
 }
 
-/** Returns what is under way, or whether the application could move. */
+/** Returns the row's text about the running operation or, if there is none, about whether the application could move. */
 function formatMove(overview: ApplicationOverview, config: Config, now: string): string {
   const { app, awaySince, home, locks, messageUrl, runningOperation, users } = overview;
   if (runningOperation !== undefined) {

@@ -64,7 +64,7 @@ export async function sampleFleetLoad(
 
 /**
  * Returns whether adding up two serving regions' counts would count the load twice. That happens while one region is
- * taken out or in its bake.
+ * out of rotation, or still has extra capacity during `bake_minutes`.
  */
 async function isSumMisleading(
   app: ApplicationConfig,
@@ -112,7 +112,7 @@ async function addQuotaShares(
           .readGrowthShareInQuota?.(context, serviceLoad.service, getWantedCount)
           .catch(() => undefined) ??
           1);
-      // If the quota cannot be read, the last share stays.
+      // If the quota cannot be read, keep the previously computed fraction.
       const share = (await sharePromise) ?? previousShare;
       return share < 1 ? { ...serviceLoad, share } : serviceLoad;
     },

@@ -7,7 +7,7 @@ import { findBake } from '../../slack/bake.ts';
 
 /**
  * Returns the standby services that the last move stopped, and whose auto scaling Muster will resume. Workers resume
- * with the next promote. Other services resume when the fence or the bake ends. Pure.
+ * with the next promote. Other services resume when the fence is lifted or `bake_minutes` have passed. Pure.
  */
 export function listServicesSuspendedByMuster(
   newestFirst: readonly Operation[],

@@ -78,7 +78,10 @@ export function getNextReminderDay(topic: ReminderTopic, { sentReminders, postpo
   return topic.reminderDays.find((day) => day > lastSent.sentOn) ?? addDays(lastSent.sentOn, DAYS_PER_WEEK);
 }
 
-/** A snooze applies to all reminders of an application. A date applies only to the rehearsal that it was set for. */
+/**
+ * Returns whether a postponement covers the topic. A snooze covers all of an application's reminders, and a scheduled
+ * date only the drill that it was set for.
+ */
 const isTopicPostponedBy = (postponement: Postponement, topic: ReminderTopic): boolean =>
   postponement.kind === 'snoozed' || topic.id === getRehearsalTopicId(postponement.lastPassedDrillId);
 

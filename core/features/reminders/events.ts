@@ -12,9 +12,9 @@ interface ReminderEvents {
     readonly on: Day;
     /** The ids of the topics that the reminder covers (`ReminderTopic` in due.ts). */
     readonly about: readonly string[];
-    /** The person whose turn it is. Null if the rota has no person left. */
+    /** The person whose turn it is to run the drill. Null if no one in the rota is available. */
     readonly person: string | null;
-    /** People who were passed over for this turn. */
+    /** The people in the rota who were skipped for this drill. */
     readonly passedOver: readonly PassedOverPerson[];
   };
   /** Slack accepted the reminder. `reminder` is the id of its `reminder-begun` event. */

@@ -29,7 +29,7 @@ export interface RotaTurn {
   readonly person: string | null;
   /** When the turn began (UTC, ISO 8601). */
   readonly startedAt: string;
-  /** The people who passed the turn on in this round. */
+  /** The people who have handed this drill on to another person. */
   readonly passedOnBy: readonly string[];
 }
 

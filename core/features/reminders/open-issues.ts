@@ -30,7 +30,7 @@ const isPipelineRehearsal = ({ plan, request }: Operation, { people }: Pick<Conf
   getRunMode(plan) === 'rehearsal' &&
   (people[request.requester]?.slack ?? [request.requesterSlack]).every((account) => account.startsWith('arn:'));
 
-/** Returns whether a rehearsal or a live drill went well. */
+/** Returns whether the operation is a drill or live drill that succeeded. */
 export function isSuccessfulPractice(operation: Operation): boolean {
   const { plan, ended } = operation;
   if (!getRunModeRules(plan).isPractice || ended?.outcome !== 'succeeded') return false;
@@ -95,7 +95,7 @@ export function findLastMoveIssue(
   return { id: `away:${lastMove.id}`, reminderDays: [addDays(moveEndDay, 1)], text };
 }
 
-/** Returns a reminder while the standby is out. It begins on the day after the take-out. */
+/** Returns a reminder while the standby is out of rotation. It begins on the day after the take-out. */
 export function findTakeOutIssue(recentOperations: readonly Operation[], timeZone: string): OpenIssue | undefined {
   const takeOut = findStandingTakeOut(recentOperations);
   if (takeOut?.ended === undefined) return undefined;
@@ -108,7 +108,7 @@ export function findTakeOutIssue(recentOperations: readonly Operation[], timeZon
 /** The first reminder day of an issue with no recorded start. It makes the reminder due at once, and weekly after that. */
 const LONG_AGO: Day = '1970-01-01';
 
-/** Returns a reminder for a standby that the watch sees pinned out of rotation, although no recent take-out is recorded. */
+/** Returns a reminder for a standby that the watch sees held out of rotation, although no recent take-out is recorded. */
 export const toPinIssue = (application: string, standby: string): OpenIssue => ({
   id: 'out:pin',
   reminderDays: [LONG_AGO],

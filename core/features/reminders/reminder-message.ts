@@ -60,7 +60,7 @@ function renderEntry(config: Config, entry: ReminderContent, today: Day): readon
   return [section(lines.join('\n')), ...actions(renderButtons(entry))];
 }
 
-/** Returns what the reminder is about, and whose turn it is. */
+/** Returns the reminder's headline: its subject, and whose turn it is to run the drill. */
 function formatHeadline(
   config: Config,
   { application, rehearsal, isRehearsalDue, reminders, person }: ReminderContent,

@@ -11,8 +11,8 @@ export const findCurrentTurn = ({ turns }: ReminderState, lastPassedDrillId: str
   turns.findLast((turn) => turn.lastPassedDrillId === lastPassedDrillId);
 
 /**
- * Returns the turns of an application that count for the choice of the next person. `lastPassedDrillId` is the last rehearsal that
- * passed.
+ * Returns the turns of an application that count for the choice of the next person. `lastPassedDrillId` is the last
+ * drill that passed.
  */
 export const listTurns = ({ turns }: ReminderState, lastPassedDrillId: string | null): readonly TurnWithStatus[] =>
   turns.map((turn) => ({ ...turn, isOpen: turn.lastPassedDrillId === lastPassedDrillId }));

@@ -28,7 +28,7 @@ export interface ReportCriterion {
 
 type Conclusion = ReportCriterion['verdict'] | 'not proven';
 
-/** A downtime or a loss against its target. */
+/** A measured downtime or data loss, compared with its target. */
 export interface JudgedFigure {
   /** The figure as text, such as `at most 54 s`. */
   readonly says: string;

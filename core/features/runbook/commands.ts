@@ -18,7 +18,7 @@ import { listListenersToClose } from '../../steps/fence/definition.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatStartFailureAdvice, listAdvice } from './advice.ts';
 
-/** A step by hand: what to type, what AWS answers, and what to do if the answer differs. */
+/** A manual step in the runbook: the commands, the expected output, and what to do if the output differs. */
 export interface ManualStep {
   /** The sort key that orders this step in a planned move. */
   readonly plannedOrder: number;

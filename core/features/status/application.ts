@@ -290,7 +290,7 @@ function findAwaySince(
   app: ApplicationConfig,
   decidingOperation: Operation | undefined,
 ): string | null {
-  // A missing flag means that people have undone the promote by hand.
+  // A missing S3 failover flag means that people have undone the promote by hand.
   if (flag?.known === true && !flag.value) return null;
   const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby';
   return isRoutedToStandby && decidingOperation?.plan.to === app.standby

@@ -35,7 +35,7 @@ export const APPLICATION_STATES = [
   'waiting',
   'home-impaired',
   'not-ready',
-  /** Both regions should serve, and the standby is taken out. */
+  /** Both regions should serve, but the standby is out of rotation. */
   'standby-out',
   /** The application runs in the standby, and no database replicates from its writer. */
   'no-standby',
@@ -64,7 +64,10 @@ export interface ApplicationStatus {
   readonly home: HomeStatus;
   readonly standby: {
     readonly region: string;
-    /** Whether the other region follows the writer. Null if that is unknown, or if there is no database. */
+    /**
+     * Whether the other region's database replicates from the writer. Null if that is unknown, or if there is no
+     * database.
+     */
     readonly follows: boolean | null;
     /**
      * Since when there has been no replica, according to Muster's own operations. Null if there is one, or if the time
@@ -116,7 +119,7 @@ export interface ApplicationStatus {
   readonly schedulesUnseen: readonly { readonly region: string; readonly why: string }[];
   /** Route 53's health check of the strategy `stop`. Null if there is none, or if Muster did not read it. */
   readonly healthCheck: HealthCheckStatus | null;
-  /** Where each of `switches` leads. Left out if there are none, and in the list of all applications. */
+  /** The regions that each `switches` entry points to. Left out if there are none, and in the list of all applications. */
   readonly switches?: readonly SwitchStatus[];
   /** The active fence on the region that the application has left. Null if there is none. */
   readonly fence: FenceStatus | null;
@@ -202,7 +205,7 @@ export interface MoveEstimate {
   /** The display name of the method, which depends on the kind of database. */
   readonly methodTitle: string;
   readonly methodWhy: string;
-  /** Why Muster proposes to stay. Null if it does not. */
+  /** Why Muster advises against moving. Null if it does not. */
   readonly stay: string | null;
   /** The reasons against the move. They are listed even if home is completely lost. Absent if there are none. */
   readonly objections?: readonly Objection[];
@@ -268,9 +271,12 @@ export interface ScheduleStatus {
 }
 
 export interface HealthCheckStatus {
-  /** A pinned health check keeps users in the standby, whatever happens to the flag. Null if that is unknown. */
+  /**
+   * Whether the health check is forced to unhealthy ("pinned"), which keeps users in the standby regardless of the S3
+   * failover flag. Null if unknown.
+   */
   readonly isPinned: boolean | null;
-  /** How many of Route 53's `checkers` see the flag that moves users to the standby. */
+  /** How many of Route 53's `checkers` see the S3 flag that moves users to the standby. */
   readonly seesFlag: number | null;
   readonly checkers: number | null;
   readonly why: string | null;
@@ -299,7 +305,7 @@ export interface FenceStatus {
 /** An application's drill schedule. Dates are in the time zone of `drills.timeZone` in muster.yaml. */
 export interface DrillsStatus {
   readonly today: Day;
-  /** The last rehearsal or live drill that passed. Null if none is known. */
+  /** The last drill or live drill that passed. Null if none is known. */
   readonly passed: { readonly operation: string; readonly on: Day } | null;
   /** When the next drill is due. Null if drill reminders are turned off. */
   readonly due: Day | null;
@@ -312,7 +318,7 @@ export interface DrillsStatus {
 
 /** The standby's readiness at the last hourly check. `npx muster readiness --json` has all details. */
 export interface ReadinessStatus {
-  /** A move has ended since the check. */
+  /** True if a move has ended since the last readiness check. */
   readonly isOutdated: boolean;
   /** Null if there was no check yet. */
   readonly lookedAt: string | null;

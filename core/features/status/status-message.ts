@@ -44,7 +44,7 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
   return truncateMrkdwn(withManualAdvice(lines.join('\n'), status.application, status), SLACK_LIMITS.text);
 }
 
-/** Returns the second answer, after further checks of home. */
+/** Returns the updated status that Muster sends after it has rechecked home. */
 export function formatRecheckedDetails(status: ApplicationStatus, earlier: ApplicationStatus): string {
   const usersLine = formatUsersLine(status);
   const lines = [
@@ -237,7 +237,10 @@ function formatDnsAnswer({ addresses, ttl_s, why }: DnsAnswer): string {
   return `${formatList(addresses, 2) || 'no addresses'}${ttl_s === null ? '' : `, TTL ${ttl_s} s`}`;
 }
 
-/** Returns the line about the flag's health check. While it is pinned, users stay in the standby regardless of the flag. */
+/**
+ * Returns the line about the S3 failover flag's health check. While that check is forced to unhealthy ("pinned"), users
+ * stay in the standby regardless of the flag.
+ */
 function formatHealthCheck({ healthCheck }: ApplicationStatus): readonly string[] {
   if (healthCheck === null) return [];
   const { isPinned, seesFlag: checkersSeeingFlag, checkers: checkerCount, why } = healthCheck;

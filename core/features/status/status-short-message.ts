@@ -42,7 +42,10 @@ export function formatShortStatus(status: ApplicationStatus, config: Config, sel
   return truncateMrkdwn(lines.filter((line) => line !== undefined && line !== '').join('\n'), SLACK_LIMITS.text);
 }
 
-/** Returns the second answer, after further checks of home. It leaves out the lines that the person has just read. */
+/**
+ * Returns the updated status that Muster sends after it has rechecked home. It leaves out the lines that the person has
+ * just read.
+ */
 export function formatRecheckedStatus(status: ApplicationStatus, earlier: ApplicationStatus): string {
   const listLines = (each: ApplicationStatus): readonly string[] => [
     formatUsersLine(each),

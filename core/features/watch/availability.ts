@@ -248,7 +248,7 @@ export function collectWatchEvidence(
 export interface WatchEvidence {
   readonly fails: readonly string[];
   readonly works: readonly string[];
-  /** Such as `Seen 4 of 5 times in 38 s`. */
+  /** Says how many samples showed this state, such as `Seen 4 of 5 times in 38 s`. */
   readonly looked: string;
   /** Muster has moved the application to the standby. */
   readonly isAway?: true;

@@ -29,8 +29,8 @@ export const isUnderway = (progress: MoveProgress | undefined): boolean =>
   progress !== undefined && progress.stage !== 'dropped';
 
 /**
- * Returns whether the move's progress replaces the alert's statement about users. The watch is silent during a move, so
- * that statement may be out of date.
+ * Returns whether the move's progress replaces the alert's statement about users. The watch posts nothing during a
+ * move, so that statement may be out of date.
  */
 export const hasMoveTakenOver = (progress: MoveProgress | undefined): boolean =>
   isUnderway(progress) && progress?.stage !== 'requested';

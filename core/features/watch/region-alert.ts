@@ -204,7 +204,7 @@ function listButtons(config: Config, members: Row): readonly Button[] {
   return [...approvals.values(), ...openButtons].slice(0, MAX_BUTTONS);
 }
 
-/** Returns whether the news concerns an approver whom the alert has not mentioned. */
+/** Returns whether the update concerns an approver whom the alert has not @-mentioned yet. */
 export function hasNewApprovers(config: Config, news: Row, earlierMembers: Row): boolean {
   const listIds = (members: Row): readonly string[] =>
     members

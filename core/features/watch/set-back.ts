@@ -147,7 +147,7 @@ export function describeLoweredCounts(
   const { application, ended, home, plan, steps } = move;
   if (ended?.outcome !== 'succeeded' || ended.at > observedAt) return undefined;
   const mayBeCapped = (getStepData(move, verify)?.bounds ?? []).length > 0;
-  // Put the reconciler's acts last, so that a worker that the reconciler stopped is not reported as reverted.
+  // Put the reconciler's changes last, so that a worker that the reconciler stopped is not reported as reverted.
   const acts = [...[...steps.values()].flatMap((step) => step.acts), ...home.fenceActs].map(({ act }) => act);
   const lowered = lowCounts.filter(({ service, region, desired, managedBy }) => {
     if (region !== plan.to || !hasReachedGoal(move, findServiceStartStep(service, plan))) return false;

@@ -15,7 +15,7 @@ export interface WatchContext {
   readonly intendedRegion: string;
   /** True while a running move is forced or has passed preflight. The move's own message then reports on users. */
   readonly isMoveAffectingUsers: boolean;
-  /** The application is away, and home's stale database has been rebuilt as a follower. */
+  /** True if the application runs in the standby, and home's stale database has been rebuilt as a replica. */
   readonly isHomeRebuilt?: true;
   /**
    * The newest move, if it has ended. `isDown` is true if its message says that not all users can write. `movedAt` is

@@ -9,8 +9,8 @@ import {
 } from '../../plan/placement.ts';
 
 /**
- * Returns probes for a failed test write, and for misdirected switches that may explain it. Empty while writes succeed:
- * only the readiness check then reports such a switch.
+ * Returns probes for a failed test write, and for misdirected `switches` entries that may explain it. Empty while
+ * writes succeed: only the readiness check then reports such a switch.
  */
 export function listTestWriteProbes(placement: Placement): readonly Probe[] {
   const { write } = placement;

@@ -18,10 +18,7 @@ export function formatRollback({ done, left }: Adjustments): string {
   return `${doneText}.${formatFailedAdjustments(left, 'NOT rolled back')}`;
 }
 
-/**
- * Returns the thread's line on the scale-in of `region` at the end of the bake, including changes that could not be
- * made.
- */
+/** Returns the thread's line on the scale-in of `region` after `bake_minutes`, including changes that could not be made. */
 export function formatBakeEnd({ region, done, left }: Adjustments & { readonly region: string }): string {
   const keepsCapacity = left.some(isRefusedByGuard) || (done.length === 0 && left.some(isLeftToOtherOperation));
   const doneText = done.length === 0 ? '' : ` Set: ${formatDoneAdjustments(done)}.`;

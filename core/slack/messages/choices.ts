@@ -66,7 +66,7 @@ export function formatSkipEffect(
     : `${effect} Muster does not check it again.`;
 }
 
-/** Returns the way back from a stalled move. Empty if there is none. */
+/** Returns advice on how to return to the source region from a stalled move. Empty if that is not possible. */
 export function formatWayBackLines(operation: Operation): readonly string[] {
   const { plan } = operation;
   const wayBack = findWayBack(operation);

@@ -116,7 +116,7 @@ function formatReadinessNotice(notice: ReadinessNotice | undefined, application:
   ];
 }
 
-/** Returns the AWS calls of each step that applies. For a rehearsal, it also returns what is not checked, and why. */
+/** Returns the AWS calls of each step that applies. For a drill, it also returns what is not checked, and why. */
 function formatStepLines(operation: Operation): readonly string[] {
   const { plan } = operation;
   const app = getApprovedApp(operation);

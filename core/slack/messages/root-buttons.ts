@@ -66,8 +66,8 @@ const renderAbortButton = (operation: Operation): Button => ({
 });
 
 /**
- * Returns the button for the way back after a planned move, while the old side keeps its capacity. It does the same as
- * the typed command, with a new plan and new approvals.
+ * Returns the button that reverses a planned move, shown while the source region keeps its capacity. It does the same
+ * as the typed command, with a new plan and new approvals.
  */
 export function renderMoveBackButton(operation: Operation, now: string): readonly Block[] {
   const app = getApprovedApp(operation);

@@ -93,8 +93,8 @@ function formatApprovalLines(operation: Operation, config: Config, phase: Approv
     (cuts) =>
       listDecisionVariants(operation, config, cuts).map((lines) => [
         firstLine,
-        // Always keep the reason for an armed hold. Muster announced an automatic move, so people must see that it now
-        // needs their approval.
+        // Always keep the reason why an automatic promote did not start. Muster announced an automatic move, so people
+        // must see that it now needs their approval.
         ...(cuts.includes('why') && !round.armedHold ? [] : whyLines),
         ...lines,
       ]),
@@ -230,7 +230,7 @@ function formatPausedLines(
     ];
   }
   if (pause?.cause === 'stalled') {
-    // Shorten the reason only with the last cut, because people base their decision on it.
+    // Shorten the pause's reason only as a last resort, because people base their decision on it.
     const reason = quoteText(
       fullReason.replaceAll('.)', ')'),
       cuts.includes('question') ? maxLength : STALL_REASON_MAX_LENGTH,

@@ -196,7 +196,7 @@ function formatEvent(
     case 'database-observed':
       return `Database, as AWS says: ${quoteText(event.data.says, 400)}`;
     case 'step-noted':
-      // A change that was set back has a notice of its own.
+      // A change that was reverted outside Muster gets a separate notice, so it needs no line here.
       return isRepeatedNote(event, operation) || event.data.note.kind === 'set-back'
         ? undefined
         : `${NOTE_KINDS_NEEDING_ACTION.includes(event.data.note.kind) ? formatMentionsIfEnded(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
@@ -297,7 +297,7 @@ const NOTE_KINDS_NEEDING_ACTION: readonly string[] = [
 
 export const SNAPSHOT_STATES_NEEDING_PEOPLE: readonly string[] = ['refused', 'failed'];
 
-/** Mentions the people of an operation that is over, so that Slack notifies them. */
+/** If the operation has ended, @-mentions its requester and approvers so that Slack notifies them. */
 const formatMentionsIfEnded = (operation: Operation, config: Config): string =>
   operation.ended === undefined
     ? ''

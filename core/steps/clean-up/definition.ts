@@ -1,7 +1,7 @@
 import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-/** The last step of every rehearsal, whatever its result. */
+/** The last step of every drill, whatever its result. */
 export const cleanUp: StepDefinition<'clean-up'> = {
   ...INTERNAL_STEP_DEFAULTS,
   ...STEP_RULES['clean-up'],

@@ -6,7 +6,7 @@ import { type StaleSnapshotData, snapshotStale } from '../snapshot-stale/definit
 
 export interface RetakenSnapshot {
   readonly snapshot: string;
-  /** When Muster requested it. UTC, ISO 8601. */
+  /** When Muster requested the snapshot. UTC, ISO 8601. */
   readonly at: string;
 }
 

@@ -79,7 +79,7 @@ const DOUBTS = {
     const isFailingOver = move.plan.forced && hasPassed(writerCalled_ms) && users.at_ms <= writerMoved_ms;
     return lacksWriter(users) && isFailingOver && verdict !== 'lost' && !hasReachedGoal(move, 'fence');
   },
-  /** A switch shows its new setting while tasks still use the old one. */
+  /** A `switches` entry shows its new setting while tasks still use the old one. */
   'switch-settling': (users, move) => users.canWrite === 'all' && areSwitchesSettling(users, move),
   /** A resolver that does not respond may serve the old DNS answer for one TTL after the others have changed. */
   'resolver-silent': ({ at_ms, canWrite, hasSilentResolver, routedTo }, move, { usersRouted_ms }) =>

@@ -26,11 +26,17 @@ export const listNoticedSteps = (plan: Plan): readonly StepId[] => [
   'switch-traffic',
 ];
 
-/** Returns whether a person has skipped the gate in any step. One Skip overrules all objections and blockers. */
+/**
+ * Returns whether a person has skipped the gate (the last check of whether the move will help) in any step. One Skip
+ * overrules all objections and blockers.
+ */
 const isGateSkipped = ({ steps }: Operation): boolean =>
   steps.get('preflight')?.outcome === 'skipped' || [...steps.values()].some((step) => step.isGateSkipped);
 
-/** Returns whether the gate may still stop the move. It never does if home is lost, since waiting helps no user. */
+/**
+ * Returns whether the gate, the last check of whether the move will help, may still pause the move. It never does if
+ * home is lost, since waiting helps no user.
+ */
 export const canHoldMove = (operation: Operation): boolean =>
   isMove(operation.plan) &&
   operation.noReturn === undefined &&
@@ -38,7 +44,7 @@ export const canHoldMove = (operation: Operation): boolean =>
   !isHomeLost(operation) &&
   !isGateSkipped(operation);
 
-/** Returns whether the gate is still ahead: users have noticed nothing of the move yet. */
+/** Returns whether the move has not yet made any change that users notice. */
 export function isBeforeGate(operation: Operation): boolean {
   const { notes, plan, steps } = operation;
   const hasActed = (step: StepId): boolean =>
@@ -55,8 +61,8 @@ export const isTargetCold = ({ plan }: Operation, app: ApplicationConfig): boole
     listLoadBalancedServices(app).some((service) => service.idle.desired === 0 && !isWorkerService(service)));
 
 /**
- * Returns the API dependencies that the gate still checks. A failback checks fewer, because its steps can wait for
- * their APIs while users are served.
+ * Returns the API dependencies that are still checked before the move affects users. A failback checks fewer, because
+ * its steps can wait for their APIs while users are served.
  */
 export const listOpenNeeds = ({ facts, plan, steps }: Operation, app: ApplicationConfig): readonly Need[] =>
   listNeeds(plan, app, facts.earlier).filter((need) => {

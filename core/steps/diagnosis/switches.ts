@@ -23,7 +23,10 @@ export function findStuckNameFailure({ at, lostRegion, writer }: UsersObserved, 
   return hostName && `${hostName} still leads to ${plan.from}, which does not answer`;
 }
 
-/** Returns whether, at the time of the observation, a switch was set but its old value could still be cached. */
+/**
+ * Returns whether, at the time of the observation, a `switches` entry was changed but its old value could still be
+ * cached.
+ */
 export function areSwitchesSettling({ at }: UsersObserved, { ended, steps }: Operation): boolean {
   const state = steps.get('set-switches');
   const [setAt, endedAt] = [state?.acts[0]?.at, state?.endedAt ?? ended?.at];

@@ -14,7 +14,7 @@ import { listFenceCalls, listServicesToFence, NO_SERVICES_REASON } from '../../p
 import type { Plan } from '../../plan/plan.ts';
 import { formatStoppedRegions } from '../../plan/switches.ts';
 
-/** The permissions of a step that stops writes in the region that is left. */
+/** The permissions of a step that stops writes in the source region. */
 export const FENCE_PERMISSIONS: readonly Permission[] = [
   'read-running:from',
   'set-capacity:from',
@@ -59,8 +59,8 @@ export const fence: StepDefinition<'fence', FenceData> = {
 };
 
 /**
- * Returns the listeners that turn users away in the region that is left. There are none in a planned move, because
- * users are served there until the writer moves.
+ * Returns the listeners that get a 503 rule in the source region. There are none in a planned move, because users are
+ * served there until the writer moves.
  */
 export const listListenersToClose = (plan: Pick<Plan, 'forced'>, app: ApplicationConfig): readonly string[] =>
   plan.forced ? (app.fence?.listeners ?? []) : [];

@@ -135,7 +135,7 @@ export function lacksConfirmedFence(operation: Operation): boolean {
 /** Returns whether tasks were seen to start again after a planned move had stopped them. */
 export const wasFenceBroken = ({ notes }: Operation): boolean => notes.some(({ note }) => note.kind === 'fence-broken');
 
-/** Returns whether Muster has asked people to stop the writes in the region that is left. */
+/** Returns whether Muster has asked people to stop the writes in the source region. */
 export const wasStopRequested = ({ steps }: Operation): boolean =>
   steps.get('fence')?.acts.some(({ act }) => act.kind === 'ask-to-stop-writes') === true;
 

@@ -10,7 +10,10 @@ export const findExperimentId = ({ notes }: Operation): string | undefined =>
 export const findIsolationFailure = ({ notes }: Operation): string | undefined =>
   notes.flatMap(({ note }) => (note.kind === 'isolation-failed' ? [note.says] : []))[0];
 
-/** Returns whether the standby worked without home, or undefined if the plan cuts nothing off. Pure. */
+/**
+ * Returns whether the standby kept working while it was isolated from home, or undefined if the plan has no isolation.
+ * Pure.
+ */
 export function findIsolationResult(operation: Operation): (IsolateData & { readonly detail: string }) | undefined {
   if (formatIsolationPlan(operation.plan, getApprovedApp(operation)) === undefined) return undefined;
   const result = findIsolationFailure(operation) === undefined ? getStepData(operation, isolate)?.result : 'stopped';

@@ -27,7 +27,7 @@ export const PLAN_PERMISSIONS: readonly Permission[] = [
 export interface PreflightData {
   /** The state of home in the check after the approval. */
   readonly home: HomeResponse;
-  /** Since when home was silent in both checks, UTC, ISO 8601. Null if it was not. */
+  /** The time since which home has been unreachable (UTC, ISO 8601). Null unless both the plan and preflight found it so. */
   readonly silentSince: string | null;
 }
 

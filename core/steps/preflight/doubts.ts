@@ -8,7 +8,7 @@ import { recreateHome } from '../recreate-home/definition.ts';
 
 const STEPS_THAT_MAKE_HOME_READY = ['await-sync', 'scale-out', 'own-capacity'] as const;
 
-/** Returns why a failback cannot call home ready before it moves users. Empty if it can. Pure. */
+/** Returns the reasons why home may not be ready for the users of a failback. Empty if there are none. Pure. */
 export function listHomeReadinessDoubts(operation: Operation, app: ApplicationConfig | undefined): readonly string[] {
   const skippedTitles = STEPS_THAT_MAKE_HOME_READY.filter(
     (step) => operation.steps.get(step)?.outcome === 'skipped',

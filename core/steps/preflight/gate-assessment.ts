@@ -19,7 +19,7 @@ import { assessAtGate, isTargetCold } from '../diagnosis/gate.ts';
 import { shouldFenceSpareUsers } from '../fence/stranded-users.ts';
 import { getWriterRegion } from '../guard.ts';
 
-/** The gate ignores a recovery this soon after the approval, because the approvers saw the current state. */
+/** A recovery this soon after the approval does not pause the move, because the approvers saw the current state. */
 const RECOVERY_COUNTS_AFTER_S = 60;
 
 /** Returns the move as users experience it: a forced move counts as planned if its fence keeps serving them. */
@@ -35,14 +35,17 @@ function wereMostUsersServed(operation: Operation): boolean {
   return users?.known === true && doHalfOfChecksPass(users.value);
 }
 
-/** Returns whether a forced move lets the target start before it stops users. A planned one always does. */
+/** Returns whether a forced move waits for the target's capacity before it interrupts users. A planned move always waits. */
 export const shouldAwaitCapacity = (operation: Operation): boolean =>
   operation.plan.forced && wasPlannedInOutage(operation) && wereMostUsersServed(operation);
 
 /** Returns whether the target is fully set up. Only the traffic switch remains, which cannot fix a failing target. */
 export const isTargetComplete = ({ steps }: Operation): boolean => steps.get('switch-listener')?.status === 'done';
 
-/** Returns the assessment at the gate, with the objections that arise from how far the move has come. Pure. */
+/**
+ * Assesses the move right before its first change that users notice, including objections that depend on its progress.
+ * Pure.
+ */
 export function assessBeforeChange(operation: Operation, app: ApplicationConfig, evidence: Evidence): Assessment {
   const move = toNoticedMove(operation);
   const { facts, plan } = move;
@@ -76,7 +79,7 @@ function findUnprovenFailure(
   { target }: Assessment,
 ): string | undefined {
   const { frontDoor } = getRegionPlacement(evidence.placement, move.plan.from);
-  // Require a passing check in the old region. Without one, both load balancers may just be closed to Muster.
+  // Require a passing check in the old region. Without one, both load balancers may just be blocking Muster's probes.
   const canChecksPass = frontDoor.known && getChecks(frontDoor.value).ok > 0;
   if (target.known || app.verify.needsWriter !== undefined || !canChecksPass) return undefined;
   const isComplete = isTargetComplete(move);

@@ -7,7 +7,7 @@ import {
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-/** Runs after the writer has moved. Until then, the region that is left may need a cache that takes writes. */
+/** Runs after the writer has moved. Until then, the source region may need a cache that takes writes. */
 export const promoteCaches: StepDefinition<'promote-caches'> = {
   ...STEP_DEFAULTS,
   ...STEP_RULES['promote-caches'],
@@ -33,5 +33,8 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
   },
 };
 
-/** Marks a step result that leaves a shared cache to another application's move. It needs no action from people. */
+/**
+ * The phrase in the step's result if it did not promote a shared cache, because another application's move will do so.
+ * Such a result needs no action from people.
+ */
 export const SHARED_CACHE_TEXT = 'it moves with';

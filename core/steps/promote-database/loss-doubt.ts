@@ -4,7 +4,10 @@ import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { getPreviousCapacity } from '../../engine/undo.ts';
 
-/** Returns whether a person skipped the pause about other database clients. A Skip at the closed gate does not count. */
+/**
+ * Returns whether a person skipped the pause about other database clients. Skipping the check of whether the move will
+ * help does not count.
+ */
 export function areOtherClientsAccepted({ notes, steps }: Operation): boolean {
   const skippedAt = steps.get('promote-database')?.gateSkippedAt;
   if (skippedAt === undefined) return false;
@@ -15,7 +18,10 @@ export function areOtherClientsAccepted({ notes, steps }: Operation): boolean {
   return gateNote?.note.kind !== 'gate-closed';
 }
 
-/** Returns whether tasks may have run in the target after the fence, while a switch led to the old database. */
+/**
+ * Returns whether tasks may have run in the target after the fence, while a `switches` entry pointed to the old
+ * database.
+ */
 function mayTargetHaveRunEarly({ steps }: Operation): boolean {
   const { acts = [], outcome } = steps.get('set-switches') ?? {};
   const wasStoppedAgain = acts.some(

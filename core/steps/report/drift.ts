@@ -3,7 +3,7 @@ import type { Change } from '../../aws/changes.ts';
 import { getResourceKey, type ResourceKind } from '../../base/resources.ts';
 import type { Report } from '../../engine/report.ts';
 
-/** Resource kinds that infrastructure code does not manage, so they cannot drift. Own steps' calls are excluded too. */
+/** Resource kinds that infrastructure code does not manage, so they cannot drift. Custom steps' calls are excluded too. */
 const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot'];
 
 /** Returns each resource once, from the state before its first change to the state after its last one. Pure. */

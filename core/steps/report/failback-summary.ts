@@ -29,7 +29,7 @@ export function listOperationsSinceMoveAway(
   return moveAwayIndex === -1 ? [] : earlierOperations.slice(0, moveAwayIndex + 1).toReversed();
 }
 
-/** Returns whether the region that was left does not follow the new writer yet, as far as the ledger tells. */
+/** Returns whether the source region's database does not yet replicate from the new writer, according to the ledger. */
 export const hasNoStandby = ({ ended, home }: Pick<Operation, 'ended' | 'home'>): boolean =>
   ended?.report?.noStandbySince != null && home.fenceLifted?.cause !== 'rejoined';
 
@@ -64,7 +64,7 @@ export function summarizeFailback(
   ];
 }
 
-/** Returns when the region that was left was first seen to follow again. */
+/** Returns when the source region's database was first seen replicating from the new writer. */
 function findResyncTime({ steps, notes }: Operation, { home: { fenceLifted } }: Operation): string | undefined {
   const rejoinedAt = fenceLifted?.cause === 'rejoined' ? fenceLifted.at : undefined;
   const syncedAt = notes.find(({ step }) => step === 'await-sync')?.at ?? steps.get('await-sync')?.endedAt;
@@ -75,7 +75,7 @@ function findResyncTime({ steps, notes }: Operation, { home: { fenceLifted } }: 
 const mayHaveLostDatabaseWrites = (operation: Operation): boolean =>
   getMoveRules(operation.plan).losslessReason !== null && getStepData(operation, promoteDatabase)?.by !== 'switchover';
 
-/** Returns why a move that waited for the last write may have lost some all the same. */
+/** Returns why a move may have lost writes although it waited for replication to catch up. */
 function findLossDoubt(operation: Operation): string | undefined {
   const doubt = findSwitchoverLossDoubt(operation);
   return doubt === undefined ? undefined : `not measured, ${doubt}`;

@@ -18,7 +18,10 @@ const MAX_ESTIMATED_RANGE_S = 240;
 /** For each kind of bound, the share of unobserved time that counts as downtime. */
 const UNKNOWN_SHARES = { 'at-least': 0, seen: 0.5, 'at-most': 1 } as const;
 
-/** Returns how long users could not write, and where the time went. Null if no write was verified, or no one was stopped. */
+/**
+ * Returns how long users could not write, and where the time went. Null if no write was verified, or users were never
+ * interrupted.
+ */
 export function measureOutage(operation: Operation, records: WatchRecords = { placements: [] }): Outage | null {
   const { writeVerified_ms } = getMilestones(operation);
   const timeline = buildTimeline(operation, records);

@@ -13,6 +13,7 @@ function findTimeKnownAsWriter(operation: Operation, region: string): string | u
   const movedAt = steps.get('promote-database')?.endedAt;
   if (movedAt === undefined) return undefined;
   if (plan.to === region) return isSuccessfulMove(operation) ? movedAt : undefined;
-  // Ignore an adopted move. People began it by hand, so its rescue snapshot may be older than the request.
+  // Ignore a move with the method `adopt`. People began it by hand, so its rescue snapshot may be older than the
+  // request.
   return request.choices[0]?.plan.database.method === 'adopt' ? undefined : request.draftedAt;
 }

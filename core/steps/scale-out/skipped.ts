@@ -23,7 +23,7 @@ export const isLeftBehind = (service: ServiceConfig, move: Operation): boolean =
 export function listSkippedServices(move: Operation): readonly ServiceConfig[] {
   const app = getApprovedApp(move);
   const switchStep = move.steps.get('set-switches');
-  // A task that starts before the switches have settled connects to the old database.
+  // A task that starts before the changes to `switches` have propagated connects to the old database.
   if (app !== undefined && canTargetWriteToOldDatabase(app, move.plan) && switchStep?.status !== 'done') return [];
   const isSkipped =
     move.steps.get('scale-out')?.outcome === 'skipped' ||

@@ -40,7 +40,8 @@ export const scaleTest: StepDefinition<'scale-test', DrillStepCheckData> = {
 /** Returns why the drill starts no test capacity, or undefined if it starts `drill.scaleOut_percent` of it. */
 export function findReasonForNoShare(plan: Plan, { drill, services }: ApplicationConfig): string | undefined {
   if (drill?.scaleOut_percent === undefined) return 'drill.scaleOut_percent is not set in muster.yaml';
-  // The guard never lowers capacity in a region with users, so the test capacity could not be removed again.
+  // Muster (core/steps/guard.ts) never lowers capacity in a region with users, so the test capacity could not be
+  // removed again.
   if (plan.isStandbyShared) return `DNS sends users to ${plan.to}, so Muster could not remove it again`;
   return services.every(isWorkerService) ? 'the application has no service that may run in both regions' : undefined;
 }

@@ -7,7 +7,7 @@ import { isClosed } from '../../plan/closed.ts';
 import type { HealthAnswer } from '../../plan/placement.ts';
 import { toClusterPlacement, toWriterPlacement } from '../../plan/to-placement.ts';
 
-/** The health of both regions and the database's state, observed right before the pin changes. */
+/** The health of both regions and the database's state, observed right before the standby leaves or rejoins the rotation. */
 export interface RotationEvidence extends Readonly<Record<Side, Observed<HealthAnswer>>> {
   /** The database as RDS in the standby describes it. Undefined if the application has none. */
   readonly database: Observed<DatabaseObserved> | undefined;

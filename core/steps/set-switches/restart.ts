@@ -20,7 +20,8 @@ export function isTargetRestarted(operation: Operation): boolean {
   const { plan, steps } = operation;
   const app = getApprovedApp(operation);
   if (app === undefined || !canTargetWriteToOldDatabase(app, plan) || !isWriterLeaving(operation)) return false;
-  // Do not restart if the writer and the switches had both moved already, because the tasks may be serving users.
+  // Do not restart if the writer and the `switches` entries had both moved already, because the tasks may be serving
+  // users.
   return (
     plan.database.method !== 'adopt' ||
     (steps.get('set-switches')?.acts.length ?? 0) > 0 ||

@@ -11,7 +11,7 @@ import { getTrafficMove } from '../../traffic/kinds.ts';
 
 export interface TrafficData {
   readonly pinned: boolean;
-  /** Route 53's API did not answer, so record sets still lead home. The reconciler moves them. Left out if none do. */
+  /** True if record sets still point to home because Route 53's API did not respond. The reconciler updates them later. */
   readonly recordsLeft?: true | undefined;
   /** True if a failback has routed users to both regions again, by record sets or traffic dials. */
   readonly isShared?: true | undefined;

@@ -20,7 +20,7 @@ const canHomeServeAgain = (operation: Operation): boolean =>
   isBackHomeWithoutFailback(operation) ||
   (!isWriterMove(operation.plan) && operation.home.fenceLifted?.restores === true);
 
-/** Returns whether record sets still lead home after a promote, as far as the ledger knows. Pure. */
+/** Returns whether record sets still point to the home region after a promote, as far as the ledger knows. Pure. */
 export const hasRecordSetsLeadingHome = (operation: Operation): boolean =>
   operation.ended !== undefined &&
   !canHomeServeAgain(operation) &&
@@ -45,15 +45,16 @@ export function findLastMove(newestFirst: readonly Operation[]): Topology['lastM
   };
 }
 
-/** The note that the reconciler records once it has confirmed that the health check is pinned. */
+/** The note that the reconciler records once it has confirmed that the health check is pinned (forced to unhealthy). */
 export const HEALTH_CHECK_PINNED_NOTE: Note = { kind: 'health-check-pinned' };
 
 /**
- * Returns whether users were moved to the standby but Muster never saw the pin hold, however the operation ended. Pure.
+ * Returns whether users were moved to the standby, but Muster never confirmed that the flag's health check is pinned
+ * (forced to unhealthy). The operation's outcome does not matter. Pure.
  */
 export function lacksConfirmedPin(operation: Operation): boolean {
   const { ended, notes, plan, steps } = operation;
-  // A move home lifts the flag and needs no pin.
+  // A move home deletes the S3 failover flag, so the health check need not be forced to unhealthy.
   if (plan.traffic.flag === 'lifted') return false;
   const step = steps.get('switch-traffic');
   if (ended === undefined || step === undefined || canHomeServeAgain(operation)) return false;

@@ -17,7 +17,7 @@ export interface VerifyData {
   readonly checks: number;
   /** Services that are still starting. Users are let in as soon as enough capacity works. */
   readonly starting: readonly string[];
-  /** Parts of the goal that Muster could not check again. */
+  /** The parts of the target state that `verify` could not recheck. */
   readonly unseen: readonly string[];
   /** DNS resolvers that sometimes did not answer. The remaining resolvers agreed. */
   readonly silent: readonly string[];

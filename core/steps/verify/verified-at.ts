@@ -14,7 +14,10 @@ export function getVerifiedAt(operation: Operation): string | undefined {
   return getStepData(operation, verify)?.writtenAt ?? verifyStep.endedAt ?? '';
 }
 
-/** Returns whether `verify` has ended without any request that passed, because the users' name is closed to Muster. */
+/**
+ * Returns whether `verify` has ended without any request that passed, because the application's public host name blocks
+ * Muster's probes.
+ */
 export function isUnverifiable(operation: Pick<Operation, 'steps'>): boolean {
   const data = getStepData(operation, verify);
   return data?.isClosed === true && data.writtenAt === null;

@@ -165,8 +165,8 @@ async function checkLeadsToTarget(
 }
 
 /**
- * Warns of endpoint groups in other regions. Traffic that a dial turns away can go to any other group of the listener
- * (API reference, `TrafficDialPercentage`).
+ * Warns of endpoint groups in other regions. Traffic that a lowered traffic dial diverts can go to any other group of
+ * the listener (API reference, `TrafficDialPercentage`).
  */
 async function checkOtherGroups(
   { app, read }: CheckContext,

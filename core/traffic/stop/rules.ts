@@ -6,8 +6,8 @@ import { NO_NOTICES, type TrafficKind } from '../rules.ts';
 import { listFailoverPairProblems, type StopTraffic } from './pair.ts';
 
 /**
- * The strategy `stop` moves users by writing a flag in the standby, which an inverted health check watches
- * (docs/start/traffic.md#the-traffic-strategy-stop).
+ * The strategy `stop` moves users by writing an S3 object (the flag) in the standby, which an inverted health check
+ * watches (docs/start/traffic.md#the-traffic-strategy-stop).
  */
 export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
   apiRegion: null,

@@ -70,7 +70,10 @@ check_traffic() {
 }
 `;
 
-/** Sets or removes the flag in the standby, and the pin of the health check that watches it. */
+/**
+ * Returns the runbook that creates or deletes the S3 failover flag, and that forces the flag's health check to
+ * unhealthy or re-enables it.
+ */
 function createFlagRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Side): TrafficRunbook {
   const { flag, healthCheckId } = traffic;
   const objectArguments = `--region ${app.standby} --bucket ${shellQuote(flag.bucket)} --key ${shellQuote(flag.key)}`;

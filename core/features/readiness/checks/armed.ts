@@ -105,8 +105,8 @@ async function checkDatabaseKind({ app }: CheckContext): Promise<readonly CheckO
 }
 
 /**
- * For each hold reason, the check of whether it would block an armed promote even in the most favourable outage. A
- * missing reason is a compile error.
+ * For each reason not to promote automatically (`HOLD_REASONS`), the check of whether it would block an armed promote
+ * even in the most favourable outage. A missing reason is a compile error.
  */
 const CHECK_BY_REASON: Readonly<
   Record<ArmedHold['why'], ((context: CheckContext) => Promise<readonly CheckOutcome[]>) | null>

@@ -18,7 +18,7 @@ import { firstItemSchema } from '../../../checks/response-schemas.ts';
 import { formatClosed } from '../../../plan/closed.ts';
 import { admitsEveryone } from './security-groups.ts';
 
-/** Returns whether the settings of a load balancer keep Muster out. It does not evaluate a web ACL. */
+/** Returns whether the settings of a load balancer block Muster's probes. It does not evaluate a web ACL. */
 async function isClosedBySettings(context: CheckContext, balancer: LoadBalancer): Promise<boolean> {
   if (balancer.Scheme === 'internal' || !(await admitsEveryone(balancer, context))) return true;
   const listeners = (await readListeners(context, balancer)).filter(({ serves }) => serves === 'application');
@@ -47,8 +47,8 @@ async function listClosedSides(context: CheckContext): Promise<readonly Side[]> 
 }
 
 /**
- * Warns if no target group probes the health endpoint. Behind a closed load balancer, target health is Muster's only
- * signal.
+ * Warns if no target group probes the health endpoint. If the load balancer blocks Muster's probes, target health is
+ * Muster's only signal.
  */
 async function checkTargetChecks({ app, read }: CheckContext, side: Side): Promise<readonly CheckOutcome[]> {
   const region = app[side];

@@ -112,7 +112,7 @@ const toGuarded = (balancer: LoadBalancer): GuardedResource => ({
   securityGroupIds: balancer.SecurityGroups,
 });
 
-/** Muster's functions have no fixed address, so only a rule for everyone admits them. */
+/** Muster's functions have no fixed IP address, so only a rule that is open to all addresses admits them. */
 export const admitsEveryone = async (balancer: LoadBalancer, context: CheckContext): Promise<boolean> =>
   balancer.SecurityGroups.length === 0 ||
   (await listIngress(toGuarded(balancer), context)).some((rule) => rule.includes(PUBLIC_SOURCE));

@@ -71,7 +71,8 @@ function evaluateSwitch(
   const outcomes = toSwitchOutcomes(subject, observation);
   const side = isIntendedInStandby === true ? 'standby' : 'home';
   if (leadsOnlyTo(observation, app[side]) || (observation.problems ?? []).length > 0) return outcomes;
-  // Doctor only warns of a switch set to the standby. It does not read the ledger, so the application may belong there.
+  // Doctor only warns of a `switches` entry that points to the standby. It does not read the ledger, so the application
+  // may belong there.
   const report = isIntendedInStandby === undefined && leadsOnlyTo(observation, app.standby) ? warn : fail;
   const what = `${subject} leads to ${formatLeadsTo(observation)}, and ${appName} belongs in ${app[side]}`;
   const fix = `if \`/dr status ${appName}\` shows the application and its writer in ${app[side]}, ${formatFix(side)}`;

@@ -61,7 +61,8 @@ export const containerImagesCheck: ReadinessCheck = {
         const replicateCommand = `aws ecr put-replication-configuration --region ${app.home} --replication-configuration file://... # replaces all rules of the registry: keep those of describe-registry. It copies only later pushes, so push this image to ${app.standby} yourself`;
         if (details === undefined)
           return fail(`absent ${image}`, `the image ${image} does not exist`, replicateCommand);
-        // A lifecycle rule may archive what a cold standby never pulls (ECR User Guide, "Archiving an image").
+        // A lifecycle rule may archive an image that a standby without running tasks never pulls (ECR User Guide,
+        // "Archiving an image").
         if (details !== null && details.imageStatus !== 'ACTIVE')
           return fail(
             `archived ${image}`,

@@ -4,7 +4,7 @@ import type { Side } from '../../../base/side.ts';
 import { getDatabaseRules, hasDatabase } from '../../../data/kinds.ts';
 import { getSwitchRunbook } from '../../../drivers/switch-bash.ts';
 
-/** Bash functions that point the switches to the target region, following lambdas/steps/set-switches/step.ts. */
+/** Bash functions that point the `switches` entries to the target region, following lambdas/steps/set-switches/step.ts. */
 const SWITCHES_BASH = bash`
 # ---- Switches: what follows the writer ----
 LONGEST_SETTLE_S=0
