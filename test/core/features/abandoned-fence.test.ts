@@ -12,7 +12,7 @@ const promote = approvedOperation([
 ]);
 const OBSERVED = { ...config(), applications: { shop: { ...shop(), mode: 'observe' as const } } };
 
-test('a fence is no longer confirmed under a lower mode, even if the deploy check was skipped', () => {
+test('status reports the fence as abandoned once the mode is lowered to `observe`', () => {
   const scene = { topology: seenForHome(), recent: [promote] };
   expect(statusOf(scene, config()).fence).toMatchObject({ isConfirmed: true });
   const { fence, followUps } = statusOf(scene, OBSERVED);
@@ -20,7 +20,7 @@ test('a fence is no longer confirmed under a lower mode, even if the deploy chec
   expect(followUps[0]).toMatchObject({ kind: 'fence', isAbandoned: true });
 });
 
-test('people who have moved the application home by hand are not told to keep home stopped', () => {
+test('status drops the fence notice after an operator moves the application home by hand', () => {
   const { fence, followUps } = statusOf({ topology: topology('healthy'), recent: [promote] }, OBSERVED);
   expect(fence).toBeNull();
   expect(followUps.map(({ kind }) => kind)).not.toContain('fence');

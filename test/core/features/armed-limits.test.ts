@@ -51,7 +51,7 @@ test.each<[string, string, readonly RecordedPlacement[]]>([
   ['move', 'follow an older one after a gap', [silentCheck(-900), ...ROW]],
   ['move', 'have one in which only the APIs could be asked', ROW.with(2, withoutFrontDoor(true))],
   ['home-answers', 'have one in which no resolver answered either', ROW.with(2, withoutFrontDoor(false))],
-])('the armed decision is %s if the silent checks %s', (expected, _, placements) => {
+])('automatic failover decides `%s` when the unanswered checks of the home region %s', (expected, _, placements) => {
   expect(decide({ placements })).toBe(expected);
 });
 
@@ -60,7 +60,7 @@ test.each([
   ['move', 'unknown', -100],
   ['not-ready', 'unknown', -101],
 ] as const)(
-  'the armed decision is %s with the verdict %s since second %i, if home was lost at second -100',
+  'automatic failover decides `%s` for a `%s` finding from second %i, with home lost at second -100',
   (expected, verdict, since_s) => {
     const findings = [{ checks: [], verdict, id: 'x', what: '', fix: '', since: later(since_s) }];
     const placements = ROW.map((check) => (check === ROW.at(-1) ? check : { ...check, lostSince: {} }));
@@ -68,7 +68,7 @@ test.each([
   },
 );
 
-test('an armed promote uses the application’s own loss limit, and is left to people if the plan advises staying', () => {
+test('automatic failover respects the application’s data loss limit and a plan’s advice to stay', () => {
   const app = { ...APP, armed: { veto_s: 900, maxLoss_s: 10 } };
   expect([10, 11].map((loss_s) => decide({ app }, { expectedLoss_s: known(loss_s) }))).toEqual([
     'move',
@@ -77,7 +77,7 @@ test('an armed promote uses the application’s own loss limit, and is left to p
   expect(decide({}, { stay: 'users are served' })).toBe('needs-people');
 });
 
-test('an armed hold is transient only if home answers, the checkers disagree or an operation is running', () => {
+test('automatic failover treats only `home-answers`, `checkers-disagree` and `busy` as temporary reasons to wait', () => {
   expect(HOLD_REASONS.filter((why) => isTransientHold(createArmedHold(why, '')))).toEqual([
     'home-answers',
     'checkers-disagree',
@@ -86,7 +86,7 @@ test('an armed hold is transient only if home answers, the checkers disagree or 
   expect(isTransientHold({ does: 'move' })).toBe(false);
 });
 
-test('no permanent hold reason is given while home answers the newest check', () => {
+test('automatic failover keeps its reason for waiting while the home region answers', () => {
   const hold = createArmedHold('home-answers', 'it answers');
   const placements = ROW.with(-1, { ...silentCheck(0), lostSince: {} });
   expect(withLastingHoldText(hold, { ...FACTS, placements, readinessCheckedAt: undefined })).toEqual(hold);
@@ -101,7 +101,7 @@ test.each<[string, object, boolean]>([
   expect(canRunUnattended({ ...PLANNED.plan, ...change } as Plan)).toBe(expected);
 });
 
-test('only the first round has a veto window, and only the choice `armed` is Muster’s vote', () => {
+test('the veto window applies only to round one, and an `approve` vote is not an automatic vote', () => {
   const operation = fold(ANNOUNCED, [vote(MUSTER_IDENTITY, 'approve', 70, PLANNED.plan)]);
   const [round] = operation.rounds;
   if (round === undefined) throw new Error('Muster has asked');

@@ -86,7 +86,7 @@ const finding = (verdict: 'fail' | 'warn' | 'unknown', since_s = 0) => ({
   },
 });
 
-describe('the decision to promote an armed application', () => {
+describe('the automatic failover decision', () => {
   test.each<[string, string, Partial<ArmedFacts>]>([
     ['move', 'every condition holds', {}],
     ['move', 'readiness only warns', finding('warn')],
@@ -98,10 +98,26 @@ describe('the decision to promote an armed application', () => {
     ['home-answers', 'the checks are old', { placements: row(-130) }],
     ['home-answers', 'the checks span five seconds', { placements: [5, 4, 3, 2, 1].map((ago) => check(-ago)) }],
     ['checkers-disagree', 'resolvers lead home', { placements: row(0, check(-3, 'silent', leadingTo(HOME))) }],
-    ['checkers-disagree', 'one leads home', { placements: row(0, check(-3, 'silent', leadingTo(HOME, STANDBY))) }],
-    ['checkers-disagree', 'they lead elsewhere', { placements: row(0, check(-3, 'silent', leadingTo())) }],
-    ['checkers-disagree', 'one is silent', { placements: row(0, check(-3, 'silent', { hasSilentResolver: true })) }],
-    ['checkers-disagree', 'they never led home', { placements: row(0, { ...check(-3), routedWhileUp: [STANDBY] }) }],
+    [
+      'checkers-disagree',
+      'one resolver points home',
+      { placements: row(0, check(-3, 'silent', leadingTo(HOME, STANDBY))) },
+    ],
+    [
+      'checkers-disagree',
+      'resolvers point to neither region',
+      { placements: row(0, check(-3, 'silent', leadingTo())) },
+    ],
+    [
+      'checkers-disagree',
+      'one resolver times out',
+      { placements: row(0, check(-3, 'silent', { hasSilentResolver: true })) },
+    ],
+    [
+      'checkers-disagree',
+      'resolvers never pointed home',
+      { placements: row(0, { ...check(-3), routedWhileUp: [STANDBY] }) },
+    ],
     ['busy', 'an operation runs', { operations: [fold(requestBy('ana'))] }],
     ['locked', 'a person has locked it', { locks: [LOCK] }],
     ['not-ready', 'readiness never ran', { readinessCheckedAt: undefined }],
@@ -119,7 +135,7 @@ describe('the decision to promote an armed application', () => {
     ['needs-people', 'people declined in this outage', { operations: [ended('ana', 'declined', -10)] }],
     ['needs-people', 'people aborted in this outage', { operations: [ended('ana', 'aborted', -10)] }],
     ['needs-people', 'it is not armed', { app: shop() }],
-  ])('is %s if %s', (expected, _, change) => {
+  ])('automatic failover decides `%s` when %s', (expected, _, change) => {
     expect(summarize(decideArmedPromote(factsAt(0, change), PLANNED))).toBe(expected);
   });
 
@@ -132,7 +148,7 @@ describe('the decision to promote an armed application', () => {
     ['in the last 24 hours', { operations: [ended(MUSTER_IDENTITY, 'expired', -10)] }],
     ['always needs people', { app: replicaApp }],
     ['prove nothing', { placements: row(0, { ...check(-3, 'silent', leadingTo(HOME)), routedWhileUp: [] }) }],
-  ])('gives the permanent hold reason while DNS still points home: %s', (says, change) => {
+  ])('automatic failover explains what else blocks it while DNS still points home: %s', (says, change) => {
     const facts = factsAt(0, { placements: row(0, check(-3, 'silent', leadingTo(HOME))), ...change });
     const decision = decideArmedPromote(facts, PLANNED);
     expect(isTransientHold(decision) && withLastingHoldText(decision, facts)).toEqual({
@@ -142,7 +158,7 @@ describe('the decision to promote an armed application', () => {
     });
   });
 
-  test('may ask again after 24 hours', () => {
+  test('automatic failover may be requested again 24 hours after an expired request', () => {
     const facts = factsAt(86_405, {
       operations: [ended(MUSTER_IDENTITY, 'expired', 10)],
       readinessCheckedAt: later(86_000),
@@ -160,18 +176,18 @@ describe('the decision to promote an armed application', () => {
     ['loss-unknown', 'a store that is not measured', store(null)],
     ['loss-too-high', 'too high a lag', { expectedLoss_s: known(300.5) }],
     ['loss-too-high', 'a store that is behind', store(301)],
-  ])('is %s for a plan with %s', (expected, _, change) => {
+  ])('automatic failover decides `%s` for a plan with %s', (expected, _, change) => {
     expect(summarize(decideArmedPromote(factsAt(0), { ...PLANNED, facts: { ...PLANNED.facts, ...change } }))).toBe(
       expected,
     );
   });
 
-  test('holds if the standby has received writes since home fell silent', () => {
+  test('automatic failover reports unknown data loss if the standby received writes after home stopped answering', () => {
     const writing = planned('lost', { terms: TERMS, topology: { since: { ...since, homeLost: later(-100) } } });
     expect(summarize(decideArmedPromote(factsAt(0), writing))).toBe('loss-unknown');
   });
 
-  test('leaves a detach and a replica’s promotion to people, and moves an application without a database', () => {
+  test('automatic failover never detaches a cluster or promotes a replica, but works without a database', () => {
     const detach = planned('lost', { terms: TERMS, topology: { since }, choice: 'detach' });
     expect(summarize(decideArmedPromote(factsAt(0), detach))).toBe('needs-people');
     // The kind answers, whatever the method is called.
@@ -186,7 +202,7 @@ describe('the decision to promote an armed application', () => {
     ).toBe('move');
   });
 
-  test('uses resolvers as evidence only for a region that they pointed to while it served', () => {
+  test('DNS answers count as evidence only for a region they pointed to while it was healthy', () => {
     const next = (last: readonly string[], { placement }: RecordedPlacement) =>
       listRegionsRoutedWhileUp({ ...check(0), routedWhileUp: last }, placement).includes(HOME);
     expect(next([], check(0, 'ok', leadingTo(HOME)))).toBe(true);
@@ -196,7 +212,7 @@ describe('the decision to promote an armed application', () => {
   });
 });
 
-describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
+describe('the veto window of an automatic failover (second 7 to second 70)', () => {
   const judge = (operation: Operation, facts: ArmedFacts, poll = {}): string => {
     const window = findOpenVetoWindow(operation);
     return window === undefined ? 'closed' : summarize(decideVetoWindow(operation, window, facts, poll));
@@ -227,18 +243,18 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
     ['wait', 'for a late check of the watch', factsAt(100, { placements: row(-30) })],
     ['home-answers', 'if the watch stays away', factsAt(131, { placements: row(-30) })],
     ['not-announced', 'long after the announced time', factsAt(131)],
-  ])('says %s %s', (expected, _, facts) => {
+  ])('the veto window evaluates to `%s` %s', (expected, _, facts) => {
     expect(judge(open, facts)).toBe(expected);
   });
 
-  test('stops for an answer that the watch has not seen, and holds if an approver wants more time', () => {
+  test('automatic failover does not proceed if home answers or an approver vetoes or extends it', () => {
     expect(judge(open, factsAt(30), { hasHomeAnswered: true })).toBe('stop');
     expect(judge(open, factsAt(70), { isVetoed: true })).toBe('needs-people');
     const extended = fold([...requestBy(MUSTER_IDENTITY), ANNOUNCED], [vote('bo', 'extend', 20, PLANNED.plan)]);
     expect(judge(extended, factsAt(70))).toBe('needs-people');
   });
 
-  test('does not start without an announcement, and starts with a late one', () => {
+  test('the veto window starts only when the failover is announced', () => {
     expect([60, 70].map((at_s) => judge(fold(requestBy(MUSTER_IDENTITY)), factsAt(at_s)))).toEqual([
       'wait',
       'not-announced',
@@ -250,13 +266,13 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
     ]);
   });
 
-  test('is announced with its exact end, and without an Extend button', () => {
+  test('the automatic failover announcement gives the exact time and has no Extend button', () => {
     const message = renderRootMessage(open, CONFIG, later(8));
     expect(message.text).toContain('Muster moves shop to us-west-2 at 23:15:10 UTC. Press Decline to prevent it.');
     expect(JSON.stringify(message.blocks)).not.toContain('"extend"');
   });
 
-  test('is closed by a hold, which is shown and pages the approvers again', () => {
+  test('a blocked automatic failover shows the reason and pages the approvers again', () => {
     const paged = timed({ type: 'approval-paged', by: 'x', data: { round: 1, stage: 1, stages: 3, why: '' } }, 6);
     const events = [...requestBy(MUSTER_IDENTITY), paged, ANNOUNCED];
     const held = fold(events, [
@@ -271,7 +287,7 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
   });
 });
 
-describe('the gate of an armed promote', () => {
+describe('approval verification for an automatic failover', () => {
   const decided = (round: number): NewEvent => ({
     type: 'approval-decided',
     by: 'muster',
@@ -283,7 +299,7 @@ describe('the gate of an armed promote', () => {
   const armedVote = vote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan);
   const detach = planned('lost', { terms: TERMS, choice: 'detach' });
 
-  test('accepts the vote after the window of an announced request', () => {
+  test('accepts Muster’s automatic vote after the announced veto window ends', () => {
     expect(passes(announced, [armedVote])).toBe(true);
   });
 
@@ -303,11 +319,11 @@ describe('the gate of an armed promote', () => {
       vote(MUSTER_IDENTITY, 'armed', 70, detach.plan),
     ],
     ['in a person’s name', announced, vote('dee', 'armed', 70, PLANNED.plan)],
-  ])('refuses the vote %s', (_, events, cast) => {
+  ])('rejects an automatic vote %s', (_, events, cast) => {
     expect(passes(events, [cast])).toBe(false);
   });
 
-  test('refuses the vote in a later round of the same plan', () => {
+  test('rejects an automatic vote in a second approval round', () => {
     const { planHash } = fold(announced);
     const data = { round: 2, planHash, deadline: later(900), why: 'again', nonce: 'n' };
     const again = timed({ type: 'approval-asked', by: 'step:preflight', data }, 80);
@@ -316,7 +332,7 @@ describe('the gate of an armed promote', () => {
     );
   });
 
-  test('Muster’s request is no approval, and two people end the wait', () => {
+  test('an automatic failover needs two human approvals to start before the veto window ends', () => {
     const states = [['ana'], ['ana', 'bo']].map((people) => {
       const operation = fold(
         announced,
@@ -331,7 +347,7 @@ describe('the gate of an armed promote', () => {
 });
 
 describe('the setting `armed`', () => {
-  test('has defaults', () => {
+  test('`armed` defaults to a 60 s veto window and a 300 s data loss limit', () => {
     expect(APP.armed).toEqual({ veto_s: 60, maxLoss_s: 300 });
   });
 
@@ -346,11 +362,11 @@ describe('the setting `armed`', () => {
     [/armed.*watch: false/s, inShop({ watch: false })],
     [/armed.*homeCheckId/s, inShop({ traffic: shop().traffic })],
     [/armed.*first wave of the group all/s, (raw) => Object.assign(raw, { groups: { all: [['blog'], ['shop']] } })],
-  ])('is refused with %s', (message, change) => {
+  ])('rejects an invalid `armed` configuration with the error %s', (message, change) => {
     expect(() => armedConfig(change)).toThrow(message);
   });
 
-  test('has no effect with a read replica, and a warning says so', () => {
+  test('warns that `armed` has no effect with a read replica', () => {
     const replica = armedConfig(
       inShop({ database: { kind: 'rds-replica', home: 'shop-a', standby: 'shop-b', maxLoss_s: 30 } }),
     );
@@ -360,7 +376,7 @@ describe('the setting `armed`', () => {
     expect(findConfigWarnings(CONFIG)).toEqual([]);
   });
 
-  test('readiness demands a health check on home’s record sets, and no users in the standby by chance', () => {
+  test('automatic failover requires DNS records that send users to the standby only after a failed health check', () => {
     const traffic = CONFIG.applications['blog']?.traffic;
     if (traffic?.strategy !== 'record') throw new Error('the blog has the strategy record');
     const set = (side: 'home' | 'standby', routing?: string, healthCheckId?: string): RecordSetSummary => ({

@@ -71,12 +71,15 @@ test.each([
   ['blog-old', 'move', 'fail'],
   ['blog-old', 'drill', 'pass'],
   ['writer', 'move', 'pass'],
-] as const)('the observed instance %s, beside the cluster blog with mode: %s, is a %s', async (id, mode, verdict) => {
-  const app = { ...shop(), mode: 'observe' } as const;
-  const fleet = { shop: app, blog: { ...shop(), mode, database: { ...shop().database, home: 'blog' } } };
-  const read = (async () => ({
-    DBClusterMembers: [{ DBInstanceIdentifier: id }],
-  })) as ReadAws;
-  const check = AURORA_CHECKS.find((candidate) => candidate.id === 'home-instances');
-  expect(await check?.run({ appName: 'shop', app, fleet, read, now: '' })).toMatchObject([{ verdict }]);
-});
+] as const)(
+  'the readiness verdict for an observed instance %s, given a cluster "blog" in mode %s, is `%s`',
+  async (id, mode, verdict) => {
+    const app = { ...shop(), mode: 'observe' } as const;
+    const fleet = { shop: app, blog: { ...shop(), mode, database: { ...shop().database, home: 'blog' } } };
+    const read = (async () => ({
+      DBClusterMembers: [{ DBInstanceIdentifier: id }],
+    })) as ReadAws;
+    const check = AURORA_CHECKS.find((candidate) => candidate.id === 'home-instances');
+    expect(await check?.run({ appName: 'shop', app, fleet, read, now: '' })).toMatchObject([{ verdict }]);
+  },
+);

@@ -53,7 +53,7 @@ test('a standby’s value is the cost that it avoids, not the total cost of outa
   });
 });
 
-describe('invalid cost figures are reported', () => {
+describe('findCostFigureProblems', () => {
   test.each<[string, CostFigures, readonly string[]]>([
     ['nothing at all', {}, ['annualRevenue', 'incidentHours']],
     ['hours without revenue', { incidentHours: 4 }, ['annualRevenue']],
@@ -62,9 +62,9 @@ describe('invalid cost figures are reported', () => {
     ['a negative revenue', { ...OUTAGE, annualRevenue: -1 }, ['annualRevenue']],
     ['5 % written as 5', { ...OUTAGE, churn: 5 }, ['churn']],
     ['an outage longer than a year', { ...OUTAGE, incidentHours: 9_000 }, ['incidentHours']],
-    ['what is no number', { ...OUTAGE, customers: Number.NaN }, ['customers']],
-    ['what is without end', { ...OUTAGE, ticketCost: Number.POSITIVE_INFINITY }, ['ticketCost']],
-  ])('%s', (_, figures, names) => {
+    ['NaN', { ...OUTAGE, customers: Number.NaN }, ['customers']],
+    ['Infinity', { ...OUTAGE, ticketCost: Number.POSITIVE_INFINITY }, ['ticketCost']],
+  ])('names the invalid cost inputs, given %s', (_, figures, names) => {
     expect(findCostFigureProblems(figures).map(({ name }) => name)).toEqual(names);
   });
 });

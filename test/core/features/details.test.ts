@@ -20,7 +20,7 @@ const renderDetails = (operation: Operation, isOutdated = false) =>
     isOutdated,
   });
 
-test('Details has each entry with its commands, and the resources of both regions', () => {
+test('the Details dialog lists each follow-up with its commands and links to both regions’ resources', () => {
   const view = renderDetails(over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' }).operation());
   const words = readable(view);
   expect(complaintsOfView(JSON.parse(JSON.stringify(view)), 'modal')).toEqual([]);
@@ -32,11 +32,11 @@ test('Details has each entry with its commands, and the resources of both region
   expect(words + JSON.stringify(renderRootMessage(over().operation(), config, over().now))).not.toContain('docs/');
 });
 
-test('Details has no commands once the application has moved again', () => {
+test('the Details dialog omits its commands once the application has moved again', () => {
   expect(readable(renderDetails(over().operation(), true))).not.toMatch(/aws ecs|Do not use/);
 });
 
-test('the message counts the notes that it has no room for, and Details has them whole', () => {
+test('to-do items that do not fit in the message appear in full in the Details dialog', () => {
   const toDo = Array.from({ length: 6 }, (_, index) => `start the worker number ${index}. It is still disabled`);
   const streams = over({}, { toDo });
   const words = readable(renderRootMessage(streams.operation(), config, streams.now));
@@ -49,18 +49,18 @@ test.each<[StepId, string, RegExp]>([
   ['promote-database', 'it is stuck', /^https:\/\/us-west-2\.console\S+\/rds\/home\?region=us-west-2#database:id=/],
   ['scale-out', 'no task of web runs', /\/ecs\/v2\/clusters\/[\w-]+\/services\/web\/health\?region=us-west-2$/],
   ['switch-traffic', 'Route 53 refuses', /\/route53\/v2\/hostedzones\?region=us-west-2#ListRecordSets\/Z/],
-])('a pause of %s links first to the resource that it names', (step, why, url) => {
+])('a paused %s step links first to the affected AWS resource', (step, why, url) => {
   const operation = underWay().start(step).op('step-paused', { step, why, deadline: '2027', nonce: NONCE }).operation();
   expect(listStepLinks(operation, operation.steps.get(step) ?? expect.unreachable())[0]?.url).toMatch(url);
 });
 
-test('references to the manual use the team’s location for it, and paths typed by a person stay unchanged', () => {
+test('rewrites paths to Muster’s manual and leaves other paths unchanged', () => {
   const text = withInstalledManual('see docs/operate.md, section "Alarms", and docs/README.md');
   expect(text).toBe('see node_modules/muster/docs/operate.md, section "Alarms", and docs/README.md');
   expect(withInstalledManual(text)).toBe(text);
 });
 
-test('the commands lead to the drill, to the newest report and to groups', () => {
+test('command parsing and help cover `drill`, a bare `report` and application groups', () => {
   const parse = (text: string) => parseCommand(text, ['shop', 'blog']);
   expect(parse('rehearse')).toMatchObject({ failure: { sentence: expect.stringContaining('`/dr drill`') } });
   expect(parse('report')).toMatchObject({ ok: true });

@@ -38,7 +38,7 @@ const fold = (...events: readonly NewEvent[]) =>
   );
 
 describe('the findings in the ledger', () => {
-  test('each has its latest owner, due date and closure', () => {
+  test('a finding reflects its latest owner, due date and resolution', () => {
     expect(fold(opened('a'), opened('b'), taken('a', 'ana'), taken('a'), closed('a'))).toEqual([
       {
         id: 'a',
@@ -73,13 +73,13 @@ describe('findings of a live drill', () => {
   const app = { ...shop, targets: { rto_minutes: 5, rpo_s: 30 } };
   const ended = over({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag' });
 
-  test('include a missed target with its measurement, and have stable ids', () => {
+  test('a live drill that misses its recovery target produces a finding with a stable id', () => {
     const shown = deriveDrillFindings(drill(ended.operation()), app);
     expect(shown).toEqual([{ finding: `${ID}-1`, operation: ID, what: expect.stringMatching(/6 min 12 s.*5 min/) }]);
     expect(deriveDrillFindings(drill(ended.operation()), app)).toEqual(shown);
   });
 
-  test('include a skipped step', () => {
+  test('a skipped step in a live drill produces a finding', () => {
     const skipped = underWay()
       .done('promote-database', 'Bo Larsen: it is there', 'skipped')
       .op('operation-ended', { outcome: 'failed', why: '' });
@@ -88,7 +88,7 @@ describe('findings of a live drill', () => {
     ]);
   });
 
-  test('are empty before the drill ends, and for a real move', () => {
+  test('an unfinished drill and a real failover produce no drill findings', () => {
     expect(deriveDrillFindings(drill(underWay().operation()), app)).toEqual([]);
     expect(deriveDrillFindings(ended.operation(), app)).toEqual([]);
   });
@@ -99,7 +99,7 @@ describe('findings in Slack', () => {
   const operation = over().operation();
   const many = fold(...Array.from({ length: 45 }, (_, n) => opened(`f${n}`, LONG)), closed('f1', LONG));
 
-  test('fifty findings with long words fit into one message, which says how many are left out', () => {
+  test('a message with fifty long findings fits Slack’s limits and counts the omitted ones', () => {
     const message = renderFindingsMessage(operation, many, config);
     expect(complaintsOfBlocks(message.blocks, 'message', '')).toEqual([]);
     expect(message.text).toContain('44');
@@ -107,7 +107,7 @@ describe('findings in Slack', () => {
     expect(JSON.stringify(message)).not.toContain('<!channel>');
   });
 
-  test('each button opens a dialog within Slack’s limits', () => {
+  test('each button of a finding opens a dialog within Slack’s limits', () => {
     for (const action of FINDING_ACTIONS) {
       const view = renderFindingModal(action, operation, action === 'add' ? undefined : many[0], config, '2026-12-18');
       expect(complaintsOfView(view, 'modal'), action).toEqual([]);

@@ -43,14 +43,14 @@ describe('thirty applications with the longest names', () => {
   );
   const { now } = asked();
 
-  test('are one short request, with the three worst losses, and an unknown one first', () => {
+  test('a group request lists the three worst data losses, with an unknown loss first', () => {
     const message = renderGroupMessage({ group, members, config, now });
     expect(messageFaults({ ...message, files: [] } as unknown as Message)).toEqual([]);
     expect(message.text).toMatch(/30 applications to us-west-2 in 2 waves.*1 left out.*Worst loss: data loss UNKNOWN/s);
     expect(message.text.match(/name-\d+/g)).toEqual(['name-7', 'name-29', 'name-28']);
   });
 
-  test('name a store that is not measured, also of an application that is not among the worst', () => {
+  test('a group request counts the unmeasured data stores of all its applications', () => {
     const data = [{ kind: 's3-bucket', name: 'files', loss: 'not-measured', rpo_s: null, how: '' }] as const;
     const withStore = (member: Operation): Operation => ({
       ...member,
@@ -63,7 +63,7 @@ describe('thirty applications with the longest names', () => {
     expect(text).toMatch(/name-28: at most [^.•]* lost, 1 store not measured/);
   });
 
-  test('have a line each below the field of the dialog, and so has one that is left out', () => {
+  test('the group dialog lists every application, including an excluded one', () => {
     const content = renderGroupModal({ group, members, locksByMember: [], fingerprint: NONCE }, config, '');
     expect(dialogFaults({ type: 'modal', content, draft: {}, errors: {} } as unknown as View)).toEqual([]);
     const text = JSON.stringify(content);
@@ -72,7 +72,7 @@ describe('thirty applications with the longest names', () => {
   });
 });
 
-test('a plan that detaches is left out, and one that Muster would not carry out', () => {
+test('a group excludes an application whose plan detaches a cluster or advises against moving', () => {
   const [{ plan, facts } = asked().operation()] = choicesOf();
   const detach = { ...plan, database: { ...plan.database, method: 'detach' } } as Plan;
   expect(findLeftOutReason({ plan, facts })).toBeUndefined();
@@ -80,7 +80,7 @@ test('a plan that detaches is left out, and one that Muster would not carry out'
   expect(findLeftOutReason({ plan, facts: { ...facts, stay: 'users are served' } })).toMatch(/proposes not to move/);
 });
 
-test('a read replica moves with its group, whose summary names the risk and the way back', () => {
+test('a group includes a read replica and warns about two writers and a slow failback', () => {
   const [{ plan, facts } = asked().operation()] = choicesOf();
   const replica = { ...plan, database: { ...plan.database, kind: 'rds-replica', method: 'detach' } } as Plan;
   expect(findLeftOutReason({ plan: replica, facts })).toBeUndefined();
@@ -89,7 +89,7 @@ test('a read replica moves with its group, whose summary names the risk and the 
   );
 });
 
-describe('a later wave', () => {
+describe('waves of a group failover', () => {
   const group = createGroup(['identity', 'mail'], ['shop']);
   const decide = (earlier: Streams, waited_s = 60, own = asked().approve()) =>
     decideWave(
@@ -99,20 +99,20 @@ describe('a later wave', () => {
     ).do;
   const ended = (outcome: 'failed' | 'succeeded') => underWay().op('operation-ended', { outcome, why: '' });
 
-  test('goes on only when each earlier application was seen to serve', () => {
+  test('a wave starts only after every earlier application is verified to serve users', () => {
     expect(decide(over())).toBe('release');
     expect(decide(underWay())).toBe('wait');
     expect(decide(ended('succeeded'))).toBe('pause');
   });
 
-  test('pauses if an earlier move fails or pauses, or none starts serving for ten minutes', () => {
+  test('a wave pauses if an earlier move fails, pauses or takes over ten minutes', () => {
     expect(decide(ended('failed'))).toBe('pause');
     expect(decide(pause(underWay(), 'scale-out'))).toBe('pause');
     expect(decide(underWay(), 590)).toBe('wait');
     expect(decide(underWay(), 601)).toBe('pause');
   });
 
-  test('observes an earlier application itself only if no verify step will report on it', () => {
+  test('a wave checks an earlier application directly only if that move ended unverified', () => {
     const own = toMember(asked().approve(), 'shop', group);
     const listEarlier = (identity: Streams) => [toMember(identity, 'identity', group), toMember(over(), 'mail', group)];
     expect(listUnverifiedApplications(own, listEarlier(pause(underWay(), 'scale-out')))).toEqual([]);
@@ -120,7 +120,7 @@ describe('a later wave', () => {
     expect(decideWave(own, listEarlier(ended('failed')), Date.parse(over().now), ['identity']).do).toBe('release');
   });
 
-  test('takes an application as moved only with all its users and its writer', () => {
+  test('an application counts as moved only when all traffic and the database writer have moved', () => {
     const isMoved = (dns: string[], region: string) => {
       const placement = placementOf({ dns });
       const writer = { known: true, value: { region, takesRemoteWrites: true }, at: placement.at } as const;
@@ -133,7 +133,7 @@ describe('a later wave', () => {
     ]);
   });
 
-  test('says in its pause what the earlier move waits for', () => {
+  test('a paused wave explains what the earlier move is waiting for', () => {
     const explain = (earlier: Streams) =>
       decideWave(
         toMember(asked().approve(), 'shop', group),
@@ -148,7 +148,7 @@ describe('a later wave', () => {
     });
   });
 
-  test('waits ten more minutes after Retry', () => {
+  test('a paused wave waits ten more minutes after Retry', () => {
     const retried = pause(asked().approve(), 'preflight', true)
       .pass(600)
       .op('step-resumed', { step: 'preflight', choice: 'retry', by: 'bo' });
@@ -166,14 +166,14 @@ test('a group member gets its own message only if it needs a separate decision',
   expect(isGroupRound(single, single.rounds[0])).toBe(false);
 });
 
-describe('commands', () => {
+describe('group names in commands', () => {
   const groups = { all: [['shop', 'blog']] };
   const parse = (text: string) => {
     const parsed = parseCommand(text, ['shop', 'blog'], groups);
     return parsed.ok ? parsed.value.command : parsed.failure;
   };
 
-  test('take a group where they take an application', () => {
+  test('promote, abort, failback, report and status accept a group name', () => {
     expect(parse('promote All home is lost')).toMatchObject({ application: 'all', reason: 'home is lost' });
     expect(parse('abort all a false alarm')).toMatchObject({ running: 'all' });
     expect(parse('failback all')).toMatchObject({ application: 'all' });
@@ -187,7 +187,7 @@ describe('commands', () => {
     expect(parse(`${command} all for now`)).toMatchObject({ code: 'group-not-taken' });
   });
 
-  test('know a group by the id of its request', () => {
+  test('finds a group by its name or by its request id', () => {
     const find = (word: string) => findGroupName({ ...config, groups }, word);
     expect(['all', 'promote-all-20261120-2314-7f3a'].map(find)).toEqual(['all', 'all']);
     expect(['shop', 'promote-shop-20261120-2314-7f3a', ''].map(find)).toEqual([undefined, undefined, undefined]);
@@ -205,7 +205,7 @@ test('a group’s summary counts a member as moved if it failed after its writer
   expect(renderFailed(underWay())).toMatch(/^FAILED.*0 of 1 application moved/s);
 });
 
-test('an application that ran in the standby already does not count as not moved', () => {
+test('a group’s summary does not count an application already in the standby as left behind', () => {
   const inStandby = { application: 'blog', wave: 1, why: '', isInStandby: true } as const;
   const renderEnd = (leftOut: GroupRequest['leftOut']): string => {
     const group = { ...createGroup(['shop']), leftOut };
@@ -215,7 +215,7 @@ test('an application that ran in the standby already does not count as not moved
   expect(renderEnd([inStandby, ...createGroup().leftOut])).toMatch(/^PARTLY MOVED.*1 of 2.*Left out: 1 \(desk\)/s);
 });
 
-test('the end of a group has its worst figures, and says once what to avoid', () => {
+test('a group’s final message shows the longest downtime and the largest data loss', () => {
   const group = { ...createGroup(['shop', 'blog']), leftOut: [] };
   const members = [toMember(over({}, { rpo_s: 54 }), 'shop', group), toMember(over(), 'blog', group)];
   const { text } = renderGroupMessage({ group, members, config, now: over().now });
@@ -224,7 +224,7 @@ test('the end of a group has its worst figures, and says once what to avoid', ()
   expect(text.match(/do not use us-east-1, and do not apply/gi)).toHaveLength(1);
 });
 
-describe('a hundred applications that need people', () => {
+describe('notifications for a group of 100 applications', () => {
   const names = Array.from({ length: 100 }, (_, nth) => `app-${nth}`);
   const group = createGroup(names.slice(0, 99), names.slice(99));
   const listNotices = (streams: Streams, count: number, notifiedKeys: readonly string[] = []) => {
@@ -234,7 +234,7 @@ describe('a hundred applications that need people', () => {
     return listGroupNotices(group, members, notifiedKeys, config);
   };
 
-  test('cause one mention after three minutes without Route 53’s API', () => {
+  test('a group mentions approvers once after Route 53’s API is unavailable for three minutes', () => {
     const step = 'switch-traffic';
     const wait = (span_s: number): Streams =>
       underWay().start(step).pass(span_s).op('step-looked', { step, says: 'no answer', waitsFor: 'route53-api' });
@@ -248,7 +248,7 @@ describe('a hundred applications that need people', () => {
     expect(renderGroupMessage({ group, members, config, now: wait(180).now }).text).toContain('Waiting for Route 53');
   });
 
-  test('cause one mention for each wave, with a line for each new address', () => {
+  test('new database endpoints are announced with one mention per wave', () => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone: true };
     const streams = underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
     const first = listNotices(streams, 2);
@@ -286,7 +286,7 @@ describe('four teams of three approvers', () => {
   const listMentions = (notices: readonly { readonly lines: readonly string[] }[]) =>
     notices.map(({ lines }) => lines[0]?.match(/(?<=<@U)\w+/g));
 
-  test('are all mentioned: in the thread, if the message has no room', () => {
+  test('approvers who do not fit in the group message are mentioned in its thread', () => {
     const view = toView(4);
     expect(renderGroupMessage(view).text.match(/<@U/g)).toHaveLength(8);
     const notices = listTeamNotices(view, getGroupStatus(view).notificationKeys);
@@ -294,12 +294,12 @@ describe('four teams of three approvers', () => {
     expect(notices[1]?.lines[0]).toContain('APPROVAL NEEDED for d.');
   });
 
-  test('get a mention of their own if they are asked after the others', () => {
+  test('a team whose approval is requested later gets a separate mention', () => {
     expect(listTeamNotices(toView(2), ['a/1', 'b/1'])).toEqual([]);
     expect(listMentions(listTeamNotices(toView(2), ['a/1']))).toEqual([['b1', 'b2', 'b3']]);
   });
 
-  test('each hear of their own new database address, also in one wave', () => {
+  test('each team is notified of its own new database endpoint', () => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone: true };
     const streams = underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
     const members = listMembers(streams, 2).map((operation) => ({ operation, op: streams.events() }));

@@ -51,7 +51,7 @@ const render = (overviews: readonly ApplicationOverview[], person: string, now =
   return renderHomeView(overviews, reader, config, now);
 };
 
-test('rows that need attention come first, each with the one button that fits', () => {
+test('the Home tab sorts applications by urgency and gives each one action button', () => {
   const rows = listRows(
     overviewOf('quiet', {}),
     overviewOf('back', AWAY, [over().operation()]),
@@ -69,7 +69,7 @@ test('rows that need attention come first, each with the one button that fits', 
   expect(replaceSlackDatesWithUtc(rows[0]?.text ?? '')).toMatch(/lost does not serve users.*Recorded \d\d:\d\d UTC/);
 });
 
-test('a row proposes neither side while the newest data is disputed', () => {
+test('the Home tab offers no failback while it is unclear which database has the newest data', () => {
   const finding = {
     checks: ['global-cluster'],
     verdict: 'fail',
@@ -95,14 +95,14 @@ test.each<[string, Scene, Partial<Placement>, string]>([
   ['Open put-back ...', { dns: [HOME] }, OUT, 'is OUT'],
   ['Details', { dns: [HOME], standby: 'failing' }, OUT, 'is OUT'],
   ['Open promote ...', { dns: [HOME], home: 'failing' }, OUT, 'is OUT'],
-])('two serving regions get the button %s: %j %j', (label, scene, pin, says) => {
+])('the Home tab shows the button "%s" for an active-active application: %j %j', (label, scene, pin, says) => {
   const both = { dns: [HOME, STANDBY], takesRemoteWrites: true, ...scene };
   const [row] = listRows(overviewOf('cart', both, [], later(30), { resolvedTo: [HOME], ...pin }));
   expect(row?.button.text.text).toBe(label);
   expect(row?.text).toContain(says);
 });
 
-test('a stale standby gets the button of the reprotect', () => {
+test('the Home tab offers a reprotect button for a stale standby', () => {
   const followUps = [
     {
       kind: 'standby',
@@ -115,13 +115,13 @@ test('a stale standby gets the button of the reprotect', () => {
   expect(listRows({ ...overviewOf('shop', {}), followUps })[0]?.button.action_id).toBe('modal:open-reprotect');
 });
 
-test('a row makes no claim about users if the watch’s record is stale', () => {
+test('the Home tab does not claim that users are served when monitoring data is stale', () => {
   const [row] = listRows(overviewOf('shop', {}, [], later(3_600)));
   expect(row?.text).toContain('no recent record of its users');
   expect(row?.text).not.toContain('serves users');
 });
 
-test('a question is shown only to the people who can answer it', () => {
+test('the Home tab shows decision buttons only to users who can make the decision', () => {
   const request = asked();
   const pause = underWay().op('step-paused', {
     step: 'scale-out',
@@ -138,7 +138,7 @@ test('a question is shown only to the people who can answer it', () => {
   expect(listActions(pause, 'ana')).toContain('retry');
 });
 
-test('an armed promote says when Muster moves by itself, and not that it waits for approvals', () => {
+test('the Home tab shows an automatic failover’s start time instead of an approval count', () => {
   const streams = asked();
   const { request, ...rest } = streams.operation();
   const terms = { ...request.terms, app: { ...shop(), armed: { veto_s: 120, maxLoss_s: 60 } } };
@@ -148,7 +148,7 @@ test('an armed promote says when Muster moves by itself, and not that it waits f
   expect(shown).not.toMatch(/\d approval/);
 });
 
-test('Slack takes the tab of 120 applications, which counts those that it leaves out', () => {
+test('the Home tab for 120 applications fits Slack’s limits and counts the omitted ones', () => {
   const view = render(
     Array.from({ length: 120 }, (_, nth) => overviewOf(`app-${nth}`, nth === 119 ? { home: 'lost' } : {})),
     'bo',
@@ -168,7 +168,7 @@ test('in a group’s failback, a later wave waits only for members that are not 
   ]);
 });
 
-test('with mode: observe, a row names the runbook, and offers neither a move nor a drill', () => {
+test('in `observe` mode, the Home tab points to the runbook instead of offering a move', () => {
   const scenes: Scene[] = [{}, { home: 'lost' }];
   for (const scene of scenes) {
     const overview = overviewOf('shop', scene);

@@ -15,7 +15,7 @@ test.each([
   ['statsu', 'status'],
   ['help promote', 'help promote'],
   ['can you help me with shop', 'help'],
-])('"%s" is answered like "%s"', (text, commandText) => {
+])('the mention "%s" runs the command "%s"', (text, commandText) => {
   expect(read(text)).toEqual({ commandText });
 });
 
@@ -24,7 +24,7 @@ test.each([
   ['failover shop', '`/dr promote shop`'],
   ['STOP!', '`/dr abort`'],
   ['good morning <!channel>', 'any other command'],
-])('the mention "%s" gets a reply that nothing was done, and to type %s', (text, command) => {
+])('the mention "%s" does nothing and tells the user to type %s', (text, command) => {
   expect(read(text).notice).toMatch(/^\*Nothing was done\./);
   expect(read(text).notice).toContain(command);
 });

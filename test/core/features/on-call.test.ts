@@ -40,7 +40,7 @@ test.each([
   ['not-served', true],
   ['at-risk', false],
   ['served', false],
-] as const)('the watch’s message for %s mentions the group: %s', (service, mentions) => {
+] as const)('whether a `%s` alert mentions the on-call group: %s', (service, mentions) => {
   const seen = { service, was: 'served', since: '2026-11-20T23:14:00.000Z', fails: [], works: [], looked: '' } as const;
   expect(FIRST.test(renderWatchMessage(withGroup, 'shop', shop(), seen).text)).toBe(mentions);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts';
 
-test('the picker keeps to Slack’s 100 options, and drops none that is down', () => {
+test('the application picker keeps applications that are down when it truncates to 100 options', () => {
   const all = Array.from({ length: 120 }, (_, nth) => `app-${nth}`);
   const [top, input] = renderPickerModal('promote', 'promote', all, ['app-119']).blocks;
   const options = input?.type === 'input' && 'options' in input.element ? input.element.options : [];

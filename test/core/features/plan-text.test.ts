@@ -31,7 +31,7 @@ test('a plan shows every call, the other methods, its hash, and how to request i
   expect(text).toContain(`Plan \`${offered[0].planHash.slice(0, 12)}\`. To ask for approval: \`/dr promote shop\`.`);
 });
 
-test('a step that changes what another application uses names that application', () => {
+test('the plan preview names another application that shares an affected cache', () => {
   const caches = [{ globalDatastore: 'ldgnf-both', home: 'both-use1', standby: 'both-usw2' }];
   const terms = { ...createTerms(config, 'promote', 'shop'), app: { ...shop, caches } };
   const told = (region?: string): string => {
@@ -54,7 +54,7 @@ test('the JSON output has the hashed plan, its steps with their calls, and its c
   ]);
 });
 
-test('a refusal says why and the next action, to people and to programs', () => {
+test('a refused plan gives the reason and the next action in both text and JSON', () => {
   const refusal = refuse('nothing-to-run', { services: 'web', region: 'us-west-2' });
   expect(formatPlanRefusal('shop', refusal)).toBe(
     `*shop: nothing can be planned now.* ${refusal.sentence} ${refusal.next}`,

@@ -43,7 +43,7 @@ test.each([
     toProgress([...BEGUN, noReturn(80), end('failed', 90)]),
     ['Open promote ...'],
   ],
-])('the alert follows the move: %s', (sentence, progress, labels) => {
+])('an outage alert shows the progress of the failover: %s', (sentence, progress, labels) => {
   const members = [{ ...toMember('shop'), progress }];
   const { text } = renderAlert(CONFIG, members);
   expect(text).toContain(sentence);
@@ -57,14 +57,14 @@ test('an alert that advises against a move keeps that advice, and offers no appr
   expect(listLabels(CONFIG, members)).toEqual([]);
 });
 
-test('an alert follows no move that ended before it, and none that was requested after the recovery', () => {
+test('an alert ignores moves that ended before the outage or were requested after the recovery', () => {
   const operation = operationWith([end('declined', 90)]);
   expect(isAnsweredBy({ ...toMember('shop'), recordedAt: later(0) }, operation)).toBe(true);
   expect(isAnsweredBy({ ...toMember('shop'), recordedAt: later(91) }, operation)).toBe(false);
   expect(isAnsweredBy({ ...toMember('shop', { service: 'served' }), recordedAt: later(0) }, operation)).toBe(false);
 });
 
-test('an outage shares no alert with a failing part, or with an outage in another region', () => {
+test('only outages in the same region are combined into one alert', () => {
   const changes = [{}, { isPartial: true }, { service: 'at-risk' }, { isAway: true }] as const;
   const keys = changes.map((change, index) => getSharingKey(toMember(`app${index}`, change)));
   expect(keys.map((key) => key === keys[0])).toEqual([true, true, false, false]);
@@ -102,14 +102,17 @@ test('a region’s alert has a row for each state, and buttons only where a move
   `);
 });
 
-test.each([1, 100])('100 applications in %i states are all named within Slack’s limits', (stateCount) => {
-  const names = Array.from({ length: 100 }, (_, index) => `${index + 100}`.padStart(40, 'a'));
-  const groups = Object.fromEntries(names.map((name, index) => [`g${index}`, [[name]]]));
-  const members = names.map((name, index) => ({ ...toMember(name), armedLine: `Reason ${index % stateCount}.` }));
-  const message = renderAlert({ ...CONFIG, groups }, members);
-  expect(message.blocks.length).toBeLessThanOrEqual(SLACK_LIMITS.messageBlocks);
-  expect(names.filter((name) => !readable(message).includes(name))).toEqual([]);
-});
+test.each([1, 100])(
+  'an alert names all 100 applications in %i different states within Slack’s limits',
+  (stateCount) => {
+    const names = Array.from({ length: 100 }, (_, index) => `${index + 100}`.padStart(40, 'a'));
+    const groups = Object.fromEntries(names.map((name, index) => [`g${index}`, [[name]]]));
+    const members = names.map((name, index) => ({ ...toMember(name), armedLine: `Reason ${index % stateCount}.` }));
+    const message = renderAlert({ ...CONFIG, groups }, members);
+    expect(message.blocks.length).toBeLessThanOrEqual(SLACK_LIMITS.messageBlocks);
+    expect(names.filter((name) => !readable(message).includes(name))).toEqual([]);
+  },
+);
 
 test('an application that joins a region’s alert notifies its approvers, unless they were already mentioned', () => {
   const applications = {
@@ -125,7 +128,7 @@ test('an application that joins a region’s alert notifies its approvers, unles
   );
 });
 
-test('the explorer reads the claim of the row that names an application', () => {
+test('readRowClaims extracts each application’s availability from a region-wide alert', () => {
   const toUsers = (scene: Parameters<typeof placementOf>[0]) => summarizeUsers(placementOf(scene));
   const users = toUsers({ home: 'lost' });
   const { blocks } = renderAlert(CONFIG, [
@@ -137,7 +140,7 @@ test('the explorer reads the claim of the row that names an application', () => 
   expect(['shop', 'shop-2', 'pay', 'users'].map(read)).toEqual(['none', 'all', 'none', undefined]);
 });
 
-test('a region’s alert does not blame permissions once its failures have left the history', () => {
+test('a region-wide alert uses a generic headline once the original failures are no longer in the history', () => {
   const members = ['shop', 'blog'].map((name) => toMember(name, { service: 'served' }));
   expect(renderAlert(CONFIG, members).text).toMatch(/^Failed checks of 2 applications in us-east-1\. /);
 });

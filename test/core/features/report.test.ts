@@ -69,7 +69,7 @@ const wordsOf = (report: OperationReport): Readonly<Record<string, string>> =>
   Object.fromEntries(buildReportSections(report).map(({ id, content }) => [id, JSON.stringify(content)]));
 
 describe('the report of an operation', () => {
-  test('has everything that an auditor asks for', () => {
+  test('the report contains every section that an auditor needs', () => {
     const streams = over({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag and its age' });
     const words = wordsOf(reported(streams, { app: withTargets(5, 30), what: 'The alarm came late' }));
     const asks: readonly (readonly [string, string])[] = [
@@ -97,7 +97,7 @@ describe('the report of an operation', () => {
     for (const [section, said] of asks) expect(words[section], section).toContain(said);
   });
 
-  test('says "not measured" instead of zero for a missing measurement', () => {
+  test('the report shows "not measured" instead of zero for a missing measurement', () => {
     const failed = underWay().pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided in time' });
     const report = reported(failed, { app: withTargets(5, 30) });
     expect(report.criteria.map(({ measured, verdict }) => [measured, verdict])).toEqual([
@@ -110,25 +110,25 @@ describe('the report of an operation', () => {
     expect(wordsOf(report)['timeline']).toContain('"Promote the database (us-west-2)","not finished","not finished"');
   });
 
-  test('can be made while the operation still runs', () => {
+  test('a report can be built while the operation is still running', () => {
     expect(wordsOf(reported(asked()))['summary']).toContain('it has not ended');
   });
 
-  test('is the same, with the same hash, for the same ledger', () => {
+  test('the same ledger always produces the same report and hash', () => {
     const first = reported(over());
     expect(reported(over())).toEqual(first);
     expect(first.contentHash).toMatch(/^[a-f0-9]{64}$/);
     expect(reported(over({}, { rto_s: 373 })).contentHash).not.toBe(first.contentHash);
   });
 
-  test('has its timeline in the order of time', () => {
+  test('the report’s timeline is in chronological order', () => {
     const times = reported(over()).timeline.map(({ at }) => at);
     expect(times.length).toBeGreaterThan(7);
     expect(times).toEqual(times.toSorted());
   });
 });
 
-describe('a bound is not shown as a measurement', () => {
+describe('upper and lower bounds in reports', () => {
   const phases = {
     since: '2026-11-20T23:14:00.000Z',
     until: '2026-11-20T23:20:12.000Z',
@@ -150,19 +150,22 @@ describe('a bound is not shown as a measurement', () => {
     [8, 60, 0.1, 'met'],
     [7, 5, 0.1, 'not proven'],
     [5, 5, 20, 'missed'],
-  ])('targets of %i min and %i s, with a lag of %f s, are %s', (rto_minutes, rpo_s, lag_s, conclusion) => {
-    const report = reported(ended(lag_s), { app: withTargets(rto_minutes, rpo_s) });
-    for (const figure of ['about 6 min 45 s', 'at most 54 s']) {
-      expect(renderReportHtml(report)).toContain(`<strong>${figure}</strong><span>${conclusion} `);
-      expect(renderReportMarkdown(report)).toContain(`| ${figure} | ${conclusion} |`);
-    }
-    expect(formatReportSummary(report, ended(lag_s).operation(), undefined)).toContain(
-      `(RTO): ${conclusion}. Data loss (RPO): ${conclusion}.`,
-    );
-    expect(report.criteria.map(({ verdict }) => verdict)).not.toContain('not proven');
-  });
+  ])(
+    'an RTO of %i min and an RPO of %i s, with %f s of lag, are reported as %s',
+    (rto_minutes, rpo_s, lag_s, conclusion) => {
+      const report = reported(ended(lag_s), { app: withTargets(rto_minutes, rpo_s) });
+      for (const figure of ['about 6 min 45 s', 'at most 54 s']) {
+        expect(renderReportHtml(report)).toContain(`<strong>${figure}</strong><span>${conclusion} `);
+        expect(renderReportMarkdown(report)).toContain(`| ${figure} | ${conclusion} |`);
+      }
+      expect(formatReportSummary(report, ended(lag_s).operation(), undefined)).toContain(
+        `(RTO): ${conclusion}. Data loss (RPO): ${conclusion}.`,
+      );
+      expect(report.criteria.map(({ verdict }) => verdict)).not.toContain('not proven');
+    },
+  );
 
-  test('the report of version 4 keeps its content and the hash of it, and is rendered with its bounds', () => {
+  test('a version 4 report is rendered with bounds without changing its content or hash', () => {
     const report = reported(over({}, { rpo_s: 53.2 }), {
       v: 4,
       app: withTargets(10, 5),
@@ -183,14 +186,14 @@ describe('a bound is not shown as a measurement', () => {
   });
 });
 
-test('Markdown keeps times and ARNs searchable, and has no row for a step that was not needed', () => {
+test('the Markdown report leaves times and ARNs unescaped and omits unneeded steps', () => {
   const streams = underWay().done('promote-caches', 'there is no cache', 'not-needed');
   const markdown = renderReportMarkdown(reported(streams, { what: '03:04:50 arn:aws:iam::1:role/x :fire:' }));
   expect(markdown).toContain('03:04:50 arn:aws:iam::1:role/x \\:fire:');
   expect(markdown).not.toContain('not needed');
 });
 
-describe('text that people wrote', () => {
+describe('user input in reports', () => {
   const hostile = [
     '<script>alert(1)</script>',
     '"><img src=x onerror=alert(1)>',
@@ -213,26 +216,26 @@ describe('text that people wrote', () => {
   };
   const tags = (html: string): readonly string[] => html.match(/<\/?[a-z!][^\s>]*/gi) ?? [];
 
-  test.each(hostile)('%j is text in the page: it adds no tag and ends no attribute', (words) => {
+  test.each(hostile)('the HTML report escapes the user input %j', (words) => {
     const page = renderReportHtml(saying(words));
     expect(tags(page)).toEqual(tags(renderReportHtml(saying('harmless'))));
     expect(page).not.toMatch(/<[^>]*\son(error|load)=/);
   });
 
-  test.each(hostile)('%j is text in Markdown: it adds no column, no heading and no link', (words) => {
+  test.each(hostile)('the Markdown report escapes the user input %j', (words) => {
     const shape = (markdown: string): readonly string[] =>
       markdown.split('\n').map((line) => `${/^[- |]*#/.test(line)} ${line.replace(/\\./g, '').replace(/[^|]/g, '')}`);
     expect(shape(renderReportMarkdown(saying(words)))).toEqual(shape(renderReportMarkdown(saying('harmless'))));
     expect(renderReportMarkdown(saying(words))).not.toMatch(/(?<!\\)\]\(/);
   });
 
-  test('no document passes a control character to the terminal', () => {
+  test('reports strip control characters from user input', () => {
     const report = saying('red\u001b[31m \u009b2J \u0007');
     for (const text of [renderReportMarkdown(report), renderReportHtml(report)])
       expect(text).not.toMatch(/[^\P{Cc}\n]/u);
   });
 
-  test.each(hostile)('%j mentions no one in Slack', (words) => {
+  test.each(hostile)('the user input %j cannot mention anyone in a report’s Slack summary', (words) => {
     expect(formatReportSummary(saying(words), asked().operation(), undefined)).not.toMatch(/<(?!!date\^)[!@#a-z]/i);
   });
 });
@@ -241,12 +244,12 @@ describe('the HTML report', () => {
   const past = [run('2026-05-01', 460), run('2026-08-01', null), run('2026-11-20', 284)];
   const page = renderReportHtml(reported(over(), { past }));
 
-  test('loads no external resources', () => {
+  test('the HTML report loads no external resources', () => {
     expect(page).toContain('default-src &#39;none&#39;');
     expect(page).not.toMatch(/<script|<link|<img|url\(|@import|https?:\/\//);
   });
 
-  test('says in words what its charts show', () => {
+  test('the HTML report has a text description of each chart', () => {
     expect(page).toContain(
       '2026-05-01 LIVE DRILL about 7 min 40 s of 5 min; 2026-08-01 LIVE DRILL not measured of 5 min',
     );
@@ -255,7 +258,7 @@ describe('the HTML report', () => {
     expect(page).toMatch(/<text x="0"[^>]*>Promote the database<\/text><text class="took"[^>]*>3 min 20 s<\/text>/);
   });
 
-  test('draws every bar within its chart, however short or long the operation', () => {
+  test('chart bars stay within bounds for very short and very long operations', () => {
     for (const wait_s of [1, 90, 86_400]) {
       const drawn = renderReportHtml(reported(asked().pass(wait_s).approve()));
       const places = [...drawn.matchAll(/<rect class="bar[^>]* x="([\d.]+)%"[^>]* width="([\d.]+)%"/g)];

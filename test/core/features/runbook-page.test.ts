@@ -22,11 +22,11 @@ test.each([
   ['planned', ['orders'], ['start web', 'stop orders', 'start orders']],
   ['planned', ['web', 'orders'], ['stop web', 'stop orders', 'start web', 'start orders']],
   ['forced', ['orders'], ['stop web', 'stop orders', 'start web', 'start orders']],
-])('by hand, %s: the workers %j start only after home’s have stopped', (mode, workers, changes) => {
+])('the %s runbook stops the workers %j at home before starting them in the standby', (mode, workers, changes) => {
   expect(listCountChanges(withWorkers(workers), mode)).toEqual(changes);
 });
 
-test('a take-out by hand scales home out before it pins, and leaves the workers alone', () => {
+test('the runbook scales home out before taking the standby out of rotation', () => {
   const app = withWorkers(['orders']);
   const traffic = { ...recordTraffic(app.traffic), standbyCheckId: 'check-1' };
   const sections = renderRunbookPage('shop', { ...app, serves: 'both', traffic }).split(/^## /m);
@@ -37,7 +37,7 @@ test('a take-out by hand scales home out before it pins, and leaves the workers 
   expect(section).not.toContain('orders');
 });
 
-test('a planned move of workers alone has no empty scale-out', () => {
+test('the planned runbook omits the scale-out step when every service is a worker', () => {
   const page = renderRunbookPage('shop', withWorkers(['web', 'orders']));
   expect(page.slice(page.indexOf('## By hand, planned'))).not.toContain('Scale out');
 });

@@ -40,6 +40,6 @@ test.each([
   expect(find(scenes, reported)).toBeUndefined();
 });
 
-test('the alert about a spreading outage waits until Slack has accepted the alert that it replaces', () => {
+test('an escalated outage alert waits until the previous alert is posted to Slack', () => {
   expect(find([DOWN], {}, false)).toBeUndefined();
 });

@@ -11,7 +11,7 @@ const fleet = (count: number, bad = 0): readonly ApplicationStatus[] =>
   Array.from({ length: count }, (_, n) => ({ ...(n < bad ? lost : ready), application: `app-${n}` }));
 const bullets = (text: string): number => text.split('\n').filter((line) => line.startsWith('• ')).length;
 
-test('26 applications fit on one page, with the answer first', () => {
+test('the status of 26 applications fits on one page and starts with a summary', () => {
   const text = formatStatusList(fleet(26, 1));
   expect(text).toMatch(
     /^\*26 applications: 1 needs attention, 25 ready to promote\*\n• :warning: \*app-0 does not serve users\.\* us-east-1 does not answer/,
@@ -29,7 +29,7 @@ test('100 applications are split evenly into pages, and each says how to get the
   expect(formatStatusList(fleet(100, 2), 9)).toBe(pages[3]);
 });
 
-test.each([26, 100])('each status page for %i lost homes stays readable and within Slack’s limits', (count) => {
+test.each([26, 100])('status pages list all %i failed applications within Slack’s size limit', (count) => {
   const seen = new Set<string>();
   for (let page = 1; page <= count; page += 1) {
     const text = formatStatusList(fleet(count, count), page);

@@ -38,7 +38,7 @@ test('unchecked parts are shown as unchecked, and not as healthy', () => {
   expect(words).not.toContain('Newest alert');
 });
 
-test('the planned day of the next drill, and late findings, stand beside its due date', () => {
+test('status shows the next drill’s due date, its scheduled date and overdue findings', () => {
   const drills = events(
     { type: 'reminder-begun', data: { after: null, on: '2026-11-10', about: ['rehearsal:first'], person: 'ana' } },
     { type: 'rehearsal-planned', data: { after: null, on: '2026-11-23' } },
@@ -87,7 +87,7 @@ test('the standby’s worst finding is shown, with the number of the others', ()
   );
 });
 
-test('the last result of the watch is shown with what failed', () => {
+test('status shows the latest alert and the checks that failed', () => {
   const lastAvailabilityChange = {
     service: 'not-served',
     was: 'served',
@@ -101,7 +101,7 @@ test('the last result of the watch is shown with what failed', () => {
   );
 });
 
-test('name servers that agree are one entry; silent servers and unknown schedules are named', () => {
+test('status merges identical DNS answers and names the lookups that timed out', () => {
   const of = (server: string, kind: 'resolver' | 'name-server', why: string | null = null) => ({
     server,
     kind,
@@ -124,13 +124,13 @@ test('name servers that agree are one entry; silent servers and unknown schedule
   expect(read({ details: { ...closer, homeSchedules: known([]) } })).not.toContain('scheduled');
 });
 
-test('without the ledger, no application is called ready: an operation may be running', () => {
+test('status reports an application as not ready when the ledger is unreadable', () => {
   const given = { scene: { verdict: 'healthy' }, ledgerError: 'no answer in 1.9 s' } as const;
   expect(statusOf(given).state).toBe('not-ready');
   expect(read(given)).toMatch(/\n\*Muster could not read its ledger\* \(no answer in 1\.9 s\), so an operation may be/);
 });
 
-test('a failure that concerns only arming is a warning, and hides no other failure', () => {
+test('status shows a finding that blocks only automatic failover as a warning', () => {
   const arming = {
     checks: [],
     verdict: 'fail',
@@ -155,7 +155,7 @@ test.each([
   [{ id: 'armed x', verdict: 'fail', checks: ['armed'], key: 'listener' }, 'on hold: it is closed (listener)'],
   [{ id: 'x', verdict: 'unknown', checks: ['kms-keys'] }, 'on hold: the check kms-keys has no answer'],
   [{ id: 'x', verdict: 'unknown', checks: ['web-acls'] }, 'Muster promotes it by itself'],
-] as const)('an armed application with the finding %j reads "%s"', (finding, text) => {
+] as const)('with the finding %j, the automatic failover status reads "%s"', (finding, text) => {
   const armed = armApplication(config, 'shop');
   const findings = [{ ...finding, what: 'it is closed', fix: '', since: AT }];
   const records = { ...NOTHING, readiness: { ...EMPTY_READINESS, findings }, readinessCheckedAt: AT };

@@ -23,7 +23,7 @@ describe('the self-test line of /dr status', () => {
     ],
     ['failed ever since', [ended(1, 'failed', 'no way'), ended(25, 'failed')], /FAILED.*no way.*none of the last few/],
     ['fixed since', [ended(1, 'succeeded'), ended(25, 'failed')], /passed/],
-  ])('%s', (_, recent, line) => {
+  ])('status summarizes the self-test history: %s', (_, recent, line) => {
     expect(formatSelfTestLine(buildSelfTestStatus(recent, NOW, null))).toMatch(line);
   });
 });

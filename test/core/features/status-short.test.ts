@@ -29,7 +29,7 @@ test('the short status of a healthy application has the verdict, the cost of a m
   ]);
 });
 
-test('an outage comes first, with the loss in one figure', () => {
+test('the short status starts with the outage and states the data loss once', () => {
   const words = read();
   expect(words).toMatch(/^\*shop does not serve users\.\*\nus-east-1 does not answer/);
   expect(words.match(/1 min 38 s/g)).toHaveLength(1);
@@ -90,7 +90,7 @@ test('the short status says that a moved application serves users only if that w
   expect(words).toMatch(/^\*Muster cannot tell whether shop serves users\.\*\n.*shop was moved to us-west-2/);
 });
 
-test('the second check has only what is new: the verdict, and the cost of a move', () => {
+test('a status recheck repeats only the verdict and the cost of a promote', () => {
   const lost = statusOf({}, config);
   expect(formatRecheckedStatus(lost, { ...lost, home: { ...lost.home, isUnconfirmed: true } })).toMatch(
     /^Checked again\. us-east-1 does not answer\. shop is ready to promote to us-west-2\..*\n\*If you promote now:\* at most [^\n]*$/,
@@ -105,7 +105,7 @@ const answer = (status: ApplicationStatus, earlier?: ApplicationStatus) =>
     earlier,
   );
 
-test('the second check of a home that users have left is posted only if it finds something new', () => {
+test('after a failover, a status recheck is posted only if the home region’s state changed', () => {
   const firstCheck = { ...away({}), home: { ...away({}).home, isUnconfirmed: true } } as const;
   expect(answer(away({}), firstCheck).updateText).toBe('');
   expect(answer(away(HEALTHY), firstCheck).updateText).toBe('Checked again. us-east-1 is healthy.');
@@ -117,13 +117,13 @@ test.each<[string, () => ApplicationStatus, string]>([
   ['a move under way', () => statusOf({ recent: [underWay().operation()] }, config), 'Details'],
   ['a lost home that users have left', () => away({}), 'Details'],
   ['a home that is back', () => away(HEALTHY), 'Open failback ...'],
-])('the status offers the fitting first button for %s', (_, getStatus, label) => {
+])('status offers the appropriate first button for %s', (_, getStatus, label) => {
   const { buttons = [], text } = answer(getStatus());
   expect([buttons[0]?.text.text, buttons.at(-1)?.text.text]).toEqual([label, 'Share in the channel']);
   expect(text).toMatch(/\nAll facts: `\/dr status shop details`$/);
 });
 
-test('the status gives the age of a lag that CloudWatch no longer measures', () => {
+test('status shows the age of an outdated replication lag measurement', () => {
   expect(read({ scene: { lag: { lag_ms: 138, age_s: 1_560 } } })).toContain('replica 138 ms behind 26 min ago');
 });
 
@@ -146,7 +146,7 @@ test('during a reprotect, the status offers a promote only if home is lost', () 
   expect(answer(quiet).buttons?.[0]?.text.text).toBe('Open the request ...');
 });
 
-test('an application is still away during a reprotect of its home', () => {
+test('status still shows an application as failed over while its home database is rebuilt', () => {
   const scene = { ...HEALTHY, writer: 'standby', traffic: 'standby' } as const;
   const status = statusOf({ scene, recent: [reprotect('us-east-1'), over().operation()] }, config);
   expect(status.awaySince).toBe(away(HEALTHY).awaySince);

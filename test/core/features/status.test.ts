@@ -14,7 +14,7 @@ const read = (given: StatusScene = {}): string =>
 const first = (given: StatusScene = {}): readonly string[] => read(given).split('\n').slice(0, 2);
 
 describe('the top of the status', () => {
-  test('says which region serves, and that everything is ready', () => {
+  test('a healthy status names the serving region and says the application is ready to promote', () => {
     expect(first({ scene: HEALTHY })).toEqual([
       '*shop serves users from us-east-1,* its home.',
       'us-east-1 is healthy. shop is ready to promote to us-west-2.',
@@ -24,7 +24,7 @@ describe('the top of the status', () => {
     );
   });
 
-  test('begins with the effect on users if home is lost', () => {
+  test('status starts with the effect on users when the home region is down', () => {
     expect(first()).toEqual([
       '*shop does not serve users.*',
       'us-east-1 does not answer. shop is ready to promote to us-west-2. Users are sent to us-east-1.',
@@ -35,14 +35,14 @@ describe('the top of the status', () => {
     );
   });
 
-  test('asks for a test write if the health endpoint passes and AWS’s APIs fail', () => {
+  test('status suggests a test write when the health endpoint passes but AWS APIs fail', () => {
     const parts = { controlPlane: 'lost', database: 'unknown', capacity: 'unknown' } as const;
     expect(first({ scene: { parts } })[1]).toMatch(
       /^Parts of us-east-1 fail\. Try a write yourself before you move\. \*shop is NOT ready to promote:\* Users could not follow/,
     );
   });
 
-  test('says NOT ready, and why; the next action stands below it', () => {
+  test('a NOT ready status gives the reason and the next action', () => {
     const blind: Topology = { ...topologyOf(HEALTHY), database: unknown('no answer in 1.7 s') };
     const words = read({ topology: blind });
     expect(words).toMatch(
@@ -52,7 +52,7 @@ describe('the top of the status', () => {
     expect(words).toContain('*Replication:* lag unknown: no answer in 1.7 s.');
   });
 
-  test('names what is under way, who asked for it and when, and leads to its message', () => {
+  test('status names the running operation and its requester, and links to its message', () => {
     const streams = asked().pass(240);
     const at = streams.now;
     const topology = { ...topologyOf(HEALTHY), at };
@@ -61,7 +61,7 @@ describe('the top of the status', () => {
     );
   });
 
-  test('after a promote gives its time, says that there is no standby, and claims no catch-up of a lost region', () => {
+  test('status after a forced promote shows when it happened and that there is no standby', () => {
     const moved = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
     moved.op('fence-observed', { fence: 'fenced', detail: 'nothing runs in us-east-1' });
     const scene: Scene = { writer: 'standby', traffic: 'standby' };
@@ -80,24 +80,24 @@ describe('the top of the status', () => {
   });
 });
 
-describe('a home that users have left', () => {
+describe('the home region’s status after a failover', () => {
   const works: readonly Probe[] = [{ part: 'controlPlane', what: 'RDS', result: 'ok', detail: 'answers' }];
   const saidOf = (result: Probe['result'], traffic: 'home' | 'standby'): string => {
     const probes = [...works, { part: 'frontDoor', what: 'application', result, detail: 'HTTP 503' } as const];
     return read({ scene: { writer: 'standby', traffic, probes }, recent: [over().operation()] });
   };
-  test('was stopped on purpose, which is no failure', () => {
+  test('status shows a fenced home region as stopped on purpose, not as failed', () => {
     const words = saidOf('fenced', 'standby');
     expect(words).toContain('• *Stopped on purpose in us-east-1:* application: fenced (HTTP 503).');
     expect(words).not.toMatch(/Failed in|Unknown in|users get/);
   });
-  test('has failures that affect no user', () => {
+  test('status says that users get errors only if traffic goes to the failing region', () => {
     expect(saidOf('failing', 'standby')).toMatch(/Failed in us-east-1:\* the application answers with errors/);
     expect(saidOf('failing', 'home')).toMatch(/Failed in us-east-1:\* users get errors/);
   });
 });
 
-test('a home that Muster has opened for its users is no alarm', () => {
+test('status raises no fence warning when Muster deliberately keeps the home region open to users', () => {
   const open = underWay().op('fence-observed', { fence: 'unknown', detail: 'users', isOpenForUsers: true });
   const recent = [open.pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided' }).operation()];
   expect(read({ recent })).toContain('Home us-east-1 is open to users');
@@ -106,7 +106,7 @@ test('a home that Muster has opened for its users is no alarm', () => {
   expect(statusOf({ recent }).state).not.toBe('unfenced');
 });
 
-test('a home without its fence comes first, after any operation, with the way to end the fence', () => {
+test('status shows the home region’s fence and the `/dr unfence` command until the fence is lifted', () => {
   const failed = underWay().pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided in time' });
   const recent = () => [failed.operation()];
   expect(read({ recent: recent() })).toMatch(
@@ -144,7 +144,7 @@ test('an application without a database or services can be ready too', () => {
   expect(formatStatusDetails(status)).toContain('*Database:* none.');
 });
 
-test('suspended scaling and scheduled capacity stand beside the services', () => {
+test('status lists suspended scaling and scheduled actions with the services', () => {
   const seen = topologyOf(HEALTHY);
   const standbyServices = seen.standbyServices.map((one) =>
     one.known && one.value.name === 'web' ? known({ ...one.value, suspended: ['DynamicScalingInSuspended'] }) : one,
@@ -155,7 +155,7 @@ test('suspended scaling and scheduled capacity stand beside the services', () =>
   );
 });
 
-test('text from other people cannot become markup', () => {
+test('status escapes Slack markup in error text', () => {
   const topology = { ...topologyOf(HEALTHY), database: unknown('<!channel> `x`') };
   expect(formatStatusDetails(statusOf({ topology }))).not.toContain('<!channel>');
 });

@@ -28,7 +28,7 @@ const words = ({ text }: Html): string =>
     .replaceAll('\ufeff', '');
 
 describe.each(TYPED)('%s', (typed) => {
-  test('is the same in Slack, a terminal and a report', () => {
+  test('user input reads the same in Slack, a terminal and a report', () => {
     const said = `*Why:* ${quoteText(typed)}`;
     expect(words(mrkdwn(said, READER))).toBe(`Why: ${typed.replaceAll('`', "'")}`);
     expect(toTerminalText(said, false)).toBe(`Why: ${typed}`);
@@ -36,11 +36,11 @@ describe.each(TYPED)('%s', (typed) => {
   });
 });
 
-test('marks that turn the direction of what follows are not shown', () => {
+test('quoteText strips Unicode bidirectional control characters', () => {
   expect(quoteText('restore \u202egnp.exe\u202c now')).toBe('restore gnp.exe now');
 });
 
-test('links arrive from Slack as they were typed', () => {
+test('links in a Slack command are restored to the text that the user typed', () => {
   const text =
     'lock shop see <https://a.example/x?a=1&amp;b=2>, <http://b.example|b.example> and <mailto:a@b.example|a@b.example>';
   const body = new URLSearchParams({ command: '/dr', text }).toString();

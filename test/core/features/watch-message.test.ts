@@ -28,7 +28,7 @@ const listEvidenceLines = (change: AvailabilityChange, worstChange?: Availabilit
 const BOTH = { dns: [HOME, STANDBY], writer: 'none' } as const;
 const partlyDown = toChange('not-served', { ...BOTH, home: 'lost', users: 'ok' });
 
-test('an alert about two regions says in which one each part is', () => {
+test('an alert about two regions names the region of each component', () => {
   expect(listEvidenceLines(partlyDown)).toMatchInlineSnapshot(`
     [
       "*Failed:* application, ECS (web) in us-east-1: silent",
@@ -37,7 +37,7 @@ test('an alert about two regions says in which one each part is', () => {
   `);
 });
 
-test('the recovery message about two regions says in which one each part is', () => {
+test('a recovery message about two regions names the region of each component', () => {
   expect(listEvidenceLines(toChange('served', BOTH), partlyDown)).toMatchInlineSnapshot(`
     [
       "*Works:* users; in us-east-1: application, ECS (web); in us-west-2: application, ECS (web)",
@@ -56,7 +56,7 @@ test('a message about one region names it only in its headline', () => {
 });
 
 test.each(['not-served', 'at-risk'] as const)(
-  'an outage of some users (%s) is not called down afterwards',
+  'the recovery message describes a partial outage (%s) as affecting some users',
   (service) => {
     const lines = listEvidenceLines(toChange('served', BOTH), { ...partlyDown, service, isPartial: true });
     expect(lines.at(-1)).toMatch(/^\*Before:\* shop failed for some users from 23:14 UTC/);
@@ -87,17 +87,20 @@ test.each<[string, Scene, string]>([
   [STANDBY, { dns: [STANDBY], writer: STANDBY, standby: 'failing', home: 'lost' }, HOME],
   [STANDBY, { dns: [STANDBY], writer: STANDBY, standby: 'failing', home: 'api-silent' }, HOME],
   [HOME, { home: 'failing', standby: 'lost' }, STANDBY],
-])('in %s, neither the alert nor the page about %j advises a move to %s', (intendedRegion, scene, silentRegion) => {
-  const placement = placementOf(scene);
-  const evidence = collectWatchEvidence(placement, shop(), intendedRegion);
-  const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
-  const alert = readable(renderWatchMessage(config(), 'shop', shop(), change));
-  const page = formatOutagePagerText('shop', change, shop()) + formatGroupPagerLine('all', change, shop());
-  for (const text of [alert, page]) {
-    expect(text).toContain(`Do not move shop to ${silentRegion} now: it does not answer.`);
-    expect(text).not.toMatch(/promote|failback/);
-  }
-});
+])(
+  'for an application in %s with the state %j, alerts advise against moving to unreachable %s',
+  (intendedRegion, scene, silentRegion) => {
+    const placement = placementOf(scene);
+    const evidence = collectWatchEvidence(placement, shop(), intendedRegion);
+    const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
+    const alert = readable(renderWatchMessage(config(), 'shop', shop(), change));
+    const page = formatOutagePagerText('shop', change, shop()) + formatGroupPagerLine('all', change, shop());
+    for (const text of [alert, page]) {
+      expect(text).toContain(`Do not move shop to ${silentRegion} now: it does not answer.`);
+      expect(text).not.toMatch(/promote|failback/);
+    }
+  },
+);
 
 test.each(['silent', 'api-silent'] as const)(
   'the alert keeps the promote button if part of the standby answers (%s)',
@@ -121,7 +124,7 @@ test.each<['ok' | 'failing', boolean]>([
   }
 });
 
-test('a standby whose load balancer was not seen to answer is not said to work', () => {
+test('the pager text advises a failback when the standby’s load balancer was not confirmed healthy', () => {
   const scene: Scene = { dns: [], users: 'silent', writer: STANDBY };
   const placement = placementOf(scene);
   const evidence = collectWatchEvidence(placement, shop(), STANDBY);
@@ -130,13 +133,13 @@ test('a standby whose load balancer was not seen to answer is not said to work',
   expect(formatOutagePagerText('shop', change, shop())).toContain('/dr failback shop');
 });
 
-test('an alert about a partial outage records the claim of its headline, even if the last check passed', () => {
+test('a partial outage alert says that only some users can write, although the last check passed', () => {
   const change = { ...toChange('at-risk', {}), users: summarizeUsers(placementOf()), isPartial: true } as const;
   const { blocks } = renderWatchMessage(config(), 'shop', shop(), change);
   expect(readMessageClaims(blocks).users?.canWrite).toBe('some');
 });
 
-test('failed checks have one line for each result, whatever their time limits', () => {
+test('an alert groups failed checks by result, ignoring their different timeouts', () => {
   const silent = ['RDS', 'ECS (web)', 'ECS (orders)'].map((part) => `${part} in ${HOME}: no answer in 3 s`);
   const fails = ['users at shop.example.com: HTTP 503', 'application at a.example.com: no answer', ...silent];
   expect(readable(renderWatchMessage(config(), 'shop', shop(), { ...partlyDown, fails, works: [] }))).toContain(

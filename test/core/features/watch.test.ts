@@ -31,7 +31,7 @@ test('a detached standby is reported as broken replication, not as failing write
   expect(listFailures({ writer: STANDBY })).toEqual([`writes in ${HOME}: the database’s writer is in ${STANDBY}`]);
 });
 
-describe('an inconclusive check of the watch', () => {
+describe('inconclusive availability checks', () => {
   const DOWN: Scene = { home: 'lost', dns: [STANDBY] };
   const UNKNOWN: Scene = { ...DOWN, writer: 'unknown' };
   /** The earlier run was a minute before. */
@@ -51,15 +51,15 @@ describe('an inconclusive check of the watch', () => {
     ['does not join two failed probes', 'served', { home: 'failing' }, [{ home: 'failing' }, { writer: 'unknown' }]],
     ['does not continue an outage that users have left', 'served', DOWN, [DOWN, { writer: 'unknown' }]],
     ['does not continue an outage after a recovery', 'served', DOWN, [DOWN, {}, UNKNOWN]],
-  ])('%s', (_, expected, earlier, run) => {
+  ])('an inconclusive availability check %s', (_, expected, earlier, run) => {
     expect(evaluateLast(earlier, run)).toBe(expected);
   });
 });
 
-describe('the availability that one check shows', () => {
+describe('evaluateAvailability', () => {
   test.each<[string, Availability | undefined, Scene, string]>([
     ['that all is well', 'served', {}, HOME],
-    ['nothing against an API that is throttled', undefined, { home: 'api-throttled' }, HOME],
+    ['no result when an API is throttled', undefined, { home: 'api-throttled' }, HOME],
     ['that a silent API is a risk', 'at-risk', { home: 'api-silent' }, HOME],
     [
       'that users are served through a CDN that stands before a silent home',
@@ -71,16 +71,21 @@ describe('the availability that one check shows', () => {
     ['that users are not served if both ways answer 503', 'not-served', { home: 'failing' }, HOME],
     ['that users are not served if the region is lost', 'not-served', { home: 'lost' }, HOME],
     ['that users whom Route 53 has moved cannot write', 'not-served', { home: 'lost', dns: [STANDBY] }, HOME],
-    ['that they can without a database', 'at-risk', { home: 'lost', dns: [STANDBY], writer: 'none' }, HOME],
-    ['nothing against a lost home that was left', 'served', { ...AWAY, home: 'lost' }, STANDBY],
+    [
+      'only a risk after a DNS failover without a database',
+      'at-risk',
+      { home: 'lost', dns: [STANDBY], writer: 'none' },
+      HOME,
+    ],
+    ['no outage after a failover from a lost home region', 'served', { ...AWAY, home: 'lost' }, STANDBY],
     ['that the standby fails its users', 'not-served', { ...AWAY, standby: 'failing' }, STANDBY],
     ['nothing if no resolver answers', undefined, { dns: 'unknown' }, HOME],
-  ])('%s', (_, service, scene, region) => {
+  ])('a single availability check shows %s', (_, service, scene, region) => {
     expect(evaluateAvailability(placementOf(scene), shop(), region)).toBe(service);
   });
 });
 
-test('an alert is about the applications that it names, and no other', () => {
+test('an incoming alarm or incident matches only the applications that it is configured for', () => {
   const fleet = config();
   const { shop, blog } = fleet.applications;
   if (shop === undefined || blog === undefined) throw new Error('both are there');
@@ -115,22 +120,22 @@ function judged(
 describe('the availability that the watch reports after several checks', () => {
   const [ok, risk, down] = AVAILABILITIES;
   test.each<[string, Availability, readonly Availability[], Availability, number]>([
-    ['nothing while all is well, after one look', ok, [ok, ok, ok, ok, ok], ok, 1],
-    ['of a region that is lost after five looks', ok, [down, down, down, down, down], down, 5],
-    ['nothing of a burst', ok, [down, down, ok, ok, ok], ok, 4],
-    ['nothing of what is over by the last look', ok, [down, down, down, down, ok], ok, 5],
-    ['of an outage with one lucky answer', ok, [down, ok, down, down, down], down, 5],
-    ['the mildest that four looks agree on', ok, [down, risk, risk, down, down], risk, 5],
-    ['nothing worse than the last look', ok, [down, down, down, down, risk], risk, 5],
-    ['that it is worse than they were told', risk, [down, down, down, down, down], down, 5],
-    ['nothing of a home that comes and goes', down, [ok, ok, ok, down, ok], down, 4],
-    ['that all is well when every look says so', down, [ok, ok, ok, ok, ok], ok, 5],
-    ['the worst of looks that are all better', down, [ok, risk, ok, ok, ok], risk, 5],
-  ])('%s', (_, told, looks, said, after) => {
+    ['no change after one healthy check', ok, [ok, ok, ok, ok, ok], ok, 1],
+    ['an outage after five failed checks', ok, [down, down, down, down, down], down, 5],
+    ['no outage for a short burst of errors', ok, [down, down, ok, ok, ok], ok, 4],
+    ['no outage if the last check passes', ok, [down, down, down, down, ok], ok, 5],
+    ['an outage despite one passing check', ok, [down, ok, down, down, down], down, 5],
+    ['only the severity that four checks agree on', ok, [down, risk, risk, down, down], risk, 5],
+    ['nothing worse than the last check', ok, [down, down, down, down, risk], risk, 5],
+    ['an escalation from at risk to an outage', risk, [down, down, down, down, down], down, 5],
+    ['no recovery for a flapping region', down, [ok, ok, ok, down, ok], down, 4],
+    ['a recovery when all five checks pass', down, [ok, ok, ok, ok, ok], ok, 5],
+    ['the worst of five improved checks', down, [ok, risk, ok, ok, ok], risk, 5],
+  ])('the availability monitor reports %s', (_, told, looks, said, after) => {
     expect(judged(told, looks)).toEqual({ said, after });
   });
 
-  test('any five checks give a result, and no result rests on fewer than four', () => {
+  test('the reported availability changes only when at least four of five checks agree', () => {
     const service = fc.constantFrom(...AVAILABILITIES);
     fc.assert(
       fc.property(
@@ -149,7 +154,7 @@ describe('the availability that the watch reports after several checks', () => {
   });
 });
 
-describe('a change of availability is posted', () => {
+describe('availability alerts', () => {
   const at = (minute: number): string => new Date(Date.parse('2026-11-20T03:00:00Z') + minute * 60_000).toISOString();
   const evidence = { fails: [], works: [], looked: '' };
   const changed = (minute: number, service: Availability, was: Availability): LedgerEvent =>
@@ -162,32 +167,32 @@ describe('a change of availability is posted', () => {
   const change = (service: Availability) => ({ ...evidence, service, was: 'served' as const, since: at(0) });
   const outage = [changed(0, 'not-served', 'served'), told(0, 'not-served')];
 
-  test('the first time in the channel, and again after a quarter of an hour', () => {
+  test('an outage is posted to the channel when no alert was posted in the last 15 minutes', () => {
     expect(chooseWatchMessageDestination(change('not-served'), [], now(0))).toBe('channel');
     expect(chooseWatchMessageDestination(change('not-served'), outage, now(20))).toBe('channel');
   });
-  test('in the thread while home is flapping', () => {
+  test('availability changes are posted in the thread while the home region is flapping', () => {
     expect(chooseWatchMessageDestination(change('served'), outage, now(5))).toMatchObject({ ts: '1.1' });
     expect(chooseWatchMessageDestination(change('not-served'), outage, now(10))).toMatchObject({ ts: '1.1' });
   });
-  test('in the channel if it is worse than the last report', () => {
+  test('an availability change is posted to the channel when it is worse than the last alert', () => {
     const risk = [changed(0, 'at-risk', 'served'), told(0, 'at-risk')];
     expect(chooseWatchMessageDestination(change('not-served'), risk, now(5))).toBe('channel');
   });
-  test('later if Slack refused it, with no time limit for an outage', () => {
+  test('an unposted outage alert stays pending, while an unposted at-risk alert expires', () => {
     expect(findUnpostedWatchEvent(outage, now(1))).toBeUndefined();
     expect(findUnpostedWatchEvent(outage.slice(0, 1), now(1))).toMatchObject({ service: 'not-served' });
     expect(findUnpostedWatchEvent(outage.slice(0, 1), now(11))).toMatchObject({ service: 'not-served' });
     expect(findUnpostedWatchEvent([changed(0, 'at-risk', 'served')], now(11))).toBeUndefined();
   });
-  test('in the channel again if the message of a move has said since that users are served', () => {
+  test('an outage after a successful move is posted to the channel as a new alert', () => {
     expect(getBelievedAvailability(outage, { isDown: false }, 'not-served')).toBe('served');
     expect(getBelievedAvailability(outage, { isDown: true }, 'not-served')).toBe('not-served');
     expect(chooseWatchMessageDestination({ ...change('not-served'), isAfterMove: true }, outage, now(5))).toBe(
       'channel',
     );
   });
-  test('and an ongoing outage is dated from its first failed check', () => {
+  test('an ongoing outage is dated from its first failed check', () => {
     expect(findDetectedOutage(outage, at(5))).toEqual({ since: at(-1), notifiedAt: at(0) });
     expect(findDetectedOutage([...outage, changed(3, 'served', 'not-served')], at(5))).toBeUndefined();
     expect(findDetectedOutage(outage, at(-3))).toBeUndefined();

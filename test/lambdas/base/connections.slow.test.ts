@@ -47,7 +47,7 @@ test('clients share a connection within an invocation, and never with the next o
   expect(countConnections()).toBe(2);
 });
 
-test('fetch keeps no connection, and sends the headers that it was given', async () => {
+test('fetchAndClose sends the given headers and opens a new connection for each request', async () => {
   const { url, countConnections } = await serve(({ headers }, response) => response.end(headers['authorization']));
   for (const _ of [1, 2, 3]) {
     expect(await (await fetchAndClose(url, { headers: { Authorization: 'Bearer x' } })).text()).toBe('Bearer x');
@@ -56,7 +56,7 @@ test('fetch keeps no connection, and sends the headers that it was given', async
   expect(countConnections()).toBe(3);
 });
 
-test('a silent server ends a call at its limit', async () => {
+test('a call to an unresponsive server times out', async () => {
   const { url } = await serve(() => undefined);
   expect(await tryCall(createCall(url, 30)())).toMatchObject({ ok: false, failure: { kind: 'silent' } });
 });

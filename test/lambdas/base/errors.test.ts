@@ -9,7 +9,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('the error of a silent service names the time for which Muster waited', async () => {
+test('a timeout error says how long Muster waited', async () => {
   const late = new Promise<never>((_, reject) => {
     setTimeout(() => reject(silence('Request did not complete within 1200 ms')), 1_200);
   });

@@ -56,8 +56,8 @@ const settled = async (): Promise<void> => {
   for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 };
 
-describe('credentials of another account', () => {
-  test('come from assuming the function’s role there, through the standby’s STS, with the external id', async () => {
+describe('cross-account credentials', () => {
+  test('assumes the cross-account role through the standby region’s STS with the external id', async () => {
     const calls = fakeAws({ AssumeRole: gives('one') });
     expect(await (await fresh()).ask()).toBe('one');
     expect(calls).toMatchObject([
@@ -72,7 +72,7 @@ describe('credentials of another account', () => {
       },
     ]);
   });
-  test('are requested once for any number of calls, and cached', async () => {
+  test('cross-account credentials are requested once and cached', async () => {
     const calls = fakeAws({ AssumeRole: gives('one') });
     const { ask } = await fresh();
     expect(await Promise.all([ask(), ask(), ask()])).toEqual(['one', 'one', 'one']);
@@ -80,7 +80,7 @@ describe('credentials of another account', () => {
     expect(await ask()).toBe('one');
     expect(calls).toHaveLength(1);
   });
-  test('are renewed from six minutes before their end, while the calls go on with the old ones', async () => {
+  test('credentials are refreshed in the background six minutes before they expire', async () => {
     fakeAws({ AssumeRole: gives('one') });
     const { ask } = await fresh();
     await ask();
@@ -90,7 +90,7 @@ describe('credentials of another account', () => {
     await settled();
     expect([calls.length, await ask()]).toEqual([1, 'two']);
   });
-  test('are not used when they are about to expire', async () => {
+  test('credentials that are about to expire are replaced before use', async () => {
     fakeAws({ AssumeRole: gives('one') });
     const { ask } = await fresh();
     await ask();
@@ -98,7 +98,7 @@ describe('credentials of another account', () => {
     fakeAws({ AssumeRole: gives('two') });
     expect(await ask()).toBe('two');
   });
-  test('stay in use if their renewal fails, and STS is not retried for 30 s', async () => {
+  test('a failed refresh keeps the old credentials and is retried after 30 s', async () => {
     fakeAws({ AssumeRole: gives('one') });
     const { ask, refused } = await fresh();
     await ask();
@@ -115,7 +115,7 @@ describe('credentials of another account', () => {
     expect(calls).toHaveLength(2);
   });
 
-  test('that STS refuses give an error with the next action, until STS grants them again', async () => {
+  test('an account is reported as inaccessible until STS stops denying AssumeRole', async () => {
     fakeAws({ AssumeRole: no('AccessDenied') });
     const { ask, refused, refusedAccess } = await fresh();
     expect(await ask()).toMatch(/^NoAccess: .*222233334444/);
@@ -127,7 +127,7 @@ describe('credentials of another account', () => {
     expect([await ask(), refused()]).toEqual(['one', undefined]);
   });
   test.each([silence(), fails(), no('RegionDisabledException')])(
-    'do not count as refused if STS is only unavailable (%s)',
+    'an unavailable STS (%s) is not reported as denied access',
     async (error) => {
       fakeAws({ AssumeRole: error });
       const { ask, refused } = await fresh();
@@ -135,7 +135,7 @@ describe('credentials of another account', () => {
       expect(refused()).toBeUndefined();
     },
   );
-  test('are awaited only within the caller’s time limit', async () => {
+  test('waiting for credentials respects the caller’s timeout', async () => {
     fakeAws({ AssumeRole: () => new Promise<object>(() => undefined) });
     const { ask } = await fresh();
     const late = ask(3_000);
@@ -146,7 +146,7 @@ describe('credentials of another account', () => {
 });
 
 describe('the environment of a function', () => {
-  test('is read from the expected variables', async () => {
+  test('readEnvironment reads its settings from the expected variables', async () => {
     const { readEnvironment } = await import('../../../lambdas/base/environment.ts');
     expect(readEnvironment()).toEqual({
       prefix: 'muster',
@@ -159,7 +159,7 @@ describe('the environment of a function', () => {
     });
   });
   test.each(['MUSTER_TABLE', 'MUSTER_MAC_KEY_ID', 'MUSTER_SIGNING_SECRET_ID', 'MUSTER_MACHINES'])(
-    'gives an error that names a missing variable: %s',
+    'readEnvironment throws an error that names the missing variable %s',
     async (name) => {
       vi.stubEnv(name, '');
       const { readEnvironment } = await import('../../../lambdas/base/environment.ts');

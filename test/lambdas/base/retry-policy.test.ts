@@ -26,7 +26,7 @@ async function triesOf(
 }
 
 /** Written out, not derived: how long and how often a call is tried, on which the minutes of a promote hang. */
-test('a standard call has four attempts, or eight if throttled; a best-effort call has one, and is marked as such', async () => {
+test('a standard call gets four attempts, a throttled call eight, and a best-effort call one', async () => {
   expect(STANDARD_RETRY).toEqual({ timeout_ms: 10_000, attempts: 4, throttledAttempts: 8, isBestEffort: false });
   expect(createBestEffortRetry(3_000)).toEqual({ timeout_ms: 3_000, attempts: 1, isBestEffort: true });
   setUserAgentTag('test');

@@ -41,7 +41,7 @@ test('a failed read of a secret throws if no value is cached', async () => {
   await expect(read()).rejects.toThrow('ServiceUnavailable');
 });
 
-test('a silent Secrets Manager is called once, and the cached value is used', async () => {
+test('the cached secret is used after a single Secrets Manager call times out', async () => {
   answer = async () => ({ SecretString: 'first' });
   await read();
   later(1);
@@ -50,7 +50,7 @@ test('a silent Secrets Manager is called once, and the cached value is used', as
   expect(answer).toHaveBeenCalledTimes(1);
 });
 
-test('a secret that was never readable is read once a second, however many requests arrive', async () => {
+test('an unreadable secret is retried at most once per second', async () => {
   answer = vi.fn(() => Promise.reject(new Error('AccessDenied')));
   for (let nth = 0; nth < 5; nth++) await expect(read()).rejects.toThrow('AccessDenied');
   expect(answer).toHaveBeenCalledTimes(1);
@@ -59,7 +59,7 @@ test('a secret that was never readable is read once a second, however many reque
   expect(await read()).toBe('first');
 });
 
-test('a bot token that Slack refuses is read again at once, then every 15 s, and the same client uses the new one', async () => {
+test('the Slack client reloads a revoked bot token immediately and then every 15 s', async () => {
   vi.spyOn(globalThis, 'fetch').mockImplementation(async (_, init) =>
     Response.json(
       new Headers(init?.headers).get('authorization') === 'Bearer xoxb-new'

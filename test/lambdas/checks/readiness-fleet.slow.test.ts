@@ -60,7 +60,7 @@ const SERVICES: Readonly<Record<string, string>> = {
   route53: 'route-53',
 };
 
-test('a fleet of 100 applications is checked completely, in time, and within half of the usual rate limits', async () => {
+test('readiness checks 100 applications in time while using at most half of AWS’s rate limits', async () => {
   const rates = new Rates({ now_ms: () => Date.now() } as Clock);
   const wafCalls_ms: number[] = [];
   const send = async ({ action, region, input }: Omit<ReadRequest<unknown>, 'schema'>): Promise<unknown> => {

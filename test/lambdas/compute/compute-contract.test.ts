@@ -93,7 +93,7 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     return { service, client, observe, set, findChange };
   }
 
-  test('is moved, and a repeated call changes nothing', async () => {
+  test('scaling a service up is idempotent', async () => {
     const { observe, set, findChange } = await create('moved');
     expect(isServiceUp(await observe(), active.desired)).toBe(false);
     const change = await findChange();
@@ -105,14 +105,14 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     }
   });
 
-  test('is adopted if people have started more already', async () => {
+  test('a service that already runs above the target capacity is left unchanged', async () => {
     const { set, findChange } = await create('adopted');
     await set({ min: 4, desired: 5, max: 9 });
     expect(await findChange()).toBeUndefined();
     expect(countRunning('adopted')).toBe(5);
   });
 
-  test('gets its recorded capacity back in an undo', async () => {
+  test('undoing a scale-up restores the recorded capacity', async () => {
     const { observe, set, findChange } = await create('undone');
     const before = await observe();
     const change = await findChange();
@@ -122,7 +122,7 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     expect(countRunning('undone')).toBe(idle.desired);
   });
 
-  test('is fenced with its scaling suspended, and starts again when the fence is undone', async () => {
+  test('fencing stops a service and suspends its scaling, and undoing it restores both', async () => {
     const { service, observe, set } = await create('fenced');
     const { scalingPartsToSuspend } = getComputeRules(service);
     const before = await observe();
@@ -135,7 +135,7 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     expect(await observe()).toEqual(before);
   });
 
-  test('counts as stopped only once all its tasks or instances have ended, even if AWS counts none as running', async () => {
+  test('a service counts as stopped only after all its tasks or instances have terminated', async () => {
     const { client } = await create('stopping');
     const countLeft = async () => [
       (await client.observe('left')).running,
@@ -148,14 +148,14 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     expect(await countLeft()).toEqual([0, 0]);
   });
 
-  test('is refused if AWS does not have it', async () => {
+  test('reading or scaling a service that does not exist fails', async () => {
     const client = getComputeClient(configure('absent'), STANDBY, 'standby', OWN);
     expect(await client.observe('all').catch(toCallFailure)).toMatchObject({ code: 'NotFound' });
     expect(await client.observeInBatch(new Map()).catch(toCallFailure)).toMatchObject({ code: 'NotFound' });
     expect(await client.set(active).catch(toCallFailure)).toMatchObject({ kind: 'refused' });
   });
 
-  test('has the same counts in a batch as alone', async () => {
+  test('a batched read returns each service’s own counts', async () => {
     const [one, other] = [await create('first'), await create('second')];
     await other.set(active);
     const batches = new Map();
@@ -165,7 +165,7 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     ]);
   });
 
-  test('has a client, a command and the bash functions for all that its rules promise', () => {
+  test('the compute kind provides the client, commands and bash functions that its rules declare', () => {
     const service = configure('web');
     const rules = getComputeRules(service);
     const canRestart = rules.callsByPurpose.restart.length > 0;
@@ -183,7 +183,7 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
   });
 });
 
-test('the calls of a plan, and so its hash, do not depend on the order of the services', () => {
+test('a plan’s list of AWS calls does not depend on the order of the services', () => {
   const services = [FIXTURES.ec2.configure('a'), FIXTURES.ecs.configure('b'), FIXTURES.ec2.configure('c')];
   const scale = [
     'application-autoscaling:RegisterScalableTarget',

@@ -37,7 +37,7 @@ test.each([
   ['drill', 'home', false],
   ['drill', 'standby', true],
   ['move', 'home', true],
-] as const)('with mode: %s, the driver of %s sends a patch and its dry run: %s', async (mode, side, mayScale) => {
+] as const)('in `%s` mode, whether the EKS driver may patch the %s Deployment: %s', async (mode, side, mayScale) => {
   deployDriver(mode, side);
   const event = { version: 1, application: 'pay', name: 'web', region: PAY[side] };
   expect(await handler({ ...event, do: 'set', desired: 1 })).toEqual(
@@ -47,7 +47,7 @@ test.each([
   expect(methods.filter((method) => method !== 'GET')).toEqual(mayScale ? ['PATCH', 'PATCH'] : []);
 });
 
-test('the driver’s stamp changes only with a mode that withholds its scaling', () => {
+test('the EKS driver’s configuration stamp changes only when the mode forbids scaling', () => {
   expect(deployDriver('move', 'home')).toEqual(deployDriver(undefined, 'home'));
   expect(deployDriver('drill', 'home')).not.toEqual(deployDriver(undefined, 'home'));
 });

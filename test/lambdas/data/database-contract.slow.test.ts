@@ -193,7 +193,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
   }
 
   test.each(fixture.ways)(
-    'moves by %s from a %s home, stays after a repeat, and comes back',
+    'the database moves idempotently by %s from a %s home region and fails back',
     async (choice, verdict) => {
       await start();
       const away = planOf(await planAway(verdict, choice));
@@ -232,18 +232,21 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
   }
 
   if (kind !== 'none') {
-    test.each(Object.entries(CLUSTERS))('is not deleted while RDS manages the password in %s', async (region, id) => {
-      const client = await leaveHome();
-      world.rds.changeSettings(region, id, { MasterUserSecret: { SecretArn: 'arn:secret' } });
-      const home = await client?.observeHome();
-      expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined))).toMatch(
-        new RegExp(`--region ${region} \\S+ ${id} --no-manage-master-user-password`),
-      );
-    });
+    test.each(Object.entries(CLUSTERS))(
+      'a rebuild is blocked while RDS manages the master password in %s',
+      async (region, id) => {
+        const client = await leaveHome();
+        world.rds.changeSettings(region, id, { MasterUserSecret: { SecretArn: 'arn:secret' } });
+        const home = await client?.observeHome();
+        expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined))).toMatch(
+          new RegExp(`--region ${region} \\S+ ${id} --no-manage-master-user-password`),
+        );
+      },
+    );
   }
 
   if (kind === 'aurora-global') {
-    test('is not deleted while the old global cluster could not give up its name', async () => {
+    test('a rebuild is blocked while the old global cluster has deletion protection', async () => {
       const client = await leaveHome();
       const input = { GlobalClusterIdentifier: 'shop', DeletionProtection: true };
       await world.ask(world.rds.service, 'ModifyGlobalCluster', HOME, input);
@@ -268,7 +271,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
         { MaxAllocatedStorage: 2_200, Iops: 1_100 },
       ],
       ['outgrown IOPS', { ...io2, Iops: 1_000 }, 3_000, { AllocatedStorage: 3_000, Iops: 1_500 }],
-    ])('is rebuilt with its settings in effect, from %s', async (_, storage, AllocatedStorage, raised) => {
+    ])('a rebuilt database keeps its settings, given storage with %s', async (_, storage, AllocatedStorage, raised) => {
       const client = await leaveHome();
       const settings = { MultiAZ: true, IAMDatabaseAuthenticationEnabled: true, PreferredBackupWindow: '01:00-01:30' };
       world.rds.changeSettings(HOME, 'shop-home', { ...settings, ...storage });
@@ -285,7 +288,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
     });
   }
 
-  test('is adopted without a call if people have moved it', async () => {
+  test('the plan makes no database call when an operator has already moved the database', async () => {
     await start();
     await fixture.moveByHand();
     await world.pass(60 * MINUTE);
@@ -294,7 +297,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
     expect(findWriterMismatch(plan, await observe())).toBeUndefined();
   });
 
-  test('is refused with a next action if AWS lacks a part that muster.yaml names', async () => {
+  test('planning fails with a next action when a configured database does not exist', async () => {
     await start(() => undefined);
     const result = await planAway('lost');
     expect(result.ok ? undefined : result.failure.code).toBe(fixture.refusal);
@@ -302,7 +305,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
     if (!result.ok) expect(result.failure.next).not.toBe('');
   });
 
-  test.each([true, false])('has the plan’s call in the runbook (forced: %s)', async (isForced) => {
+  test.each([true, false])('the runbook uses the same RDS call as the plan (forced: %s)', async (isForced) => {
     await start();
     const runbook = getDatabaseRunbook(app);
     const { call } = getMoveRules(planOf(await planAway(isForced ? 'lost' : 'healthy')));

@@ -27,14 +27,19 @@ test.each([
   ['remove muster:succeeded-by', 'rejected', []],
   ['mark', 'rejected', ['remove muster:succeeded-by']],
   ['remove muster:forced-home-from', 'fulfilled', ['remove muster:succeeded-by', 'mark']],
-])('a refused choice leaves no database marked as stale: "%s" is denied', async (denied, status, expectedCalls) => {
-  const calls: string[] = [];
-  send.mockImplementation(async (command: AddTagsToResourceCommand | RemoveTagsFromResourceCommand) => {
-    const call = command instanceof AddTagsToResourceCommand ? 'mark' : `remove ${command.input.TagKeys}`;
-    if (call === denied) throw DENIAL;
-    calls.push(call);
-  });
-  const app = { home: 'us-west-2', standby: 'us-east-1' } as ReplicaApp;
-  const [result] = await Promise.allSettled([promoteReplica(app, PLAN, getBestEffortOptions(shop(), 1000), undefined)]);
-  expect([result.status, calls]).toEqual([status, expectedCalls]);
-});
+])(
+  'promoteReplica never fails after tagging a database as stale, when "%s" is denied',
+  async (denied, status, expectedCalls) => {
+    const calls: string[] = [];
+    send.mockImplementation(async (command: AddTagsToResourceCommand | RemoveTagsFromResourceCommand) => {
+      const call = command instanceof AddTagsToResourceCommand ? 'mark' : `remove ${command.input.TagKeys}`;
+      if (call === denied) throw DENIAL;
+      calls.push(call);
+    });
+    const app = { home: 'us-west-2', standby: 'us-east-1' } as ReplicaApp;
+    const [result] = await Promise.allSettled([
+      promoteReplica(app, PLAN, getBestEffortOptions(shop(), 1000), undefined),
+    ]);
+    expect([result.status, calls]).toEqual([status, expectedCalls]);
+  },
+);

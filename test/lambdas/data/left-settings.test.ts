@@ -3,7 +3,7 @@ import { listReplaceStandbyCommands } from '../../../core/data/rds-replica/repla
 import { getCreationSettings, toReplicaShape } from '../../../core/data/rds-replica/shape.ts';
 import { toDatabaseShape } from '../../../lambdas/data/aurora-global/shape.ts';
 
-test.each([true, false])('a rebuild names the new resource id only with IAM sign-in: %s', (isOn) => {
+test.each([true, false])('a rebuild mentions the new resource id only if IAM authentication is enabled: %s', (isOn) => {
   const database = { IAMDatabaseAuthenticationEnabled: isOn };
   const texts = [
     toReplicaShape(database).left,
@@ -16,7 +16,7 @@ test.each([true, false])('a rebuild names the new resource id only with IAM sign
 test.each([
   ['standard', []],
   ['advanced', ['the advanced mode of Database Insights']],
-])('a new replica is not sent the mode %s of Database Insights', (DatabaseInsightsMode, left) => {
+])('a new replica is created without the Database Insights mode `%s`', (DatabaseInsightsMode, left) => {
   expect(toReplicaShape({ DatabaseInsightsMode }).left).toEqual(left);
   expect(getCreationSettings({ cluster: {}, instances: [{ DatabaseInsightsMode }], left }, 100)).toEqual({});
 });

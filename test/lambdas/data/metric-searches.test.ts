@@ -7,7 +7,7 @@ import { fakeAws } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-test('a call has at most five searches, and every query gets its result', async () => {
+test('GetMetricData queries are split into calls of at most five SEARCH expressions', async () => {
   const calls = fakeAws({
     GetMetricData: ({ MetricDataQueries = [] }: GetMetricDataInput) => ({
       MetricDataResults: MetricDataQueries.map(({ Id }) => ({ Id })),

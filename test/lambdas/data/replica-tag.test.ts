@@ -49,7 +49,7 @@ test.each([
   ['AWS denies the call', no('AccessDenied'), ['available'], false],
   ['a backup began just before the call', no(BUSY), ['available', 'backing-up'], false],
   ['an earlier call left it, and a backup runs', no(BUSY), ['backing-up'], true],
-])('the writer loses the tag of a stale instance if %s', async (_, error, statuses, wasTagged) => {
+])('the stale tag is removed from the writer if %s', async (_, error, statuses, wasTagged) => {
   expect(await isTaggedAfter(error, statuses, wasTagged)).toBe(false);
 });
 

@@ -30,7 +30,7 @@ test('a planned move stops every service if the database kind requires it', () =
   expect(listServicesToFence(healthy.plan, shop())).toEqual(shop().services);
 });
 
-test('the promotion waits until the database kind allows it, given the time at which home stopped', () => {
+test('a planned promotion waits until replication has caught up with the stopped home region', () => {
   expect(decide('fenced', { why: 'still copying', isPermanent: false })).toEqual({
     do: 'wait',
     why: 'still copying',
@@ -40,13 +40,13 @@ test('the promotion waits until the database kind allows it, given the time at w
   expect(decide('fenced').do).toBe('change');
 });
 
-test('people are asked about a forced move if home was not seen to stop', () => {
+test('a forced move is proposed for approval when the home services are not confirmed stopped', () => {
   const decision = decide('unknown', { why: 'home may still write', isPermanent: true });
   expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), undefined, false);
   expect(decision).toMatchObject({ do: 'ask', plan: { forced: true, maxLoss_s: null } });
 });
 
-describe('while people are asked about a forced move', () => {
+describe('a pending request to force a planned move', () => {
   const question = { round: 2, planHash: 'h', deadline: later(9_000), why: 'no proof', nonce: 'n' };
   const asked = timed(
     {
@@ -61,14 +61,14 @@ describe('while people are asked about a forced move', () => {
     findCallObstacle.mockReturnValue(obstacle);
     return decidePromotion(before, at(seconds, events, healthy), undefined, tasks);
   };
-  test('the planned call is made once the proof is there, and closes the round', () => {
+  test('the switchover proceeds and withdraws the request to force it once replication has caught up', () => {
     expect(decideAt(130, 'stopped')).toMatchObject({
       do: 'change',
       closesRound: 2,
       changes: [{ act: { method: 'switchover' } }],
     });
   });
-  test('the question stays if AWS has given the planned call up', () => {
+  test('the request to force a move stays open if AWS cancelled the switchover', () => {
     const context = at(130, events, healthy);
     const lastCancellation = {
       step: 'promote-database',
@@ -81,7 +81,7 @@ describe('while people are asked about a forced move', () => {
     findCallObstacle.mockReturnValue(undefined);
     expect(decidePromotion(before, { ...context, state }, undefined, 'stopped').do).toBe('wait');
   });
-  test('the question stays without the proof, without stopped tasks, or if the first approval is too old', () => {
+  test('the request to force a move stays open while a switchover is unsafe or its approval is stale', () => {
     expect(decideAt(130, 'stopped', { why: 'home may still write', isPermanent: true }).do).toBe('wait');
     expect(decideAt(130, 'unseen').do).toBe('wait');
     expect(decideAt(130, 'restarted').do).toBe('wait');

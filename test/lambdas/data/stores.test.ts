@@ -55,52 +55,55 @@ const encryptedWith = (ApplyServerSideEncryptionByDefault: object) => ({
 test.each([
   [HOME, STANDBY, FILES.home, FILES.standby],
   [STANDBY, HOME, FILES.standby, FILES.home],
-])('from %s to %s, each fact of a store is read in the region that has it', async (from, to, source, destination) => {
-  const calls = fakeAws(
-    storeAnswers({
-      [`${from} ReplicationLatency Maximum carts ${to}`]: [[at(900)]],
-      [`${from} ConsumedWriteCapacityUnits Sum carts`]: [[at(12)]],
-      [`${from} OperationsFailedReplication Sum ${source} ${destination}`]: [[at(2)]],
-      [`${to} ReplicationLatency Maximum ${source} ${destination}`]: [[at(4)], [at(5)]],
-      [`${to} OperationsPendingReplication Maximum ${source} ${destination}`]: [[at(6)], [at(7)]],
-    }),
-  );
-  expect(await observe([CARTS, { ...FILES, prefix: 'a/' }], { from, to })).toEqual([
-    known({
-      ...CARTS,
-      description: known({
-        status: 'ACTIVE',
-        isStronglyConsistent: false,
-        replicas: [{ region: from, status: 'ACTIVE' }],
+])(
+  'a move from %s to %s reads each table and bucket property in the correct region',
+  async (from, to, source, destination) => {
+    const calls = fakeAws(
+      storeAnswers({
+        [`${from} ReplicationLatency Maximum carts ${to}`]: [[at(900)]],
+        [`${from} ConsumedWriteCapacityUnits Sum carts`]: [[at(12)]],
+        [`${from} OperationsFailedReplication Sum ${source} ${destination}`]: [[at(2)]],
+        [`${to} ReplicationLatency Maximum ${source} ${destination}`]: [[at(4)], [at(5)]],
+        [`${to} OperationsPendingReplication Maximum ${source} ${destination}`]: [[at(6)], [at(7)]],
       }),
-      metrics: known({ latency: [at(900)], writes: [at(12)] }),
-    }),
-    known({
-      kind: 's3-bucket',
-      source,
-      destination,
-      prefix: 'a/',
-      role: 'copies',
-      rules: known([wholeRule(destination)]),
-      usesKms: known(false),
-      failedCopies: failed(2),
-      metrics: known([
-        { latency_s: [at(4)], pendingObjects: [at(6)] },
-        { latency_s: [at(5)], pendingObjects: [at(7)] },
-      ]),
-    }),
-  ]);
-  expect(
-    calls.filter(({ name }) => name !== 'GetMetricData').toSorted((a, b) => a.name.localeCompare(b.name)),
-  ).toMatchObject([
-    { name: 'DescribeTable', region: to, input: { TableName: 'carts' } },
-    { name: 'GetBucketEncryption', region: from, input: { Bucket: source } },
-    { name: 'GetBucketReplication', region: from, input: { Bucket: source } },
-    { name: 'ListJobs', region: from, input: { AccountId: ACCOUNT } },
-  ]);
-});
+    );
+    expect(await observe([CARTS, { ...FILES, prefix: 'a/' }], { from, to })).toEqual([
+      known({
+        ...CARTS,
+        description: known({
+          status: 'ACTIVE',
+          isStronglyConsistent: false,
+          replicas: [{ region: from, status: 'ACTIVE' }],
+        }),
+        metrics: known({ latency: [at(900)], writes: [at(12)] }),
+      }),
+      known({
+        kind: 's3-bucket',
+        source,
+        destination,
+        prefix: 'a/',
+        role: 'copies',
+        rules: known([wholeRule(destination)]),
+        usesKms: known(false),
+        failedCopies: failed(2),
+        metrics: known([
+          { latency_s: [at(4)], pendingObjects: [at(6)] },
+          { latency_s: [at(5)], pendingObjects: [at(7)] },
+        ]),
+      }),
+    ]);
+    expect(
+      calls.filter(({ name }) => name !== 'GetMetricData').toSorted((a, b) => a.name.localeCompare(b.name)),
+    ).toMatchObject([
+      { name: 'DescribeTable', region: to, input: { TableName: 'carts' } },
+      { name: 'GetBucketEncryption', region: from, input: { Bucket: source } },
+      { name: 'GetBucketReplication', region: from, input: { Bucket: source } },
+      { name: 'ListJobs', region: from, input: { AccountId: ACCOUNT } },
+    ]);
+  },
+);
 
-test('a store that has not answered by the deadline is not seen, and the others are', async () => {
+test('a data store that times out is reported as unknown without affecting the others', async () => {
   fakeAws({ ...storeAnswers(), DescribeTable: neverAnswer });
   expect(await outwait(() => observe([CARTS, FILES]))).toMatchObject([
     { known: false, why: expect.stringMatching(/ 7 s/) },
@@ -108,7 +111,7 @@ test('a store that has not answered by the deadline is not seen, and the others 
   ]);
 });
 
-test('metrics that CloudWatch does not give are unknown, and never empty', async () => {
+test('metrics are unknown rather than empty when CloudWatch denies access', async () => {
   const answers = { GetMetricData: no('AccessDenied') };
   expect(await observeOne(CARTS, answers)).toMatchObject({ description: { known: true }, metrics: { known: false } });
   expect(await observeOne(FILES, answers)).toMatchObject({ metrics: { known: false }, failedCopies: { known: false } });
@@ -123,7 +126,7 @@ test.each([
     { MultiRegionConsistency: 'EVENTUAL', Replicas: [{ RegionName: HOME }] },
     { isStronglyConsistent: false, status: 'unknown', replicas: [{ region: HOME, status: 'unknown' }] },
   ],
-])('a table’s observation claims only what DynamoDB reports: %j', async (Table, description) => {
+])('a table’s description contains only what DynamoDB reports: %j', async (Table, description) => {
   expect(await observeOne(CARTS, { DescribeTable: { Table } })).toMatchObject({ description: known(description) });
 });
 
@@ -152,7 +155,7 @@ describe('the observation of a bucket', () => {
     ],
     ['with S3’s keys uses no KMS', encryptedWith({ SSEAlgorithm: 'AES256' }), { usesKms: known(false) }],
     ['with a KMS key uses KMS', encryptedWith({ SSEAlgorithm: 'aws:kms' }), { usesKms: known(true) }],
-  ])('%s', async (_, answers, expected) => {
+  ])('a bucket %s', async (_, answers, expected) => {
     expect(await observeOne(FILES, answers)).toMatchObject(expected);
   });
 
@@ -163,18 +166,18 @@ describe('the observation of a bucket', () => {
     ['alias/files', `${kms}:alias/files`],
     ['1234', `${kms}:key/1234`],
     ['arn:aws:kms:us-east-1:444455556666:key/k', 'arn:aws:kms:us-east-1:444455556666:key/k'],
-  ])('with the key %j has it named as an ARN', async (KMSMasterKeyID, arn) => {
+  ])('resolves the bucket’s KMS key id %j to an ARN', async (KMSMasterKeyID, arn) => {
     fakeAws(encryptedWith({ KMSMasterKeyID }));
     expect(await readBucketKmsKeyArn(FILES.home, HOME, ACCOUNT, clientOptions)).toBe(arn);
   });
 
-  test('keeps a rule that has published only one of its metrics', () => {
+  test('keeps a replication rule that has published only one of its two metrics', () => {
     expect(groupMetricsByRule([[[at(4)]], []])).toEqual([{ latency_s: [at(4)], pendingObjects: [] }]);
     expect(groupMetricsByRule([[], [[at(6)]]])).toEqual([{ latency_s: [], pendingObjects: [at(6)] }]);
   });
 });
 
-describe('failed copies', () => {
+describe('S3 replication failures', () => {
   const jobs = (age_s: number, bucket: string = FILES.home) => ({
     ListJobs: { Jobs: [completeJob(`op/${bucket}`, age_s)] },
   });
@@ -189,7 +192,7 @@ describe('failed copies', () => {
     ['for two weeks, over all rules', undefined, 15],
     ['for two weeks after a recent move', DAY_S, 15],
     ['since an older move', 20 * DAY_S, 31],
-  ])('count %s', async (_, movedBefore_s, count) => {
+  ])('S3 replication failures are counted %s', async (_, movedBefore_s, count) => {
     const since_ms = movedBefore_s === undefined ? undefined : NOW_MS - movedBefore_s * 1000;
     expect(await observeOne(FILES, {}, published, since_ms)).toMatchObject({ failedCopies: failed(count) });
   });
@@ -201,7 +204,7 @@ describe('failed copies', () => {
     ['stay after the job of another bucket', jobs(300, FILES.standby), failed(15)],
     ['stay after a job from before the window', jobs(15 * DAY_S), failed(15)],
     ['stay if S3 does not list its jobs', { ListJobs: no('AccessDenied') }, failed(15)],
-  ])('%s', async (_, answers, failedCopies) => {
+  ])('S3 replication failures %s', async (_, answers, failedCopies) => {
     expect(await observeOne(FILES, answers, published)).toMatchObject({ failedCopies });
   });
 
@@ -215,13 +218,13 @@ describe('failed copies', () => {
       ...more,
     });
 
-  test('that never happened need no list of jobs, and those that CloudWatch has forgotten do', async () => {
+  test('S3 batch jobs are listed only if replication has failed before', async () => {
     const calls = fakeAws({ ...storeAnswers(), ...jobs(300) });
     expect(await count(0)).toEqual(failed(0));
     expect(calls).toEqual([]);
     expect(await count(0, { hadFailedCopies: true })).toEqual(failed(0, true));
   });
-  test('since a job are unknown if CloudWatch is silent, unless the job began in this minute', async () => {
+  test('failures since a batch job are unknown when CloudWatch times out, unless the job just started', async () => {
     const calls = fakeAws({ ListJobs: inTurn(jobs(10).ListJobs, jobs(300).ListJobs), GetMetricData: silence() });
     expect(await count(3)).toEqual(failed(0, true));
     expect(namesOf(calls)).toEqual([`${HOME} ListJobs`]);

@@ -38,7 +38,7 @@ async function answerWith(...answers: readonly object[]) {
 }
 
 test.each(['silent', 'throttled', 'failing', 'refused'])(
-  'a driver’s error of the kind %s keeps that kind',
+  'a driver’s `%s` error is passed on with the same kind',
   async (kind) => {
     const invocations = await answerWith({ error: { kind, detail: 'why' } });
     const failure = await observeCountDriver(reach(2), SERVICE).catch(toCallFailure);
@@ -70,13 +70,13 @@ test.each([
   ['failing', 3],
   ['throttled', 2],
   ['refused', 1],
-])('a driver that stays %s is asked %i times', async (kind, count) => {
+])('a driver that keeps returning `%s` is invoked %i times', async (kind, count) => {
   const invocations = await answerWith({ error: { kind } });
   expect(await observeCountDriver(reach(1), SERVICE).catch(toCallFailure)).toMatchObject({ kind });
   expect(invocations).toHaveLength(count);
 });
 
-test('all tries share one time limit, and a shortened try does not make a driver silent', async () => {
+test('driver retries share one timeout and report the original error when it runs out', async () => {
   const limits_ms: number[] = [];
   const observation = repeatQuickFailure({ ...reach(1).clientOptions, timeout_ms: 1_500 }, async ({ timeout_ms }) => {
     const isFirst = limits_ms.push(timeout_ms) === 1;
@@ -88,7 +88,7 @@ test('all tries share one time limit, and a shortened try does not make a driver
   expect(limits_ms[1]).toBeLessThan(1_500);
 });
 
-test('readiness asks a failed driver once more', async () => {
+test('readiness retries a failed driver call once', async () => {
   const count = { desired: 1, ready: 1, present: 1 };
   const read = (async ({ isSecondTry }) => ({
     Payload: Buffer.from(JSON.stringify(isSecondTry ? count : { error: { kind: 'failing' } })),

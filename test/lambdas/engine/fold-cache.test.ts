@@ -19,7 +19,7 @@ const noReturn = store(names.abort(ID), {
   data: { step: 'promote-database', act: FAILOVER, how: 'called' },
 });
 
-test('the same events are folded once', () => {
+test('an operation’s state is reused when its events have not changed', () => {
   const first = foldUnlessUnchanged(ID, events, [], []);
   expect(first).toMatchObject({ id: ID });
   expect(foldUnlessUnchanged(ID, [...events], [], [])).toBe(first);
@@ -30,7 +30,7 @@ test.each<[string, LedgerEvent[], LedgerEvent[], LedgerEvent[]]>([
   ['as many other events', events.map((event, index) => (index === 0 ? event : { ...event, at: later(9) })), [], []],
   ['a new vote', events, [approval], []],
   ['a new point of no return', events, [], [noReturn]],
-])('an operation is folded again after a read with %s', (_, ...streams) => {
+])('an operation’s state is recomputed after a read with %s', (_, ...streams) => {
   const before = foldUnlessUnchanged(ID, events, [], []);
   const after = foldUnlessUnchanged(ID, ...streams);
   expect(after).not.toEqual(before);

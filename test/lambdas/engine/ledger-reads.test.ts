@@ -73,8 +73,8 @@ async function costOf(act: () => Promise<unknown>): Promise<readonly string[]> {
 }
 const three = ({ op, vote, abort }: Ledger) => [op(ID), vote(ID), abort(ID)];
 
-describe('a stream that was read before', () => {
-  test('costs one call for all streams of an operation while nothing is new', async () => {
+describe('cached ledger reads', () => {
+  test('rereading an operation’s unchanged streams takes one DynamoDB call', async () => {
     const ledger = createLedger(ENVIRONMENT);
     await say(createLedger(ENVIRONMENT), 'one');
     expect(await costOf(() => ledger.readAll(three(ledger)))).toEqual(['Query', 'Query', 'Query']);
@@ -82,7 +82,7 @@ describe('a stream that was read before', () => {
     expect(await costOf(() => loadOperation(ledger, ID))).toEqual(['BatchGetItem']);
   });
 
-  test.each([1, 2, 5])('returns %i new events, also from other writers', async (count) => {
+  test.each([1, 2, 5])('a cached read picks up %i new events from another writer', async (count) => {
     const ledger = createLedger(ENVIRONMENT);
     const other = createLedger(ENVIRONMENT);
     await say(other, 'before');
@@ -95,7 +95,7 @@ describe('a stream that was read before', () => {
     expect(notes(await createLedger(ENVIRONMENT).read(ledger.op(ID)))).toEqual(notes(op));
   });
 
-  test('is whole for each of two reads that run at once', async () => {
+  test('two concurrent reads of a stream both return all its events', async () => {
     const [ledger, other] = [createLedger(ENVIRONMENT), createLedger(ENVIRONMENT)];
     await ledger.readAll(three(ledger));
     for (const note of ['one', 'two', 'three', 'four', 'five']) await say(other, note);
@@ -103,7 +103,7 @@ describe('a stream that was read before', () => {
     expect(both.map(([op = []]) => op.length)).toEqual([5, 5]);
   });
 
-  test('is kept if the caller keeps it, and read again otherwise', async () => {
+  test('ledger clients share cached streams only when given the same cache', async () => {
     const known: StreamCache = new Map();
     const ledger = createLedger(ENVIRONMENT, known);
     await ledger.readAll(three(ledger));
@@ -113,7 +113,7 @@ describe('a stream that was read before', () => {
     expect(await costOf(() => stranger.readAll(three(stranger)))).toEqual(['Query', 'Query', 'Query']);
   });
 
-  test('is read to its end if DynamoDB left out a part', async () => {
+  test('a stream is read completely when BatchGetItem returns unprocessed keys', async () => {
     const ledger = createLedger(ENVIRONMENT);
     await ledger.readAll(three(ledger));
     await say(createLedger(ENVIRONMENT), 'news');
@@ -126,7 +126,7 @@ describe('a stream that was read before', () => {
     expect(notes(records)).toEqual(['news']);
   });
 
-  test('an event that filled an empty place is read the next time', async () => {
+  test('a read stops at a gap in sequence numbers, and the next read catches up', async () => {
     const ledger = createLedger(ENVIRONMENT);
     const other = createLedger(ENVIRONMENT);
     await ledger.readAll(three(ledger));
@@ -152,7 +152,7 @@ describe('a stream that was read before', () => {
 });
 
 describe('an append to a known stream', () => {
-  test('needs no read, because the conditional write detects other writers', async () => {
+  test('appending to a cached stream needs no read', async () => {
     const ledger = createLedger(ENVIRONMENT);
     await ledger.readAll(three(ledger));
     expect(await costOf(() => say(ledger, 'one'))).toEqual(['GenerateMac', 'PutItem']);
@@ -160,7 +160,7 @@ describe('an append to a known stream', () => {
     expect(notes(await createLedger(ENVIRONMENT).read(ledger.op(ID)))).toEqual(['one', 'two']);
   });
 
-  test('is decided again if another writer was first', async () => {
+  test('an append is re-evaluated when another writer appended first', async () => {
     const ledger = createLedger(ENVIRONMENT);
     await ledger.readAll(three(ledger));
     await say(createLedger(ENVIRONMENT), 'of another');
@@ -172,7 +172,7 @@ describe('an append to a known stream', () => {
     expect([seen, notes(records), appended?.event.seq]).toEqual([[0, 1], ['of another', 'mine'], 2]);
   });
 
-  test('that appends nothing is decided on a fresh read', async () => {
+  test('an append rereads the stream before concluding that there is nothing to write', async () => {
     const ledger = createLedger(ENVIRONMENT);
     const other = createLedger(ENVIRONMENT);
     await ledger.readAll(three(ledger));

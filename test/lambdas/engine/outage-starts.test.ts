@@ -18,13 +18,10 @@ test.each<[string, object | undefined, true | undefined]>([
   ],
   ['a home that was lost long before the outage', { ...lostFor(60), outage: { since: ago(1) } }, undefined],
   ['a lost home without an outage', { lostSince: { [HOME]: ago(60) } }, undefined],
-])(
-  'whether a store’s metrics cover the time when home last served: %s',
-  async (_, recorded, wasHomeServingRecently) => {
-    const event = { type: 'placement-observed', data: { placement: { at: ago(0) }, ...recorded } };
-    const ledger = { placement: () => 'placement', readNewest: async () => (recorded ? [{ event }] : []) };
-    expect((await readOutageStartTimes(ledger as unknown as Ledger, 'shop', HOME))?.wasHomeServingRecently).toBe(
-      wasHomeServingRecently,
-    );
-  },
-);
+])('determines whether the home region was serving recently, given %s', async (_, recorded, wasHomeServingRecently) => {
+  const event = { type: 'placement-observed', data: { placement: { at: ago(0) }, ...recorded } };
+  const ledger = { placement: () => 'placement', readNewest: async () => (recorded ? [{ event }] : []) };
+  expect((await readOutageStartTimes(ledger as unknown as Ledger, 'shop', HOME))?.wasHomeServingRecently).toBe(
+    wasHomeServingRecently,
+  );
+});

@@ -26,8 +26,8 @@ const paged = (stage: number, seconds: number, round = 1) =>
 const failed = (stage: number, seconds: number) =>
   timed({ type: 'approval-page-failed', by: 'step:read-approval', data: { round: 1, stage, error: 'no' } }, seconds);
 
-describe('a page is due', () => {
-  test('again a minute after it failed, until SNS accepts it', () => {
+describe('findDuePage', () => {
+  test('a failed page is retried every minute until SNS accepts it', () => {
     const refused = [paged(1, 200), failed(1, 201)];
     expect(findDuePage(operationWith(refused), rule, at_ms(260))).toBeUndefined();
     expect(findDuePage(operationWith(refused), rule, at_ms(261))).toMatchObject({ stage: 1 });
@@ -35,7 +35,7 @@ describe('a page is due', () => {
     expect(findDuePage(operationWith([...refused, paged(1, 262)]), rule, at_ms(400))).toBeUndefined();
   });
 
-  test('after three and after seven minutes without a decision, once each', () => {
+  test('approvers are paged after three and after seven minutes without a decision', () => {
     expect(findDuePage(operationWith(), rule, minutes(3) - 1)).toBeUndefined();
     expect(findDuePage(operationWith(), rule, minutes(3))).toMatchObject({ round: 1, stage: 1, stages: 2 });
     const once = operationWith([paged(1, 200)]);
@@ -44,11 +44,11 @@ describe('a page is due', () => {
     expect(findDuePage(operationWith([paged(1, 200), paged(2, 430)]), rule, minutes(14))).toBeUndefined();
   });
 
-  test('for the newest stage alone, if earlier ones were missed', () => {
+  test('only the latest escalation stage is paged when earlier ones were missed', () => {
     expect(findDuePage(operationWith(), rule, minutes(8))).toMatchObject({ stage: 2 });
   });
 
-  test('never for an operation that is decided or over', () => {
+  test('no page is due for an operation that is decided or has ended', () => {
     const data = { round: 1, decision: 'declined' as const, by: ['bo'], votes: { seq: 0, mac: '' } };
     expect(
       findDuePage(operationWith([timed({ type: 'approval-decided', by: 'muster', data }, 30)]), rule, minutes(8)),
@@ -56,7 +56,7 @@ describe('a page is due', () => {
     expect(findDuePage(operationWith([end('aborted', 30)]), rule, minutes(8))).toBeUndefined();
   });
 
-  test('at once in the round that follows an unanswered one', () => {
+  test('approvers are paged immediately when the previous approval round expired', () => {
     const expired = { round: 1, decision: 'expired' as const, by: [], votes: { seq: 0, mac: '' } };
     const again = { round: 2, planHash: hash, deadline: later(1_900), why: 'no approver answered', nonce: 'n' };
     const louder = operationWith([
@@ -67,7 +67,7 @@ describe('a page is due', () => {
   });
 });
 
-test('a page names who can still approve, the way into Slack and the runbook, in plain ASCII', () => {
+test('a page lists the remaining approvers, a Slack link and the CLI alternative', () => {
   const { subject, text } = formatApprovalPage(operationWith(), config(), 'APPROVAL NEEDED', 'no approver answered');
   expect(subject).toMatch(/^[\x20-\x7e]{1,99}$/);
   expect(text).toMatch(/Bo Larsen, Chen Wei/);
@@ -76,7 +76,7 @@ test('a page names who can still approve, the way into Slack and the runbook, in
   expect(text).toMatch(/muster approve promote-.*docs\/on-call\/no-slack.md/);
 });
 
-describe('people are paged', () => {
+describe('pageIfDue', () => {
   const page = async (
     answer: object | Error,
     { times = 1, topic = true, kind = 'promote' as OperationKind, posted = true, after_minutes = 3, channel = '' } = {},
@@ -98,14 +98,14 @@ describe('people are paged', () => {
     for (let nth = 0; nth < times; nth += 1) await pageIfDue({ ...operation, plan: { ...operation.plan, kind } }, of);
     return { calls, told: told() };
   };
-  test('through the topic, once a stage, even if two functions page at the same time', async () => {
+  test('two concurrent functions publish only one page per escalation stage', async () => {
     const { calls, told } = await page({}, { times: 2 });
     expect(calls).toMatchObject([
       { region: 'us-west-2', input: { TopicArn: 'arn:aws:sns:us-west-2:111122223333:muster-pages' } },
     ]);
     expect(told).toMatchObject([{ type: 'approval-paged', data: { round: 1, stage: 1, stages: 2 } }]);
   });
-  test('for a new request, too, after an earlier one was paged for to the end', async () => {
+  test('a new approval round pages again after the previous round used all its stages', async () => {
     const { world, watch, told } = await found([paged(3, 500)], 600, []);
     const [operation] = watch.operations;
     const [round] = operation?.rounds ?? [];
@@ -119,7 +119,7 @@ describe('people are paged', () => {
     } as unknown as PagingDependencies);
     expect([calls.length, told()]).toMatchObject([1, [{ data: { round: 2 } }]]);
   });
-  test('and the ledger says if the page failed', async () => {
+  test('a failed page is recorded in the ledger', async () => {
     const { told } = await page(silence());
     expect(told).toMatchObject([
       { type: 'approval-paged' },
@@ -129,7 +129,7 @@ describe('people are paged', () => {
   test.each([
     [{}, { type: 'approval-paged', data: { stage: 1 } }],
     [silence(), { type: 'approval-page-failed', data: { stage: 1, isRetry: true } }],
-  ])('again after a failure, and the ledger has only the result', async (answer, result) => {
+  ])('retrying a failed page records only the retry’s result', async (answer, result) => {
     const { world, told } = await found([paged(1, 30), failed(1, 31)], 100, []);
     const calls = fakeAws({ Publish: answer });
     const operation = operationWith([paged(1, 30), failed(1, 31)]);
@@ -137,23 +137,23 @@ describe('people are paged', () => {
     await pageIfDue(operation, deps as unknown as PagingDependencies);
     expect([calls.length, told()]).toMatchObject([1, [result]]);
   });
-  test('at once if the channel does not show the request', async () => {
+  test('approvers are paged immediately if the request was not posted to the channel', async () => {
     expect((await page({}, { after_minutes: 0.5 })).calls).toEqual([]);
     const { told } = await page({}, { after_minutes: 0.5, posted: false });
     expect(told).toMatchObject([{ data: { stage: 1, why: expect.any(String) } }]);
     // The requester has it alone.
     expect((await page({}, { after_minutes: 0.5, channel: 'D0ANA' })).calls).toHaveLength(1);
   });
-  test('never about a self-test', async () => {
+  test('a self-test never pages anyone', async () => {
     expect((await page({}, { kind: 'self-test', posted: false })).calls).toEqual([]);
   });
-  test('not at all if muster.yaml names no topic', async () => {
+  test('no page is sent when muster.yaml has no paging topic', async () => {
     const { calls, told } = await page({}, { topic: false });
     expect([calls, told]).toEqual([[], []]);
   });
 });
 
-describe('a page is cleared', () => {
+describe('resolving a page', () => {
   const decided = (decision: 'approved' | 'declined' | 'expired', seconds: number, round = 1) =>
     timed(
       {
@@ -181,27 +181,27 @@ describe('a page is cleared', () => {
     return calls.map(({ input }) => input);
   };
 
-  test('with the operation’s name and the deciding approvers', async () => {
+  test('the OK notification names the operation and its approvers', async () => {
     const [sent] = await cleared([paged(1, 200), decided('approved', 300)]);
     const { default: text = '', https = '' } = JSON.parse(String(sent?.['Message'])) as Record<string, string>;
     expect(sent?.['Subject']).toMatch(/^OK: .*shop/);
     expect(text).toMatch(/Ana Souza.*Bo Larsen/);
     expect(JSON.parse(https)).toMatchObject({ AlarmName: operationWith().id, NewStateValue: 'OK' });
   });
-  test('only if one was sent for this request, or for an unanswered one before it', async () => {
+  test('an OK notification is sent only if a page is still open', async () => {
     expect(await cleared([decided('approved', 30)])).toEqual([]);
     const unanswered = [paged(1, 200), decided('expired', 910), asked(2, 911)];
     expect(wereApproversPaged(operationWith([...unanswered, decided('declined', 950, 2)]))).toBe(true);
     const renewed = [paged(1, 200), decided('approved', 300), asked(2, 911), decided('approved', 950, 2)];
     expect(wereApproversPaged(operationWith(renewed))).toBe(false);
   });
-  test('without delaying the approval, and without failing it', async () => {
+  test('an SNS timeout on the OK notification does not fail the approval', async () => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);
     expect(await cleared([paged(1, 200), decided('approved', 300)], silence())).toHaveLength(1);
   });
 });
 
-describe('a step ends only after its page was sent', () => {
+describe('pages sent by approval steps', () => {
   const decided = (...by: readonly string[]) =>
     timed(
       {
@@ -232,14 +232,14 @@ describe('a step ends only after its page was sent', () => {
     });
     return sent;
   };
-  test('to people who have not answered', async () => {
+  test('an approval step sends a due page before it returns', async () => {
     expect(await sentBy(readApproval, [])).toEqual([`ALARM ${ID}`]);
     expect(await sentBy(requestApproval, [])).toEqual([`ALARM ${ID}`]);
   });
-  test('to people who no longer need to answer', async () => {
+  test('an approval step sends the OK notification before it returns', async () => {
     expect(await sentBy(readApproval, [paged(1, 200), decided('ana', 'bo')])).toEqual([`OK ${ID}`]);
   });
-  test('to people who can still stop what one person decided alone', async () => {
+  test('an approval step pages about a single-person approval before it returns', async () => {
     const votes = [vote('bo', 'approve-alone', 204, lost.plan, { reason: 'no one answers' })];
     expect(await sentBy(readApproval, [decided('bo')], votes)).toEqual([`ALARM ${ID}-alone`]);
   });

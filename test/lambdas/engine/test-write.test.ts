@@ -35,7 +35,7 @@ test.each([
   [302, 'unknown', 'at-risk'],
   [403, 'unknown', 'at-risk'],
   [503, 'none', 'not-served'],
-])('HTTP %i to the one test write means that %s can write', async (status, canWrite, availability) => {
+])('HTTP %i from the test write sets `canWrite` to `%s`', async (status, canWrite, availability) => {
   send.mockResolvedValue(toResponse(status));
   const placement = await addTestWrite(silentRds, shop(), AT_REST);
   expect(summarizeUsers(placement).canWrite).toBe(canWrite);
@@ -48,7 +48,7 @@ test.each([
   ['a time-out', createTimeoutError('no answer from 127.0.0.1 within 3 s'), 3_000, 'none'],
   ['a short time-out', createTimeoutError('no answer from 127.0.0.1 within 0.6 s'), 600, 'unknown'],
   ['a bad certificate', Object.assign(new Error('expired'), { code: 'CERT_HAS_EXPIRED' }), 3_000, 'unknown'],
-])('whether users can write after %s of the test write', async (_, error, timeout_ms, canWrite) => {
+])('derives whether users can write from a test write that fails with %s', async (_, error, timeout_ms, canWrite) => {
   send.mockRejectedValue(error);
   expect(summarizeUsers(await addTestWrite(silentRds, shop(), AT_REST, timeout_ms)).canWrite).toBe(canWrite);
 });
@@ -71,13 +71,13 @@ test.each<[string, Placement, number, string]>([
   expect(send).toHaveBeenCalledTimes(count);
 });
 
-test('Muster writes nothing once a move has begun', async () => {
+test('no test write is sent once a move has begun', async () => {
   const move = { plan: { from: HOME, to: STANDBY }, steps: new Map([['preflight', { status: 'done' }]]) };
   await addTestWrite(silentRds, shop(), { operations: [move as unknown as Operation] });
   expect(send).not.toHaveBeenCalled();
 });
 
-test('one failed write among failing health checks is no outage of all users', async () => {
+test('one failed test write during intermittent errors does not count as a total outage', async () => {
   send.mockResolvedValueOnce(toResponse(503));
   const placement = await addTestWrite(countedPlacement(7, 10, { home: 'api-silent' }), shop(), AT_REST);
   expect(summarizeUsers(placement).canWrite).toBe('some');
@@ -90,7 +90,7 @@ test.each<[string, Scene, string | undefined]>([
   ['a region can write', { standby: 'failing' }, undefined],
   ['both load balancers are closed to Muster', { home: 'silent', standby: 'silent', users: 'ok' }, undefined],
   ['only resolvers and APIs are silent', { home: 'api-silent', dns: 'unknown' }, undefined],
-])('the watch judges availability without knowing where users are, if %s', (_, scene, availability) => {
+])('availability is evaluated without routing information when %s', (_, scene, availability) => {
   const placement = placementOf(scene);
   const dns = { ...unknown('the switch is silent'), at: placement.at };
   expect(evaluateAvailability({ ...placement, dns }, shop(), HOME)).toBe(availability);
@@ -100,8 +100,11 @@ test.each([
   [200, 'at-risk'],
   [403, 'not-served'],
   [503, 'not-served'],
-])('HTTP %i to a write through the standby, while the writer’s region looks lost: %s', async (status, availability) => {
-  send.mockResolvedValue(toResponse(status));
-  const lost = placementOf({ home: 'lost', dns: [STANDBY], takesRemoteWrites: true });
-  expect(evaluateAvailability(await addTestWriteEvenIfLost(lost, shop(), AT_REST), shop(), HOME)).toBe(availability);
-});
+])(
+  'with the writer’s region unreachable, HTTP %i from a write through the standby means `%s`',
+  async (status, availability) => {
+    send.mockResolvedValue(toResponse(status));
+    const lost = placementOf({ home: 'lost', dns: [STANDBY], takesRemoteWrites: true });
+    expect(evaluateAvailability(await addTestWriteEvenIfLost(lost, shop(), AT_REST), shop(), HOME)).toBe(availability);
+  },
+);

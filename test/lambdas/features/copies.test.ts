@@ -28,7 +28,7 @@ async function plannedLoss() {
 
 describe('a result of CloudWatch', () => {
   test.each(['InternalError', 'PartialData', 'Forbidden'])(
-    'with %s does not mean that nothing was written',
+    'data loss is reported as not measured when CloudWatch returns %s',
     async (StatusCode) => {
       fakeAws({
         DescribeTable: table('EVENTUAL'),
@@ -38,7 +38,7 @@ describe('a result of CloudWatch', () => {
     },
   );
 
-  test('that goes on in the next page is one series', async () => {
+  test('paginated CloudWatch results are merged into one series', async () => {
     const first = { ...results({ Id: 'm0', StatusCode: 'PartialData', ...point(1) }), NextToken: 'more' };
     fakeAws({ GetMetricData: inTurn(first, results({ Id: 'm0', StatusCode: 'Complete', ...point(2) })) });
     const wanted = { namespace: 'AWS/S3', name: 'any', dimensions: {}, statistic: 'Sum' } as const;
@@ -51,43 +51,43 @@ describe('a result of CloudWatch', () => {
   });
 });
 
-test('a table that is being updated loses nothing', async () => {
+test('a planned move expects no data loss for a table in the UPDATING state', async () => {
   fakeAws({ DescribeTable: table('EVENTUAL', 'UPDATING'), GetMetricData: results({ Id: 'm0', ...point(900) }) });
   expect((await plannedLoss())?.loss).toBe('none');
 });
 
-describe('the watch', () => {
+describe('replication lag monitoring', () => {
   test.each([
     ['STRONG', []],
     ['EVENTUAL', ['table carts']],
-  ])('judges writes without a latency by the consistency of the table: %s', async (consistency, behind) => {
-    fakeAws({ DescribeTable: table(consistency), GetMetricData: results({ Id: 'm1', ...point(40) }) });
-    expect((await findLaggingReplicas(app, Date.now())).map(({ what }) => what)).toEqual(behind);
-  });
+  ])(
+    'missing latency metrics count as lag only for an eventually consistent table: %s',
+    async (consistency, behind) => {
+      fakeAws({ DescribeTable: table(consistency), GetMetricData: results({ Id: 'm1', ...point(40) }) });
+      expect((await findLaggingReplicas(app, Date.now())).map(({ what }) => what)).toEqual(behind);
+    },
+  );
 
   test.each([
     [[900, 900, 1, 1, 1, 900, 900], true],
     [[900, 900, 900, 900, 900, 1, 1], true],
     [[900, 900, 900, 900, 900, 900, 1], undefined],
-  ])(
-    'distinguishes a second lag spike of Aurora from a lag that has lasted since the previous read: %j',
-    async (lags_s, isNew) => {
-      const Timestamps = lags_s.map((_, index) => new Date(Date.now() - (index + 2) * 60_000));
-      fakeAws({ GetMetricData: results({ Id: 'm0', Values: lags_s.map((lag_s) => lag_s * 1000), Timestamps }) });
-      const now_ms = Date.now();
-      const [metric] = getDatabaseClient(shop()).lagMetrics;
-      const clientOptions = getClientOptions(shop(), STANDARD_RETRY);
-      const series = await readMetricSeries(
-        getMetricsClient(app.standby, clientOptions),
-        metric?.selectors ?? [],
-        now_ms,
-      );
-      const finding = await metric?.evaluate(series, clientOptions);
-      expect([finding?.says, finding?.isNew]).toEqual([expect.stringContaining('of writes are not in'), isNew]);
-    },
-  );
+  ])('distinguishes a new Aurora lag spike from continuous lag: %j', async (lags_s, isNew) => {
+    const Timestamps = lags_s.map((_, index) => new Date(Date.now() - (index + 2) * 60_000));
+    fakeAws({ GetMetricData: results({ Id: 'm0', Values: lags_s.map((lag_s) => lag_s * 1000), Timestamps }) });
+    const now_ms = Date.now();
+    const [metric] = getDatabaseClient(shop()).lagMetrics;
+    const clientOptions = getClientOptions(shop(), STANDARD_RETRY);
+    const series = await readMetricSeries(
+      getMetricsClient(app.standby, clientOptions),
+      metric?.selectors ?? [],
+      now_ms,
+    );
+    const finding = await metric?.evaluate(series, clientOptions);
+    expect([finding?.says, finding?.isNew]).toEqual([expect.stringContaining('of writes are not in'), isNew]);
+  });
 
-  test('neither begins nor ends an alert while CloudWatch fails', async () => {
+  test('a replication alert is neither raised nor cleared while CloudWatch fails', async () => {
     fakeAws({ GetMetricData: results({ Id: 'm0', StatusCode: 'InternalError' }) });
     const reported = [{ what: 'table carts', says: 'behind', fix: 'wait' }];
     expect(await findLaggingReplicas(app, Date.now())).toEqual([]);

@@ -92,7 +92,7 @@ const asked = ({ override, type = 'Create', of = ledger, config = CONFIG }: Aske
 };
 
 describe('a deployment', () => {
-  test('continues if nothing runs, and if what ran is over', async () => {
+  test('a deployment is allowed when no operation is running', async () => {
     expect(await asked()).toMatchObject({ Status: 'SUCCESS', PhysicalResourceId: 'DeployCheckNew' });
     locked();
     begun(ended);
@@ -100,7 +100,7 @@ describe('a deployment', () => {
     expect(eventsOf()).not.toContain('deploy-forced');
   });
 
-  test('is refused while an operation holds its application’s lock, even if its execution is not seen', async () => {
+  test('a deployment is refused while an operation holds an application’s lock', async () => {
     locked();
     begun();
     expect(await asked()).toMatchObject({
@@ -109,20 +109,20 @@ describe('a deployment', () => {
     });
   });
 
-  test('is refused with the slash command of muster.yaml', async () => {
+  test('a refused deployment’s message uses the configured slash command', async () => {
     locked();
     begun();
     const answer = await asked({ config: { ...CONFIG, slack: { ...CONFIG.slack, command: '/outage' } } });
     expect(answer).toMatchObject({ Reason: expect.stringContaining('(/outage status shop)') });
   });
 
-  test('is refused while an execution runs for an application that is no longer in muster.yaml', async () => {
+  test('a deployment is refused while a state machine execution is running', async () => {
     begun();
     running = [ID];
     expect(await asked()).toMatchObject({ Status: 'FAILED' });
   });
 
-  test('can be forced by the operation’s name, and its thread is told; another name forces nothing', async () => {
+  test('a deployment can be forced only with the running operation’s id', async () => {
     locked();
     begun();
     for (const other of ['promote-shop-20261120-2200-0000', 'yes', '']) {
@@ -133,7 +133,7 @@ describe('a deployment', () => {
     expect(eventsOf().at(-1)).toBe('deploy-forced');
   });
 
-  test('that only changes, removes or rolls back the check is never refused', async () => {
+  test('the deploy check always accepts CloudFormation Update and Delete events', async () => {
     locked();
     begun();
     running = new Error('no call was expected');
@@ -142,7 +142,7 @@ describe('a deployment', () => {
     }
   });
 
-  test('is the first one if there is no ledger yet', async () => {
+  test('the first deployment is allowed although the ledger table does not exist yet', async () => {
     const missing = Object.assign(new Error('no table'), {
       name: 'ResourceNotFoundException',
       $metadata: { httpStatusCode: 400 },
@@ -151,7 +151,7 @@ describe('a deployment', () => {
     expect(await asked({ of })).toMatchObject({ Status: 'SUCCESS' });
   });
 
-  test('is refused if running operations cannot be seen, and names the way around the check', async () => {
+  test('a deployment is refused when the check cannot read the running operations', async () => {
     const down = Object.assign(new Error('no'), { name: 'InternalServerError', $metadata: { httpStatusCode: 500 } });
     const of = memoryLedger({ now: () => later(0), at: () => Promise.reject(down) });
     expect(await asked({ override: ID, of })).toMatchObject({
@@ -170,14 +170,14 @@ describe('a deployment that renames an application', () => {
     recordDeployedNames({ config, environment: ENVIRONMENT, ledger, now_ms: Date.parse('2026-11-20T23:55:00Z') });
   beforeEach(locked);
 
-  test('is refused after a promote, although no names were recorded', async () => {
+  test('renaming a promoted application is refused, even without a record of the deployed names', async () => {
     begun(succeeded);
     closed = [ID];
     expect(await asked({ config: RENAMED })).toMatchObject(REFUSED);
     expect(await asked()).toMatchObject({ Status: 'SUCCESS' });
   });
 
-  test('is refused after Step Functions has forgotten the promote', async () => {
+  test('renaming a promoted application is refused after its Step Functions history has expired', async () => {
     begun(succeeded);
     await recordNames(CONFIG);
     await recordNames(CONFIG);
@@ -185,13 +185,13 @@ describe('a deployment that renames an application', () => {
     expect(await asked({ config: RENAMED })).toMatchObject(REFUSED);
   });
 
-  test('continues after a promote that moved nothing', async () => {
+  test('renaming an application is allowed after a promote that moved nothing', async () => {
     begun(ended);
     closed = [ID];
     expect(await asked({ config: RENAMED })).toMatchObject({ Status: 'SUCCESS' });
   });
 
-  test('needs its own override, which later deployments do not need', async () => {
+  test('renaming a promoted application needs the `forget:` override once', async () => {
     begun(succeeded);
     closed = [ID];
     expect(await asked({ config: RENAMED, override: ID })).toMatchObject(REFUSED);
@@ -223,11 +223,11 @@ describe('a deployment that renames an application', () => {
       { ...shop(), account: { id: '444455556666', externalId: 'x' } },
       'changes the account',
     ],
-  ])('would drop %s', (_, operation, newApp, why) => {
+  ])('detects a configuration change that would lose track of %s', (_, operation, newApp, why) => {
     expect(findDroppedOperation([operation], newApp)?.why).toContain(why);
   });
 
-  test('drops nothing once the application is home again', () => {
+  test('an application can be removed once it is back in its home region', () => {
     expect(findDroppedOperation([liftFence('home-writes')], undefined)).toBeUndefined();
     expect(
       findDroppedOperation([{ ...failback, plan: { ...failback.plan, forced: false } }, promote], undefined),
@@ -240,7 +240,7 @@ describe('a deployment that lowers the mode', () => {
   const succeeded: NewEvent = { type: 'operation-ended', by: 'step:close', data: { outcome: 'succeeded', why: '' } };
   const [PASSED, REFUSED] = [{ Status: 'SUCCESS' }, { Status: 'FAILED' }];
 
-  test('needs the override once, and again after the mode was raised', async () => {
+  test('lowering a promoted application’s mode needs an override, and again after the mode was raised', async () => {
     locked();
     begun(succeeded);
     expect(await asked({ config: inMode('drill') })).toMatchObject({
@@ -256,7 +256,7 @@ describe('a deployment that lowers the mode', () => {
   test.each([
     ['keeps its override after the clean-up', 'observe', PASSED],
     ['needs the override again after a rollback', 'move', REFUSED],
-  ] as const)('%s', async (_, modeAtCleanUp, answer) => {
+  ] as const)('a deployment that lowers the mode %s', async (_, modeAtCleanUp, answer) => {
     locked();
     begun(succeeded);
     await asked({ config: inMode('observe'), override: ID });
@@ -264,7 +264,7 @@ describe('a deployment that lowers the mode', () => {
     expect(await asked({ config: inMode('observe') })).toMatchObject(answer);
   });
 
-  test('is not forced by the override that accepts new code under a running operation', async () => {
+  test('lowering the mode during an operation also needs the `forget:` override', async () => {
     locked();
     begun();
     expect(await asked({ config: inMode('observe'), override: ID })).toMatchObject({
@@ -273,7 +273,7 @@ describe('a deployment that lowers the mode', () => {
     expect(await asked({ config: inMode('observe'), override: `${ID},forget:${ID}` })).toMatchObject(PASSED);
   });
 
-  test('passes in every mode without an operation, wherever people have moved the application', async () => {
+  test('any mode can be deployed when the ledger has no operation', async () => {
     for (const mode of ['observe', 'drill', 'move'] as const)
       expect(await asked({ config: inMode(mode) })).toMatchObject(PASSED);
   });
@@ -318,30 +318,30 @@ describe('a deployment that lowers the mode', () => {
     ['the clean-up of a drill', drill, 'its drill left to undo'],
     ['the restart of home', approvedOperation([...moved, lifted]), 'left to undo'],
     ['a bake', baking, 'idle capacity'],
-  ])('would abandon %s', (_, operation, why) => {
+  ])('detects that lowering the mode would abandon %s', (_, operation, why) => {
     expect(explain(operation)).toContain(why);
     expect(explain(operation, 'move')).toBeUndefined();
   });
 
-  test('abandons no work that is done, given up, or still allowed', () => {
+  test('lowering the mode is not blocked by work that is finished, expired or still permitted', () => {
     expect(explain(approvedOperation([...prewarmed, undone]))).toBeUndefined();
     expect(explain(baking, 'observe', 3 * 86_400)).toBeUndefined();
     expect(explain(drill, 'drill')).toBeUndefined();
   });
 });
 
-describe('the entrance', () => {
+describe('the choice between a function URL and API Gateway', () => {
   const config: Config = { ...CONFIG, deployment: { ...CONFIG.deployment, entrance: 'api-gateway' } };
   const refusal = (text: string) => ({ Status: 'FAILED', Reason: expect.stringContaining(text) });
 
-  test('cannot change in either direction, even with an override', async () => {
+  test('a deployment cannot switch between a function URL and API Gateway', async () => {
     expect(await asked({ config, override: ID })).toMatchObject(refusal('Set it back to function-url'));
     receiver = { Environment: { Variables: { MUSTER_GATEWAY_URL: 'https://gateway.test/' } } };
     expect(await asked()).toMatchObject(refusal('Set it back to api-gateway'));
     expect(await asked({ config })).toMatchObject({ Status: 'SUCCESS' });
   });
 
-  test('can be chosen freely at the first deployment', async () => {
+  test('the first deployment may choose API Gateway', async () => {
     receiver = Object.assign(new Error('no function'), {
       name: 'ResourceNotFoundException',
       $metadata: { httpStatusCode: 404 },
@@ -349,7 +349,7 @@ describe('the entrance', () => {
     expect(await asked({ config })).toMatchObject({ Status: 'SUCCESS' });
   });
 
-  test('is not guessed if the receiver’s variables cannot be read', async () => {
+  test('a deployment is refused when the receiver’s environment variables cannot be read', async () => {
     receiver = { Environment: { Error: { ErrorCode: 'KMSAccessDeniedException' } } };
     expect(await asked()).toMatchObject(refusal('KMSAccessDeniedException'));
   });

@@ -35,7 +35,7 @@ const jobs = (Description: string, NumberOfTasksSucceeded: number, NumberOfTasks
   ],
 });
 
-test('the watch remembers failed copies until a job of that bucket has copied objects without a failure', async () => {
+test('S3 replication failures stay reported until a batch job for that bucket succeeds', async () => {
   for (const name of [...VARIABLES.map((one) => `MUSTER_${one}`), 'AWS_REGION'])
     vi.stubEnv(name, stateMachineArnPrefix);
   const records: object[] = [];
@@ -76,7 +76,7 @@ test('the watch remembers failed copies until a job of that bucket has copied ob
   expect(records).toHaveLength(2);
 });
 
-test('failed copies to home are read in the standby, and stay until a job of its bucket has copied them', async () => {
+test('S3 replication failures towards home stay reported until a batch job in the standby succeeds', async () => {
   for (const name of [...VARIABLES.map((one) => `MUSTER_${one}`), 'AWS_REGION'])
     vi.stubEnv(name, stateMachineArnPrefix);
   const find = async (

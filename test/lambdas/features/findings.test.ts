@@ -58,7 +58,7 @@ function setUp() {
 }
 
 describe('the buttons of a finding', () => {
-  test('a listed person may use them, approver or not; others may not', async () => {
+  test('only people listed in muster.yaml can use a finding’s buttons', async () => {
     const { press, submit, events } = setUp();
     expect(await press('assign')).toMatch(/"owner".*2027-01-01/);
     expect(await press('assign', 'U0STRANGER')).toMatch(refusalOf('not-listed'));
@@ -67,7 +67,7 @@ describe('the buttons of a finding', () => {
     expect(events()).toHaveLength(1);
   });
 
-  test('a dialog that is sent twice counts once, also when it added something or closed it', async () => {
+  test('submitting a finding’s dialog twice records the change once', async () => {
     const { submit, events, findings } = setUp();
     for (const _ of [1, 2]) {
       expect(await submit('add', { reason: 'no runbook' }, { viewId: 'V0ADD', ids: { operation: ID } })).toBeNull();
@@ -81,7 +81,7 @@ describe('the buttons of a finding', () => {
     ]);
   });
 
-  test('an old button of a closed finding says how it was closed, and so does a dialog that was open meanwhile', async () => {
+  test('acting on a closed finding is refused with its resolution', async () => {
     const { press, submit, events } = setUp();
     await submit('close', { reason: 'it rings earlier' });
     expect(await press('assign')).toMatch(refusalOf('finding-closed', { how: 'it rings earlier' }));
@@ -94,7 +94,7 @@ describe('the buttons of a finding', () => {
     ['a finding that never was', { finding: `${ID}-9` }],
     ['no finding', {}],
     ['a finding of another operation', { operation: 'promote-shop-20200101-0000-beef', finding: FINDING }],
-  ])('%s changes nothing', async (_, ids) => {
+  ])('a Close button that refers to %s changes nothing', async (_, ids) => {
     const { press, submit, events } = setUp();
     expect(await press('close', 'U0DORA', ids)).toMatch(refusalOf('button-unknown'));
     const answer = await submit('close', { reason: 'x' }, { ids: { operation: ID, ...ids } });
@@ -107,7 +107,7 @@ describe('the buttons of a finding', () => {
     ['assign', { owner: 'bo', due: '' }, 'due'],
     ['assign', { owner: 'toString', due: '2026-12-24' }, 'owner'],
     ['close', { reason: '  ' }, 'reason'],
-  ])('%s with %o is corrected in the dialog', async (action, values, block) => {
+  ])('the %s dialog shows a validation error for %o', async (action, values, block) => {
     const { submit, events } = setUp();
     expect(await submit(action, values)).toEqual({
       response_action: 'errors',
@@ -138,7 +138,7 @@ describe('the message with the findings', () => {
   /** The number of findings that can be closed, in each message. */
   const open = () => shown().map(({ blocks }) => JSON.stringify(blocks).split('modal:finding-close').length - 1);
 
-  test('is posted once in the thread, and follows what people do', async () => {
+  test('the findings message is posted once and updated when a finding changes', async () => {
     await world.redrawFindings();
     expect(shown()).toEqual([]);
     await world.draw();
@@ -152,7 +152,7 @@ describe('the message with the findings', () => {
     expect(world.calls('chat.update')).toHaveLength(before);
   });
 
-  test('is not there without a finding, and comes with the first that a person adds', async () => {
+  test('the findings message is not posted until the first finding is added', async () => {
     world = new NotifyWorld(over());
     await world.draw();
     expect(shown()).toEqual([]);
@@ -161,7 +161,7 @@ describe('the message with the findings', () => {
     expect(open()).toEqual([1]);
   });
 
-  test('counts as shown only once Slack has taken it', async () => {
+  test('the findings message is updated on a retry after a Slack outage', async () => {
     await world.draw();
     say('finding-closed');
     const now_ms = world.clock.now_ms();
@@ -172,7 +172,7 @@ describe('the message with the findings', () => {
     expect(open()).toEqual([0]);
   });
 
-  test('is corrected if an older state overwrote a newer one', async () => {
+  test('the findings message is corrected after a stale update overwrites it', async () => {
     await world.draw();
     say('finding-opened', `${ID}-2`);
     let reads = 0;
@@ -184,7 +184,7 @@ describe('the message with the findings', () => {
     expect(open()).toEqual([1]);
   });
 
-  test('is posted again after a person has deleted it', async () => {
+  test('a deleted findings message is posted again', async () => {
     await world.draw();
     const [first] = shown();
     if (first === undefined) throw new Error('it was not posted');

@@ -62,8 +62,8 @@ function requestGroup(eventCounts: Record<string, number> = {}, ruleChange = {})
   return { context, put, ask, decide, openDialog, submit, listVoted, loadView };
 }
 
-describe('an approval is bound to the members that its dialog shows', () => {
-  test('a member whose request opens after the dialog gets no vote', async () => {
+describe('the scope of a group approval', () => {
+  test('a group approval excludes an application whose request opened after the dialog', async () => {
     const { ask, openDialog, submit, listVoted } = requestGroup({ blog: 2 });
     const { text, proof } = await openDialog();
     expect(text).not.toContain('blog');
@@ -72,7 +72,7 @@ describe('an approval is bound to the members that its dialog shows', () => {
     expect(listVoted()).toEqual(['identity', 'shop']);
   });
 
-  test('a member for which the vote would not count is neither shown nor voted on', async () => {
+  test('a group approval excludes an application whose request has already expired', async () => {
     const { ask, openDialog, submit, listVoted } = requestGroup({ blog: 2 });
     ask('blog', 1, '2026-11-20T23:14:00.000Z');
     const { text, proof } = await openDialog();
@@ -82,7 +82,7 @@ describe('an approval is bound to the members that its dialog shows', () => {
     expect(listVoted()).toEqual(['identity', 'shop']);
   });
 
-  test('a dialog whose members were changed counts for none', async () => {
+  test('a group approval with a tampered list of applications is rejected', async () => {
     const { openDialog, submit, listVoted } = requestGroup();
     const { proof } = await openDialog();
     expect(await submit('approve', { ...proof, rounds: [1, 1, 0] })).toMatchObject({
@@ -93,7 +93,7 @@ describe('an approval is bound to the members that its dialog shows', () => {
 });
 
 describe('an approval that counts for some members only', () => {
-  test('names the members whose request expired while the dialog was open', async () => {
+  test('a group approval names the applications whose request expired while the dialog was open', async () => {
     const { ask, openDialog, submit } = requestGroup({ shop: 2, blog: 2 });
     for (const name of ['shop', 'blog']) ask(name, 1, '2026-11-20T23:20:00.000Z');
     const { proof } = await openDialog();
@@ -106,7 +106,7 @@ describe('an approval that counts for some members only', () => {
     });
   });
 
-  test('names the members that no longer await approval, grouped by reason, and records no vote for them', async () => {
+  test('a group approval skips and names the applications whose plan has changed', async () => {
     const { ask, openDialog, submit, listVoted } = requestGroup();
     const { proof } = await openDialog();
     for (const name of ['shop', 'blog']) ask(name, 2);
@@ -118,7 +118,7 @@ describe('an approval that counts for some members only', () => {
     expect(listVoted()).toEqual(['identity']);
   });
 
-  test('is not reported for a repeated submission', async () => {
+  test('submitting a group approval twice is not reported as a partial approval', async () => {
     const { decide, openDialog, submit } = requestGroup();
     const { proof } = await openDialog();
     await submit('approve', proof);
@@ -128,7 +128,7 @@ describe('an approval that counts for some members only', () => {
 });
 
 describe('a decline', () => {
-  test('names the members that go on, and how to stop them', async () => {
+  test('declining a group names the already approved applications and how to abort them', async () => {
     const { decide, submit, listVoted } = requestGroup();
     decide('identity');
     const receipt = expect.stringContaining('It does not stop identity. `/dr abort all`');
@@ -136,7 +136,7 @@ describe('a decline', () => {
     expect(listVoted()).toEqual(['shop', 'blog']);
   });
 
-  test('names none that has ended or never started', async () => {
+  test('declining a group does not warn about applications that have ended or never started', async () => {
     const { put, submit } = requestGroup({ blog: 1 });
     put('identity', 'operation-ended', { outcome: 'failed', why: 'no' });
     expect(await submit('decline')).toEqual({
@@ -146,7 +146,7 @@ describe('a decline', () => {
   });
 });
 
-test('the message names a member that did not start, and each voter once', async () => {
+test('the group message names applications that did not start and lists each voter once', async () => {
   const { decide, openDialog, submit, loadView } = requestGroup({ blog: 1 });
   expect(formatGroupText(await loadView())).toMatch(/Not started:\W+blog/);
   await submit('approve', (await openDialog()).proof);
@@ -154,7 +154,7 @@ test('the message names a member that did not start, and each voter once', async
   expect(JSON.stringify(renderGroupMessage(await loadView()).blocks).match(/Bo Larsen: approve/g)).toHaveLength(1);
 });
 
-test('no member is approved alone while the pages of its group fail', async () => {
+test('single-person approval is refused while paging the group’s approvers fails', async () => {
   const { context, put } = requestGroup({}, { alone_after_minutes: 10 });
   const page = { round: 1, stage: 1, stages: 2, why: '' };
   const approveAlone = (click: string) => {

@@ -78,7 +78,7 @@ test('special characters in a person’s name are not rendered as markup', async
   expect(toTerminalText(text, false)).toContain('asked by x *y* z (home is gone); approved by x *y* z, Bo');
 });
 
-test('an operation with an event of a newer Muster is named, and the others are listed', async () => {
+test('history marks an operation written by a newer Muster version as unreadable', async () => {
   const ledger = ledgerWith(3);
   const stream = ledger.vote(idOf(2));
   const newer = (ledger.streams.get(stream) ?? []).map((one) => ({ ...one, event: { ...one.event, v: 99 as never } }));
@@ -88,7 +88,7 @@ test('an operation with an event of a newer Muster is named, and the others are 
   expect(text).toContain(`*Not shown:* \`${idOf(2)}\`. A newer Muster`);
 });
 
-test('a page goes on where the one before it ended, and the last one has the rest', async () => {
+test('history pages list every operation exactly once, newest first', async () => {
   const ledger = ledgerWith(23);
   const pages = await Promise.all([1, 2, 3].map((page) => asked(ledger, page)));
   const ids = pages.flatMap(({ data }) => data.operations.map(({ id }) => id));
@@ -100,13 +100,13 @@ test('a page goes on where the one before it ended, and the last one has the res
   ]);
 });
 
-test('a page beyond the end is refused with the last one that there is', async () => {
+test('a history page beyond the last one is refused', async () => {
   const { data, text } = await asked(ledgerWith(11), 3);
   expect(data).toEqual({ refused: 'no-such-page' });
   expect(text).toMatch(refusalOf('no-such-page', { page: '3', application: 'shop' }));
 });
 
-test('an empty ledger is no failure', async () => {
+test('history returns an empty list for an empty ledger', async () => {
   const empty = memoryLedger({ now: () => later(0) });
   const { data, text } = await asked(empty);
   expect(data).toMatchObject({ total: 0, operations: [] });
@@ -123,7 +123,7 @@ test('without an application’s name, the history merges the newest operations 
   expect(text).toMatch(/4 .*\n• .*shop/);
 });
 
-test('of 10,000 operations only those of the page are read', async () => {
+test('history reads only the requested page out of 10,000 operations', async () => {
   const ledger = ledgerWith(10);
   const [one] = ledger.streams.get(ledger.app('shop')) ?? [];
   if (one === undefined) throw new Error('nothing was started');

@@ -65,7 +65,7 @@ test.each([
   ['declined requests', DECLINED],
   ['expired requests whose capacity stayed', STILL_WARM],
   ['aborted moves', [...approvedBy(60), homeStopped(70), end('aborted', 80), undone([], 81)]],
-])('60 %s cost as many reads as 10', async (_, events) => {
+])('with the operation index, loading 60 %s takes no more reads than loading 10', async (_, events) => {
   const { add, index, countReads } = createHistory();
   add(events, 10);
   await index();
@@ -76,7 +76,7 @@ test.each([
 });
 
 test.each([1, 5, 10])(
-  'a read of %i recent operations finds the fence, however far indexing has progressed',
+  'loading %i recent operations finds an active fence at any stage of indexing',
   async (initialCount) => {
     const { add, index, load, ledger } = createHistory();
     const findFence = async () => findFenceHolder(await load(undefined, { initialCount }))?.id;
@@ -109,14 +109,14 @@ test.each([
   ['has left home stopped', [homeStopped(70), end('aborted', 80)]],
   ['has lifted a fence', [lifted(70), end('aborted', 80)]],
   ['may have moved the writer', FENCING],
-])('no newer operation replaces one that %s', async (_, events) => {
+])('the index keeps an older operation that %s', async (_, events) => {
   const { add, index } = createHistory();
   const id = add(events);
   add(events, 8);
   expect(await index()).toContain(id);
 });
 
-test('a move of a newer Muster still stops a reader', async () => {
+test('loading an indexed move written by a newer Muster version throws', async () => {
   const { add, index, ledger, load } = createHistory();
   const id = add(FENCING);
   const records = ledger.streams.get(ledger.op(id)) ?? [];
@@ -132,7 +132,7 @@ test('a move of a newer Muster still stops a reader', async () => {
   expect(await index()).toContain(id);
 });
 
-test('indexing that runs out of time continues in the next run, and writes nothing if nothing changed', async () => {
+test('indexing that runs out of time continues in the next run', async () => {
   const { add, index, load, ledger } = createHistory();
   add(DECLINED, 20);
   const id = add(FENCING);
@@ -147,7 +147,7 @@ test('indexing that runs out of time continues in the next run, and writes nothi
   expect(countEvents()).toBe(count);
 });
 
-test('the index has a limit, and a reader finds each move beyond it once', async () => {
+test('moves beyond the index’s limit of 100 are still loaded exactly once', async () => {
   const { add, index, load } = createHistory();
   add(FENCING, 110);
   expect(await index()).toHaveLength(100);
@@ -156,7 +156,7 @@ test('the index has a limit, and a reader finds each move beyond it once', async
   );
 });
 
-test('a reader that counts requests gets all of them', async () => {
+test('loading with the scope `requests` includes every declined request', async () => {
   const { add, index, load } = createHistory();
   add(DECLINED, 12);
   await index();

@@ -79,7 +79,7 @@ const overrideOf = (): EventData['operation-requested']['override'] =>
   eventsOf(ledger.op(ID)).flatMap((event) => (event.type === 'operation-requested' ? [event.data.override] : []))[0];
 
 describe('a lock', () => {
-  test('that is set while the dialog is open must be read and answered with a reason', async () => {
+  test('a lock set while the request dialog is open requires an override reason', async () => {
     await locks('bo', 'the zone is being moved');
     const first = await submits();
     expect([first.answer, first.started]).toMatchObject([{ response_action: 'update' }, 0]);
@@ -100,14 +100,14 @@ describe('a lock', () => {
     expect(await submits()).toEqual({ answer: null, started: 1 });
   });
 
-  test('that was lifted again changes nothing', async () => {
+  test('a removed lock does not affect a request', async () => {
     await locks('bo', 'freeze');
     await unlocks('bo');
     expect(await submits()).toEqual({ answer: null, started: 1 });
     expect(overrideOf()).toBeUndefined();
   });
 
-  test('that is set after the request delays nothing, and its owner and the thread are told', async () => {
+  test('locking during an operation tells the lock’s owner how to abort it', async () => {
     await submits();
     await locks('bo', 'freeze');
     expect(eventsOf(ledger.op(ID)).at(-1)).toMatchObject({
@@ -118,7 +118,7 @@ describe('a lock', () => {
     expect(told.join()).toMatch(new RegExp(`${ID}.*/dr abort shop`));
   });
 
-  test('that is set after the end of an operation does not mention it', async () => {
+  test('locking after an operation has ended does not mention that operation', async () => {
     await submits();
     ledger.put(ledger.op(ID), end('declined', 90).event);
     await locks('bo', 'freeze');
@@ -126,7 +126,7 @@ describe('a lock', () => {
     expect(told.join()).not.toContain(ID);
   });
 
-  test('that is set in the same instant counts if the ledger has it first', async () => {
+  test('ledger order decides a race between a lock and a request', async () => {
     let between: (() => void) | undefined = () => {
       between = undefined;
       ledger.put(ledger.lock('shop'), { type: 'lock-set', by: 'bo', data: { reason: 'freeze', command: 'c' } });
@@ -150,7 +150,7 @@ describe('a lock', () => {
 });
 
 describe('/dr lock and /dr unlock', () => {
-  test('are posted in the channel once, even if Slack delivers them twice', async () => {
+  test('lock and unlock are announced once, even if Slack delivers the command twice', async () => {
     await locks('bo', 'x'.repeat(4_000), 't1');
     await locks('bo', 'x'.repeat(4_000), 't1');
     await unlocks('bo', '', 't2');
@@ -163,7 +163,7 @@ describe('/dr lock and /dr unlock', () => {
     ]);
   });
 
-  test('lift only one’s own lock, or that of a named person, who is told', async () => {
+  test('removing someone else’s lock requires naming its owner', async () => {
     await locks('bo', 'freeze');
     await unlocks('ana');
     expect(told.at(-1)).toMatch(refusalOf('lock-of-others', { application: 'shop', who: 'Bo Larsen (bo)' }));
@@ -174,7 +174,7 @@ describe('/dr lock and /dr unlock', () => {
     expect(eventsOf(ledger.lock('shop'))).toHaveLength(2);
   });
 
-  test('need a reason for a lock', async () => {
+  test('`/dr lock` requires a reason', async () => {
     await locks('bo', '');
     expect([told.join(), eventsOf(ledger.lock('shop'))]).toEqual([
       expect.stringMatching(refusalOf('reason-missing')),

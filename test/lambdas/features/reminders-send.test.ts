@@ -31,7 +31,7 @@ function sender(postMessage: Slack['postMessage']) {
   return { of: { config: config(), ledger, slack: { postMessage } as Slack, today: TODAY }, ledger, typesOf };
 }
 
-test('a message that Slack refuses for one application reaches people for the others, and the run fails', async () => {
+test('other reminders are still sent when Slack rejects one application’s reminder', async () => {
   const { of, typesOf } = sender(async (channel, { text }) =>
     text.includes('blog:')
       ? { ok: false, failure: { kind: 'rejected', code: 'invalid_blocks', why: 'invalid_blocks' } }

@@ -4,7 +4,7 @@ import { STANDBY, slack, types, useWatchedShop, watched } from './watched-shop.t
 
 useWatchedShop();
 
-test('an alert that Slack may have taken is sent again under the same id', async () => {
+test('an alert that timed out is resent with the same `client_msg_id`', async () => {
   net.ask = ({ host }) => ({ status: host === STANDBY ? 200 : 503 });
   const accepted = slack.answer;
   slack.answer = { ok: false, error: 'request_timeout' };

@@ -18,7 +18,7 @@ vi.mock('../../../lambdas/plan/observe.ts', () => ({
 vi.mock('../../../lambdas/plan/observe-flag.ts', () => ({ observeFlag: async () => undefined }));
 vi.mock('../../../lambdas/features/status/observe-details.ts', () => ({ observeStatusDetails: async () => undefined }));
 
-test('the status after another check of home still knows the copies that have failed', async () => {
+test('a status recheck still includes S3 replication failures', async () => {
   const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
   const ledger = memoryLedger({ now: () => later(0) });
   const faults = [{ kind: 'failed', says: '7 copies have failed' }] as const;
@@ -34,7 +34,7 @@ test('the status after another check of home still knows the copies that have fa
   expect(answers.map((answer) => answer.includes(faults[0].says))).toEqual([true, true]);
 });
 
-test('another check of several applications reads no record sets, since Route 53 would throttle it', async () => {
+test('a status recheck of several applications skips Route 53 to avoid throttling', async () => {
   const ledger = memoryLedger({ now: () => later(0) });
   const applications = { shop: shop(), till: shop() };
   // One silent sample is no verdict yet.

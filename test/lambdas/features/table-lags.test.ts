@@ -8,7 +8,7 @@ const NOW_MS = Date.parse('2026-11-20T03:00:00Z');
 const at = '2026-11-20T02:58:00.000Z';
 const data = ['carts', 'idle'].map((name) => ({ kind: 'dynamodb-table' as const, name }));
 
-test('the latency of each table that is written is noted, with its time', async () => {
+test('observeTableLags returns the latency and timestamp of each table that has metrics', async () => {
   fakeAws({ GetMetricData: { MetricDataResults: [{ Id: 'm0', Values: [900], Timestamps: [new Date(at)] }] } });
   const lags = await observeTableLags({ shop: { ...shop(), data } }, NOW_MS, createBestEffortRetry(1_000));
   expect(lags).toEqual([{ application: 'shop', table: 'carts', lag_ms: 900, at }]);

@@ -25,7 +25,7 @@ const runAt = async (minute: number, status: number, failing_percent = 100) => {
   return [pages.length, alerts.length];
 };
 
-describe('over many runs', () => {
+describe('availability monitoring over many runs', () => {
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
     useLedger(memoryLedger({ now: () => new Date().toISOString() }));
@@ -40,7 +40,7 @@ describe('over many runs', () => {
   }
 
   test.each([20, 50, 90])(
-    'failures of %i in 100 requests page, and get their all-clear only afterwards',
+    'an error rate of %i percent pages and is cleared only after the errors stop',
     async (percent) => {
       expect((await listPagedMinutes(0, 20, percent))[0]).toBeLessThan(15);
       expect(listChanges().filter((change) => !areUsersAffected(change))).toEqual([]);
@@ -55,7 +55,7 @@ describe('over many runs', () => {
     expect([await listPagedMinutes(0, 40, 1), listChanges()]).toEqual([[], []]);
   });
 
-  test('an outage that goes on for a share of requests gets no all-clear', async () => {
+  test('an outage is not cleared while 30 percent of requests still fail', async () => {
     await runAt(0, 503);
     await listPagedMinutes(1, 6, 30);
     expect(listChanges().map(({ service }) => service)).toEqual(['not-served']);
@@ -95,7 +95,7 @@ describe('an outage soon after a recovery', () => {
     expect([...(await runAt(0, 503)), ...(await runAt(2, 200))]).toEqual([1, 1, 0, 0]);
   });
 
-  test('causes one page and one new alert after 3 minutes', async () => {
+  test('an outage soon after a recovery pages again once it has lasted 3 minutes', async () => {
     expect([...(await runAt(4, 503)), ...(await runAt(6, 503))]).toEqual([0, 0, 0, 0]);
     expect(await runAt(7.1, 503)).toEqual([1, 1]);
     expect(slack.posted.map((body) => new URLSearchParams(body).get('text'))).toEqual([
@@ -105,7 +105,7 @@ describe('an outage soon after a recovery', () => {
     expect([...(await runAt(8, 503)), ...(await runAt(20, 503))]).toEqual([0, 0, 0, 0]);
   });
 
-  test('stays in the thread while it is flapping', async () => {
+  test('a flapping outage causes no new page or channel alert', async () => {
     for (const minute of [4, 8, 12])
       expect([...(await runAt(minute, 503)), ...(await runAt(minute + 3, 200))]).toEqual([0, 0, 0, 0]);
   });

@@ -22,7 +22,7 @@ import {
 
 useWatchedShop();
 
-test('a service that works is reported to no one', async () => {
+test('a healthy application causes no page or Slack message', async () => {
   const { run, pages } = await watched();
   expect([run.failure, pages, slack.posted, types()]).toEqual([undefined, [], [], []]);
 });
@@ -64,7 +64,7 @@ describe('applications of a group that fail together', () => {
     return watched(answers, undefined, { ...CONFIG, applications, groups: { two: [['blog', 'wiki']], all: [NAMES] } });
   };
 
-  test('cause one page that names the largest group, while an application outside it gets its own', async () => {
+  test('applications that fail together cause one page for their largest group', async () => {
     const { run, pages } = await failTogether([...NAMES, 'admin']);
     expect([run.failure, pages.length]).toEqual([undefined, 2]);
     expect(JSON.stringify(pages)).toContain('ALARM: Muster: users of admin are not served"');
@@ -79,7 +79,7 @@ describe('applications of a group that fail together', () => {
     [120, '1.2', 'true'],
     [901, null, null],
   ])(
-    'a member that fails %i s later is announced in the channel, from the thread %s',
+    'a group member that fails %i s later is announced in the channel (thread: %s)',
     async (after_s, thread, broadcast) => {
       useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
       await failTogether(['shop']);
@@ -102,20 +102,20 @@ describe('applications of a group that fail together', () => {
   test.each([
     [120, 0],
     [301, 1],
-  ])('a member that fails %i s later causes %i more pages', async (after_s, count) => {
+  ])('a group member that fails %i s later causes %i more pages', async (after_s, count) => {
     useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
     await failTogether(['shop', 'blog']);
     expect((await failTogether(NAMES)).pages).toHaveLength(count);
   });
 
-  test('page again if SNS refuses the first page', async () => {
+  test('a group outage is paged again if SNS rejects the first page', async () => {
     let tries = 0;
     const { run, pages } = await failTogether(NAMES, { Publish: () => (++tries === 1 ? new Error('refused') : {}) });
     expect([String(run.failure), pages.length]).toEqual([expect.stringContaining('refused'), 2]);
   });
 });
 
-test('the run ends only after the page was sent, and fails with it', async () => {
+test('a monitoring run waits for its page and fails if the page fails', async () => {
   net.ask = () => ({ status: 503 });
   let answer: (given: object | Error) => void = () => undefined;
   const Publish = () =>
@@ -169,12 +169,12 @@ test('a stopped database is an outage even if the health endpoint passes', async
   expect((await watched({ DescribeDBClusters: clusters('stopped') })).pages).toHaveLength(1);
 });
 
-test('a resolver that does not answer is no outage', async () => {
+test('a DNS resolver timeout is not reported as an outage', async () => {
   net.resolve = () => new Error('ETIMEOUT');
   expect([(await watched()).pages, slack.posted, types()]).toEqual([[], [], []]);
 });
 
-test('users whom Route 53 has moved to a standby that cannot write stay reported as down', async () => {
+test('an outage stays open when Route 53 fails over to a read-only standby', async () => {
   net.ask = () => ({ status: 503 });
   await watched();
   net.resolve = (_, name) => [name.includes('use1') ? HOME : STANDBY];
@@ -183,7 +183,7 @@ test('users whom Route 53 has moved to a standby that cannot write stay reported
   expect(types()).toEqual(['service-changed', 'watch-told']);
 });
 
-test('the watch only records an application during its move, and reports on it again afterwards', async () => {
+test('outage alerts are suppressed during a move and resume afterwards', async () => {
   net.ask = () => ({ status: 503 });
   const begun = [...approvedBy(60), fenceStep('fenced', 70), noReturn(80)];
   useLedger((await found(begun, 600)).ledger);
@@ -208,7 +208,7 @@ test('each approver gets the alert if the channel is archived', async () => {
   ]);
 });
 
-test('an outage is reported while a planned move awaits approval, but not while a move for that outage does', async () => {
+test('a pending request suppresses outage alerts only if it was made for that outage', async () => {
   net.ask = () => ({ status: 503 });
   useLedger((await found([], 60, [], planned('lost'))).ledger);
   expect((await watched()).pages).toEqual([]);
@@ -226,7 +226,7 @@ test('an outage is reported while a planned move awaits approval, but not while 
   expect((await watched()).pages).toHaveLength(1);
 });
 
-test('the alert of an outage that a move has ended says where the application runs', async () => {
+test('after a failover, the outage alert says where the application now runs', async () => {
   useLedger(
     (await found([...approvedBy(60), fenceStep('fenced', 70), noReturn(80), end('succeeded', 400)], 30)).ledger,
   );
@@ -267,7 +267,7 @@ test('broken replication is reported, but not during the outage that causes it',
   expect(posted()).toBe(1);
 });
 
-test('the end of a long outage is a new message, and the alert offers no promote any more', async () => {
+test('recovery from a long outage posts a new message and removes the alert’s promote button', async () => {
   const evidence = { fails: ['users: 503'], works: [], looked: '5 of 5 checks in 42 s' };
   const down = { service: 'not-served', was: 'served', since: later(0), ...evidence } as const;
   const told = { channel: 'C0INCIDENT', ts: '0.9', service: 'not-served' } as const;

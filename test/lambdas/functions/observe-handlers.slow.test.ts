@@ -63,7 +63,7 @@ const counted = (metric: string): unknown[] =>
     return metric in said ? [said] : [];
   });
 
-describe('the flag’s endpoint', () => {
+describe('the S3 flag endpoint', () => {
   const status = (code: number, name = 'X') =>
     Object.assign(new Error('no'), { name, $metadata: { httpStatusCode: code } });
   test.each<[string, Answer, number]>([
@@ -75,7 +75,7 @@ describe('the flag’s endpoint', () => {
     ['answered with a failure', status(500), 503],
     ['answered with a redirect', status(301), 503],
     ['not answered', silence(), 503],
-  ])('answers with the right status for a flag that is %s', async (_, answer, code) => {
+  ])('the S3 flag endpoint returns the matching HTTP status when the object is %s', async (_, answer, code) => {
     const calls = fakeAws({ HeadObject: answer });
     const { statusCode, headers } = await handlers.flag({ rawPath: `/${process.env['FLAG_KEY']}` });
     expect([statusCode, headers['cache-control']]).toEqual([code, 'no-store']);
@@ -83,7 +83,7 @@ describe('the flag’s endpoint', () => {
   });
 });
 
-test('an event of home’s Aurora is sent on, each one, with its region', async () => {
+test('each Aurora event is relayed to the paging topic with its region', async () => {
   const calls = fakeAws({ Publish: {} });
   const record = (TopicArn: string, Subject: string | undefined) => ({ Sns: { TopicArn, Subject, Message: 'text' } });
   const Records = [record('arn:aws:sns:us-east-1:1:t', 'failover'), record('t', undefined)];
@@ -124,7 +124,7 @@ describe('an execution that ended', () => {
     await handlers.released({ detail: { ...detail, ...change } } as unknown as Parameters<typeof handlers.released>[0]);
     return { told: told(), set: inputsOf(calls, 'UpdateService').length };
   };
-  test('by itself releases its lock, records the reason, and rolls back its changes', async () => {
+  test('a failed execution ends its operation and rolls back its changes', async () => {
     vi.useFakeTimers({ now: Date.parse(later(500)), toFake: ['Date'] });
     const { told, set } = await released({});
     expect(told.map(({ type }) => type)).toEqual(['operation-ended', 'operation-undone']);
@@ -134,23 +134,23 @@ describe('an execution that ended', () => {
     });
     expect(set).toBe(1);
   });
-  test.each(['TIMED_OUT', 'ABORTED'])('as %s releases its lock', async (status) => {
+  test.each(['TIMED_OUT', 'ABORTED'])('an execution with the status %s ends its operation', async (status) => {
     expect((await released({ status })).told[0]).toMatchObject({ type: 'operation-ended' });
   });
   test.each<[string, object]>([
-    ['well', { status: 'SUCCEEDED' }],
-    ['not yet', { status: 'RUNNING' }],
-    ['and is another machine’s', { stateMachineArn: 'arn:aws:states:us-west-2:1:stateMachine:other-promote' }],
-    ['and is another kind’s', { stateMachineArn: `${MACHINES}-self-test` }],
-    ['and is no operation’s', { name: 'drop-table' }],
-    ['and is not in the ledger', { name: 'promote-shop-20261120-2314-ffff' }],
-  ])('%s releases nothing', async (_, change) => {
+    ['succeeded', { status: 'SUCCEEDED' }],
+    ['is still running', { status: 'RUNNING' }],
+    ['belongs to another state machine', { stateMachineArn: 'arn:aws:states:us-west-2:1:stateMachine:other-promote' }],
+    ['belongs to another kind of operation', { stateMachineArn: `${MACHINES}-self-test` }],
+    ['is not named after an operation', { name: 'drop-table' }],
+    ['is not in the ledger', { name: 'promote-shop-20261120-2314-ffff' }],
+  ])('an execution status event is ignored when the execution %s', async (_, change) => {
     expect((await released(change)).told).toEqual([]);
   });
-  test('after its operation ended is not reported again', async () => {
+  test('a failed execution is ignored if its operation has already ended', async () => {
     expect((await released({}, [end('declined', 400)])).told).toEqual([]);
   });
-  test('after the point of no return rolls nothing back', async () => {
+  test('an execution that fails after the point of no return is not rolled back', async () => {
     const { told, set } = await released({}, [prewarmed(10), ...approvedBy(60), noReturn(80)], approvals);
     expect(told.map(({ type }) => type)).toEqual(['operation-ended']);
     expect(set).toBe(0);
@@ -159,7 +159,7 @@ describe('an execution that ended', () => {
 
 describe('the reconciler', () => {
   // First, because the handler keeps the streams that it has read.
-  test('does its other duties though one fails, and tells of the failure', async () => {
+  test('the reconciler finishes its other tasks before reporting that one failed', async () => {
     const pause = timed(
       {
         type: 'step-paused',
@@ -174,7 +174,7 @@ describe('the reconciler', () => {
     await expect(handlers.reconciler()).rejects.toThrow(AggregateError);
     expect(counted('OperationStuck')).toMatchObject([{ operation: ID, OperationStuck: 1 }]);
   });
-  test('handles all other applications and the self-test if one cannot be read, and reports the failure', async () => {
+  test('the reconciler handles the other applications when one cannot be read', async () => {
     const { ledger } = await found([], 60, []);
     const table = tableOf(ledger);
     const calls = fakeAws({
@@ -202,7 +202,7 @@ describe('the reconciler', () => {
   });
 });
 
-test('a function of a step does its own step and no other', async () => {
+test('a step’s Lambda function refuses to run a different step', async () => {
   const calls = fakeAws();
   vi.stubEnv('MUSTER_STEP', 'verify');
   await expect(handlers.step({ operation: ID, step: 'promote-database' })).rejects.toThrow();
@@ -227,28 +227,31 @@ describe('the archive', () => {
     await handlers.archive({ Records: [...Records] });
     return calls;
   };
-  test('stores each new event once, and raises no alarm', async () => {
+  test('the archive stores a new ledger event without raising an alarm', async () => {
     const calls = await run([record('INSERT', OP, 7)]);
     expect(inputsOf(calls, 'PutObject')).toMatchObject([
       { Bucket: 'archive', Key: `op/us-west-2/${ID}/000007-insert.json`, IfNoneMatch: '*' },
     ]);
     expect(counted('LedgerChanged')).toEqual([]);
   });
-  test.each(['MODIFY', 'REMOVE'] as const)('reports an event that was changed: %s', async (how) => {
-    const calls = await run([record(how, OP, 7), record(how, 'op#us-east-1#x', 1)]);
-    expect(counted('LedgerChanged')).toMatchObject([
-      { LedgerChanged: 2, where: [`${how} ${OP} 7`, `${how} op#us-east-1#x 1`] },
-    ]);
-    expect(inputsOf(calls, 'PutObject')[0]).toMatchObject({
-      Key: `op/us-west-2/${ID}/000007-${how.toLowerCase()}-e1.json`,
-    });
-  });
-  test('leaves another region’s new events to that region', async () => {
+  test.each(['MODIFY', 'REMOVE'] as const)(
+    'the archive raises LedgerChanged for a %s of a ledger event',
+    async (how) => {
+      const calls = await run([record(how, OP, 7), record(how, 'op#us-east-1#x', 1)]);
+      expect(counted('LedgerChanged')).toMatchObject([
+        { LedgerChanged: 2, where: [`${how} ${OP} 7`, `${how} op#us-east-1#x 1`] },
+      ]);
+      expect(inputsOf(calls, 'PutObject')[0]).toMatchObject({
+        Key: `op/us-west-2/${ID}/000007-${how.toLowerCase()}-e1.json`,
+      });
+    },
+  );
+  test('the archive ignores new events replicated from another region', async () => {
     expect(inputsOf(await run([record('INSERT', 'op#us-east-1#x', 1)]), 'PutObject')).toEqual([]);
   });
   const taken = Object.assign(new Error('taken'), { name: 'PreconditionFailed' });
   const putOnce: Answer = ({ IfNoneMatch }: { IfNoneMatch?: string }) => (IfNoneMatch === undefined ? {} : taken);
-  test('treats a second delivery as the same event', async () => {
+  test('the archive ignores a duplicate delivery of an event', async () => {
     const tag = createHash('md5')
       .update(toArchiveObject(record('INSERT', OP, 7)).body)
       .digest('hex');
@@ -260,7 +263,7 @@ describe('the archive', () => {
     expect(counted('LedgerChanged')).toEqual([]);
   });
   test.each([{ Contents: [{ ETag: '"other"' }] }, {}])(
-    'reports a different event with a used sequence number (%j), and stores both',
+    'the archive reports and stores a different event that reuses a sequence number (%j)',
     async (list) => {
       const calls = await run([record('INSERT', OP, 7)], { PutObject: putOnce, ListObjectsV2: list });
       expect(inputsOf(calls, 'PutObject')[1]).toMatchObject({ Key: `op/us-west-2/${ID}/000007-insert-again-e1.json` });
@@ -270,17 +273,20 @@ describe('the archive', () => {
     },
   );
   test.each([fails(), silence(), no('AccessDenied')])(
-    'fails the batch if S3 does not accept an event, so that it is delivered again (%s)',
+    'the archive fails the batch when S3 does not store an event (%s)',
     async (error) => {
       await expect(run([record('INSERT', OP, 7)], { PutObject: error })).rejects.toBe(error);
     },
   );
-  test.each(['approval-decided', 'operation-ended'])('looks at the ends of the streams when %s', async (type) => {
-    expect(inputsOf(await run([record('INSERT', OP, 7, type)]), 'ListObjectsV2')).toHaveLength(3);
-    expect(inputsOf(await run([record('INSERT', OP, 7, 'step-noted')]), 'ListObjectsV2')).toEqual([]);
-  });
+  test.each(['approval-decided', 'operation-ended'])(
+    'the archive checks for truncated streams after an `%s` event',
+    async (type) => {
+      expect(inputsOf(await run([record('INSERT', OP, 7, type)]), 'ListObjectsV2')).toHaveLength(3);
+      expect(inputsOf(await run([record('INSERT', OP, 7, 'step-noted')]), 'ListObjectsV2')).toEqual([]);
+    },
+  );
 
-  test('detects events missing at the end of a stream, and missing votes that a decision refers to', async () => {
+  test('the archive detects a truncated stream and votes missing from a decision', async () => {
     const { ledger } = await found([], 60, []);
     const list = (Contents: object[]) =>
       fakeAws({
@@ -308,7 +314,7 @@ describe('the archive', () => {
     list([]);
     expect(await listOperationTruncations(compared, ID)).toEqual([expect.stringMatching(/^vote#\S+: event 1\b/)]);
   });
-  test('compares every stream once a day, on every page', async () => {
+  test('the daily archive check compares every stream across paginated S3 listings', async () => {
     const { ledger } = await found([], 60, []);
     const pages: Readonly<Record<string, object>> = {
       'op/us-west-2/': { Contents: [{ Key: `op/us-west-2/${ID}/000002-insert.json` }], NextContinuationToken: 'n' },
@@ -348,7 +354,7 @@ describe('the self-test at the receiver', () => {
     vi.stubGlobal('fetch', sent);
     return { says: await sendSelfTestCommand(entrance, 1_000, 'trigger'), sent };
   };
-  test('signs its request as Slack does, and identifies it as the self-test’s', async () => {
+  test('the self-test signs its request like Slack and adds a self-test header', async () => {
     const { says, sent } = await asked(async () => new Response(''));
     expect(says).toBeUndefined();
     const [url, init] = sent.mock.calls[0] ?? [];
@@ -371,10 +377,10 @@ describe('the self-test at the receiver', () => {
     ['refuses in words, with status 200', async () => new Response('not today'), /answered 200: not today/],
     ['fails', async () => new Response('', { status: 500 }), /answered 500/],
     ['cannot be reached', () => Promise.reject(new Error('ECONNREFUSED')), /cannot be reached: Error: ECONNREFUSED/],
-  ])('says that it %s', async (_, answer, why) => {
+  ])('the self-test reports an error when the receiver %s', async (_, answer, why) => {
     expect((await asked(answer)).says).toMatch(why);
   });
-  test('approves by the confirmation of that very round', async () => {
+  test('the self-test’s approval carries the current round and nonce', async () => {
     const sent = vi.fn(async (_url: string, _init: RequestInit) => new Response(''));
     vi.stubGlobal('fetch', sent);
     await submitSelfTestApproval(entrance, 1_000, { operation: ID, round: 2, nonce: 'n', viewId: 'v' });

@@ -149,21 +149,24 @@ function reset(config: Config, fresh: Config): void {
 const RUNS = Number(process.env['RULES_RUNS'] ?? 600);
 const SEED = Number(process.env['RULES_SEED'] ?? 20261128);
 
-test(`in ${RUNS} random interleavings each person has one vote, no call lacks its quorum, and an abort holds`, async () => {
+test(`voting, quorum and abort rules hold in ${RUNS} random interleavings`, async () => {
   await fc.assert(property(WAYS, anyMoves), { numRuns: RUNS, seed: SEED });
   await fc.assert(property(['failback'], afterSecondApproval), { numRuns: Math.ceil(RUNS / 6), seed: SEED });
   // A stand-in that no longer fits would stop a way early, and every rule would hold.
   expect(movedWays).toEqual(new Set(WAYS));
 });
 
-describe('the property test detects a planted defect', () => {
-  test.each(Object.entries(DEFECTS))('%s', async (_, { way, from, ...defect }) => {
-    planted.by = defect;
-    const drawn = property(way === undefined ? WAYS : [way], from === undefined ? anyMoves : STARTS[from]);
-    const { failed, errorInstance } = await fc.check(drawn, { numRuns: 6_000, seed: SEED, endOnFailure: true });
-    expect(failed).toBe(true);
-    // By a rule of the model, and not because something broke.
-    expect(String(errorInstance)).toMatch(/^Error: /);
-    if (process.env['RULES_TELL']) console.log(String(errorInstance));
-  });
+describe('deliberate defects', () => {
+  test.each(Object.entries(DEFECTS))(
+    'the property test detects the defect: %s',
+    async (_, { way, from, ...defect }) => {
+      planted.by = defect;
+      const drawn = property(way === undefined ? WAYS : [way], from === undefined ? anyMoves : STARTS[from]);
+      const { failed, errorInstance } = await fc.check(drawn, { numRuns: 6_000, seed: SEED, endOnFailure: true });
+      expect(failed).toBe(true);
+      // By a rule of the model, and not because something broke.
+      expect(String(errorInstance)).toMatch(/^Error: /);
+      if (process.env['RULES_TELL']) console.log(String(errorInstance));
+    },
+  );
 });

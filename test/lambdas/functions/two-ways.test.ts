@@ -75,7 +75,7 @@ const votes = (): EventData['vote'][] =>
 const accepted = () => votes().filter((vote) => vote.accepted);
 
 describe('approvals by Slack and by the command line', () => {
-  test('make one quorum', async () => {
+  test('a Slack approval and a CLI approval together reach the quorum', async () => {
     expect(await bySlack('U0ANA')).toBeNull();
     expect(await state()).toMatchObject({ state: 'pending', approverIds: ['ana'] });
     const answer = await byTerminal('BO');
@@ -83,7 +83,7 @@ describe('approvals by Slack and by the command line', () => {
     expect(await state()).toMatchObject({ state: 'approved', by: ['ana', 'bo'] });
   });
 
-  test('of one person are one vote, whichever came first', async () => {
+  test('one person who approves in Slack and the CLI counts once', async () => {
     expect(await bySlack('U0ANA')).toBeNull();
     expect(await byTerminal('ANA')).toMatchObject({
       status: 1,
@@ -93,7 +93,7 @@ describe('approvals by Slack and by the command line', () => {
     expect(await state()).toMatchObject({ state: 'pending', approverIds: ['ana'], missingCount: 1 });
   });
 
-  test('in the same instant both count if they are from two people, and one if they are from one', async () => {
+  test('simultaneous Slack and CLI approvals count once per person', async () => {
     await Promise.all([bySlack('U0ANA'), byTerminal('ANA')]);
     expect(accepted()).toHaveLength(1);
     expect(await state()).toMatchObject({ state: 'pending', approverIds: ['ana'] });
@@ -103,8 +103,8 @@ describe('approvals by Slack and by the command line', () => {
   });
 });
 
-describe('from the command line', () => {
-  test('a copied request that is sent again adds no vote', async () => {
+describe('votes from the CLI', () => {
+  test('a replayed CLI request adds no vote', async () => {
     const { sent } = await byTerminal('BO');
     const before = votes();
     const userArn = KEYS['BO']?.arn;
@@ -113,7 +113,7 @@ describe('from the command line', () => {
     expect(before).toMatchObject([{ identity: 'bo', slackUser: userArn, accepted: true }]);
   });
 
-  test('a request belongs to its signer, whatever identity calls the URL', async () => {
+  test('a CLI caller cannot vote under another person’s identity', async () => {
     const { sent } = await byTerminal('BO');
     const eve = await api({
       body: sent[0] ?? '',
@@ -126,7 +126,7 @@ describe('from the command line', () => {
     expect(votes().map(({ identity }) => identity)).toEqual(['bo']);
   });
 
-  test('a guest in Slack is a guest here too, and an unlisted person is refused', async () => {
+  test('the CLI refuses votes from Slack guests and unlisted people', async () => {
     expect(await byTerminal('CHEN')).toMatchObject({
       status: 1,
       said: expect.stringMatching(refusalOf('guest-or-bot')),
@@ -135,23 +135,20 @@ describe('from the command line', () => {
     expect(votes()).toEqual([]);
   });
 
-  test('one decline ends it, with its reason', async () => {
+  test('one decline from the CLI rejects the request and records the reason', async () => {
     expect(await byTerminal('BO', `decline ${ID} home is back`)).toMatchObject({ status: 0 });
     expect(await state()).toEqual({ state: 'declined', by: ['bo'], reason: 'home is back' });
   });
 
-  test.each(['retry', 'skip'])(
-    '%s shows the reason of the pause, and counts after the confirmation',
-    async (choice) => {
-      const paused = { step: 'scale-out', why: 'the tasks do not start', deadline: later(9_000), nonce: NONCE };
-      ledger.put(ledger.op(ID), { type: 'step-paused', by: 'step:scale-out', data: paused } as never);
-      const left = await typed(api, KEYS, 'BO', `${choice} ${ID}`);
-      expect(left).toMatchObject({ status: 1, said: expect.stringContaining('tasks') });
-      expect(votes()).toEqual([]);
-      expect(await typed(api, KEYS, 'BO', `${choice} ${ID}`, { ...ANSWERS, Why: 'they run' })).toMatchObject({
-        status: 0,
-      });
-      expect(accepted()).toMatchObject([{ choice, step: 'scale-out', identity: 'bo' }]);
-    },
-  );
+  test.each(['retry', 'skip'])('the CLI’s `%s` shows why the step paused and requires confirmation', async (choice) => {
+    const paused = { step: 'scale-out', why: 'the tasks do not start', deadline: later(9_000), nonce: NONCE };
+    ledger.put(ledger.op(ID), { type: 'step-paused', by: 'step:scale-out', data: paused } as never);
+    const left = await typed(api, KEYS, 'BO', `${choice} ${ID}`);
+    expect(left).toMatchObject({ status: 1, said: expect.stringContaining('tasks') });
+    expect(votes()).toEqual([]);
+    expect(await typed(api, KEYS, 'BO', `${choice} ${ID}`, { ...ANSWERS, Why: 'they run' })).toMatchObject({
+      status: 0,
+    });
+    expect(accepted()).toMatchObject([{ choice, step: 'scale-out', identity: 'bo' }]);
+  });
 });

@@ -43,7 +43,7 @@ function givenUp({ app = config().slack.app_id, secret = SECRET, after_s = 180 }
   } as Parameters<typeof handler>[0];
 }
 
-test('a command that Lambda gave up is reported in the channel', async () => {
+test('a command that exhausted Lambda’s retries is reported in the channel', async () => {
   await handler(givenUp());
   expect(posted).toEqual([expect.stringContaining('U0ANA')]);
 });

@@ -73,7 +73,7 @@ describe('a signed request', () => {
   };
   const selfTest = typed({ user_id: 'self-test', text: 'self-test' });
 
-  test('from Slack is accepted without reading the self-test’s key', async () => {
+  test('a request signed by Slack is accepted without reading the self-test key', async () => {
     const { payload, selfTest, calls } = await open(signed(typed()));
     expect([payload?.user, selfTest]).toEqual(['U0ANA', undefined]);
     expect(inputsOf(calls, 'GetSecretValue')).toEqual([{ SecretId: 's' }, { SecretId: 'b' }]);
@@ -95,18 +95,18 @@ describe('a signed request', () => {
     ['in another form', signed('nonsense'), /does not know/],
     ['by the self-test, and asking for something else', signed(typed(), OWN_KEY), /no self-test/],
     ['by the self-test, in a person’s name', signed(typed({ text: 'self-test' }), OWN_KEY), /no self-test/],
-  ])('%s is rejected', async (_, request, why) => {
+  ])('rejects a request that was signed %s', async (_, request, why) => {
     const { payload, why: said } = await open(request);
     expect([payload, said]).toEqual([undefined, expect.stringMatching(why)]);
   });
-  test('from the self-test is accepted as such, but not if it is signed with Slack’s key', async () => {
+  test('a self-test request is recognized only when signed with the self-test key', async () => {
     expect((await open(signed(selfTest, OWN_KEY))).selfTest).toMatchObject({ kind: 'start' });
     expect((await open(signed(selfTest))).selfTest).toBeUndefined();
   });
-  test('from five minutes ago is accepted', async () => {
+  test('a request signed five minutes ago is accepted', async () => {
     expect((await open(signed(typed(), SLACK_KEY, NOW_S - 300))).payload?.user).toBe('U0ANA');
   });
-  test('can be verified without the bot token, but not without the signing secret', async () => {
+  test('request verification needs the signing secret but not the bot token', async () => {
     const without =
       (id: string): Answer =>
       ({ SecretId }: { SecretId: string }) =>
@@ -118,7 +118,7 @@ describe('a signed request', () => {
   });
 });
 
-describe('the check of the caller', () => {
+describe('caller authorization', () => {
   const well: SlackAccount = {
     userId: 'U0BO',
     teamIds: ['T0MUSTER1'],
@@ -144,8 +144,8 @@ describe('the check of the caller', () => {
   test.each<[string, string, 'listed' | 'approver', SlackResult<SlackAccount>, string, number]>([
     ['an approver', 'U0BO', 'approver', ok(well), 'may', 1],
     ['a person who is no approver', 'U0DEE', 'approver', ok(well), 'not-an-approver', 0],
-    ['the same, where that is enough', 'U0DEE', 'listed', ok(well), 'may', 1],
-    ['a stranger, who costs no look-up', 'U0X', 'listed', ok(well), 'not-listed', 0],
+    ['a listed person when no approver is required', 'U0DEE', 'listed', ok(well), 'may', 1],
+    ['an unlisted user', 'U0X', 'listed', ok(well), 'not-listed', 0],
     ['a guest', 'U0BO', 'approver', ok({ ...well, isGuest: true }), 'guest-or-bot', 1],
     ['a bot', 'U0BO', 'approver', ok({ ...well, isBot: true }), 'guest-or-bot', 1],
     ['an account that was closed', 'U0BO', 'approver', ok({ ...well, isDeactivated: true }), 'guest-or-bot', 1],
@@ -158,12 +158,12 @@ describe('the check of the caller', () => {
       'person-unverified',
       1,
     ],
-  ])('%s', async (_, user, role, info, expected, lookUps) => {
+  ])('identifyPerson decides whether to authorize %s', async (_, user, role, info, expected, lookUps) => {
     const { slack, context: of } = context(() => info);
     expect(codeOf(await identifyPerson(of, user, role))).toBe(expected);
     expect(slack.readAccount).toHaveBeenCalledTimes(lookUps);
   });
-  test('is cached for a minute if it passes, and not if it refuses', async () => {
+  test('a successful identity check is cached for a minute, and a failed one is not', async () => {
     vi.useFakeTimers({ now: NOW_S * 1000, toFake: ['Date'] });
     let info: SlackResult<SlackAccount> = { ok: false, failure: down };
     const { slack, context: of } = context(() => info);
@@ -177,11 +177,11 @@ describe('the check of the caller', () => {
     expect(await asked()).toBe('guest-or-bot');
   });
   test.each<[string, SlackResult<readonly string[]>, string]>([
-    ['is in it', ok(['U0ANA', 'U0BO']), 'may'],
-    ['is not', ok(['U0ANA']), 'not-in-group'],
-    ['may be, and Slack does not say', { ok: false, failure: down }, 'person-unverified'],
+    ['is a member', ok(['U0ANA', 'U0BO']), 'may'],
+    ['is not a member', ok(['U0ANA']), 'not-in-group'],
+    ['cannot be looked up because Slack is down', { ok: false, failure: down }, 'person-unverified'],
     [
-      'may be, and Slack limits the rate',
+      'cannot be looked up because of a rate limit',
       { ok: false, failure: { kind: 'rate-limited', retry_s: 30 } },
       'person-unverified',
     ],
@@ -190,7 +190,7 @@ describe('the check of the caller', () => {
       { ok: false, failure: { kind: 'rejected', code: 'no_such_subteam', why: '' } },
       'person-unverified',
     ],
-  ])('against a Slack group of approvers %s', async (_, members, expected) => {
+  ])('checks the Slack approver group when the user %s', async (_, members, expected) => {
     const { context: of } = context(
       () => ok(well),
       () => members,
@@ -237,7 +237,7 @@ describe('the lock of an application', () => {
     };
     return { ledger, context, held, started, request };
   };
-  test('is taken only once by a repeated request', async () => {
+  test('acquiring an application’s lock is idempotent', async () => {
     const { context, started } = world();
     expect([
       await acquireLockOrFindHolder(context, 'shop', ID, 'ana'),
@@ -247,7 +247,7 @@ describe('the lock of an application', () => {
     expect((await findLockHolder(context, 'shop'))?.id).toBe(ID);
     expect(await findLockHolder(context, 'blog')).toBeUndefined();
   });
-  test('cannot be taken until the running operation has ended', async () => {
+  test('an application’s lock cannot be acquired until the running operation ends', async () => {
     const { context, started, held, ledger } = world();
     held(ID);
     expect((await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
@@ -255,7 +255,7 @@ describe('the lock of an application', () => {
     expect(await findLockHolder(context, 'shop')).toBeUndefined();
     expect([await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'), started()]).toEqual([undefined, [ID, OTHER]]);
   });
-  test('of an operation that the ledger does not know is free', async () => {
+  test('a lock held by an operation that is not in the ledger counts as free', async () => {
     const { context, held } = world();
     held('promote-shop-20261120-2313-ffff');
     expect([await findLockHolder(context, 'shop'), await acquireLockOrFindHolder(context, 'shop', ID, 'ana')]).toEqual([
@@ -263,7 +263,7 @@ describe('the lock of an application', () => {
       undefined,
     ]);
   });
-  test('goes to the first of two who take it at once', async () => {
+  test('the first of two concurrent requests gets the application’s lock', async () => {
     let isDone = false;
     const of = world((point) => {
       if (isDone || point !== 'append') return;
@@ -273,7 +273,7 @@ describe('the lock of an application', () => {
     expect((await acquireLockOrFindHolder(of.context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
     expect([isDone, of.started()]).toEqual([true, [ID]]);
   });
-  test('is taken before the request is written, which precedes the execution', async () => {
+  test('a request is locked and recorded before its execution starts', async () => {
     const { request, started, ledger } = world();
     ledger.streams.set(ledger.op(ID), (ledger.streams.get(ledger.op(ID)) ?? []).slice(0, 1));
     const order: unknown[] = [];
@@ -290,7 +290,7 @@ describe('the lock of an application', () => {
       'operation-requested',
     ]);
   });
-  test('is released, and nothing is requested, if the plan changes during the request', async () => {
+  test('a request releases the lock and starts nothing if the plan changes concurrently', async () => {
     let isChanged = false;
     const { request, ledger, context } = world((point) => {
       if (isChanged || point !== 'append') return;
@@ -303,7 +303,7 @@ describe('the lock of an application', () => {
     expect((await loadOperation(ledger, OTHER))?.request.requestedAt).toBeUndefined();
     expect([calls, await findLockHolder(context, 'shop')]).toEqual([[], undefined]);
   });
-  test('that another holds starts nothing', async () => {
+  test('a request is refused while another operation holds the lock', async () => {
     const { request, held } = world();
     held(ID);
     const calls = fakeAws({ StartExecution: {} });
@@ -314,7 +314,7 @@ describe('the lock of an application', () => {
     });
     expect(calls).toEqual([]);
   });
-  test('does not make a request count as started if its execution has already ended', async () => {
+  test('a request is refused if its execution has already ended', async () => {
     fakeAws({ StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } });
     expect(await world().request(ID)).toMatchObject({ kind: 'refused', refusal: { code: 'draft-gone' } });
   });
@@ -327,7 +327,7 @@ describe('the lock of an application', () => {
     [{ override: undefined }, { kind: 'unread', locks: [{ reason: 'freeze' }] }],
     [{ override: { seq: 0, reason: 'home is gone' } }, { kind: 'unread' }],
     [{ override: { seq: 1, reason: '' } }, { field: 'override' }],
-  ])('is not taken by a request without a dialog that has %j', async (change, expected) => {
+  ])('an invalid request with %j does not acquire the lock', async (change, expected) => {
     const { request, started, ledger } = world();
     ledger.put(ledger.lock('shop'), { type: 'lock-set', by: 'bo', data: { reason: 'freeze', command: 'c' } });
     const override = { seq: 1, reason: 'home is gone' };
@@ -336,7 +336,7 @@ describe('the lock of an application', () => {
     fakeAws({ StartExecution: {} });
     expect(await request(OTHER, { override })).toEqual({ kind: 'started' });
   });
-  test('leads to a restart of the execution only if the operation was requested', async () => {
+  test('the lock holder’s execution is restarted only if its operation was requested', async () => {
     const { context, held } = world();
     held(ID);
     const calls = fakeAws({ StartExecution: {} });

@@ -42,14 +42,14 @@ const holder = (): unknown => ledger.streams.get(ledger.app('shop'))?.at(-1)?.ev
 const endOf = (operation: string) =>
   (ledger.streams.get(ledger.op(operation)) ?? []).find(({ event }) => event.type === 'operation-ended')?.event.data;
 
-test('a promote takes the lock of a rehearsal, which ends first', async () => {
+test('a promote aborts a running drill and takes over its lock', async () => {
   await take(DRILL);
   expect(await take(ID)).toBeUndefined();
   expect(holder()).toMatchObject({ operation: ID });
   expect(endOf(DRILL)).toMatchObject({ outcome: 'aborted', why: expect.stringContaining(ID) });
 });
 
-test('a rehearsal takes no lock from another operation', async () => {
+test('a drill cannot take the lock from another operation', async () => {
   await take(ID);
   expect((await take(DRILL))?.id).toBe(ID);
   expect([holder(), endOf(ID)]).toEqual([{ operation: ID, by: 'ana' }, undefined]);
@@ -64,7 +64,7 @@ describe('a promote that is paused past its point of no return', () => {
     const data = { step: 'promote-database', act: FAILOVER, how: 'called' } as const;
     if (isPastNoReturn) ledger.put(ledger.abort(ID), { type: 'no-return', by: 'step:promote-database', data });
   }
-  test('ends for a failback', async () => {
+  test('a failback replaces a promote that is paused after the point of no return', async () => {
     await holdLock();
     expect(await take(FAILBACK)).toBeUndefined();
     expect(endOf(ID)).toMatchObject({ outcome: 'failed', replacedBy: FAILBACK });
@@ -74,7 +74,7 @@ describe('a promote that is paused past its point of no return', () => {
     ['a rehearsal', DRILL, {}],
     ['a failback while it runs', FAILBACK, { isPaused: false }],
     ['a failback while it can be aborted', FAILBACK, { isPastNoReturn: false }],
-  ])('keeps its lock against %s', async (_, operation, state) => {
+  ])('a promote keeps its lock against %s', async (_, operation, state) => {
     await holdLock(state);
     expect([(await take(operation))?.id, endOf(ID)]).toEqual([ID, undefined]);
   });

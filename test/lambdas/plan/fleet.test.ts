@@ -12,7 +12,7 @@ const NOW_MS = Date.parse('2026-11-20T03:00:00Z');
 const ids = (count: number): readonly string[] => Array.from({ length: count }, (_, n) => `app${n}`);
 const arnOf = (id: string): string => `arn:aws:rds:us-west-2:111122223333:cluster:${id}`;
 
-test('a hundred databases are read with three lists', async () => {
+test('100 databases are read with three paginated RDS list calls', async () => {
   const calls = fakeAws({
     DescribeGlobalClusters: ({ Marker }: { Marker?: string }) => ({
       GlobalClusters: (Marker === undefined ? ids(60) : ids(100).slice(60)).map((id) => ({
@@ -40,7 +40,7 @@ test('a hundred databases are read with three lists', async () => {
   ]);
 });
 
-test('the lag of each is found under both sets of dimensions', async () => {
+test('batched lag reads find Aurora’s metric under either set of CloudWatch dimensions', async () => {
   const at = new Date(NOW_MS - 60_000);
   const calls = fakeAws({
     GetMetricData: {
@@ -57,7 +57,7 @@ test('the lag of each is found under both sets of dimensions', async () => {
   expect(calls).toHaveLength(2);
 });
 
-test('services are read ten at a time for each cluster, and a missing one hides no other', async () => {
+test('ECS services are read in batches of ten, and a missing one does not fail the batch', async () => {
   const calls = fakeAws({
     DescribeServices: ({ services }: { services: readonly string[] }) => ({
       services: services.flatMap((serviceName) =>
@@ -88,7 +88,7 @@ test('services are read ten at a time for each cluster, and a missing one hides 
   expect(seen[3]).toMatchObject({ ok: false, failure: { text: expect.stringContaining('app3') } });
 });
 
-test('a failed list gives no answer about any of its databases', async () => {
+test('a failed list call fails the read of every database in the batch', async () => {
   fakeAws({ DescribeGlobalClusters: silence() });
   const client = getBatchedAuroraReader('us-west-2', REACH, new Map());
   const seen = await Promise.all(ids(2).map((id) => tryCall(client.readGlobalCluster(id))));
@@ -96,7 +96,7 @@ test('a failed list gives no answer about any of its databases', async () => {
   vi.restoreAllMocks();
 });
 
-test('a resource with the same name in another account, region or ECS cluster is read there', async () => {
+test('batched reads distinguish same-named resources in different accounts, regions and ECS clusters', async () => {
   const running = (count: number) => ({ status: 'ACTIVE', serviceName: 'web', desiredCount: 2, runningCount: count });
   let count = 0;
   const calls = fakeAws({

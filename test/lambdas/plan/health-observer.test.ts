@@ -82,7 +82,7 @@ async function observe(world: World) {
   return { app, health, home, standby, placement, routing };
 }
 
-test('open load balancers cost no further call, and closed ones are asked once', async () => {
+test('reachable load balancers need no target health lookup, and blocked ones are probed only once', async () => {
   await observe({ home: 200, name: 200 });
   expect([send.mock.calls.length, readTargets.mock.calls.length]).toEqual([21, 0]);
   await observe({ home: 403, name: 200 });
@@ -97,11 +97,14 @@ test.each<[Answer, Answer, boolean]>([
   ['drop', 503, false],
   ['hang', 403, false],
   [503, 403, false],
-])('a standby that gives %s while home gives %s is closed: %s', async (standby, home, expected) => {
-  expect(isClosed((await observe({ home, standby, name: 200 })).standby)).toBe(expected);
-});
+])(
+  'whether the standby’s load balancer blocks Muster, given %s from it and %s from home: %s',
+  async (standby, home, expected) => {
+    expect(isClosed((await observe({ home, standby, name: 200 })).standby)).toBe(expected);
+  },
+);
 
-describe.each([403, 'drop'] as const)('with load balancers that are closed by %s', (home) => {
+describe.each([403, 'drop'] as const)('load balancers that block Muster’s probes (%s)', (home) => {
   test.each<[string, Omit<World, 'home'>, string]>([
     ['a front that passes', { name: 200 }, 'served'],
     ['a front that fails beside healthy targets', { name: 503 }, 'not-served'],
@@ -111,7 +114,7 @@ describe.each([403, 'drop'] as const)('with load balancers that are closed by %s
     ['silent APIs', { name: 200, areHomeApisSilent: true }, 'at-risk'],
     ['an allow-list', { name: home, hasNoFront: true, hasNeverPassed: true }, 'served'],
     ['a name that once passed', { name: home, hasNoFront: true }, 'not-served'],
-  ])('the watch judges %s', async (_, world, expected) => {
+  ])('availability behind blocked load balancers is evaluated for %s', async (_, world, expected) => {
     const { app, placement } = await observe({ home, ...world });
     expect(evaluateAvailability(placement, app, HOME)).toBe(expected);
   });
@@ -120,14 +123,17 @@ describe.each([403, 'drop'] as const)('with load balancers that are closed by %s
     [['unhealthy', 'unhealthy', 'draining'], [expect.stringContaining(`${STANDBY}: 0 of 2 targets healthy`)]],
     [['healthy', 'unhealthy'], []],
     [['unused'], []],
-  ])('a move and a put-back go by the targets %j', async (standbyTargets, expected) => {
-    const { app, placement, ...regions } = await observe({ home, name: 503, standbyTargets });
-    const { objections } = assessMove(app, { from: HOME, to: STANDBY, needs: [] }, { placement });
-    expect(objections.map(({ says }) => says)).toEqual(expected);
-    expect(findRotationObstacle(app, false, { ...regions, database: undefined }) === undefined).toBe(
-      expected.length === 0,
-    );
-  });
+  ])(
+    'target health %j decides whether a standby that blocks probes may receive traffic',
+    async (standbyTargets, expected) => {
+      const { app, placement, ...regions } = await observe({ home, name: 503, standbyTargets });
+      const { objections } = assessMove(app, { from: HOME, to: STANDBY, needs: [] }, { placement });
+      expect(objections.map(({ says }) => says)).toEqual(expected);
+      expect(findRotationObstacle(app, false, { ...regions, database: undefined }) === undefined).toBe(
+        expected.length === 0,
+      );
+    },
+  );
 });
 
 test('a cached success from the CDN does not hide unhealthy targets', async () => {
@@ -137,25 +143,28 @@ test('a cached success from the CDN does not hide unhealthy targets', async () =
 
 const DROPPING_ALLOW_LIST: World = { home: 'drop', name: 'drop', hasNoFront: true, hasNeverPassed: true };
 
-describe('while the APIs of a closed home are silent', () => {
+describe('a home region with a blocked load balancer and unresponsive APIs', () => {
   test.each<[string, World, string | undefined, boolean]>([
-    ['moves once Route 53 has left it', { home: 'drop', name: 200, routedTo: 'standby' }, undefined, false],
+    ['proceeds once Route 53 has failed over', { home: 'drop', name: 200, routedTo: 'standby' }, undefined, false],
     ['waits for Route 53', { home: 'drop', name: 504 }, 'checkers-disagree', false],
     ['waits for Route 53 behind an allow-list', DROPPING_ALLOW_LIST, 'checkers-disagree', false],
     ['follows Route 53 behind an allow-list', { ...DROPPING_ALLOW_LIST, routedTo: 'standby' }, undefined, false],
-    ['holds while it answers 403', { home: 403, name: 200, routedTo: 'standby' }, 'home-answers', true],
-    ['holds while it answers through the front', { home: 'drop', name: 503 }, 'home-answers', true],
-  ])('an armed application %s', async (_, world, hold, hasAnswered) => {
-    const { app, health, placement } = await observe({ ...world, areHomeApisSilent: true });
-    const toTime = (seconds: number): string => new Date(seconds * 1000).toISOString();
-    const placements = [0, 11, 22, 33, 44].map((seconds) => ({
-      placement: { ...placement, at: toTime(seconds) },
-      lostSince: {},
-      routedWhileUp: [HOME],
-    }));
-    expect(findHomeNotLostHold({ app, now: toTime(45), placements })?.why).toBe(hold);
-    expect(await health.hasAnswered('home')).toBe(hasAnswered);
-  });
+    ['waits while home answers 403', { home: 403, name: 200, routedTo: 'standby' }, 'home-answers', true],
+    ['waits while home answers through the CDN', { home: 'drop', name: 503 }, 'home-answers', true],
+  ])(
+    'with home’s APIs down and its load balancer blocked, automatic failover %s',
+    async (_, world, hold, hasAnswered) => {
+      const { app, health, placement } = await observe({ ...world, areHomeApisSilent: true });
+      const toTime = (seconds: number): string => new Date(seconds * 1000).toISOString();
+      const placements = [0, 11, 22, 33, 44].map((seconds) => ({
+        placement: { ...placement, at: toTime(seconds) },
+        lostSince: {},
+        routedWhileUp: [HOME],
+      }));
+      expect(findHomeNotLostHold({ app, now: toTime(45), placements })?.why).toBe(hold);
+      expect(await health.hasAnswered('home')).toBe(hasAnswered);
+    },
+  );
 
   test.each<[World, string, string]>([
     [{ home: 'drop', name: 200 }, 'impaired', 'stay'],
@@ -169,7 +178,7 @@ describe('while the APIs of a closed home are silent', () => {
     [{ home: 403, name: 504 }, 'impaired', 'switchover'],
     [{ home: 'drop', name: 'hang' }, 'lost', 'failover'],
     [{ home: 'drop', name: 200, routedTo: 'standby' }, 'lost', 'failover'],
-  ])('a plan finds %j %s, and proposes: %s', async (world, verdict, proposal) => {
+  ])('given the probe results %j, the plan rates home as `%s` and proposes `%s`', async (world, verdict, proposal) => {
     const { health, placement, routing } = await observe({ ...world, areHomeApisSilent: true });
     const api = { part: 'controlPlane', what: 'ECS', result: 'silent', detail: '' } as const;
     const home = evaluateHomeSamples([{ at: placement.at, probes: [await health.probeHome(), api] }]);
@@ -181,14 +190,14 @@ describe('while the APIs of a closed home are silent', () => {
   });
 });
 
-test('one service without a healthy target fails its region, and an unread one lets none pass', () => {
+test('target health fails if any service has no healthy target, and is otherwise unknown if one is unreadable', () => {
   const unread = unknown('denied');
   expect(judgeTargets([known(['healthy']), unread, known([])])).toMatchObject({ value: { result: 'failing' } });
   expect(judgeTargets([known(['healthy']), unread])).toEqual(unread);
   expect(judgeTargets([])).toEqual(unknown('muster.yaml names no targetGroupArn'));
 });
 
-test('the watch remembers through an outage that an address has passed, and forgets it for another address', () => {
+test('a health URL’s earlier success is remembered during an outage, for that URL only', () => {
   const outage = { placement: placementOf({ home: 'lost' }), lostSince: {} };
   expect(['a', 'b'].map((url) => hasUrlEverPassed({ ...outage, passedUrl: 'a' }, url))).toEqual([true, false]);
   expect([outage, { ...outage, placement: placementOf({}) }].map((record) => hasUrlEverPassed(record, 'a'))).toEqual([
@@ -197,12 +206,15 @@ test('the watch remembers through an outage that an address has passed, and forg
   ]);
 });
 
-test.each(['healthy', 'unused'])('the short status names a closed standby whose targets are %s', async (state) => {
-  const { app, placement } = await observe({ home: 403, name: 200, standbyTargets: [state] });
-  const notChecked = judgeHealthPage(app, placement, undefined, false).flatMap((part) =>
-    'notChecked' in part ? part.notChecked : [],
-  );
-  expect(formatUncheckedStandby({ notChecked }, STANDBY)).toEqual([
-    expect.stringContaining(`the load balancer in ${STANDBY} is closed to Muster`),
-  ]);
-});
+test.each(['healthy', 'unused'])(
+  'status notes that the standby’s load balancer blocks Muster when its targets are %s',
+  async (state) => {
+    const { app, placement } = await observe({ home: 403, name: 200, standbyTargets: [state] });
+    const notChecked = judgeHealthPage(app, placement, undefined, false).flatMap((part) =>
+      'notChecked' in part ? part.notChecked : [],
+    );
+    expect(formatUncheckedStandby({ notChecked }, STANDBY)).toEqual([
+      expect.stringContaining(`the load balancer in ${STANDBY} is closed to Muster`),
+    ]);
+  },
+);

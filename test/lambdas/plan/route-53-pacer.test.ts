@@ -11,7 +11,7 @@ async function measureDelays_ms(callCount: number): Promise<readonly number[]> {
   return Promise.all(delays);
 }
 
-test('100 reads stay within 50 at once and 10 a second, and leave ten calls to others', async () => {
+test('pacing 100 Route 53 reads leaves ten calls of the rate limit unused', async () => {
   const callsLeft = (await measureDelays_ms(100)).map((delay_ms, index) => 50 + delay_ms / 100 - (index + 1));
   expect(Math.min(...callsLeft)).toBe(10);
 });
@@ -19,6 +19,6 @@ test('100 reads stay within 50 at once and 10 a second, and leave ten calls to o
 test.each([
   [40, 0],
   [500, 7_500],
-])('%i reads wait at most %i ms', async (callCount, delay_ms) => {
+])('%i paced Route 53 reads wait at most %i ms', async (callCount, delay_ms) => {
   expect(Math.max(...(await measureDelays_ms(callCount)))).toBe(delay_ms);
 });

@@ -55,17 +55,17 @@ test.each([
   ['probe', 'https://drill.example.com/healthz', 'hush'],
   ['user', 'https://shop.example.com/healthz', undefined],
   ['probe', 'https://shop.example.com.example.net/healthz', undefined],
-] as const)('behind a CDN, a %s request to %s carries the value %s', async (purpose, url, value) => {
+] as const)('behind a CDN, a %s request to %s has the secret header value %s', async (purpose, url, value) => {
   expect(await send(purpose, url)).toBe(value);
 });
 
-test('the headers travel only over verified HTTPS', async () => {
+test('secret headers are sent only over verified HTTPS', async () => {
   expect(canReceiveHeaders(app, 'http://shop.example.com/')).toBe(false);
   await send();
   expect(net.sent).toMatchObject([{ rejectUnauthorized: true }]);
 });
 
-test('the secret is read once a minute, and its last value outlasts a failed read', async () => {
+test('the header secret is cached for a minute and kept if a refresh fails', async () => {
   await Promise.all([send(), send()]);
   secret = '{"X-Hush":"rotated"}';
   expect([await send(), readRegions]).toEqual(['hush', [STANDBY]]);
@@ -76,7 +76,7 @@ test('the secret is read once a minute, and its last value outlasts a failed rea
   expect(readRegions).toHaveLength(4);
 });
 
-test('without any value the request is sent, and the secret is read again after ten seconds', async () => {
+test('an unreadable header secret is omitted from the request and retried after ten seconds', async () => {
   secret = new Error('unavailable');
   expect([await send(), net.sent.length]).toEqual([undefined, 1]);
   secret = '{"X-Hush":"hush"}';
@@ -84,7 +84,7 @@ test('without any value the request is sent, and the secret is read again after 
   expect(await send()).toBe('hush');
 });
 
-test('a failback reads the secret in the standby too', async () => {
+test('a failback still reads the header secret in the standby region', async () => {
   for (const name of [
     'PREFIX',
     'TABLE',
@@ -100,7 +100,7 @@ test('a failback reads the secret in the standby too', async () => {
   expect([await send(), readRegions]).toEqual(['hush', [STANDBY]]);
 });
 
-test('an answer that repeats the headers is not quoted', async () => {
+test('a response that echoes the secret headers is not quoted', async () => {
   net.ask = ({ headers }) => ({ status: 500, body: JSON.stringify(headers) });
   expect(await checkWrite(app, 1_000)).toEqual({
     ok: false,

@@ -31,18 +31,18 @@ test.each<[string, (of: SignedRequest) => SignedRequest | Promise<SignedRequest>
   ['under the name of another person’s key', (of) => ({ ...of, signature: of.signature.replace('AKIAANA', 'ASIABO') })],
   ['with another’s session', (of) => ({ ...of, sessionToken: 'bo’s session' })],
   ['with a key that AWS does not know', () => signed('AKIANOBODY')],
-])('a signature that was made %s proves no identity', async (_, forge) => {
+])('rejects a caller’s signature that was made %s', async (_, forge) => {
   await expect(verifyCaller(await forge(await signed('AKIAANA')), REGION, AT_S + 2)).rejects.toThrow();
 });
 
-test('a signature that covers no request, such as an intercepted GetCallerIdentity, is refused without calling AWS', async () => {
+test('rejects a signature that is not bound to the request, without calling STS', async () => {
   const { signature, ...rest } = await signed('AKIAANA');
   const overheard = { ...rest, signature: signature.replace(';x-muster-request', '') };
   await expect(verifyCaller(overheard, REGION, AT_S)).rejects.toThrow();
   expect(network).not.toHaveBeenCalled();
 });
 
-test('a signature is accepted only within five minutes, whatever AWS would say', async () => {
+test('rejects a signature older than five minutes, without calling STS', async () => {
   const request = await signed('AKIAANA');
   expect(await verifyCaller(request, REGION, AT_S + 300)).toContain('user/ana');
   network.mockClear();
@@ -62,7 +62,7 @@ test('the call to STS is retried once after a failure, and not after a refusal',
 const throttled = async () =>
   new Response('<ErrorResponse><Error><Code>Throttling</Code></Error></ErrorResponse>', { status: 400 });
 
-test('a throttled call is repeated', async () => {
+test('a throttled STS call is retried', async () => {
   network.mockImplementationOnce(throttled);
   expect(await verifyCaller(await signed('AKIAANA'), REGION, AT_S)).toContain('user/ana');
 });

@@ -4,7 +4,7 @@ import { postToChannelOrApprovers } from '../../../lambdas/features/watch/notify
 import type { Slack } from '../../../lambdas/slack/slack.ts';
 import { config } from '../../core/fixture.ts';
 
-test('an alert by direct message skips a guest, and reaches an approver about whom Slack is silent', async () => {
+test('direct-message alerts skip guests but include approvers whose account lookup fails', async () => {
   const recipients: string[] = [];
   const slack: Pick<Slack, 'postMessage' | 'readAccount'> = {
     postMessage: async (channel) => {

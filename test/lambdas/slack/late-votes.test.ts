@@ -55,7 +55,7 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
   return [refusal?.code, (await settle()).rounds[0]?.decision?.outcome];
 }
 
-test('an approval that Slack confirmed too late does not count, and the approver reads why', async () => {
+test('an approval is rejected as expired if the Slack account lookup finishes after the deadline', async () => {
   expect(await pressed('approve', 'look-up', 899)).toEqual([undefined, 'approved']);
   expect(await pressed('approve', 'look-up', 907)).toEqual(['request-expired', 'expired']);
   expect(await pressed('approve', 'look-up', 907, true)).toEqual(['request-expired', 'expired']);

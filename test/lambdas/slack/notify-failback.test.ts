@@ -31,13 +31,16 @@ test.each([
   ['declined', 1],
   ['open', 0],
   ['succeeded', 0],
-] as const)('when home is back and the failback is %s, %i messages propose one', async (failback, count) => {
-  const streams = over().op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false });
-  if (failback !== 'none') addFailback(streams, failback);
-  const world = new NotifyWorld(streams);
-  await world.draw();
-  expect(world.replies().filter(({ text }) => text.includes('until you move it home'))).toHaveLength(count);
-  const members = [{ application: 'shop', wave: 1, operation: ID }];
-  await world.drawGroup({ id: 'promote-all-20261120-2314-7f3a', name: 'all', members, leftOut: [] });
-  expect(world.replies().filter(({ text }) => text.includes('until you move each home'))).toHaveLength(count);
-});
+] as const)(
+  'when home recovers with the failback state "%s", %i messages suggest a failback',
+  async (failback, count) => {
+    const streams = over().op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false });
+    if (failback !== 'none') addFailback(streams, failback);
+    const world = new NotifyWorld(streams);
+    await world.draw();
+    expect(world.replies().filter(({ text }) => text.includes('until you move it home'))).toHaveLength(count);
+    const members = [{ application: 'shop', wave: 1, operation: ID }];
+    await world.drawGroup({ id: 'promote-all-20261120-2314-7f3a', name: 'all', members, leftOut: [] });
+    expect(world.replies().filter(({ text }) => text.includes('until you move each home'))).toHaveLength(count);
+  },
+);

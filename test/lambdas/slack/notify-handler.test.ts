@@ -5,7 +5,7 @@ import { fakeAws, silence } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-test('one operation that cannot be drawn fails the batch, and the others are drawn', async () => {
+test('notify processes the other operations before failing the batch for an unreadable one', async () => {
   const asked = new Set<string>();
   fakeAws({
     GetSecretValue: { SecretString: 'xoxb-1' },

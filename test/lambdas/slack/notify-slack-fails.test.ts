@@ -11,8 +11,8 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-describe('when Slack fails', () => {
-  test('notify throws so that the stream mapping retries, and the retry posts the message', async () => {
+describe('notify during Slack failures', () => {
+  test('notify throws while Slack is down and posts the message on retry', async () => {
     const world = new NotifyWorld(asked());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 60_000, '503');
@@ -23,7 +23,7 @@ describe('when Slack fails', () => {
     expect(world.roots()).toHaveLength(1);
   });
 
-  test('a Slack that never answers costs seconds, not the function’s whole time', async () => {
+  test('notify gives up on an unresponsive Slack within ten seconds', async () => {
     const world = new NotifyWorld(asked());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 3_600_000, 'hang');
@@ -31,14 +31,14 @@ describe('when Slack fails', () => {
     expect(world.clock.now_ms() - start_ms).toBeLessThan(10_000);
   });
 
-  test('a long rate limit is left to the stream mapping, and the error says how long', async () => {
+  test('notify throws with the retry delay instead of waiting out a long rate limit', async () => {
     const world = new NotifyWorld(asked());
     world.simulated.faults.onCall('chat.postMessage', 1, 'ratelimited');
     await expect(world.draw()).rejects.toMatchObject({ failure: { kind: 'rate-limited', retry_s: 30 } });
     expect(world.calls('chat.postMessage')).toHaveLength(1);
   });
 
-  test('a final message that Slack refused is posted later, once, and last', async () => {
+  test('a rate-limited final message is posted exactly once on retry', async () => {
     const well = new NotifyWorld(over());
     await well.draw();
     const nth = well.calls('chat.postMessage').length;
@@ -78,7 +78,7 @@ describe('when Slack fails', () => {
     expect(world.roots()).toMatchObject([{ text: expect.stringMatching(/^Self-test/) }]);
   });
 
-  test('an update whose thread failed is sent again, not skipped', async () => {
+  test('a failed thread reply is posted on retry', async () => {
     const world = new NotifyWorld(asked());
     world.simulated.faults.onCall('chat.postMessage', 2, 'ratelimited');
     await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
@@ -103,10 +103,10 @@ describe('when Slack fails', () => {
     expect(world.view().at(-1)).toHaveProperty('opSeq');
   });
 
-  describe('a lost answer causes no second post of', () => {
+  describe('deduplication after a lost Slack response', () => {
     const texts = (world: NotifyWorld) => [...world.roots(), ...world.replies()].map(({ text }) => text);
 
-    test.each([1, 2, 3])('message number %i', async (nth) => {
+    test.each([1, 2, 3])('message %i is not posted twice when Slack’s response is lost', async (nth) => {
       const undisturbed = new NotifyWorld(asked());
       await undisturbed.draw();
       const world = new NotifyWorld(asked());
@@ -116,7 +116,7 @@ describe('when Slack fails', () => {
       expect(texts(world)).toEqual(texts(undisturbed));
     });
 
-    test('a message, even if more events arrive before the retry', async () => {
+    test('a retry posts no duplicate lines when new events arrived in between', async () => {
       const world = new NotifyWorld(underWay());
       for (const lost of [2, 3]) world.simulated.faults.onCall('chat.postMessage', lost, 'effect-then-hang');
       await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
@@ -130,7 +130,7 @@ describe('when Slack fails', () => {
     });
   });
 
-  test('a thread that Slack refuses for good does not hold up the root message', async () => {
+  test('the main message is still updated when Slack permanently rejects thread replies', async () => {
     const log = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     const world = new NotifyWorld(asked());
     const post = world.slack.postMessage;
@@ -148,7 +148,7 @@ describe('when Slack fails', () => {
     });
   });
 
-  test('blocks that Slack refuses become plain sections with the buttons, then text alone', async () => {
+  test('a message falls back to simpler blocks when Slack rejects its layout', async () => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);
     const world = new NotifyWorld(asked());
     const post = world.slack.postMessage;
@@ -174,7 +174,7 @@ describe('when Slack fails', () => {
     expect(toFallbackMessage({ text: 'x', blocks: [] }).blocks).toHaveLength(1);
   });
 
-  test('a channel without Muster is named in the error', async () => {
+  test('notify fails with `not_in_channel` when Muster is not in the channel', async () => {
     const world = new NotifyWorld(underWay());
     world.slack.postMessage = () =>
       Promise.resolve({ ok: false, failure: { kind: 'rejected', code: 'not_in_channel', why: 'not_in_channel' } });
@@ -182,7 +182,7 @@ describe('when Slack fails', () => {
   });
 });
 
-test('the last lines are not repeated if the region was lost before the ledger noted them', async () => {
+test('final thread replies are not repeated when their ledger record was lost', async () => {
   const world = new NotifyWorld(over());
   await world.draw();
   const view = world.ledger.view(world.streams.id);

@@ -21,7 +21,7 @@ describe('a signed request', () => {
     signature: `v0=${createHmac('sha256', key).update(`v0:${timestamp}:${body}`).digest('hex')}`,
   });
 
-  test('is accepted if it is at most five minutes old, or one minute ahead', () => {
+  test('accepts a signature up to five minutes old or one minute in the future', () => {
     const request = signed('command=%2Fdr', '1000000');
     for (const now_s of [1_000_000, 1_000_300, 999_940])
       expect(isSignedWithKey(request, secret, 1000 * now_s)).toBe(true);
@@ -29,7 +29,7 @@ describe('a signed request', () => {
       expect(isSignedWithKey(request, secret, 1000 * now_s)).toBe(false);
   });
 
-  test('is refused with another key, an empty key, another body or a timestamp that is no number', () => {
+  test('rejects a signature with a wrong key, a changed body or a malformed timestamp', () => {
     const request = signed('a=1', '1000000');
     expect(isSignedWithKey(request, 'other', 1e9)).toBe(false);
     expect(isSignedWithKey(signed('a=1', '1000000', ''), '', 1e9)).toBe(false);
@@ -40,7 +40,7 @@ describe('a signed request', () => {
 });
 
 describe('a request from Slack', () => {
-  test('a command arrives as it was typed, without escapes', () => {
+  test('parses a slash command and unescapes its text', () => {
     const body = form({
       command: '/dr',
       text: 'promote shop a &lt; b &amp;amp; <@U0ANA|ana> says so in <#C0DR|dr>',
@@ -64,7 +64,7 @@ describe('a request from Slack', () => {
     });
   });
 
-  test('a button press gives its ids, and the person’s own team', () => {
+  test('parses a button press with its ids and the user’s own workspace', () => {
     const body = payload({
       type: 'block_actions',
       api_app_id: 'A0MUSTER',
@@ -89,7 +89,7 @@ describe('a request from Slack', () => {
     });
   });
 
-  test('a submission gives what was typed and chosen, by block', () => {
+  test('parses a dialog submission into values keyed by block id', () => {
     const body = payload({
       type: 'view_submission',
       api_app_id: 'A0MUSTER',
@@ -155,7 +155,7 @@ describe('the account as Slack describes it', () => {
     checkSlackAccount(config, parseSlackAccount('U0ANA', user, organisation))?.code;
   const member = { id: 'U0ANA', team_id: 'T0HARBOUR', deleted: false, is_bot: false, is_restricted: false };
 
-  test('a member of the team passes; everybody else is refused', () => {
+  test('only active, full members of the Slack workspace are accepted', () => {
     expect(refusalOf(member)).toBeUndefined();
     expect(refusalOf({ ...member, team_id: 'T0ELSEWHERE' })).toBe('wrong-team');
     expect(refusalOf({ ...member, is_stranger: true })).toBe('wrong-team');
@@ -166,32 +166,32 @@ describe('the account as Slack describes it', () => {
     expect(refusalOf({ ...member, is_ultra_restricted: true })).toBe('guest-or-bot');
   });
 
-  test('an answer without a person or a workspace fails closed; what Slack leaves out is false', () => {
+  test('an account is refused when Slack’s response has no user id or workspace', () => {
     expect(refusalOf({})).toBe('wrong-team');
     expect(refusalOf({ id: 'U0ANA' })).toBe('wrong-team');
     expect(refusalOf({ id: 'U0ANA', team_id: 'T0HARBOUR' })).toBeUndefined();
     expect(refusalOf({ id: 'U0ANA', profile: { team: 'T0HARBOUR' } })).toBeUndefined();
   });
 
-  describe('in an organisation', () => {
+  describe('Enterprise Grid accounts', () => {
     const inOrganisation = (enterprise_id: string, teams: string[]) => ({
       ...member,
       team_id: 'T0ELSEWHERE',
       enterprise_user: { id: 'U0ANA', enterprise_id, teams },
     });
 
-    test('a member of the workspace passes, whichever workspace Slack names first', () => {
+    test('accepts a user who belongs to several workspaces, including Muster’s', () => {
       expect(refusalOf(inOrganisation('E0SEA', ['T0ELSEWHERE', 'T0HARBOUR']))).toBeUndefined();
     });
 
-    test('a colleague of another workspace passes, and a person of another organisation does not', () => {
+    test('accepts users from other workspaces only within the same Enterprise Grid organisation', () => {
       expect(refusalOf(inOrganisation('E0SEA', ['T0ELSEWHERE']), 'E0SEA')).toBeUndefined();
       expect(refusalOf(inOrganisation('E0OTHER', ['T0ELSEWHERE']), 'E0SEA')).toBe('wrong-team');
       expect(refusalOf(inOrganisation('E0OTHER', ['T0ELSEWHERE']))).toBe('wrong-team');
       expect(refusalOf({ ...inOrganisation('E0SEA', ['T0HARBOUR']), is_stranger: true }, 'E0SEA')).toBe('wrong-team');
     });
 
-    test('a person who was given a new id is the same person', () => {
+    test('accepts a user whose id changed in an Enterprise Grid migration', () => {
       const renamed = { ...inOrganisation('E0SEA', ['T0HARBOUR']), id: 'W0ANA' };
       expect(refusalOf({ ...renamed, enterprise_user: { ...renamed.enterprise_user, id: 'W0ANA' } })).toBeUndefined();
     });
@@ -199,7 +199,7 @@ describe('the account as Slack describes it', () => {
 });
 
 describe('the Slack client', () => {
-  test('looks people up, replies, and distinguishes refusals from failures', async () => {
+  test('the Slack client returns results for successful calls and error codes for rejected ones', async () => {
     const world = new NotifyWorld(asked());
     const { slack } = world;
     expect(await world.during(slack.readAccount('U0ANA'))).toMatchObject({
@@ -218,7 +218,7 @@ describe('the Slack client', () => {
     expect(update).toMatchObject({ ok: false, failure: { kind: 'rejected', code: 'message_not_found' } });
   });
 
-  test('gives up on a Slack that never answers within ten seconds, one retry included', async () => {
+  test('the Slack client times out within ten seconds, including one retry', async () => {
     const world = new NotifyWorld(asked());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 3_600_000, 'hang');
@@ -230,7 +230,7 @@ describe('the Slack client', () => {
     expect(world.clock.now_ms() - start_ms).toBeLessThan(10_000);
   });
 
-  test('accepts only a response_url that belongs to Slack', async () => {
+  test('the Slack client rejects a `response_url` that is not Slack’s HTTPS host', async () => {
     const world = new NotifyWorld(asked());
     const fetched = vi.fn();
     vi.stubGlobal('fetch', fetched);
@@ -243,7 +243,7 @@ describe('the Slack client', () => {
     expect(fetched).not.toHaveBeenCalled();
   });
 
-  test('an edit keeps the links of its text', async () => {
+  test('editing a message preserves the links in its text', async () => {
     const world = new NotifyWorld(asked());
     const posted = await world.during(world.slack.postMessage('C0DR', { text: 'one', blocks: [] }));
     if (!posted.ok) throw new Error('not posted');
@@ -252,7 +252,7 @@ describe('the Slack client', () => {
     expect(world.simulated.workspace.messages.find(posted.value.channel, posted.value.ts)?.text).toBe(text);
   });
 
-  test('does not treat Slack’s internal errors as refusals', () => {
+  test('Slack’s internal errors are classified as outages, not rejections', () => {
     const platform = (error: string) => toSlackFailure({ code: 'slack_webapi_platform_error', data: { error } });
     const codes = ['internal_error', 'fatal_error', 'service_unavailable', 'update_failed'];
     for (const error of [...codes, '<html>Bad Gateway</html>']) {

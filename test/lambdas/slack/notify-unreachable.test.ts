@@ -34,7 +34,7 @@ function archived(streams: Streams, change: Partial<SlackChannel> = { isArchived
   return { world, asks };
 }
 
-test('each approver but the requester is asked in a message of their own, once a round', async () => {
+test('each approver gets one direct message per round when the channel is archived', async () => {
   const { world, asks } = archived(asked());
   await world.draw();
   await world.draw(new Map());
@@ -54,7 +54,7 @@ test('approvers are asked directly if the requester has no Slack account', async
   expect([asks.get('U0BO'), asks.get('U0CHEN')]).toEqual([[true], [true]]);
 });
 
-test('an approver whose message Slack did not take now is asked later, and the others are not asked twice', async () => {
+test('a failed direct message is retried without messaging the other approvers again', async () => {
   const { world } = archived(asked());
   // The channel, the requester, the thread, and then the approvers.
   world.simulated.faults.onCall('chat.postMessage', 5, 'ratelimited');
@@ -64,7 +64,7 @@ test('an approver whose message Slack did not take now is asked later, and the o
   expect(messages).toEqual([1, 1]);
 });
 
-test('the messages of a decided round lose their buttons, once', async () => {
+test('direct approval requests lose their buttons once the round is decided', async () => {
   const { world } = archived(asked());
   await world.draw();
   const updated: number[] = [];
@@ -93,7 +93,7 @@ test.each([
   ['restricted_action_thread_locked', /threads/],
   ['ekm_access_denied', /encryption key/],
   ['an_error_of_next_year', /an_error_of_next_year/],
-])('after %s, approvers are asked directly and the requester reads why', async (restriction, fix) => {
+])('the Slack error %s sends the request by direct message and tells the requester why', async (restriction, fix) => {
   const { world, asks } = archived(asked(), { restriction } as Partial<SlackChannel>);
   await world.draw();
   expect([asks.get('U0BO'), asks.get('U0CHEN')]).toEqual([[true], [true]]);
@@ -107,7 +107,7 @@ test.each<Partial<SlackChannel>>([
   { isArchived: true },
   { restriction: 'ekm_access_denied' },
   { restriction: 'restricted_action_read_only_channel' },
-])('an operation goes on in direct messages if the channel gets %o later', async (change) => {
+])('an operation switches to direct messages when the channel changes to %o', async (change) => {
   const { world } = archived(asked(), {});
   await world.draw();
   changeChannel(world, change);
@@ -118,7 +118,7 @@ test.each<Partial<SlackChannel>>([
   expect(thread.map(({ text }) => text).join()).toContain('Bo Larsen: *approve*');
 });
 
-test('each approver is asked directly about each pause, once', async () => {
+test('each approver gets one direct message per pause when the channel is archived', async () => {
   const { world, asks } = archived(underWay());
   const pause = (nonce: string) =>
     world.streams.pass(60).op('step-paused', { step: 'scale-out', why: 'no task starts', deadline: '2027', nonce });

@@ -11,7 +11,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-describe('which operations a batch is about', () => {
+describe('operations affected by a DynamoDB stream batch', () => {
   const record = (
     stream: string,
     eventName: 'INSERT' | 'MODIFY' | 'REMOVE' = 'INSERT',
@@ -21,7 +21,7 @@ describe('which operations a batch is about', () => {
     dynamodb: { Keys: { stream: { S: stream }, seq: { N: String(seq) } } },
   });
 
-  test('each once, from its own events and votes; views, locks and changed items are ignored', () => {
+  test('a stream batch yields one update per operation with new events or votes in this region', () => {
     const Records = [
       record('op#us-west-2#a'),
       record('op#us-west-2#a', 'INSERT', 3),
@@ -42,7 +42,7 @@ describe('which operations a batch is about', () => {
     ]);
   });
 
-  test('a changed finding redraws its operation, and a reminder redraws none', () => {
+  test('finding events trigger a Slack update, and reminder events do not', () => {
     const of = (type: string): DynamoDBStreamEvent['Records'][number] => ({
       eventName: 'INSERT',
       dynamodb: {
@@ -56,13 +56,13 @@ describe('which operations a batch is about', () => {
     ]);
   });
 
-  test('an operation that the reconciler names is always redrawn', () => {
+  test('an explicit redraw request always updates the operation’s message', () => {
     expect(listOperationUpdates({ redraw: ['a'] }, 'us-west-2')).toEqual([{ id: 'a' }]);
     const memory = new Map([['a', { opSeq: 9, voteSeq: 9, publishedAt_ms: 0 }]]);
     expect(isUpdatePublished(memory, { id: 'a' })).toBe(false);
   });
 
-  test('an event that is already drawn is ignored, and costs no read', () => {
+  test('an event that is already shown in Slack counts as published', () => {
     const memory = new Map([['a', { opSeq: 3, voteSeq: 2, publishedAt_ms: 0 }]]);
     const told = (opSeq: number, voteSeq: number, id = 'a') =>
       isUpdatePublished(memory, { id, newestCursor: { opSeq, voteSeq } });
@@ -78,7 +78,7 @@ describe('rendering an operation in Slack', () => {
     expect(world.roots()).toEqual([]);
   });
 
-  test('one root message is posted, the ledger keeps its place, and its thread has the events', async () => {
+  test('an operation gets one channel message, with its events in the thread', async () => {
     const world = new NotifyWorld(asked());
     await world.draw();
     await world.draw();
@@ -94,7 +94,7 @@ describe('rendering an operation in Slack', () => {
     expect(world.replies()[0]?.text).toContain(world.streams.operation().planHash.slice(0, 12));
   });
 
-  test('the plan is in the thread before the vote, and the buttons come even if Slack refuses it', async () => {
+  test('approval buttons appear only after Muster has tried to post the plan', async () => {
     const world = new NotifyWorld(asked());
     const post = world.slack.postMessage;
     const shown: string[] = [];
@@ -109,7 +109,7 @@ describe('rendering an operation in Slack', () => {
     expect(JSON.stringify(world.roots()[0]?.blocks)).toContain('"approve"');
   });
 
-  test('a vote that comes while the plan is posted is in the message with the buttons', async () => {
+  test('a vote cast while the plan is being posted appears in the first message update', async () => {
     const world = new NotifyWorld(asked());
     const { postMessage, updateMessage: update } = world.slack;
     const phases: (string | undefined)[] = [];
@@ -126,7 +126,7 @@ describe('rendering an operation in Slack', () => {
     expect(phases[0]).toBe('decided');
   });
 
-  test('a later change updates that message, also from another execution environment', async () => {
+  test('a different Lambda instance updates the operation’s existing message', async () => {
     const world = new NotifyWorld(asked());
     await world.draw();
     world.streams.pass(30).vote('bo', 'approve');
@@ -137,7 +137,7 @@ describe('rendering an operation in Slack', () => {
     expect(world.replies()).toHaveLength(2);
   });
 
-  test('many changes become one update in 2.5 s, which shows the newest', async () => {
+  test('rapid changes are combined into one message update every 2.5 s', async () => {
     const world = new NotifyWorld(asked());
     await world.draw();
     const first_ms = world.calls('chat.postMessage')[0]?.at_ms ?? 0;
@@ -153,7 +153,7 @@ describe('rendering an operation in Slack', () => {
     expect(shownIn(world)?.phase).toBe('running');
   });
 
-  test('an event that arrives during the wait is drawn too', async () => {
+  test('a delayed message update includes events that arrived during the delay', async () => {
     const world = new NotifyWorld(asked());
     await world.draw();
     world.streams.vote('bo', 'approve');
@@ -167,7 +167,7 @@ describe('rendering an operation in Slack', () => {
     expect(shownIn(world)?.phase).toBe('running');
   });
 
-  test('an older state that was drawn last is corrected', async () => {
+  test('an operation’s message is corrected after a stale update overwrites it', async () => {
     const world = new NotifyWorld(asked());
     await world.draw();
     let late = 0;
@@ -184,7 +184,7 @@ describe('rendering an operation in Slack', () => {
     expect(shownIn(world)).toMatchObject({ phase: 'ended', what: 'aborted' });
   });
 
-  test('two environments at once leave one message', async () => {
+  test('two concurrent Lambda instances post only one message', async () => {
     const world = new NotifyWorld(asked());
     await world.drawTwice();
     expect(world.roots()).toHaveLength(1);
@@ -225,7 +225,7 @@ describe('rendering an operation in Slack', () => {
     expect(world.roots()).toHaveLength(1);
   });
 
-  test('the report is in the thread within a minute, below the message about the end', async () => {
+  test('the report is attached below the final message within a minute', async () => {
     const world = new NotifyWorld(over());
     await world.draw();
     await world.during(world.clock.sleep(2_000));
@@ -242,7 +242,7 @@ describe('rendering an operation in Slack', () => {
     expect(world.replies().flatMap((message) => message.files)).toHaveLength(2);
   });
 
-  test('a report that Slack refuses for good is not said to be there', async () => {
+  test('a permanently rejected report upload is recorded as refused', async () => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);
     const world = new NotifyWorld(over());
     world.slack.attachFiles = async () => ({
@@ -254,7 +254,7 @@ describe('rendering an operation in Slack', () => {
     expect(said?.data).toEqual({ refused: 'file_uploads_disabled' });
   });
 
-  test('a report that Slack refused is posted later', async () => {
+  test('a failed report upload is retried', async () => {
     const world = new NotifyWorld(over());
     for (const nth of [1, 2]) world.simulated.faults.onCall('files.completeUploadExternal', nth, '503');
     await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
@@ -271,7 +271,7 @@ describe('rendering an operation in Slack', () => {
   });
 });
 
-test('of two paused steps, each calls for people once, when its buttons are shown', async () => {
+test('two paused steps request a decision one after the other, once each', async () => {
   const world = new NotifyWorld(underWay().start('scale-out'));
   const listCalls = async () => {
     await world.draw();
@@ -294,7 +294,7 @@ test('of two paused steps, each calls for people once, when its buttons are show
   expect(await listCalls()).toEqual(['Scale out', 'Promote the database']);
 });
 
-test('a pause notifies with its buttons and a link to its resource, and loses the buttons when it ends', async () => {
+test('a pause notification has buttons until the step resumes', async () => {
   const world = new NotifyWorld(underWay().start('scale-out'));
   await world.draw();
   world.streams.pass(60).op('step-paused', { step: 'scale-out', why: 'no task', deadline: '2027', nonce: 'n' });

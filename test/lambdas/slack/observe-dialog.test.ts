@@ -92,7 +92,7 @@ async function submit(
 const errorsOf = (answer: Awaited<ReturnType<typeof submit>>['answer']): string => JSON.stringify(answer);
 
 describe('the dialog’s submission', () => {
-  test('takes the lock, writes the request and starts', async () => {
+  test('submitting the request dialog records the request and starts the execution', async () => {
     const { answer, written, started } = await submit();
     expect([answer, started]).toEqual([null, 1]);
     expect(written).toMatchObject([
@@ -100,33 +100,37 @@ describe('the dialog’s submission', () => {
     ]);
   });
   test.each<[string, Parameters<typeof submit>[0], RegExp]>([
-    ['of a stranger', { user: 'U0X' }, refusalOf('not-listed')],
+    ['from an unlisted user', { user: 'U0X' }, refusalOf('not-listed')],
     ['of another person’s dialog', { user: 'U0BO' }, /Ana Souza.*`\/dr promote shop`/],
-    ['of an account that is closed', { user: 'U0ANA2', account: { isDeactivated: true } }, /deactivated/],
+    ['from a deactivated account', { user: 'U0ANA2', account: { isDeactivated: true } }, /deactivated/],
     ['with another region', { values: { region: 'us-west-1' } }, /us-west-2/],
     ['without a region', { values: { region: '' } }, /us-west-2/],
     ['without a reason', { values: { reason: '   ' } }, /reason/],
-    ['that would stay', { values: { method: 'stay' } }, /"method"/],
+    ['with the method `stay`', { values: { method: 'stay' } }, /"method"/],
     ['with a method that is not offered', { values: { method: 'detach' } }, refusalOf('draft-gone')],
     ['of a plan of 15 minutes and a second ago', { seconds: 901 }, refusalOf('draft-gone')],
-    ['right after the first look, where data would be lost', { seconds: 20, looks: 1 }, refusalOf('seen-once')],
+    ['that would lose data after only one check of home', { seconds: 20, looks: 1 }, refusalOf('seen-once')],
     [
       'without a plan, while home is checked again',
       { seconds: 30, looks: 1, isChecking: true },
       refusalOf('seen-once'),
     ],
     ['without a plan, whose checks died', { seconds: 61, looks: 1, isChecking: true }, refusalOf('draft-gone')],
-    ['of what is not in the ledger', { operation: 'promote-shop-20261120-2314-ffff' }, refusalOf('draft-gone')],
-    ['of what is over', { events: [end('declined', 50)] }, refusalOf('operation-over', { outcome: 'declined' })],
-  ])('%s starts nothing', async (_, change, why) => {
+    ['for an unknown operation', { operation: 'promote-shop-20261120-2314-ffff' }, refusalOf('draft-gone')],
+    [
+      'for an operation that has ended',
+      { events: [end('declined', 50)] },
+      refusalOf('operation-over', { outcome: 'declined' }),
+    ],
+  ])('a submission %s starts nothing', async (_, change, why) => {
     const { answer, written, started } = await submit(change);
     expect([written, started]).toEqual([[], 0]);
     expect(errorsOf(answer)).toMatch(why);
   });
-  test.each([21, 900])('at second %i starts', async (seconds) => {
+  test.each([21, 900])('a dialog submitted at second %i starts the operation', async (seconds) => {
     expect(await submit({ seconds, looks: 1 })).toMatchObject({ answer: null, started: 1 });
   });
-  test('while another operation has the lock starts nothing, and names it', async () => {
+  test('a submission is refused with the name of the operation that holds the lock', async () => {
     const other = 'promote-shop-20261120-2313-0000';
     const { answer, written, started } = await submit({ holder: other, isHeld: true });
     expect([written, started]).toEqual([[], 0]);
@@ -134,7 +138,7 @@ describe('the dialog’s submission', () => {
     // A lock of an operation that the ledger does not know blocks no move.
     expect(await submit({ holder: other })).toMatchObject({ answer: null, started: 1 });
   });
-  test('of a dialog with outdated facts is answered with the current ones', async () => {
+  test('submitting an outdated dialog shows the current plan instead of starting', async () => {
     const again = timed(
       {
         type: 'draft-seen-again',
@@ -147,16 +151,16 @@ describe('the dialog’s submission', () => {
     expect([answer, written, started]).toMatchObject([{ response_action: 'update' }, [], 0]);
     expect((await submit({ events: [again], shown: 1, values: { 'method-1': 'proposed' } })).started).toBe(1);
   });
-  test('of a dialog that showed no plan yet is answered with the plan', async () => {
+  test('submitting a dialog before the plan has loaded shows the plan instead of starting', async () => {
     expect(await submit({ isChecking: true })).toMatchObject({ answer: { response_action: 'update' }, started: 0 });
   });
-  test('of a person outside the approvers’ group asks, and does not count as a vote', async () => {
+  test('a request from someone outside the approver group does not count as a vote', async () => {
     expect((await submit({ group: ['U0BO'] })).written).toMatchObject([
       { data: { notCounted: expect.stringContaining('S1') } },
     ]);
     expect((await submit({ group: ['U0ANA', 'U0BO'] })).written[0]?.data).not.toHaveProperty('notCounted');
   });
-  test('is idempotent', async () => {
+  test('submitting the request dialog twice records only one request', async () => {
     const requested = timed({ type: 'operation-requested', by: 'ana', data: { reason: 'r', choice: 'proposed' } }, 40);
     expect(await submit({ events: [requested], seconds: 2_000 })).toMatchObject({
       answer: null,
@@ -170,7 +174,7 @@ describe('unfence', () => {
   test.each<[string, readonly ReturnType<typeof timed>[]]>([
     ['came to nothing', [end('failed', 400)]],
     ['was lifted since', [noReturn(80), end('failed', 400), lifted(450)]],
-  ])('where the last fence %s says so, and plans nothing', async (_, events) => {
+  ])('`/dr unfence` is refused when the last fence %s', async (_, events) => {
     const yes = timed(
       {
         type: 'approval-decided',

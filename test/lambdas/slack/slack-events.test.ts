@@ -31,11 +31,14 @@ const send = async (body: string, options: EventOptions = {}): Promise<number> =
   (await world.answer(signedEvent(body, { contentType: 'application/json', ...options }))).statusCode;
 const listForwarded = () => world.to('lambda.').map(({ path, body }) => [/muster-\w+/.exec(path)?.[0], body]);
 
-test.each([MENTION, DIRECT, HOME])('$type is handed to `command` as it was signed, and acknowledged', async (event) => {
-  expect(await send(toBody(event))).toBe(200);
-  expect(listForwarded()).toMatchObject([['muster-command', { kind: 'event', signed: { body: toBody(event) } }]]);
-  expect(world.to('lambda.')[0]?.headers.get('x-amz-invocation-type')).toBe('Event');
-});
+test.each([MENTION, DIRECT, HOME])(
+  'a $type event is forwarded with its signed body and acknowledged',
+  async (event) => {
+    expect(await send(toBody(event))).toBe(200);
+    expect(listForwarded()).toMatchObject([['muster-command', { kind: 'event', signed: { body: toBody(event) } }]]);
+    expect(world.to('lambda.')[0]?.headers.get('x-amz-invocation-type')).toBe('Event');
+  },
+);
 
 test.each([
   ['a bot’s mention', { ...MENTION, bot_id: 'B1' }],
@@ -45,7 +48,7 @@ test.each([
   ['a message in a channel', { ...DIRECT, channel_type: 'channel' }],
   ['the Messages tab', { ...HOME, tab: 'messages' }],
   ['an unknown event', { type: 'reaction_added', user: 'U1' }],
-])('%s is acknowledged, and costs no call', async (_, event) => {
+])('%s is acknowledged without being forwarded', async (_, event) => {
   expect([await send(toBody(event)), listForwarded()]).toEqual([200, []]);
 });
 
@@ -58,12 +61,12 @@ test('an event needs Slack’s signature, and Muster’s app and workspace', asy
   expect(await send(toBody(MENTION, { team_id: 'T0OTHER', authorizations: [{ team_id: TEAM }] }))).toBe(200);
 });
 
-test('an event that could not be handed over is not acknowledged, so that Slack sends it again', async () => {
+test('the receiver returns HTTP 500 when it cannot forward an event, so that Slack retries', async () => {
   world.lambda = refusedConnection;
   expect(await send(toBody(MENTION))).toBe(500);
 });
 
-test('words in an event that look like a form are never read as a command', async () => {
+test('form-encoded text inside an event is never parsed as a command', async () => {
   const body = toBody({ ...MENTION, text: `&command=/dr&text=help&user_id=U2&api_app_id=${APP}&team_id=${TEAM}&` });
   expect(parsePayload(body)).toBeUndefined();
   expect([await send(body, { contentType: 'application/x-www-form-urlencoded' }), listForwarded()]).toEqual([400, []]);

@@ -46,7 +46,7 @@ test('an HTTP response has its status, headers and text', async () => {
   expect(answer.headers['x-length']).toBe('2');
 });
 
-test('a refused connection surely had no effect', async () => {
+test('a refused connection is classified as having had no effect', async () => {
   const url = await serving(() => undefined);
   await new Promise((resolve) => servers.pop()?.close(resolve));
   expect(await failure(url, 1_000)).toMatchObject({ effect: 'none', message: expect.stringContaining('ECONNREFUSED') });

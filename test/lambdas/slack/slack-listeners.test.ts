@@ -55,7 +55,7 @@ const failing =
     new Response(JSON.stringify({ errorMessage: 'boom' }), { headers: { 'x-amz-function-error': error } });
 
 describe('a command', () => {
-  test('goes to the function command with its signature, asynchronously and signed', async () => {
+  test('a slash command is forwarded asynchronously with its Slack signature', async () => {
     const event = signedEvent(command('status shop'));
     await world.answer(event);
     expect(invoked()?.host).toBe('lambda.eu-west-1.amazonaws.com');
@@ -75,7 +75,7 @@ describe('a command', () => {
   });
 
   test.each(['promote', 'promote shop', '  PROMOTE  ', 'promote shop now', 'failback shop'])(
-    '%j opens the dialog first and passes its id',
+    'the command %j opens a dialog and forwards its view id',
     async (text) => {
       expect(await world.answer(signedEvent(command(text)))).toMatchObject({ statusCode: 200, body: '' });
       expect(slackPaths()).toEqual(['/api/views.open']);
@@ -85,19 +85,19 @@ describe('a command', () => {
     },
   );
 
-  test.each(['', 'help', 'promoted', 'fallback'])('%j opens no dialog', async (text) => {
+  test.each(['', 'help', 'promoted', 'fallback'])('the command %j opens no dialog', async (text) => {
     await world.answer(signedEvent(command(text)));
     expect(slackPaths()).toEqual([]);
     expect(world.to('lambda.')).toHaveLength(1);
   });
 
-  test('continues without its dialog if Slack refuses to open it', async () => {
+  test('a command is still forwarded when Slack refuses to open its dialog', async () => {
     world.slack = () => new Response(JSON.stringify({ ok: false, error: 'expired_trigger_id' }));
     expect(await world.answer(signedEvent(command('promote')))).toMatchObject({ statusCode: 200, body: '' });
     expect(invoked()?.body).not.toHaveProperty('viewId');
   });
 
-  test('continues without its dialog if Slack does not answer, in time for Slack itself', async () => {
+  test('a command is still forwarded in time when opening its dialog times out', async () => {
     world.slack = never;
     const { answer, took_ms } = await timed(command('promote'));
     expect(answer).toMatchObject({ statusCode: 200, body: '' });
@@ -106,7 +106,7 @@ describe('a command', () => {
     expect(took_ms).toBeLessThan(1_300);
   });
 
-  test('that cannot be passed on is tried twice, and the user reads that nothing was started', async () => {
+  test('the user is told that nothing started after forwarding a command fails twice', async () => {
     world.lambda = refusedConnection;
     const answer = await world.answer(signedEvent(command('status')));
     expect(world.to('lambda.')).toHaveLength(2);
@@ -114,21 +114,21 @@ describe('a command', () => {
     expect(JSON.parse(answer.body).text).toBe(formatForwardFailure('none'));
   });
 
-  test('that is throttled once is passed on the second time', async () => {
+  test('forwarding a command is retried after Lambda throttles it', async () => {
     let calls = 0;
     world.lambda = () => new Response('', { status: calls++ === 0 ? 429 : 202 });
     expect(await world.answer(signedEvent(command('status')))).toMatchObject({ statusCode: 200, body: '' });
     expect(calls).toBe(2);
   });
 
-  test('that may have arrived is not repeated, and not called "nothing was started"', async () => {
+  test('a command is not retried when Lambda may already have received it', async () => {
     world.lambda = () => new Response('', { status: 500 });
     const answer = await world.answer(signedEvent(command('status')));
     expect(world.to('lambda.')).toHaveLength(1);
     expect(JSON.parse(answer.body).text).toBe(formatForwardFailure('unknown'));
   });
 
-  test('is answered within three seconds even if every service is silent', async () => {
+  test('a command is answered within three seconds when both Slack and Lambda hang', async () => {
     world.slack = never;
     world.lambda = never;
     const { answer, took_ms } = await timed(command('promote'));
@@ -136,7 +136,7 @@ describe('a command', () => {
     expect(took_ms).toBeLessThan(2_500);
   });
 
-  test('that fails after its dialog opened replaces the loading view', async () => {
+  test('the loading dialog shows an error when its command cannot be forwarded', async () => {
     world.lambda = refusedConnection;
     await world.answer(signedEvent(command('promote')));
     expect(slackPaths()).toEqual(['/api/views.open', '/api/views.update']);
@@ -144,7 +144,7 @@ describe('a command', () => {
     expect(shown).toContain(JSON.stringify(formatForwardFailure('none')).slice(1, -1));
   });
 
-  test('a secret that never answers costs less than three seconds', async () => {
+  test('a command is answered within three seconds when Secrets Manager hangs', async () => {
     world.secretsManager = never;
     const { answer, took_ms } = await timed(command('promote'));
     expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
@@ -154,7 +154,7 @@ describe('a command', () => {
 
 describe('a button', () => {
   test.each(['extend', 'launch'])(
-    '%s is handed to approve, with its signature, asynchronously, and acknowledged with nothing',
+    'the %s button is forwarded asynchronously to the `approve` function',
     async (actionId) => {
       const event = signedEvent(button(actionId));
       expect(await world.answer(event)).toMatchObject({ statusCode: 200, body: '' });
@@ -172,22 +172,25 @@ describe('a button', () => {
     },
   );
 
-  test('that needs a reason opens a dialog first, for command to fill', async () => {
+  test('the Decline button opens a dialog and is forwarded to the `command` function', async () => {
     await world.answer(signedEvent(button('modal:decline')));
     expect(slackPaths()).toEqual(['/api/views.open']);
     expect(invokedPaths()).toEqual(['/2015-03-31/functions/muster-command/invocations']);
     expect(invoked()?.body).toMatchObject({ kind: 'action', viewId: 'V1' });
   });
 
-  test.each(['approve', 'retry', 'skip'])('%s opens the confirmation first, for approve to fill', async (actionId) => {
-    await world.answer(signedEvent(button(actionId)));
-    expect(slackPaths()).toEqual(['/api/views.open']);
-    expect(invokedPaths()).toEqual(['/2015-03-31/functions/muster-approve/invocations']);
-    expect(invoked()?.body).toMatchObject({ kind: 'action', viewId: 'V1' });
-  });
+  test.each(['approve', 'retry', 'skip'])(
+    'the %s button opens a confirmation dialog and is forwarded to the `approve` function',
+    async (actionId) => {
+      await world.answer(signedEvent(button(actionId)));
+      expect(slackPaths()).toEqual(['/api/views.open']);
+      expect(invokedPaths()).toEqual(['/2015-03-31/functions/muster-approve/invocations']);
+      expect(invoked()?.body).toMatchObject({ kind: 'action', viewId: 'V1' });
+    },
+  );
 
   test.each(['modal:decline', 'approve', 'retry'])(
-    '%s is not forwarded if Slack does not open its dialog, and the user gets the alternatives at once',
+    'the %s button suggests the CLI when Slack cannot open its dialog',
     async (actionId) => {
       world.slack = ({ host }) =>
         new Response(host === 'hooks.slack.com' ? 'ok' : JSON.stringify({ ok: false, error: 'expired_trigger_id' }));
@@ -200,14 +203,14 @@ describe('a button', () => {
     },
   );
 
-  test('is marked as failed by Slack if neither a dialog nor a message reaches the user', async () => {
+  test('a button press returns an HTTP error when Slack’s API is unreachable', async () => {
     world.slack = refusedConnection;
     expect((await world.answer(signedEvent(button('approve')))).statusCode).not.toBe(200);
     expect(invokedPaths()).toEqual([]);
   });
 
   test.each(['approve', 'modal:abort', 'retry'])(
-    '%s of a person who is not listed costs no call of Slack’s Web API and no function, and is answered',
+    'an unlisted user’s %s press is refused without calling Lambda or Slack’s Web API',
     async (actionId) => {
       world.variables['MUSTER_SLACK_LISTED'] = 'U0ANA U0BO';
       world.slack = () => new Response('ok');
@@ -220,13 +223,13 @@ describe('a button', () => {
     },
   );
 
-  test('from a listed person is passed on', async () => {
+  test('a listed user’s button press is forwarded', async () => {
     world.variables['MUSTER_SLACK_LISTED'] = 'U0ANA U1';
     await world.answer(signedEvent(button('retry')));
     expect(invokedPaths()).toEqual(['/2015-03-31/functions/muster-approve/invocations']);
   });
 
-  test('a response_url is never logged, whatever goes wrong with it', async () => {
+  test('the secret path of a `response_url` is not logged on failure', async () => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     world.lambda = refusedConnection;
     world.slack = refusedConnection;
@@ -237,7 +240,7 @@ describe('a button', () => {
     expect(said).not.toContain('/actions/1');
   });
 
-  test('that cannot be passed on is answered to its user alone', async () => {
+  test('a button press that cannot be forwarded gets an ephemeral error message', async () => {
     world.lambda = refusedConnection;
     world.slack = () => new Response('ok');
     expect((await world.answer(signedEvent(button('extend')))).statusCode).toBe(200);
@@ -248,7 +251,7 @@ describe('a button', () => {
     });
   });
 
-  test('that can be neither passed on nor answered is marked as failed by Slack', async () => {
+  test('a button press returns an HTTP error when it can be neither forwarded nor answered', async () => {
     world.lambda = refusedConnection;
     world.slack = refusedConnection;
     expect((await world.answer(signedEvent(button('extend')))).statusCode).not.toBe(200);
@@ -256,13 +259,13 @@ describe('a button', () => {
 });
 
 describe("a dialog's submission", () => {
-  test('is passed to command, and closes the dialog', async () => {
+  test('a submission is forwarded synchronously and closes the dialog', async () => {
     expect(await world.answer(signedEvent(submission()))).toMatchObject({ statusCode: 200, body: '' });
     expect(invoked()?.headers.get('x-amz-invocation-type')).toBe('RequestResponse');
     expect(invoked()?.body).toMatchObject({ kind: 'submission' });
   });
 
-  test('shows the errors from command', async () => {
+  test('a dialog shows the validation errors from the `command` function', async () => {
     const errors = { response_action: 'errors', errors: { region: 'Type eu-central-1.' } };
     world.lambda = () => new Response(JSON.stringify(errors));
     expect(JSON.parse((await world.answer(signedEvent(submission()))).body)).toEqual(errors);
@@ -283,7 +286,7 @@ describe("a dialog's submission", () => {
     ],
     ['that is answered with what is not JSON', () => new Response('<html>'), formatSubmitFailure('unknown')],
   ];
-  test.each(failures)('%s shows an error at the first input', async (_, play, words) => {
+  test.each(failures)('a submission %s shows an error at the dialog’s first input', async (_, play, words) => {
     world.lambda = play;
     const blocks = [
       { type: 'section', block_id: 's' },
@@ -294,7 +297,7 @@ describe("a dialog's submission", () => {
     expect(body.errors.region).toContain(words);
   });
 
-  test('is answered after two seconds at most', async () => {
+  test('a submission times out after two seconds when Lambda hangs', async () => {
     world.lambda = never;
     const { answer, took_ms } = await timed(submission());
     expect(JSON.parse(answer.body).errors.region).toBe(formatSubmitFailure('unknown'));
@@ -308,25 +311,28 @@ describe("a dialog's submission", () => {
       user: { id: user, team_id: TEAM },
       view: { id: 'V1', type: 'modal', callback_id, blocks: [] },
     });
-  test.each(['confirm', 'reason'])('of the dialog %s is a vote, and is passed to approve', async (dialog) => {
-    expect(await world.answer(signedEvent(vote(dialog)))).toMatchObject({ statusCode: 200, body: '' });
-    expect(invokedPaths()).toEqual(['/2015-03-31/functions/muster-approve/invocations']);
-    expect(invoked()?.headers.get('x-amz-invocation-type')).toBe('RequestResponse');
-  });
+  test.each(['confirm', 'reason'])(
+    'a submission of the `%s` dialog is forwarded to the `approve` function',
+    async (dialog) => {
+      expect(await world.answer(signedEvent(vote(dialog)))).toMatchObject({ statusCode: 200, body: '' });
+      expect(invokedPaths()).toEqual(['/2015-03-31/functions/muster-approve/invocations']);
+      expect(invoked()?.headers.get('x-amz-invocation-type')).toBe('RequestResponse');
+    },
+  );
 
-  test('that is refused shows the reason in place of the dialog', async () => {
+  test('a refused vote replaces the dialog with the view that Lambda returns', async () => {
     const update = { response_action: 'update', view: { type: 'modal', blocks: [] } };
     world.lambda = () => new Response(JSON.stringify(update));
     expect(JSON.parse((await world.answer(signedEvent(vote('confirm')))).body)).toEqual(update);
   });
 
-  test('of a confirmation by the self-test is passed to approve too', async () => {
+  test('the self-test’s confirmation is forwarded to the `approve` function', async () => {
     const event = signedEvent(vote('confirm', SELF_TEST_USER), { secret: SELF_TEST_KEY, isSelfTest: true });
     expect(await world.answer(event)).toMatchObject({ statusCode: 200, body: '' });
     expect(invokedPaths()).toEqual(['/2015-03-31/functions/muster-approve/invocations']);
   });
 
-  test('without an input field is marked as failed by Slack', async () => {
+  test('a failed submission returns an HTTP error when the dialog has no input field', async () => {
     world.lambda = refusedConnection;
     expect((await world.answer(signedEvent(submission([])))).statusCode).not.toBe(200);
   });

@@ -24,7 +24,7 @@ test.each([
   await expect(world.during(requireChannelAccess(world.slack, 'C0DR'))).rejects.toThrow(why);
 });
 
-test('the channel is not judged if Slack does not answer', async () => {
+test('the channel access check does not fail when Slack is unresponsive', async () => {
   const world = new NotifyWorld(asked());
   world.simulated.faults.set('hang');
   await world.during(requireChannelAccess(world.slack, 'C0DR'));

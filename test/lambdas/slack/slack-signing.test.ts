@@ -34,14 +34,14 @@ function expectedSignature(sent: Sent, service: string): string {
   return `AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/${scope}, SignedHeaders=${signedNames}, Signature=${signature}`;
 }
 
-test('calls to Lambda carry the signature that its specification gives', async () => {
+test('calls to Lambda carry a valid SigV4 signature', async () => {
   await world.answer(signedEvent(command('status')));
   const sent = world.to('lambda.')[0];
   if (sent === undefined) throw new Error('nothing was invoked');
   expect(sent.headers.get('authorization')).toBe(expectedSignature(sent, 'lambda'));
 });
 
-test('calls to Secrets Manager carry the signature that its specification gives', async () => {
+test('calls to Secrets Manager carry a valid SigV4 signature', async () => {
   await world.answer(signedEvent(command('status')));
   const sent = world.to('secretsmanager.')[0];
   if (sent === undefined) throw new Error('no secret was read');
@@ -49,7 +49,7 @@ test('calls to Secrets Manager carry the signature that its specification gives'
   expect(sent.headers.get('x-amz-target')).toBe('secretsmanager.GetSecretValue');
 });
 
-test('endpoints can be given by the standard variables', async () => {
+test('the receiver honours the `AWS_ENDPOINT_URL` environment variables', async () => {
   world.variables['AWS_ENDPOINT_URL'] = 'https://lambda.internal:8443';
   world.variables['AWS_ENDPOINT_URL_SECRETS_MANAGER'] = 'https://secretsmanager.internal';
   await world.answer(signedEvent(command('status')));

@@ -36,7 +36,7 @@ describe('an accepted request', () => {
     expect(forwarded()).toBe(1);
   });
 
-  test('a content type with a charset is the same content type', async () => {
+  test('accepts a content type with a charset parameter', async () => {
     const contentType = 'application/x-www-form-urlencoded; charset=utf-8';
     const answer = await world.answer(signedEvent(command('status'), { contentType }));
     expect(answer.statusCode).toBe(200);
@@ -50,7 +50,7 @@ describe('an accepted request', () => {
     expect(world.to('lambda.')[0]?.body).toMatchObject({ signed: { body } });
   });
 
-  test('header names are compared without their case', async () => {
+  test('header names are case-insensitive', async () => {
     const event = signedEvent(command('status'));
     const headers = Object.fromEntries(Object.entries(event.headers ?? {}).map(([k, v]) => [k.toUpperCase(), v]));
     expect((await world.answer({ ...event, headers })).statusCode).toBe(200);
@@ -64,13 +64,13 @@ describe('an accepted request', () => {
     expect(forwarded()).toBe(0);
   });
 
-  test('a timestamp up to a minute ahead passes: clocks differ', async () => {
+  test('accepts a timestamp up to one minute in the future', async () => {
     const answer = await world.answer(signedEvent(command('status'), { timestamp_s: now_s() + 55 }));
     expect(answer.statusCode).toBe(200);
   });
 });
 
-describe('a refused request, which is never passed on', () => {
+describe('rejected requests', () => {
   const refusals: [string, number, () => Parameters<World['answer']>[0]][] = [
     ['a wrong signature', 401, () => signedEvent(command('status'), { secret: 'another' })],
     ['a body changed by one byte', 401, () => ({ ...signedEvent(command('status')), body: `${command('status')} ` })],
@@ -96,7 +96,7 @@ describe('a refused request, which is never passed on', () => {
     ['a body that is not UTF-8', 400, notUtf8],
   ];
 
-  test.each(refusals)('%s', async (_, status, event) => {
+  test.each(refusals)('the receiver rejects %s', async (_, status, event) => {
     const answer = await world.answer(event());
     expect(answer.statusCode).toBe(status);
     expect(answer.body).not.toBe('');
@@ -118,44 +118,44 @@ describe("Slack's check of the certificate", () => {
     body,
   });
 
-  test('ssl_check=1 is answered unsigned, without reading the secret', async () => {
+  test('an unsigned `ssl_check=1` request gets HTTP 200 without reading any secret', async () => {
     expect(await world.answer(unsigned('ssl_check=1&token=t'))).toMatchObject({ statusCode: 200, body: '' });
     expect(world.sent).toEqual([]);
   });
 
   test.each(['ssl_check=0', 'ssl_check=', 'ssl_check=1&ssl_check=2', `${command('promote')}`])(
-    'unsigned %s is refused',
+    'an unsigned request with the body %s is rejected',
     async (body) => {
       expect((await world.answer(unsigned(body))).statusCode).toBe(401);
       expect(world.sent).toEqual([]);
     },
   );
 
-  test('ssl_check=1 is answered signed, too', async () => {
+  test('a signed `ssl_check=1` request gets HTTP 200', async () => {
     expect(await world.answer(signedEvent('ssl_check=1&token=t'))).toMatchObject({ statusCode: 200, body: '' });
     expect(forwarded()).toBe(0);
   });
 
-  test.each([unsigned, signedEvent])('ssl_check=1 beside a command starts nothing', async (event) => {
+  test.each([unsigned, signedEvent])('a command that includes `ssl_check=1` is not forwarded', async (event) => {
     await world.answer(event(command('promote', { ssl_check: '1' })));
     expect(forwarded()).toBe(0);
   });
 });
 
 describe('a signed request for another app or workspace', () => {
-  test('a command of another app gets a clear answer and nothing is handed over', async () => {
+  test('a command for another Slack app is refused with an explanation', async () => {
     const answer = await world.answer(signedEvent(command('promote', { api_app_id: 'A0OTHER' })));
     expect(JSON.parse(answer.body).text).toBe(FOREIGN_APP_TEXT);
     expect(new Set(world.sent.map((sent) => sent.host))).toEqual(new Set(['secretsmanager.eu-west-1.amazonaws.com']));
   });
 
-  test('a command of another workspace gets a clear answer and nothing is handed over', async () => {
+  test('a command from another workspace is refused with an explanation', async () => {
     const answer = await world.answer(signedEvent(command('promote', { team_id: 'T0OTHER' })));
     expect(JSON.parse(answer.body).text).toBe(FOREIGN_APP_TEXT);
     expect(forwarded()).toBe(0);
   });
 
-  test('the button of a Slack Connect stranger is refused', async () => {
+  test('a button press by an external Slack Connect user is refused', async () => {
     const body = interaction({ type: 'block_actions', user: { id: 'U9', team_id: 'T0OTHER' }, actions: [] });
     expect((await world.answer(signedEvent(body))).statusCode).toBe(403);
     expect(forwarded()).toBe(0);
@@ -165,7 +165,7 @@ describe('a signed request for another app or workspace', () => {
     ['the organisation', { id: 'U9', team_id: 'E0SEA' }, { team: { id: TEAM } }],
     ['another workspace of the organisation', { id: 'U9', team_id: 'T0OTHER' }, { team: { id: TEAM } }],
     ['an app for all workspaces', { id: 'U9', team_id: 'E0SEA' }, { team: null, is_enterprise_install: true }],
-  ])('the button of a person of %s is handed over', async (_, user, where) => {
+  ])('accepts a button press by an Enterprise Grid user of %s', async (_, user, where) => {
     const body = interaction({ type: 'block_actions', user, actions: [], enterprise: { id: 'E0SEA' }, ...where });
     expect((await world.answer(signedEvent(body))).statusCode).not.toBe(403);
   });
@@ -174,13 +174,16 @@ describe('a signed request for another app or workspace', () => {
     ['a colleague of another workspace', { id: 'E0SEA' }, TEAM, true],
     ['a Slack Connect stranger', null, TEAM, false],
     ['an installation in another workspace', { id: 'E0SEA' }, 'T0OTHER', false],
-  ])('a dialog of %s is judged by the workspace that has the app', async (_, enterprise, installed, isOurs) => {
-    const data = JSON.parse(new URLSearchParams(submission()).get('payload') ?? '');
-    const sender = { enterprise, team: { id: 'T0OTHER' }, user: { id: 'U9', team_id: 'T0OTHER' } };
-    const view = { ...data.view, app_installed_team_id: installed };
-    await world.answer(signedEvent(interaction({ ...data, ...sender, view })));
-    expect(forwarded()).toBe(isOurs ? 1 : 0);
-  });
+  ])(
+    'a submission from %s is checked against the workspace where the app is installed',
+    async (_, enterprise, installed, isOurs) => {
+      const data = JSON.parse(new URLSearchParams(submission()).get('payload') ?? '');
+      const sender = { enterprise, team: { id: 'T0OTHER' }, user: { id: 'U9', team_id: 'T0OTHER' } };
+      const view = { ...data.view, app_installed_team_id: installed };
+      await world.answer(signedEvent(interaction({ ...data, ...sender, view })));
+      expect(forwarded()).toBe(isOurs ? 1 : 0);
+    },
+  );
 
   test('a dialog of another app shows the refusal at its first field', async () => {
     const data = JSON.parse(new URLSearchParams(submission()).get('payload') ?? '');
@@ -202,7 +205,7 @@ describe('the key of the self-test', () => {
   const withKey = (body: string, isSelfTest = true) => signedEvent(body, { secret: SELF_TEST_KEY, isSelfTest });
   const actor = { user_id: 'self-test' };
 
-  test('lets the self-test’s actor through, and reads no other secret for it', async () => {
+  test('a self-test command is verified using only the self-test key', async () => {
     expect(await world.answer(withKey(command('self-test', actor)))).toMatchObject({ statusCode: 200, body: '' });
     expect(world.to('secretsmanager.').map(({ body }) => body)).toEqual([{ SecretId: 'self-test' }]);
     expect(forwarded()).toBe(1);
@@ -218,14 +221,14 @@ describe('the key of the self-test', () => {
       403,
     ],
     ['the URL’s verification', JSON.stringify({ type: 'url_verification', challenge: 'c' }), 403],
-  ])('does not authorise %s', async (_, body, status) => {
+  ])('the self-test key does not authorise %s', async (_, body, status) => {
     const contentType = body.startsWith('{') ? 'application/json' : 'application/x-www-form-urlencoded';
     const event = signedEvent(body, { secret: SELF_TEST_KEY, isSelfTest: true, contentType });
     expect((await world.answer(event)).statusCode).toBe(status);
     expect(forwarded()).toBe(0);
   });
 
-  test('and Slack’s signing secret are not interchangeable', async () => {
+  test('the self-test key and Slack’s signing secret are not interchangeable', async () => {
     expect((await world.answer(withKey(command('self-test', actor), false))).statusCode).toBe(401);
     const slacks = signedEvent(command('self-test', actor), { isSelfTest: true });
     expect((await world.answer(slacks)).statusCode).toBe(401);
@@ -233,8 +236,8 @@ describe('the key of the self-test', () => {
   });
 });
 
-describe('the two secrets', () => {
-  test('are read once in 15 s, also under wrong signatures', async () => {
+describe('the signing secret and the bot token', () => {
+  test('Slack secrets are cached for 15 s, even when signatures are invalid', async () => {
     for (const secret of ['x', 'y', 'z']) await world.answer(signedEvent(command('a'), { secret }));
     await world.answer(signedEvent(command('a')));
     await world.answer(signedEvent(command('b')));
@@ -245,7 +248,7 @@ describe('the two secrets', () => {
     expect(world.to('secretsmanager.')).toHaveLength(4);
   });
 
-  test('a rotated signing secret is used from then on', async () => {
+  test('a rotated signing secret takes effect after 15 s', async () => {
     await world.answer(signedEvent(command('a')));
     world.secrets = { signing: 'rotated-secret', token: 'xoxb-2' };
     world.now_ms += 15_000;
@@ -255,7 +258,7 @@ describe('the two secrets', () => {
     expect(await world.answer(rotated)).toMatchObject({ statusCode: 200, body: '' });
   });
 
-  test('a failed first read is tried twice, is explained to the user, and starts nothing', async () => {
+  test('a command is refused with an explanation when the secrets cannot be read', async () => {
     world.secretsManager = () => new Response('{}', { status: 500 });
     const answer = await world.answer(signedEvent(command('promote')));
     expect(world.to('secretsmanager.')).toHaveLength(4);
@@ -266,7 +269,7 @@ describe('the two secrets', () => {
   test.each([
     ['fails', () => new Response('{}', { status: 500 })],
     ['never answers', never],
-  ])('if reading the bot token %s, only the dialog is lost', async (_, read) => {
+  ])('requests are forwarded without a dialog when reading the bot token %s', async (_, read) => {
     const { secretsManager } = world;
     world.secretsManager = (sent) =>
       (sent.body as { SecretId: string }).SecretId === 'token' ? read(sent) : secretsManager(sent);
@@ -277,7 +280,7 @@ describe('the two secrets', () => {
     expect(world.to('slack.')).toEqual([]);
   });
 
-  test('an unreadable signing secret makes Slack mark a button as failed', async () => {
+  test('button presses and events get HTTP 503 when the signing secret is unreadable', async () => {
     world.secretsManager = () => new Response('{}', { status: 500 });
     expect((await world.answer(signedEvent(interaction({ type: 'block_actions' })))).statusCode).toBe(503);
     const event = signedEvent('{"type":"event_callback"}', { contentType: 'application/json' });
@@ -292,14 +295,14 @@ describe('the two secrets', () => {
     expect(await world.answer(event)).toMatchObject({ statusCode: 200, body: '' });
   });
 
-  test('a malformed secret verifies nothing and is never printed', async () => {
+  test('a malformed secret fails verification without being logged', async () => {
     world.secretsManager = () => new Response(JSON.stringify({ SecretString: '{"signing_secret": "hush"}' }));
     const answer = await world.answer(signedEvent(command('promote')));
     expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
     expect(JSON.stringify(vi.mocked(console.error).mock.calls)).not.toContain('hush');
   });
 
-  test('a missing setting verifies nothing', async () => {
+  test('verification fails when a required environment variable is missing', async () => {
     world.variables['MUSTER_SLACK_TEAM_ID'] = undefined;
     const answer = await world.answer(signedEvent(command('promote')));
     expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);

@@ -45,7 +45,7 @@ test.each([
   ['On', 'On', false, false],
   ['Off', 'Off', false, false],
 ])(
-  'with home %s and the standby %s, the controls count as set for a promote: %s, for a failback: %s',
+  'routing controls with home %s and standby %s are complete for a promote: %s, for a failback: %s',
   async (home, standby, isAway, isHome) => {
     fakeControls(home, standby);
     const states = [
@@ -59,7 +59,7 @@ test.each([
   },
 );
 
-test('a promote turns the standby On and home Off, from outside home', async () => {
+test('a promote switches the routing controls through an ARC endpoint outside the home region', async () => {
   const calls = fakeControls('On', 'Off');
   const state = await away.client.observe(away.move, FIRST_TRY);
   expect(state.changes).toMatchObject([{ act: { on: controls.standby, off: controls.home }, change }]);
@@ -68,30 +68,33 @@ test('a promote turns the standby On and home Off, from outside home', async () 
   expect(listBestEffortMarks()).toEqual([true, true, true]);
 });
 
-test('a failback and the undo of an early switch turn home On and the standby Off, from outside the standby', async () => {
+test('routing traffic back home uses an ARC endpoint outside the standby region', async () => {
   const calls = fakeControls('Off', 'On');
   await applyChanges(await back.client.observe(back.move, FIRST_TRY));
   await away.client.routeHome(change);
   expect(calls.slice(2)).toEqual(Array(2).fill(update(HOME, controls.home, controls.standby)));
 });
 
-test.each([silence(), no('AccessDeniedException')])('unread controls are left to people: %s', async (error) => {
-  fakeAws({ GetRoutingControlState: error });
-  const fault = expect.stringContaining('no endpoint');
-  expect(await away.client.observe(away.move, FIRST_TRY)).toMatchObject({ isSet: false, changes: [], fault });
-});
+test.each([silence(), no('AccessDeniedException')])(
+  'unreadable routing controls are reported and left unchanged: %s',
+  async (error) => {
+    fakeAws({ GetRoutingControlState: error });
+    const fault = expect.stringContaining('no endpoint');
+    expect(await away.client.observe(away.move, FIRST_TRY)).toMatchObject({ isSet: false, changes: [], fault });
+  },
+);
 
 test.each([
   ['ConflictException', 44, undefined],
   ['ConflictException', 45, expect.stringContaining('ConflictException')],
   ['AccessDeniedException', 0, expect.stringContaining('AccessDeniedException')],
-])('only a conflict is tried again, for 45 s: %s after %i s', async (code, elapsed_s, told) => {
+])('only an ARC conflict is retried, for up to 45 s: %s after %i s', async (code, elapsed_s, told) => {
   fakeControls('On', 'Off');
   const { changes } = await away.client.observe(away.move, FIRST_TRY);
   expect(changes.map((one) => one.explainRefusal?.(toCallFailure(no(code)), elapsed_s))).toEqual([told]);
 });
 
-test('the safety rules of both control panels are read ahead, where ARC keeps them', async () => {
+test('the pre-move check reads both control panels’ safety rules from us-west-2', async () => {
   const calls = fakeControls('On', 'Off');
   expect(await getSwitchCheck(app)(away.move)).toBeUndefined();
   expect(calls.filter(({ name }) => name === 'ListSafetyRules')).toMatchObject([

@@ -39,29 +39,32 @@ const expectWrites = (calls: readonly Call[], written: readonly RecordSet[]): vo
     written.map((ResourceRecordSet) => ({ ChangeBatch: { Changes: [{ ResourceRecordSet }] } })),
   );
 
-describe('the record change', () => {
+describe('DNS record changes', () => {
   test.each([
     ['promote', before, after, true, away],
     ['failback', after, before, undefined, back],
-  ])('of a %s writes the set, and notes the acceptance', async (_, now, written, isDeferrable, { client, move }) => {
-    const calls = fakeZone(now);
-    const recordRoute53Acceptance = vi.fn(async () => undefined);
-    const state = await client.observe(move, { ...FIRST_TRY, recordRoute53Acceptance });
-    expect([state.isSet, state.changes.map((one) => one.isDeferrable)]).toEqual([false, [isDeferrable]]);
-    expect(state.changes[0]?.change).toMatchObject({ after: written.AliasTarget?.DNSName, sets: [{ before: now }] });
-    expectWrites(calls, []);
-    await applyChanges(state);
-    expectWrites(calls, [written]);
-    expect(recordRoute53Acceptance.mock.calls).toEqual([['/change/C1']]);
-  });
+  ])(
+    'a %s updates the DNS record and saves the Route 53 change id',
+    async (_, now, written, isDeferrable, { client, move }) => {
+      const calls = fakeZone(now);
+      const recordRoute53Acceptance = vi.fn(async () => undefined);
+      const state = await client.observe(move, { ...FIRST_TRY, recordRoute53Acceptance });
+      expect([state.isSet, state.changes.map((one) => one.isDeferrable)]).toEqual([false, [isDeferrable]]);
+      expect(state.changes[0]?.change).toMatchObject({ after: written.AliasTarget?.DNSName, sets: [{ before: now }] });
+      expectWrites(calls, []);
+      await applyChanges(state);
+      expectWrites(calls, [written]);
+      expect(recordRoute53Acceptance.mock.calls).toEqual([['/change/C1']]);
+    },
+  );
   test.each([
     ['promote', after, away],
     ['failback', before, back],
-  ])('of a %s is set if the set leads there', async (_, now, { client, move }) => {
+  ])('a %s makes no DNS change when the record already points to the destination', async (_, now, { client, move }) => {
     fakeZone(now);
     expect(await client.observe(move, FIRST_TRY)).toEqual({ isSet: true, changes: [], detailSuffix: '' });
   });
-  test('of a failback names home’s target for a set that a person changed', async () => {
+  test('a failback reports a manually edited DNS record instead of overwriting it', async () => {
     fakeZone(elsewhere);
     const fault = expect.stringContaining(`Lead it to ${home.target} in Route 53`);
     expect(await back.client.observe(back.move, FIRST_TRY)).toMatchObject({ isSet: false, changes: [], fault });
@@ -72,13 +75,16 @@ describe('the record change', () => {
     [160, false, true],
     [161, false, false],
     [161, true, true],
-  ])('accepted %s s ago (users arrived: %s) is trusted without another read: %s', async (ago_s, arrived, isTrusted) => {
-    const calls = fakeZone(before);
-    const progress = { ...FIRST_TRY, recordChangeAcceptedAgo_s: ago_s, haveUsersArrived: async () => arrived };
-    const { isSet } = await away.client.observe(away.move, progress);
-    expect([isSet, calls.length]).toEqual([isTrusted, isTrusted ? 0 : 1]);
-  });
-  test('a record that another tool manages is read again, although users have arrived', async () => {
+  ])(
+    'whether a DNS change accepted %s s ago (traffic moved: %s) is trusted without rereading: %s',
+    async (ago_s, arrived, isTrusted) => {
+      const calls = fakeZone(before);
+      const progress = { ...FIRST_TRY, recordChangeAcceptedAgo_s: ago_s, haveUsersArrived: async () => arrived };
+      const { isSet } = await away.client.observe(away.move, progress);
+      expect([isSet, calls.length]).toEqual([isTrusted, isTrusted ? 0 : 1]);
+    },
+  );
+  test('a DNS record managed by another tool is reread after traffic has moved', async () => {
     fakeZone(before);
     const progress = { ...FIRST_TRY, recordChangeAcceptedAgo_s: 40, haveUsersArrived: async () => true };
     expect((await away.client.observe(away.move, { ...progress, hasOtherOwner: true })).isSet).toBe(false);
@@ -86,29 +92,35 @@ describe('the record change', () => {
 });
 
 describe('a Route 53 API that does not return the record sets', () => {
-  test.each([silence(), fails(), no('Throttling')])('is waited for: %s', async (error) => {
-    fakeZone(error);
-    expect(await away.client.observe(away.move, FIRST_TRY)).toMatchObject({
-      changes: [],
-      apiProblem: expect.any(String),
-    });
-  });
-  test('is an error if it refuses', async () => {
+  test.each([silence(), fails(), no('Throttling')])(
+    'the traffic switch waits when Route 53 is temporarily unavailable: %s',
+    async (error) => {
+      fakeZone(error);
+      expect(await away.client.observe(away.move, FIRST_TRY)).toMatchObject({
+        changes: [],
+        apiProblem: expect.any(String),
+      });
+    },
+  );
+  test('the traffic switch throws when Route 53 denies reading the records', async () => {
     fakeZone(no('AccessDenied'));
     await expect(away.client.observe(away.move, FIRST_TRY)).rejects.toThrow(/blog\.example\.com leads: AccessDenied/);
   });
-  test.each([silence(), no('AccessDenied')])('holds up nothing once it has accepted the change: %s', async (error) => {
-    fakeZone(error);
-    expect(await away.client.observe(away.move, { ...FIRST_TRY, recordChangeAcceptedAgo_s: 500 })).toEqual({
-      isSet: true,
-      changes: [],
-      detailSuffix: expect.stringContaining('not looked at'),
-    });
-  });
+  test.each([silence(), no('AccessDenied')])(
+    'a failed read is ignored once Route 53 has accepted the DNS change: %s',
+    async (error) => {
+      fakeZone(error);
+      expect(await away.client.observe(away.move, { ...FIRST_TRY, recordChangeAcceptedAgo_s: 500 })).toEqual({
+        isSet: true,
+        changes: [],
+        detailSuffix: expect.stringContaining('not looked at'),
+      });
+    },
+  );
 });
 
 describe('an early switch', () => {
-  test('keeps the old set in its change', async () => {
+  test('an early DNS switch saves the previous record set for rollback', async () => {
     const calls = fakeZone(before);
     const state = await away.client.observeEarlySwitch(away.move);
     expect(state.changes.map((one) => one.change)).toEqual([change]);
@@ -118,7 +130,7 @@ describe('an early switch', () => {
   test.each([
     [silence(), 'Route 53 does not answer'],
     [unwritable, 'move it by hand'],
-  ])('is not made if the sets cannot be read or written (%#)', async (answer, says) => {
+  ])('an early DNS switch is skipped if the records cannot be read or written (%#)', async (answer, says) => {
     fakeZone(answer);
     const fault = expect.stringContaining(says);
     expect(await away.client.observeEarlySwitch(away.move)).toMatchObject({ isSet: false, changes: [], fault });
@@ -126,12 +138,12 @@ describe('an early switch', () => {
   test.each([
     ['the standby', after, [before]],
     ['home', before, []],
-  ])('is undone from a set that leads to %s', async (_, now, written) => {
+  ])('undoing an early DNS switch leaves the record pointing home when it pointed to %s', async (_, now, written) => {
     const calls = fakeZone(now);
     await away.client.routeHome(change);
     expectWrites(calls, written);
   });
-  test('is not undone over what a person wrote', async () => {
+  test('undoing an early DNS switch does not overwrite a manually edited record', async () => {
     const calls = fakeZone(elsewhere);
     await expect(away.client.routeHome(change)).rejects.toThrow(`Lead it to ${home.target} by hand`);
     expectWrites(calls, []);
@@ -143,12 +155,12 @@ test.each([
   ['was moved', after, []],
   ['cannot be written', unwritable, undefined],
   ['cannot be read', silence(), undefined],
-])('the reconciler learns what is left of a set that %s', async (_, answer, changes) => {
+])('observeDeferredChanges reports the outstanding DNS changes for a record that %s', async (_, answer, changes) => {
   fakeZone(answer);
   expect((await away.client.observeDeferredChanges?.())?.map((one) => one.change)).toEqual(changes);
 });
 
-test('a preview has the sets as they would be written, or why they cannot be', async () => {
+test('a DNS preview shows the new record sets or why they cannot be written', async () => {
   const preview = ({ client, move }: typeof away, set: RecordSet) => client.preview([set], move);
   expect(await preview(away, before)).toMatchObject({ fault: undefined, setsToDestination: [after] });
   expect(await preview(back, after)).toMatchObject({ fault: undefined, setsToDestination: [before] });
@@ -159,7 +171,7 @@ test('a preview has the sets as they would be written, or why they cannot be', a
 test.each([
   ['us-east-1', true],
   ['us-east-2', false],
-])('calls are best effort if users leave Route 53’s region, and in the reconciler: %s', async (region, isLeft) => {
+])('Route 53 calls are best effort only in the reconciler or when leaving us-east-1: %s', async (region, isLeft) => {
   fakeZone(before);
   const { client, move } = leaveHome({ ...app, home: region });
   await applyChanges(await client.observe(move, FIRST_TRY));
@@ -175,7 +187,7 @@ test.each([
   ['failback', after, true, back],
   ['failback', before, false, back],
   ['failback', { ...after, SetIdentifier: 'standby', Weight: 10 }, false, back],
-])('after a %s, Route 53 shows whether the record was set back (%#)', async (_, now, isBack, { client, move }) => {
+])('detects whether the DNS record was reverted after a %s (%#)', async (_, now, isBack, { client, move }) => {
   fakeZone(now);
   expect((await client.reversalDetector?.findReversal(move)) !== undefined).toBe(isBack);
 });

@@ -27,18 +27,18 @@ async function readDials(standby_percent: number, HealthState = 'HEALTHY') {
   return { ...(await readRotation(app, 1_000)), turns };
 }
 
-test('a put-back opens the standby’s dial before it lowers home’s', async () => {
+test('returning the standby to rotation raises its traffic dial before lowering home’s', async () => {
   const { findChange, turns } = await readDials(0);
   await findChange(PUT_BACK, false)?.apply();
   expect(turns).toEqual([`${STANDBY} 30`, `${HOME} 80`]);
 });
 
-test('a put-back completes its own change, and leaves dials that people have opened', async () => {
+test('a put-back changes already open traffic dials only to finish its own change', async () => {
   const { findChange } = await readDials(30);
   expect([true, false].map((hasBegun) => findChange(PUT_BACK, hasBegun)?.act.kind)).toEqual(['set-dials', undefined]);
 });
 
-test('no region gains users while the accelerator avoids it', async () => {
+test('traffic is not shifted to a region that Global Accelerator reports as unhealthy', async () => {
   const { findObstacle } = await readDials(30, 'UNHEALTHY');
   expect([true, false].map(findObstacle)).toEqual(
     [HOME, STANDBY].map((region) => `Global Accelerator avoids ${region} as unhealthy`),

@@ -38,39 +38,48 @@ const changedFrom = (value: string, ago_s: number | undefined): SwitchProgress =
   getTimeSinceChangeFrom_s: (previous) => (previous === value ? ago_s : undefined),
 });
 
-describe('the strategy stop in a promote', () => {
-  test.each(['observe', 'observeEarlySwitch'] as const)('%s puts a missing flag in the standby', async (method) => {
-    const calls = fakeSwitch(false);
-    const state = await away.client[method](away.move, FIRST_TRY);
-    const change = { resource: flagResource, region: STANDBY, before: 'absent', after: 'present' };
-    expect(state).toMatchObject({ isSet: false, changes: [{ act: { kind: 'put-flag' }, change }] });
-    expect(state.changes[0]?.isBestEffort).toBeUndefined();
-    await applyChanges(state);
-    expect(calls).toMatchObject([
-      { name: 'HeadObject', region: STANDBY, input: FLAG },
-      { name: 'PutObject', region: STANDBY, input: { ...FLAG, Body: 'op-1' } },
-    ]);
-  });
-  test('an early switch sets no pin, so that deleting the flag undoes all of it', async () => {
+describe('the `stop` traffic strategy in a promote', () => {
+  test.each(['observe', 'observeEarlySwitch'] as const)(
+    '%s creates the missing S3 flag in the standby region',
+    async (method) => {
+      const calls = fakeSwitch(false);
+      const state = await away.client[method](away.move, FIRST_TRY);
+      const change = { resource: flagResource, region: STANDBY, before: 'absent', after: 'present' };
+      expect(state).toMatchObject({ isSet: false, changes: [{ act: { kind: 'put-flag' }, change }] });
+      expect(state.changes[0]?.isBestEffort).toBeUndefined();
+      await applyChanges(state);
+      expect(calls).toMatchObject([
+        { name: 'HeadObject', region: STANDBY, input: FLAG },
+        { name: 'PutObject', region: STANDBY, input: { ...FLAG, Body: 'op-1' } },
+      ]);
+    },
+  );
+  test('an early traffic switch is undone by deleting only the S3 flag', async () => {
     const calls = fakeSwitch(true);
     expect(await away.client.observeEarlySwitch(away.move)).toMatchObject({ isSet: true, changes: [] });
     await away.client.routeHome({ resource: flagResource, region: STANDBY, before: 'absent', after: 'present' });
     expect(calls.slice(1)).toEqual([{ name: 'DeleteObject', region: STANDBY, input: FLAG }]);
   });
-  test.each([no('Forbidden'), silence()])('a flag that cannot be read is not missing: %s', async (HeadObject) => {
-    fakeAws({ HeadObject });
-    await expect(away.client.observe(away.move, FIRST_TRY)).rejects.toBe(HeadObject);
-  });
-  test.each(['watching', 'silent'] as const)('the pin follows the flag, and a %s check fails nothing', async (mode) => {
-    const calls = fakeSwitch(true, mode);
-    const state = await away.client.observe(away.move, { ...FIRST_TRY, haveUsersArrived: async () => true });
-    const change = { resource: checkResource, region: 'global', before: 'watching', after: 'pinned' };
-    expect(state).toMatchObject({ isSet: true, changes: [{ isBestEffort: true, change }] });
-    await applyChanges(state);
-    expect(calls.slice(1)).toEqual([
-      { name: 'UpdateHealthCheck', region: 'us-east-1', input: { ...CHECK, ...MODES.pinned } },
-    ]);
-  });
+  test.each([no('Forbidden'), silence()])(
+    'an unreadable S3 flag throws instead of counting as missing: %s',
+    async (HeadObject) => {
+      fakeAws({ HeadObject });
+      await expect(away.client.observe(away.move, FIRST_TRY)).rejects.toBe(HeadObject);
+    },
+  );
+  test.each(['watching', 'silent'] as const)(
+    'once the S3 flag exists, forcing the health check unhealthy is best effort (check: %s)',
+    async (mode) => {
+      const calls = fakeSwitch(true, mode);
+      const state = await away.client.observe(away.move, { ...FIRST_TRY, haveUsersArrived: async () => true });
+      const change = { resource: checkResource, region: 'global', before: 'watching', after: 'pinned' };
+      expect(state).toMatchObject({ isSet: true, changes: [{ isBestEffort: true, change }] });
+      await applyChanges(state);
+      expect(calls.slice(1)).toEqual([
+        { name: 'UpdateHealthCheck', region: 'us-east-1', input: { ...CHECK, ...MODES.pinned } },
+      ]);
+    },
+  );
   test.each([
     [false, 150, 'held-home', 'not pinned yet', 0],
     [false, undefined, 'held-home', 'not pinned yet', 0],
@@ -82,7 +91,7 @@ describe('the strategy stop in a promote', () => {
     [true, 5, 'pinned', 'is pinned', 1],
     [true, 5, 'silent', 'not pinned yet', 1],
   ] as const)(
-    'with users arrived: %s, %s s after the pin, a %s health check is reported as "%s"',
+    'with traffic moved: %s, %s s after being forced unhealthy, a `%s` health check is reported as "%s"',
     async (arrived, ago_s, mode, says, reads) => {
       const calls = fakeSwitch(true, mode);
       const state = await away.client.observe(away.move, {
@@ -99,7 +108,7 @@ describe('the strategy stop in a promote', () => {
   );
 });
 
-describe('the strategy stop in a failback', () => {
+describe('the `stop` traffic strategy in a failback', () => {
   const flagGoes = { resource: flagResource, region: STANDBY, before: 'present', after: 'absent' };
   const pinGoes = (before: string) => ({ resource: checkResource, region: 'global', before, after: 'watching' });
   test.each([
@@ -108,7 +117,7 @@ describe('the strategy stop in a failback', () => {
     [false, 'held-home', [pinGoes('held-home')], false],
     [false, 'watching', [], true],
   ] as const)(
-    'the switch counts as set only once flag and pin are gone (flag: %s, check: %s)',
+    'a failback must remove both the S3 flag and the health check override (flag: %s, check: %s)',
     async (hasFlag, mode, changes, isSet) => {
       fakeSwitch(hasFlag, mode);
       const state = await back.client.observe(back.move, FIRST_TRY);
@@ -116,7 +125,7 @@ describe('the strategy stop in a failback', () => {
       expect(state.changes.filter(({ isBestEffort }) => isBestEffort)).toEqual([]);
     },
   );
-  test('the flag is deleted first, and the health check is enabled and stays inverted', async () => {
+  test('a failback deletes the S3 flag before re-enabling the health check', async () => {
     const calls = fakeSwitch(true, 'pinned');
     await applyChanges(await back.client.observe(back.move, FIRST_TRY));
     expect(calls.slice(2)).toEqual([
@@ -124,7 +133,7 @@ describe('the strategy stop in a failback', () => {
       { name: 'UpdateHealthCheck', region: 'us-east-1', input: { ...CHECK, ...MODES.watching } },
     ]);
   });
-  test('a check that cannot be read is not taken to watch the flag', async () => {
+  test('a failback throws when the health check cannot be read', async () => {
     fakeSwitch(false, 'silent');
     await expect(back.client.observe(back.move, FIRST_TRY)).rejects.toThrow('no answer');
   });
@@ -133,11 +142,11 @@ describe('the strategy stop in a failback', () => {
     ['held-home', 99, true],
     ['held-home', 100, false],
     ['pinned', 1, false],
-  ])('a check that was %s %i s ago may still lead users away: %s', async (mode, ago_s, isSettling) => {
+  ])('whether a health check that was `%s` %i s ago is still settling: %s', async (mode, ago_s, isSettling) => {
     fakeSwitch(false);
     expect(await back.client.observe(back.move, changedFrom(mode, ago_s))).toMatchObject({ isSettling });
   });
-  test('the flag’s bucket is not checked before the move', async () => {
+  test('the S3 flag’s bucket is checked before a promote but not before a failback', async () => {
     const calls = fakeAws({ HeadBucket: no('NotFound') });
     expect([await getSwitchCheck(app)(back.move), calls]).toEqual([undefined, []]);
     expect(await getSwitchCheck(app)(away.move)).toEqual({ why: expect.stringContaining(`Create it in ${STANDBY}`) });
@@ -149,10 +158,13 @@ test.each([
   [leaveHome, 'own-check', true],
   [leaveHome, undefined, false],
   [returnHome, 'own-check', false],
-])('only a check of home moves users by itself, and only away (%#)', async (go, homeCheckId, isFailoverAutomatic) => {
-  const { client, move } = go({ ...app, traffic: { ...traffic, ...(homeCheckId && { homeCheckId }) } });
-  expect(await client.preview([], move)).toMatchObject({ isFailoverAutomatic });
-});
+])(
+  'the preview reports automatic DNS failover only for a promote with `homeCheckId` (%#)',
+  async (go, homeCheckId, isFailoverAutomatic) => {
+    const { client, move } = go({ ...app, traffic: { ...traffic, ...(homeCheckId && { homeCheckId }) } });
+    expect(await client.preview([], move)).toMatchObject({ isFailoverAutomatic });
+  },
+);
 
 test.each([
   ['promote', true, undefined, away],
@@ -160,7 +172,7 @@ test.each([
   ['failback', true, expect.stringContaining('users will leave'), back],
   ['failback', false, undefined, back],
 ])(
-  'after a %s, a flag (%s) that contradicts the move is reported as a reversal',
+  'after a %s, a reversal is reported only if the S3 flag (present: %s) contradicts the move',
   async (_, hasFlag, reversal, { client, move }) => {
     const calls = fakeSwitch(hasFlag);
     expect(await client.reversalDetector?.findReversal(move)).toEqual(reversal);
@@ -173,7 +185,7 @@ test.each([
   [false, 'held-home', ['absent', 'held-home', undefined]],
   [false, 'watching', ['absent', 'watching', undefined]],
 ] as const)(
-  'the flag (%s) and the health check (%s) are read in the ledger’s format',
+  'reads the S3 flag (%s) and the health check (%s) as the values that the ledger stores',
   async (hasFlag, mode, values) => {
     const calls = fakeSwitch(hasFlag, mode);
     const readBack = (resource: Change['resource']) =>
@@ -187,7 +199,7 @@ test.each([
   },
 );
 
-test('only Route 53 checkers that report a success count as seeing the flag', async () => {
+test('only Route 53 checkers that report success count as seeing the S3 flag', async () => {
   const statuses = ['Success: HTTP Status Code 200, OK', 'Failure: HTTP Status Code 403, Forbidden', undefined];
   const HealthCheckObservations = statuses.map((Status) => ({ StatusReport: { Status } }));
   const calls = fakeAws({ GetHealthCheckStatus: { HealthCheckObservations } });
@@ -195,7 +207,7 @@ test('only Route 53 checkers that report a success count as seeing the flag', as
   expect(inputsOf(calls, 'GetHealthCheckStatus')).toEqual([CHECK]);
 });
 
-test('calls about the flag are tried again, and those about the health check are not', async () => {
+test('S3 flag calls are retried, while health check calls are best effort', async () => {
   fakeSwitch(true, 'pinned');
   await applyChanges(await back.client.observe(back.move, FIRST_TRY));
   await away.client.pin?.set();

@@ -110,7 +110,7 @@ describe.skipIf(!existsSync(TOOLS.python))('the printed commands on moto', { tim
     return () => void moto.kill();
   }, 200_000);
 
-  test('restore, compare and delete the copies of a failover, with its own rescue snapshot', async () => {
+  test('the printed commands restore, compare and delete database copies using the failover’s own snapshot', async () => {
     await createCluster(HOME, 'shop-east');
     await createCluster(STANDBY, 'shop-west');
     await snapshotCluster('shop-east', 'muster-rescue-earlier');
@@ -126,7 +126,7 @@ describe.skipIf(!existsSync(TOOLS.python))('the printed commands on moto', { tim
     expect(await listDatabases()).toEqual(production);
   });
 
-  test('copy a detached old writer, and never the cluster that has replaced it', async () => {
+  test('the printed commands copy the detached old cluster, not its replacement of the same name', async () => {
     const setup = { data: { by: 'detach' }, database: { home: 'detached' } } as const;
     await createCluster(HOME, 'detached');
     const [run, runAfterFailback] = [await promote(setup), await promote(setup)];
@@ -138,7 +138,7 @@ describe.skipIf(!existsSync(TOOLS.python))('the printed commands on moto', { tim
     expect(await runAfterFailback('old')).toContain('--snapshot-identifier muster-stale-right');
   });
 
-  test('restore the copies of a read replica, before and after the failback', async () => {
+  test('the printed commands restore a read replica’s copies before and after the failback', async () => {
     await createInstance(HOME, 'source');
     await createInstance(STANDBY, 'replica');
     const production = await listDatabases();

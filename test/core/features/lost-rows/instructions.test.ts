@@ -31,27 +31,27 @@ test.each<[string, PromoteSetup, RegExp]>([
     { data: { by: null, copiedUntil: null } },
     /base now.*CloudTrail.*BASE_TIME:\?/s,
   ],
-])('the time of Aurora’s base comes from %s', (_, setup, expected) => {
+])('the restore time of the Aurora baseline copy comes from %s', (_, setup, expected) => {
   expect(print(setup)).toMatch(expected);
 });
 
-test('the deadline follows the recorded backup retention, or else the shortest one', () => {
+test('the deadline for recovering lost rows follows the backup retention, which defaults to one day', () => {
   expect(print({ data: { backupRetention_days: 7 } })).toContain('before 2026-11-27 23:13');
   expect(print({})).toContain('before 2026-11-21 23:13');
 });
 
-test('MySQL gets the selection by time with its limits, and an unknown engine gets both methods', () => {
+test('lost-row instructions select by timestamp for MySQL and offer both methods for an unknown engine', () => {
   const mysql = print({ data: { engine: 'aurora-mysql' } });
   expect(mysql).toMatch(/restore-db-cluster-from-snapshot.*changed after 2026-11-20 23:13.*misses deletions/s);
   expect(mysql).not.toMatch(/muster lost-rows|-base/);
   expect(print({ data: { engine: undefined } })).toMatch(/With MySQL.*muster lost-rows/s);
 });
 
-test('a switchover has no instructions, even if its plan became a forced one', () => {
+test('a switchover produces no instructions for finding lost rows', () => {
   expect(print({ data: { by: 'switchover' } })).toBe('');
 });
 
-test('the report prints the commands, and its hash does not depend on them', () => {
+test('the report includes the lost-row commands without changing its content hash', () => {
   const build = (setup: PromoteSetup) =>
     buildReport(
       buildPromote(setup),
@@ -71,7 +71,7 @@ test.each([
   ['aurora-global', 'failover'],
   ['aurora-global', 'detach'],
   ['rds-replica', 'detach'],
-] as const)('with the longest names, Details of %s by %s fits Slack and deletes only copies', (kind, by) => {
+] as const)('lost-row commands for %s after a %s fit Slack’s limits and delete only the copies', (kind, by) => {
   const database = { kind, home: 'h'.repeat(63), standby: 's'.repeat(63) };
   const operation = { ...buildPromote({ database, data: { by } }), application: `${'a'.repeat(27)}-long-name` };
   const ended = operation.ended ?? expect.unreachable();

@@ -13,7 +13,7 @@ test.each<[ApplicationConfig['serves'], object, object, readonly string[]]>([
   ['home', { Region: 'us-east-1' }, { Region: 'us-west-2' }, ['serves-both']],
   ['home', { Weight: 1 }, { Weight: 1 }, ['serves-both']],
   ['home', { Weight: 1 }, { Weight: 0 }, []],
-])('doctor, with serves: %s and the sets %j and %j, warns of %j', async (serves, home, standby, ids) => {
+])('with `serves: %s` and routing policies %j and %j, doctor warns about %j', async (serves, home, standby, ids) => {
   const toSet = (DNSName: string, routing: object) => ({
     Name: `${traffic.record}.`,
     Type: 'A',

@@ -33,13 +33,13 @@ test.each([
   ['shop-ro.abc123.ng.0001', 'shop-ro'],
   ['shop-2026-001.abc123.0001', 'shop-2026'],
   ['master.abc123.ng.0001', 'master'],
-])('the endpoint %s belongs to the group %s', async (endpoint, groupId) => {
+])('the cache endpoint %s belongs to the replication group %s', async (endpoint, groupId) => {
   expect(await checkEndpoint(endpoint, groupId)).toEqual([`warn: not-replicated ${groupId}`]);
 });
 
 test.each([
   ['pages.abc123.cfg', 'pages'],
   ['pages-abc123.serverless', 'pages-abc123'],
-])('the endpoint %s belongs to no group', async (endpoint, name) => {
+])('the cache endpoint %s is reported as not replicable', async (endpoint, name) => {
   expect(await checkEndpoint(endpoint, 'shop')).toEqual([`warn: not-replicable ${name}`]);
 });

@@ -45,13 +45,13 @@ describe.each(
 )('the readiness check %s', (id) => {
   const check = getReadinessCheck(id);
 
-  test('passes where the standby is ready, and says what happens if it is not', async () => {
+  test('the check passes for a ready standby and has a title and a rationale', async () => {
     expect(new Set(await verdicts(check, HEALTHY))).toEqual(new Set(['pass']));
     expect(check.title).toMatch(/^[A-Z].{5,}[^.]$/);
     expect(check.why).toMatch(/^[A-Z].{20,}\.$/);
   });
 
-  test('does not pass if any of its AWS calls is refused, hangs or gets a malformed response', async () => {
+  test('the check does not pass if an AWS call is denied, hangs or returns malformed data', async () => {
     const app = ready();
     for (const action of await asked(id)) {
       for (const why of ['denied', 'silent'] as const) {

@@ -41,7 +41,7 @@ test.each([
   ['doctor', 'denied', 'call', 'unknown'],
   ['readiness', 'silent', 'call', 'unknown'],
   ['readiness', 'silent', 'call DecryptionFailure', 'fail'],
-] as const)('%s judges a read of the secret that is %s (%s) as %s', async (askedBy, why, id, verdict) => {
+] as const)('when %s cannot read the secret (%s, %s), the verdict is `%s`', async (askedBy, why, id, verdict) => {
   const means = { askedBy, partition: 'aws', account: '111122223333', prefix: 'muster', rights: [] };
   const read = () => Promise.reject(new ReadError(why, id, why, 'wait'));
   expect(await run(secretHeadersCheck, { means, read })).toMatchObject([{ verdict }]);
@@ -55,7 +55,7 @@ test('readiness warns of a load balancer that refuses the headers', async () => 
   ]);
 });
 
-test('closed load balancers are listed as not checked, and warn only without a good target group', async () => {
+test('an unreachable load balancer causes a warning only if no target group can be checked instead', async () => {
   const read = answering({
     'elasticloadbalancing:DescribeTargetGroups': { TargetGroups: [{ HealthCheckPath: '/healthz' }] },
   });
@@ -73,7 +73,7 @@ test.each<readonly [Record<string, string>, number]>([
   [{ 'x-cache': 'Hit from cloudfront' }, 1],
   [{ age: '7' }, 1],
   [{ 'x-cache': 'Miss from cloudfront', age: '0' }, 0],
-])('an answer with %j gives %i warnings of a cache', async (frontHeaders, count) => {
+])('a health response with the headers %j gives %i caching warnings', async (frontHeaders, count) => {
   expect(await listFindings(healthEndpointCheck, { endpointAnswers: { ...OPEN, frontHeaders } })).toEqual(
     Array(count).fill(expect.stringMatching(/^warn: .*from a cache/)),
   );

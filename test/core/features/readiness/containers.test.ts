@@ -74,12 +74,15 @@ test.each<[ReadinessCheckId, RegExp, object, object]>([
   ['user-pools', /^fail: .* has no replica/, withValue(`${HOME}_abcdefghi`), withEnv()],
   ['caches', /^warn: the cache shop/, withValue('master.shop.abc123.use1.cache.amazonaws.com'), withEnv()],
   ['database-proxies', /^warn: .* through none/, withValue(PROXY), withEnv()],
-])('%s finds %s once, on EKS and with a team’s driver', async (id, finding, home, standby) => {
-  for (const kind of ['eks', 'function'] as const)
-    expect(await listFindings(id, home, standby, kind)).toEqual([expect.stringMatching(finding)]);
-});
+])(
+  'the %s check reports %s once for containers on EKS or behind a custom driver',
+  async (id, finding, home, standby) => {
+    for (const kind of ['eks', 'function'] as const)
+      expect(await listFindings(id, home, standby, kind)).toEqual([expect.stringMatching(finding)]);
+  },
+);
 
-test('a variable from a Secret is not checked, and is not taken for a missing one', async () => {
+test('a variable from a Kubernetes Secret is reported as unchecked, not as missing', async () => {
   expect(await listFindings('queues', withValue(QUEUE), FROM_SECRET)).toEqual([]);
   expect(await listFindings('database-proxies', withValue(PROXY), FROM_SECRET)).toEqual([]);
   expect(listNotChecked(await check('home-references', withEnv(), FROM_SECRET))).toContain(
@@ -88,7 +91,7 @@ test('a variable from a Secret is not checked, and is not taken for a missing on
 });
 
 test.each([undefined, 'hunter2', [{ name: 'web', environment: 'A=hunter2' }], [{ name: 'a\u001b[2J' }]])(
-  'an answer with the containers %j is not checked, and not quoted',
+  'invalid container data %j from a driver is skipped without being echoed',
   async (containers) => {
     const outcomes = await check('home-references', COUNTS, { ...COUNTS, containers }, 'function');
     expect(outcomes).toEqual([
@@ -97,7 +100,7 @@ test.each([undefined, 'hunter2', [{ name: 'web', environment: 'A=hunter2' }], [{
   },
 );
 
-test('a finding stays while the driver fails', async () => {
+test('an existing container finding is kept while the driver returns errors', async () => {
   const id = 'home-references';
   const before = applyCheckResults(
     { passed: [], findings: [], told: [] },
@@ -124,7 +127,7 @@ test('the driver expands variable references as Kubernetes does, and omits passw
   expect(containers).toEqual([{ name: 'web', image: 'nginx', environment, hasUnreadVariables: false }]);
 });
 
-test('the observation that steps get has no containers', () => {
+test('parsing a driver’s task counts strips the container details', () => {
   expect(v.parse(COUNT_OBSERVATION_FORMAT.schema, withValue(DATABASE))).toEqual(COUNTS);
 });
 
@@ -137,13 +140,13 @@ test.each<[ReadinessCheckId, string, (text: string) => object]>([
   ['queues', QUEUE.replace('111122223333', '444455556666'), withValue],
   ['queues', QUEUE.replace(HOME, 'eu-north-1'), withValue],
   ['user-pools', `${HOME}_elsewhere`, withValue],
-])('%s lists %s as not checked, and has no finding', async (id, text, observe) => {
+])('the %s check lists %s as unchecked without reporting a finding', async (id, text, observe) => {
   expect(await listFindings(id, observe(text), observe(text))).toEqual([]);
   expect(listNotChecked(await check(id, observe(text), observe(text)))).toHaveLength(1);
 });
 
 test.each([`dkr.ecr.${STANDBY}.amazonaws.com`, `dkr.ecr-fips.${STANDBY}.amazonaws.com`, `dkr-ecr.${STANDBY}.on.aws`])(
-  'a refusal by the application’s own registry at %s is unknown',
+  'access denied by the application’s own registry at %s gives an `unknown` verdict',
   async (host) => {
     expect(await listFindings('images', COUNTS, running(`111122223333.${host}/denied:1`))).toEqual([
       'unknown: no permission',
@@ -157,11 +160,11 @@ test.each([
   ['web:1@sha256:a', 'web:2@sha256:a', 0],
   ['one.example:5000/web', 'two.example:5001/web', 0],
   [`web:1-${HOME}`, `web:1-${STANDBY}`, 0],
-])('%s and %s give %i warnings, also if the containers’ names differ', async (home, standby, count) => {
+])('comparing the images %s and %s across regions gives %i warnings', async (home, standby, count) => {
   expect(await listFindings('images', running(home), running(standby, 'web-dr'))).toHaveLength(count);
 });
 
-test('a name that Kubernetes completes from a ConfigMap is not judged', async () => {
+test('readiness ignores a value that contains an unresolved Kubernetes variable reference', async () => {
   const queue = withValue(`${QUEUE}-$(STAGE)`);
   expect(await listFindings('queues', queue, queue)).toEqual([]);
   expect(await listFindings('database-proxies', withValue(PROXY), withValue('pg://$(HOST)/shop'))).toEqual([]);

@@ -59,13 +59,13 @@ describe.each<[ReadinessCheckId, string, ApplicationConfig, Answers]>([
   const answers = { ...HEALTHY, ...ownAnswers };
   const actions = Object.keys(ownAnswers);
 
-  test('passes where it works, and says what happens if it does not', async () => {
+  test('the check passes for a working setup and has a title and a rationale', async () => {
     expect(new Set(await verdicts(check, answers, app))).toEqual(new Set(['pass']));
     expect(check.title).toMatch(/^[A-Z].{5,}[^.]$/);
     expect(check.why).toMatch(/^[A-Z].{20,}\.$/);
   });
 
-  test.each(actions)('has no verdict when %s is refused or hangs', async (action) => {
+  test.each(actions)('the check returns `unknown` when %s is denied or hangs', async (action) => {
     for (const why of ['denied', 'silent'] as const) {
       const refuse = (): never => {
         throw new ReadError(why, action, why, 'wait');
@@ -75,7 +75,7 @@ describe.each<[ReadinessCheckId, string, ApplicationConfig, Answers]>([
     }
   });
 
-  test('does not pass on a malformed response', async () => {
+  test('the check does not pass on a malformed response', async () => {
     // An empty answer of GetFunctionConcurrency means that nothing is reserved.
     const [action = ''] = actions;
     const nonsense = [{ [action]: {} }, ...(action.startsWith('lambda:') ? [answerAsDriver({})] : [])];
@@ -91,33 +91,39 @@ test.each([
   ['its own group is empty, and should have a task', 1, 'own', [/^fail .* has no healthy target/]],
   ['another service’s group is empty', 0, 'other', [/^fail .* group reports has no healthy target/]],
   ['no group is at fault', 0, 'none', [/^fail Global Accelerator avoids us-west-2 as unhealthy$/]],
-] as const)('readiness judges an accelerator’s unhealthy standby if %s', async (_, desired, group, findings) => {
-  const base = changeShop(byAccelerator);
-  const [web] = base.services;
-  const app = { ...base, services: web ? [{ ...web, idle: { ...web.idle, desired } }] : [] };
-  const arns = { own: [web?.standby.targetGroupArn], other: ['arn:targetgroup/reports/1'], none: [] }[group];
-  const answers: Answers = {
-    ...HEALTHY,
-    ...answerDials('UNHEALTHY'),
-    'elasticloadbalancing:DescribeTargetGroups': { TargetGroups: arns.map((TargetGroupArn) => ({ TargetGroupArn })) },
-    'elasticloadbalancing:DescribeTargetHealth': { TargetHealthDescriptions: [] },
-  };
-  const outcomes = await judgedBy(getReadinessCheck('traffic-switch'), answers, app);
-  expect(outcomes.flatMap(({ verdict, what }) => (verdict === 'pass' ? [] : `${verdict} ${what}`))).toEqual(
-    findings.map((pattern) => expect.stringMatching(pattern)),
-  );
-});
+] as const)(
+  'readiness diagnoses a standby that Global Accelerator reports as unhealthy when %s',
+  async (_, desired, group, findings) => {
+    const base = changeShop(byAccelerator);
+    const [web] = base.services;
+    const app = { ...base, services: web ? [{ ...web, idle: { ...web.idle, desired } }] : [] };
+    const arns = { own: [web?.standby.targetGroupArn], other: ['arn:targetgroup/reports/1'], none: [] }[group];
+    const answers: Answers = {
+      ...HEALTHY,
+      ...answerDials('UNHEALTHY'),
+      'elasticloadbalancing:DescribeTargetGroups': { TargetGroups: arns.map((TargetGroupArn) => ({ TargetGroupArn })) },
+      'elasticloadbalancing:DescribeTargetHealth': { TargetHealthDescriptions: [] },
+    };
+    const outcomes = await judgedBy(getReadinessCheck('traffic-switch'), answers, app);
+    expect(outcomes.flatMap(({ verdict, what }) => (verdict === 'pass' ? [] : `${verdict} ${what}`))).toEqual(
+      findings.map((pattern) => expect.stringMatching(pattern)),
+    );
+  },
+);
 
 test.each([
   [80, 30, []],
   [100, 0, [`warn ${STANDBY} is OUT, so ${HOME} has all users`]],
   [0, 100, [`warn the traffic dial of ${HOME} is 0, although both regions should serve`]],
-])('with serves: both, the dials %i and %i give %j', async (home_percent, standby_percent, findings) => {
-  const answers = { ...HEALTHY, ...answerDials('HEALTHY', home_percent, standby_percent) };
-  const outcomes = await judgedBy(
-    getReadinessCheck('traffic-switch'),
-    answers,
-    shop(withBothRegions(byAccelerator(config()))),
-  );
-  expect(outcomes.flatMap(({ verdict, what }) => (verdict === 'pass' ? [] : `${verdict} ${what}`))).toEqual(findings);
-});
+])(
+  'with `serves: both`, traffic dials of %i and %i percent give the findings %j',
+  async (home_percent, standby_percent, findings) => {
+    const answers = { ...HEALTHY, ...answerDials('HEALTHY', home_percent, standby_percent) };
+    const outcomes = await judgedBy(
+      getReadinessCheck('traffic-switch'),
+      answers,
+      shop(withBothRegions(byAccelerator(config()))),
+    );
+    expect(outcomes.flatMap(({ verdict, what }) => (verdict === 'pass' ? [] : `${verdict} ${what}`))).toEqual(findings);
+  },
+);

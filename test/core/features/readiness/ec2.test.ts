@@ -105,7 +105,7 @@ test.each<[ReadinessCheckId, string, Answers, string[]]>([
     ['fail: desired 5 16 L-1216C47A'],
   ],
   ['quotas', 'Spot alone', { ...template({ InstanceMarketOptions: { MarketType: 'spot' } }), ...quota(0) }, []],
-])('the check %s judges an Auto Scaling group: %s', async (id, _, answers, found) => {
+])('the %s check evaluates an Auto Scaling group: %s', async (id, _, answers, found) => {
   expect(await verdicts(getReadinessCheck(id), { ...WELL, ...answers }, app)).toEqual(found);
 });
 
@@ -115,7 +115,7 @@ test.each<[ReadinessCheckId, keyof Answers]>([
   ['images', 'ec2:DescribeImages'],
   ['quotas', 'ec2:DescribeInstanceTypes'],
   ['quotas', 'servicequotas:GetServiceQuota'],
-])('%s does not pass if %s is refused or answers nonsense', async (id, action) => {
+])('the %s check returns `unknown` if %s is denied or returns malformed data', async (id, action) => {
   const denied = (): never => {
     throw new ReadError('denied', action, 'no', 'allow it');
   };

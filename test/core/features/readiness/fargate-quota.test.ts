@@ -30,7 +30,7 @@ test.each<[capacity: object, isCounted: boolean]>([
   expect(await verdicts(ecsQuotasCheck, answers)).toEqual(isCounted ? [expect.stringMatching(/^fail: desired 0/)] : []);
 });
 
-test('the quota caps the growth of a service on Fargate, and not that of its neighbour on EC2', async () => {
+test('the Fargate quota limits the growth of Fargate services but not EC2 services', async () => {
   const example = ready();
   const onEc2 = example.services.flatMap((service) =>
     service.kind === 'ecs'

@@ -92,7 +92,7 @@ test.each<[Size, Size, object | undefined, RegExp]>([
   },
 );
 
-test('a silent home keeps the size that was last seen', async () => {
+test('keeps the last known instance size when the home region does not answer', async () => {
   const seen = await sampleHomeInstanceSizes({ shop: shop() }, {}, async () => createReader(128, undefined));
   expect(seen).toEqual({ shop: { class: 'db.serverless', maxAcu: 128 } });
   const silent: ReadAws = () => Promise.reject(new ReadError('silent', '', '', ''));
@@ -103,17 +103,14 @@ test.each([
   ['the writer', 'db.r6g.large', { IsWriter: true }],
   ['a serverless writer', 8, { IsWriter: true }],
   ['detached', 'db.r6g.large', null],
-])(
-  'without a recorded move, readiness advises no immediate resize of a standby that is %s',
-  async (_, size, member) => {
-    const read = createReader('db.r6g.2xlarge', size, member);
-    expect(await instanceClassCheck.run({ appName: 'shop', app: shop(), fleet: {}, now: '', read })).toMatchObject([
-      { fix: expect.stringMatching(/if the standby is the writer, only after the failback: it interrupts users$/) },
-    ]);
-  },
-);
+])('readiness advises resizing only after the failback when the standby is %s', async (_, size, member) => {
+  const read = createReader('db.r6g.2xlarge', size, member);
+  expect(await instanceClassCheck.run({ appName: 'shop', app: shop(), fleet: {}, now: '', read })).toMatchObject([
+    { fix: expect.stringMatching(/if the standby is the writer, only after the failback: it interrupts users$/) },
+  ]);
+});
 
-test('a secondary that has users is resized only after a take-out', async () => {
+test('readiness advises taking an active secondary out of rotation before resizing it', async () => {
   const read = createReader('db.r6g.2xlarge', 'db.r6g.large', { IsWriter: false });
   const app = { ...shop(), serves: 'both' } as const;
   expect(await instanceClassCheck.run({ appName: 'shop', app, fleet: {}, now: '', read })).toMatchObject([

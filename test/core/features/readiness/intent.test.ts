@@ -28,7 +28,7 @@ test.each([
   ['16.8', '16.10', true, /us-east-1 .* 16\.10 --apply-immediately$/],
   ['8.0.mysql_aurora.3.10.0', '8.0.mysql_aurora.3.08.2', true, /us-west-2 .*3\.10\.0 # the writer restarts/],
 ])(
-  'home on %s, the standby on %s (writes: %s): the older one is upgraded',
+  'readiness advises upgrading the older engine (home: %s, standby: %s, standby is writer: %s)',
   async (home, standby, isIntendedInStandby, fix) => {
     const answers: Answers = {
       'rds:DescribeDBClusters': (question: Parameters<typeof inStandby>[0]) => ({
@@ -46,23 +46,26 @@ test.each([
   ['the standby writes', { [HOME]: false, [STANDBY]: true }, false],
   ['the standby is detached', { [HOME]: true }, false],
   ['RDS does not tell', undefined, false],
-])('without an intent, an older standby is upgraded at once only as a secondary: %s', async (_, writers, isAtOnce) => {
-  const GlobalClusterMembers = Object.entries(writers ?? {}).map(([region, IsWriter]) => ({
-    DBClusterArn: `arn:aws:rds:${region}:111122223333:cluster:db`,
-    IsWriter,
-  }));
-  const answers: Answers = {
-    'rds:DescribeDBClusters': (question: Parameters<typeof inStandby>[0]) => ({
-      DBClusters: [{ DBClusterIdentifier: 'db', EngineVersion: inStandby(question) ? '16.8' : '16.10' }],
-    }),
-    'rds:DescribeGlobalClusters': writers === undefined ? {} : { GlobalClusters: [{ GlobalClusterMembers }] },
-  };
-  expect(await run('engine-versions', answers)).toMatchObject([
-    { fix: expect.stringMatching(isAtOnce ? /--apply-immediately$/ : /# the writer restarts/) },
-  ]);
-});
+])(
+  'readiness advises an immediate engine upgrade only if RDS confirms the standby is a secondary: %s',
+  async (_, writers, isAtOnce) => {
+    const GlobalClusterMembers = Object.entries(writers ?? {}).map(([region, IsWriter]) => ({
+      DBClusterArn: `arn:aws:rds:${region}:111122223333:cluster:db`,
+      IsWriter,
+    }));
+    const answers: Answers = {
+      'rds:DescribeDBClusters': (question: Parameters<typeof inStandby>[0]) => ({
+        DBClusters: [{ DBClusterIdentifier: 'db', EngineVersion: inStandby(question) ? '16.8' : '16.10' }],
+      }),
+      'rds:DescribeGlobalClusters': writers === undefined ? {} : { GlobalClusters: [{ GlobalClusterMembers }] },
+    };
+    expect(await run('engine-versions', answers)).toMatchObject([
+      { fix: expect.stringMatching(isAtOnce ? /--apply-immediately$/ : /# the writer restarts/) },
+    ]);
+  },
+);
 
-test('a secondary that has users is not restarted at once', async () => {
+test('readiness defers the upgrade of a secondary that serves users to its maintenance window', async () => {
   const answers: Answers = {
     'rds:DescribeDBClusters': (question: Parameters<typeof inStandby>[0]) => ({
       DBClusters: [{ DBClusterIdentifier: 'db', EngineVersion: inStandby(question) ? '16.8' : '16.10' }],
@@ -74,7 +77,7 @@ test('a secondary that has users is not restarted at once', async () => {
   ]);
 });
 
-describe('a failure that concerns only arming', () => {
+describe('readiness findings that block only automatic failover', () => {
   const { blog } = config().applications;
   if (blog === undefined) throw new Error('muster.yaml lacks an application');
   const look = async (previous: Readiness, side: 'home' | 'standby', isArmed = true) => {
@@ -87,7 +90,7 @@ describe('a failure that concerns only arming', () => {
     return { changes, state: markChangesNotified(state, changes) };
   };
 
-  test('is a failure of readiness, and no reason for approvers to doubt the standby', async () => {
+  test('a finding that blocks only automatic failover is shown to approvers as a warning', async () => {
     const { changes, state } = await look(EMPTY_READINESS, 'home');
     expect(state.findings).toMatchObject([{ verdict: 'fail' }]);
     expect(toReadinessNotice(state, NOW)).toMatchObject({ fails: [], counts: { fail: 0, warn: 1 } });
@@ -96,7 +99,7 @@ describe('a failure that concerns only arming', () => {
     );
   });
 
-  test('is not resolved by a promote or reported again after the failback, and is resolved by disarming', async () => {
+  test('a finding about automatic failover survives promote and failback, and is resolved by removing `armed`', async () => {
     const away = await look((await look(EMPTY_READINESS, 'home')).state, 'standby');
     const back = await look(away.state, 'home');
     for (const { changes } of [away, back]) expect(changes).toEqual({ added: [], resolved: [] });
@@ -107,7 +110,7 @@ describe('a failure that concerns only arming', () => {
   test.each([
     [0, 0],
     [100, 1],
-  ])('without an intent, and with the weight %i at home, the standby’s weight is %i faults', async (weight, count) => {
+  ])('with a DNS weight of %i at home, a weighted standby record gives %i findings', async (weight, count) => {
     const ResourceRecordSets = (['home', 'standby'] as const).map((side) => ({
       Name: blog.traffic.record,
       Type: 'A',
@@ -120,7 +123,7 @@ describe('a failure that concerns only arming', () => {
     expect(outcomes.filter((outcome) => 'fix' in outcome && outcome.fix.includes('the weight 0'))).toHaveLength(count);
   });
 
-  test('is not called solved when its check is left out', async () => {
+  test('a finding is dropped without a resolved notice when its check no longer runs', async () => {
     const { state } = await look(EMPTY_READINESS, 'home');
     expect(applyCheckResults(state, new Map(), NOW, NOW)).toEqual(EMPTY_READINESS);
   });
@@ -138,7 +141,7 @@ describe('scaling that Muster has suspended', () => {
     return [{ ...moved, home: { ...moved.home, fenceActs, scaledIn } } as unknown as Operation];
   };
 
-  test('is held until the bake ends, and that of a worker until the next promote', () => {
+  test('scaling counts as suspended by Muster until the bake period ends, or longer for workers', () => {
     const services = app.services.map((service) => ({ ...service, worker: service.name === 'orders' }));
     expect(listServicesSuspendedByMuster(withStops(['web', 'orders']), app)).toEqual(['web', 'orders']);
     expect(listServicesSuspendedByMuster(withStops(['orders']), app)).toEqual(['orders']);
@@ -146,7 +149,7 @@ describe('scaling that Muster has suspended', () => {
     expect(listServicesSuspendedByMuster(withStops(['web', 'orders']), shop())).toEqual([]);
   });
 
-  test('gives no warning, unlike the suspended scaling of another service', async () => {
+  test('readiness warns about suspended scaling only if Muster did not suspend it', async () => {
     const ScalableTargets = [{ SuspendedState: { DynamicScalingOutSuspended: true } }];
     const answers = { 'application-autoscaling:DescribeScalableTargets': { ScalableTargets } };
     const outcomes = await run('scaling', answers, { servicesSuspendedByMuster: ['orders'] });
@@ -156,7 +159,7 @@ describe('scaling that Muster has suspended', () => {
   });
 });
 
-test('a sentence that was cut ends with three dots', () => {
+test('a truncated sentence ends with exactly three dots', () => {
   expect(section('It is so.... *It was....* Go....')).toMatchObject({
     text: { text: 'It is so... *It was...* Go...' },
   });

@@ -52,7 +52,7 @@ test.each<[string, Answers, readonly string[]]>([
   ['another application in a subnet', tasksIn([A, B], [B]), ['warn: shared blog']],
   ['one route too few', quota(356), ['warn: routes 356']],
   ['no route tables in the answer', { 'ec2:DescribeRouteTables': {} }, ['unknown: nonsense ec2:DescribeRouteTables']],
-])('the isolation check judges %s', async (_, answers, found) => {
+])('the network isolation check evaluates %s', async (_, answers, found) => {
   expect(await find(answers)).toEqual(found);
 });
 

@@ -15,7 +15,7 @@ const finding = (what: string, verdict: ReadinessFinding['verdict'] = 'fail'): R
   fix: 'enable it',
 });
 
-test('news about a whole fleet has five findings, the worst first, and counts the rest', () => {
+test('a readiness notification for many applications shows five findings and counts the rest', () => {
   const apps = Array.from({ length: 9 }, (_, nth) => [
     `app${nth}`,
     { added: [finding(`key ${nth} is off`)], resolved: [] },

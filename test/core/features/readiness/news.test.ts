@@ -25,24 +25,24 @@ function play(judged: readonly CheckOutcome[], posted: (hour: number) => boolean
   return { told, state, writes: written.length };
 }
 
-describe('readiness notifies people', () => {
-  test('once about a finding, and once when it is gone', () => {
+describe('readiness notifications', () => {
+  test('notifies once when a finding appears and once when it is resolved', () => {
     const { told, writes } = play([PASS, fault, fault, fault, PASS, PASS]);
     expect(told).toEqual(['', 'fail', '', '', 'gone', '']);
     expect(writes).toBe(3);
   });
 
-  test('once about a finding, even if its words change', () => {
+  test('does not notify again when only a finding’s wording changes', () => {
     const reworded = { ...fault, what: 'KMS key k is disabled', fix: 'aws kms enable-key' };
     expect(play([fault, reworded, fault, PASS])).toMatchObject({ told: ['fail', '', '', 'gone'], writes: 2 });
   });
 
-  test('nothing about a finding that came and went while Slack was down', () => {
+  test('does not notify about a finding that appeared and cleared while Slack was down', () => {
     expect(play([PASS, fault, PASS, PASS], (hour) => hour !== 1).told).toEqual(['', '', '', '']);
     expect(play([PASS, fault, fault, PASS], (hour) => hour !== 1).told).toEqual(['', '', 'fail', 'gone']);
   });
 
-  test('nothing more about a flapping finding until it is stable', () => {
+  test('stops notifying about a flapping finding until it is stable', () => {
     const flapping = Array.from({ length: 30 }, (_, hour) => (hour % 2 === 0 ? PASS : fault));
     const { told } = play([...flapping, ...Array.from({ length: 10 }, () => fault)]);
     expect(told.slice(0, 6)).toEqual(['', 'fail', 'gone', 'fail', '', '']);
@@ -53,11 +53,11 @@ describe('readiness notifies people', () => {
     expect(other.slice(30).filter((one) => one !== '')).toEqual(['gone']);
   });
 
-  test('about an unknown result after the second failed check', () => {
+  test('notifies about an `unknown` result only after two consecutive checks', () => {
     expect(play([PASS, blind, PASS, blind, blind, blind]).told).toEqual(['', '', '', '', 'unknown', '']);
   });
 
-  test('nothing about an unknown result of two checks in the same minute', () => {
+  test('does not notify about two `unknown` results within the same minute', () => {
     const look: CheckRunResults = new Map([['kms-keys', [blind]]]);
     const first = applyCheckResults(EMPTY_READINESS, look, at(0), at(-1));
     const second = applyCheckResults(first, look, at(0.01), at(0));
@@ -65,7 +65,7 @@ describe('readiness notifies people', () => {
   });
 });
 
-test('a finding stays, with its time, while its check has no answer', () => {
+test('a finding keeps its original timestamp while its check returns `unknown`', () => {
   const { state, told } = play([fault, blind, blind]);
   expect(state.findings.map(({ verdict, seen, since }) => [verdict, since, seen])).toEqual([
     ['fail', at(0), at(0)],

@@ -23,7 +23,7 @@ test.each([
   ],
   ['is switched off', { ReservedConcurrentExecutions: 0 }, { verdict: 'fail', id: `throttled capacity ${HOME}` }],
   ['cannot be read', new ReadError('denied', '', '', ''), { verdict: 'unknown' }],
-])('readiness checks the function of a team’s step that %s at home', async (_, atHome, outcome) => {
+])('readiness evaluates a custom step whose Lambda function %s in the home region', async (_, atHome, outcome) => {
   const asked: string[] = [];
   const read = (async ({ region, input }) => {
     asked.push(`${input['FunctionName']} ${region}`);

@@ -5,7 +5,7 @@ import { HEALTHY } from './healthy.ts';
 import { joined } from './needed-rows.ts';
 import { judgedBy, verdicts } from './world.ts';
 
-test('networks on transit gateways that do not overlap pass', async () => {
+test('the address range check passes for non-overlapping networks joined by transit gateways', async () => {
   const apart = joined(['10.0.0.0/16'], '10.1.0.0/16');
   expect(await verdicts(getReadinessCheck('address-ranges'), { ...HEALTHY, ...apart })).toEqual(['pass']);
 });

@@ -27,7 +27,7 @@ const judge = async (host: string, ...sets: object[]) => {
 };
 const checked = { HealthCheckId: 'hc' };
 
-test('the usual failover pair with a check of home’s load balancer is fine', async () => {
+test('readiness accepts failover records whose health check targets the home load balancer', async () => {
   const pair = [set('blog.example.com.', 'PRIMARY', checked), set('blog.example.com.', 'SECONDARY')];
   expect(await judge(blog.traffic.home.target, ...pair)).toEqual([]);
 });
@@ -57,7 +57,7 @@ test.each([
   expect(await judge(host, primary)).toEqual(found);
 });
 
-test('with a check of the team’s own, PRIMARY needs both to be healthy', async () => {
+test('with `homeCheckId`, the PRIMARY record needs a calculated health check that requires both children', async () => {
   const { traffic } = shop;
   if (traffic.strategy !== 'stop') throw new Error('shop has another strategy');
   const app = { ...shop, traffic: { ...traffic, homeCheckId: 'own' } };

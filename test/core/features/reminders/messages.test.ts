@@ -43,12 +43,12 @@ const wordsOf = (cfg: Config, entry: ReminderContent): string =>
   JSON.stringify(renderReminderMessage(cfg, [entry], 0, TODAY).blocks);
 
 describe('a reminder', () => {
-  test('says that an overdue drill was due', () => {
+  test('a reminder gives an overdue drill’s due date in the past tense', () => {
     const { text } = renderReminderMessage(config(), [told()], 0, '2026-12-31');
     expect(text).toContain('a drill was due Thursday 24 December, 7 days overdue');
   });
 
-  test('waits for Monday, unless a person has scheduled the drill for that day', () => {
+  test('no reminder is sent on a weekend unless the drill is scheduled for that day', () => {
     const days = ['2026-12-18', '2026-12-19', '2026-12-20', '2026-12-21'];
     expect(days.map((day) => mayRemindOn(told(), day))).toEqual([true, false, false, true]);
     const postponement = { kind: 'planned', remindOn: '2026-12-19', lastPassedDrillId: PASSED.id };
@@ -56,7 +56,7 @@ describe('a reminder', () => {
     expect(days.map((day) => mayRemindOn(scheduled, day))).toEqual([true, true, false, true]);
   });
 
-  test('names the due drill, its date, whose turn it is and the last drill, and offers the next actions', () => {
+  test('a drill reminder shows the due date, the assignee, the last drill and action buttons', () => {
     const message = renderReminderMessage(
       config(),
       [told({ lastRecoveryText: 'The last recovery took 5 min 12 s, on Friday 2 October.', openFindingCount: 2 })],
@@ -74,13 +74,13 @@ describe('a reminder', () => {
     expect(JSON.stringify(second)).toMatch(/Start drill.*Schedule.*Snooze.*Pass to next/);
   });
 
-  test('says who was passed over, and what to do if no one is left', () => {
+  test('a reminder explains a skipped assignee or an empty rotation', () => {
     const passedOver = [{ person: 'bo', why: 'left Slack' }] as const;
     expect(wordsOf(config(), told({ passedOver }))).toContain('Bo Larsen left Slack, so the turn passed on');
     expect(wordsOf(config(), told({ person: null }))).toContain('Correct drills.rota in muster.yaml');
   });
 
-  test('offers no drill if only another issue needs attention', () => {
+  test('a reminder has no Start drill button when no drill is due', () => {
     const openIssues = [{ id: 'away:x', reminderDays: ['2026-12-18'] as const, text: 'It runs in us-west-2.' }];
     const words = wordsOf(config(), told({ isRehearsalDue: false, openIssues }));
     expect(words).toContain('It runs in us-west-2.');

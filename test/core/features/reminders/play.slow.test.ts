@@ -26,13 +26,13 @@ function runUntil(play: Play, day: Day, each: (play: Play) => void = (one) => on
 const days = ({ got }: Play): readonly Day[] => got.map(({ on }) => on);
 
 describe('an application’s drill reminders', () => {
-  test('come at once, 3 days before, on the due date, and then weekly', () => {
+  test('drill reminders are sent immediately, 3 days before the due date, on it, and then weekly', () => {
     const play = playOf();
     runUntil(play, '2027-01-20');
     expect(days(play)).toEqual(['2026-12-18', '2026-12-29', '2027-01-01', '2027-01-08', '2027-01-15']);
   });
 
-  test('pause after a passed drill until 14 days before the next is due', () => {
+  test('after a passed drill, reminders stop until 14 days before the next due date', () => {
     const play = playOf();
     play.run();
     play.act(play.applications[0] as Play['applications'][number], 'rehearse', seeded('x'));
@@ -41,7 +41,7 @@ describe('an application’s drill reminders', () => {
     expect(days(play)).toEqual(['2027-03-04', '2027-03-15', '2027-03-18', '2027-03-25']);
   });
 
-  test('are sent once, with today’s facts, after Muster was down for a month', () => {
+  test('only one reminder is sent after Muster was down for a month', () => {
     const play = playOf();
     runUntil(play, '2026-12-20');
     play.now_ms += 31 * 24 * HOUR_MS;
@@ -57,19 +57,22 @@ describe('a reminder message', () => {
     return () => left.shift() ?? 'posted';
   };
 
-  test('that Slack refused is sent by the next run', () => {
+  test('a reminder that Slack rejected is retried by the next run', () => {
     const play = playOf();
     const fate = fates('refused', 'refused');
     runUntil(play, '2026-12-20', (one) => one.run(fate));
     expect(play.got.map(({ at_ms }) => new Date(at_ms).toISOString().slice(0, 13))).toEqual(['2026-12-18T11']);
   });
 
-  test.each(['lost', 'unsaid'] as const)('that is %s is sent again, but not on the same day', (became) => {
-    const play = playOf();
-    const fate = fates(became);
-    runUntil(play, '2026-12-25', (one) => one.run(fate));
-    expect(days(play)).toEqual(became === 'lost' ? ['2026-12-19'] : ['2026-12-18', '2026-12-19']);
-  });
+  test.each(['lost', 'unsaid'] as const)(
+    'a reminder with unconfirmed delivery (%s) is sent again the next day',
+    (became) => {
+      const play = playOf();
+      const fate = fates(became);
+      runUntil(play, '2026-12-25', (one) => one.run(fate));
+      expect(days(play)).toEqual(became === 'lost' ? ['2026-12-19'] : ['2026-12-18', '2026-12-19']);
+    },
+  );
 });
 
 const ZONES = [
@@ -93,19 +96,19 @@ const QUIET = [
 
 const LEADS = [14, 3, 0];
 
-describe.each(ZONES)('200 days in %s, whatever runs are missed and whatever Slack does', (timeZone) => {
+describe.each(ZONES)('200 days of reminders in %s with missed runs and Slack failures', (timeZone) => {
   const seeds = Array.from({ length: 5 }, (_, seed) => seed);
   const ignored = seeds.map((seed) => playedOut(timeZone, seed, ['rehearse']));
   const answered = seeds.map((seed) => playedOut(timeZone, seed, ['rehearse', 'snooze', 'plan', 'pass']));
 
-  test('no message is sent in quiet hours', () => {
+  test('no reminder is sent during quiet hours', () => {
     for (const { got, quietHours } of [...ignored, ...answered]) {
       const times = got.map(({ at_ms }) => toLocalTime(at_ms, timeZone).time);
       expect(times.filter((time) => isInQuietHours(quietHours, time))).toEqual([]);
     }
   });
 
-  test('no message is sent twice: each has its own day and a new reason', () => {
+  test('no reminder is sent twice on one day or repeated without a new reason', () => {
     for (const { got, wishes } of [...ignored, ...answered]) {
       expect(got.length).toBeGreaterThan(5);
       for (const [before, next] of pairs(got)) {
@@ -121,7 +124,7 @@ describe.each(ZONES)('200 days in %s, whatever runs are missed and whatever Slac
     }
   });
 
-  test('no message is lost: the first day after a lead time, and after each week, has one', () => {
+  test('every due reminder is sent on the first day that delivery is possible', () => {
     for (const { got, reached, rounds } of ignored) {
       for (const { application, after, from, to } of rounds) {
         const due = dueAfter({ after }, timeZone);

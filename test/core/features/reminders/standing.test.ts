@@ -37,7 +37,7 @@ const moved = (kind: string, to: string, at: string) =>
     ended: { outcome: 'succeeded', at },
   });
 
-test('a manual pin gets a reminder at once, and then weekly', () =>
+test('a manual health check override triggers a reminder immediately and then weekly', () =>
   expect(heardOn(toPinIssue('shop', 'us-west-2')).slice(0, 3)).toEqual(['2026-12-18', '2026-12-25', '2027-01-01']));
 
 test('people are reminded of a lock after a day, three days, a week, and then weekly', () => {
@@ -52,11 +52,11 @@ test('people are reminded of a lock after a day, three days, a week, and then we
   expect(heardOn(lock)).toEqual(['2026-12-19', '2026-12-21', '2026-12-25', '2027-01-01', '2027-01-08', '2027-01-15']);
 });
 
-describe('an application that is not home', () => {
+describe('failback reminders', () => {
   const promoted = moved('promote', 'us-west-2', '2026-12-18T09:00:00Z');
   const away = (...recent: readonly Operation[]) => findLastMoveIssue('shop', shop(), recent, ZONE, '2026-12-20');
 
-  test('has a reminder from the next day on, weekly, with the command that brings it home', () => {
+  test('weekly failback reminders start the day after a promote', () => {
     const standing = away(promoted);
     if (standing === undefined) throw new Error('it runs in the standby');
     expect(standing.text).toContain('It runs in us-west-2 since Friday 18 December. When us-east-1 is healthy, run');
@@ -64,7 +64,7 @@ describe('an application that is not home', () => {
     expect(heardOn(standing).slice(0, 2)).toEqual(['2026-12-19', '2026-12-26']);
   });
 
-  test('has no standby until home follows again', () => {
+  test('a failback reminder warns of a missing standby until the home database replicates again', () => {
     const report = { noStandbySince: '2026-12-18T08:50:00Z' };
     const said = (home: object) =>
       away(operation({ ...promoted, ended: { outcome: 'succeeded', at: '2026-12-18T09:00:00Z', report }, home }))?.text;
@@ -72,7 +72,7 @@ describe('an application that is not home', () => {
     expect(said({ fenceLifted: { cause: 'rejoined' } })).not.toContain('without a standby');
   });
 
-  test('has no reminder once home was restored without a failback', () => {
+  test('no failback reminder is sent once the home region was restored another way', () => {
     const lifted = (cause: string, restores: boolean) =>
       away(operation({ ...promoted, home: { fenceLifted: { cause, restores } } }));
     expect(lifted('home-writes', true)).toBeUndefined();
@@ -80,13 +80,13 @@ describe('an application that is not home', () => {
     expect(lifted('rejoined', false)?.text).toContain('It runs in us-west-2');
   });
 
-  test('has no reminder after the failback, or before any move', () => {
+  test('no failback reminder is sent before a promote or after the failback', () => {
     expect(away(moved('failback', 'us-east-1', '2026-12-19T09:00:00Z'), promoted)).toBeUndefined();
     expect(away()).toBeUndefined();
   });
 });
 
-describe('a finding', () => {
+describe('reminders about findings', () => {
   const about = { finding: 'f1', operation: 'drill-shop-1' };
   const opened = { type: 'finding-opened', by: 'muster', data: { ...about, what: 'the alarm came late' } } as const;
   const taken = { type: 'finding-assigned', by: 'ana', data: { ...about, owner: 'bo', due: '2026-12-28' } } as const;
@@ -106,7 +106,7 @@ describe('a finding', () => {
       '2026-12-18',
     );
 
-  test('with an owner is reported to them on its day, with a link to its buttons', () => {
+  test('a finding’s owner is reminded on its due date, with a link to its thread', () => {
     const [standing] = due(opened, drawn, taken);
     expect(standing === undefined ? [] : heardOn(standing)).toEqual(['2026-12-28', '2027-01-04', '2027-01-11']);
     expect(standing?.text).toBe(
@@ -114,14 +114,14 @@ describe('a finding', () => {
     );
   });
 
-  test('without an owner is reported after three days, all of an operation in one line', () => {
+  test('an operation’s unassigned findings share one reminder after three days', () => {
     const another = { ...opened, data: { ...opened.data, finding: 'f2' } };
     const [standing, ...more] = due(opened, another);
     expect([standing?.reminderDays, more]).toEqual([['2026-12-19'], []]);
     expect(standing?.text).toMatch(/^2 findings have no owner yet, such as: the alarm came late/);
   });
 
-  test('that is closed has no reminder', () => {
+  test('a closed finding triggers no reminder', () => {
     expect(due(opened, taken, closed)).toEqual([]);
   });
 });
@@ -137,24 +137,24 @@ describe('the last drill that passed', () => {
   const of = (plan: object, more: object = {}) => operation({ id: 'it', plan, request: by('ana'), ended, ...more });
   const [REHEARSAL, LIVE] = [{ kind: 'drill' }, { kind: 'promote', drill: {}, from: 'us-east-1', to: 'us-west-2' }];
 
-  test('is a rehearsal or a live drill that succeeded, and no real promote', () => {
+  test('successful drills count as the last passed drill, and real promotes do not', () => {
     expect(find(of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19' });
     expect(find(of(LIVE))).toMatchObject({ id: 'it' });
     expect(find(of(REHEARSAL, { ended: { ...ended, outcome: 'failed' } }), of({ kind: 'promote' }))).toBeUndefined();
   });
 
-  test('is not a pipeline’s rehearsal, also after the pipeline has left muster.yaml', () => {
+  test('a non-live drill run by a CI pipeline does not count as the last passed drill', () => {
     const later = { ended: { ...ended, at: '2027-02-01T09:00:00Z' }, id: 'weekly' };
     const weekly = ['github', 'removed'].map((id) => of(REHEARSAL, { ...later, request: by(id, GITHUB) }));
     expect(find(...weekly, of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19' });
   });
 
-  test('may be a person’s rehearsal from the command line, or a live drill that a pipeline asked for', () => {
+  test('a person’s CLI drill and a pipeline’s live drill both count as passed drills', () => {
     expect(find(of(REHEARSAL, { request: by('ana', 'arn:aws:iam::111122223333:user/ana') }))).toBeDefined();
     expect(find(of(LIVE, { request: by('github', GITHUB) }))).toBeDefined();
   });
 
-  test('is neither half of a live drill whose experiment was stopped', () => {
+  test('a live drill whose isolation experiment was stopped does not count as passed', () => {
     const request = by('ana', 'U0ANA', { app: { drill: { isolate: { for_minutes: 5 } } } });
     const isolated = (result: string) =>
       of(LIVE, { request, notes: [], steps: new Map([['isolate', { data: { result } }]]) });

@@ -26,14 +26,14 @@ const turn = (
 });
 
 describe('the next turn to run a drill', () => {
-  test('goes to the person with the fewest open turns, then the longest wait, then by the rota’s order', () => {
+  test('the next drill goes to the person with the fewest open assignments, then the longest wait', () => {
     expect(pickNextPerson(ROTA, [])).toBe('ana');
     expect(pickNextPerson(ROTA, [turn('ana', '2'), turn('bo', '1'), turn('chen', '3')])).toBe('bo');
     expect(pickNextPerson(ROTA, [turn('ana', '2'), turn('bo', '1', true), turn('chen', '3')])).toBe('ana');
     expect(pickNextPerson([], [])).toBeUndefined();
   });
 
-  test('goes to a person who has not passed it on, as long as there is one', () => {
+  test('a handed-off drill goes preferably to someone who has not already handed it off', () => {
     const now = turn('chen', '3', true, ['bo', 'ana']);
     expect(pickSuccessor(ROTA, turn('bo', '2', true, ['ana']), [])).toBe('chen');
     expect(pickSuccessor(ROTA, now, [now])).toBe('ana');
@@ -42,11 +42,11 @@ describe('the next turn to run a drill', () => {
 });
 
 describe('the person who is reminded', () => {
-  test('is the one who has the turn', () => {
+  test('a drill reminder goes to the current assignee', () => {
     expect(resolveTurn(ROTA, NO_ONE, turn('bo', '1'), [])).toEqual({ person: 'bo', passedOver: [] });
   });
 
-  test('is another if they left the rota or Slack, and the message says so', () => {
+  test('a drill is reassigned when its assignee has left the rotation or Slack', () => {
     expect(resolveTurn(ROTA, NO_ONE, turn('dee', '1'), [])).toEqual({
       person: 'ana',
       passedOver: [{ person: 'dee', why: 'left the rota' }],
@@ -60,7 +60,7 @@ describe('the person who is reminded', () => {
     });
   });
 
-  test('is a person who passed the turn on if all others have left, and no one if all have left', () => {
+  test('a drill returns to someone who handed it off when everyone else has left', () => {
     expect(resolveTurn(ROTA, new Set(ROTA), undefined, [])).toMatchObject({ person: null });
     const passed: RotaTurn = { lastPassedDrillId: null, person: 'chen', startedAt: '1', passedOnBy: ['ana', 'bo'] };
     expect(resolveTurn(ROTA, new Set(['chen']), passed, [])).toMatchObject({ person: 'ana' });
@@ -91,12 +91,12 @@ function share(applications: number, days: number): ReadonlyMap<string, number> 
   return held;
 }
 
-describe('the turn goes round fairly among three people', () => {
+describe('fairness of the drill rotation', () => {
   test.each([
     [1, 2_000, 1],
     [2, 2_000, 2],
     [30, 400, 13],
-  ])('with %i applications', (applications, days, most) => {
+  ])('drills for %i applications are spread evenly among three people', (applications, days, most) => {
     const counts = [...share(applications, days).values()];
     expect(Math.min(...counts)).toBeGreaterThan(10);
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(most);

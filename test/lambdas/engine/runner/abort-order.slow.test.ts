@@ -214,7 +214,7 @@ async function lastOf(actors: readonly Actor[]): Promise<Played> {
   return one;
 }
 
-test('no call follows an accepted abort, and a refused abort leaves a whole operation', async () => {
+test('an abort that races with a promote either prevents the move or lets it finish', async () => {
   const promote = (at: Shared) => [moving(at, 'takes'), quick(at, switchTraffic)];
   const ends = await endsOf([machine(promote, { isWhole: true }), aborting('bo')]);
   expect(Object.keys(ends).toSorted()).toEqual(['aborted', 'succeeded']);
@@ -225,7 +225,7 @@ test('aborts and calls stay ordered if the step’s function crashes after any w
   expect(Object.keys(ends).toSorted()).toEqual(['aborted', 'goes on']);
 });
 
-test('a call that AWS refused for certain leaves an abort possible', async () => {
+test('an abort is still possible after AWS definitively rejects the call', async () => {
   const ends = await endsOf([machine((at) => [moving(at, 'refuses')]), aborting('bo')]);
   expect(Object.keys(ends).toSorted()).toEqual(['aborted', 'waits']);
 });
@@ -236,7 +236,7 @@ test('two people who abort at once are both accepted', async () => {
   expect(streams.get(names.abort(ID))?.map(({ event }) => event.type)).toEqual(['abort-accepted']);
 });
 
-test('a writer moved outside Muster is also ordered before or after the abort', async () => {
+test('an abort is ordered consistently with a database failover made outside Muster', async () => {
   const seen = (at: Shared): Step<null, string> => ({
     ...moving(at, 'takes'),
     listEventsToRecord: (_, { operation }) =>
@@ -255,7 +255,7 @@ test('a writer moved outside Muster is also ordered before or after the abort', 
   expect(Object.keys(ends).toSorted()).toEqual(['aborted', 'goes on']);
 });
 
-test('the exploration finds a planted race: two writers that read first both win', async () => {
+test('the interleaving explorer detects a deliberate read-then-write race', async () => {
   const racer = (name: string): Actor => ({
     name,
     writes: ['app'],

@@ -56,18 +56,18 @@ test.each([
   [200, 60],
   [60 + HOUR_S, 240],
   [60 + 4 * HOUR_S, 600],
-])('a paused step that died again, %i s after the draft, is called again after %i s', async (seconds, wait_s) => {
+])('a paused step that crashes again at second %i is retried after %i s', async (seconds, wait_s) => {
   expect(await crashed([paused], seconds)).toEqual({ answer: { status: 'again', wait_s }, written: [] });
 });
 
 test.each([
   [200, 60],
   [60 + 4 * HOUR_S, 600],
-])('a crashed report asks no question: %i s after the draft it is called again after %i s', async (seconds, wait_s) => {
+])('a report step that crashes at second %i is retried after %i s without pausing', async (seconds, wait_s) => {
   expect(await crashed([], seconds, 'report')).toEqual({ answer: { status: 'again', wait_s }, written: [] });
 });
 
-test('a step that crashed after it wrote its end is called again at once, and rarely if it crashes again', async () => {
+test('a step that crashes after finishing is retried immediately, then once a minute', async () => {
   expect((await crashed([ended('verify', 100)], 130)).answer).toEqual({ status: 'again', wait_s: 1 });
   expect((await crashed([ended('verify', 100)], 161)).answer).toEqual({ status: 'again', wait_s: 60 });
 });

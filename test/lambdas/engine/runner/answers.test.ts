@@ -16,7 +16,7 @@ test.each([throttled, silence(), fails()])(
   },
 );
 
-test('a refusal by AWS replaces the cached response', async () => {
+test('a not-found error from AWS is thrown instead of returning the cached response', async () => {
   const answers = new ResponseCache(() => 0);
   await answers.callOrUseLast('a', asked());
   await expect(answers.callOrUseLast('a', asked(no('DBClusterNotFoundFault')))).rejects.toThrow();

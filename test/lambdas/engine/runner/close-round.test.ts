@@ -22,7 +22,7 @@ const approval: NewEvent = {
 test.each([
   ['is closed before the call', false, 'not-needed', ['x']],
   ['prevents the call if people approve it first', true, 'approved', []],
-])('a round that a call makes needless %s', async (_, isApproved, outcome, expectedCalls) => {
+])('an approval round that a step no longer needs %s', async (_, isApproved, outcome, expectedCalls) => {
   const { of } = world(undefined, [question]);
   const calls: string[] = [];
   const step: Step<null, string> = {

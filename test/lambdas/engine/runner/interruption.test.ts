@@ -48,7 +48,7 @@ test.each([
     'runs',
   ],
   ['people slept through a pause', [paused(90), ...everyMinute(100), retried(990)], 'runs'],
-])('after a gap, a step goes by the reconciler’s check: %s', async (_, events, expected) => {
+])('a step that may have been interrupted waits, asks or continues as appropriate: %s', async (_, events, expected) => {
   const { world } = ledgerWith([ended('preflight', 62), ...events], 1_000);
   let hasObserved = false;
   const waiting: Step<null, never> = {

@@ -132,7 +132,7 @@ test.each([110, 111, 112, 113])('an abort at second %i is obeyed within 3 s', as
   expect(looks.at(-1)).toBeLessThanOrEqual(when + 3);
 });
 
-test('an operation that ends meanwhile is left alone', async () => {
+test('a polling step stops when its operation ends', async () => {
   const { run, step, second } = invocation({
     [110]: (put) =>
       put(`op#us-west-2#${ID}`, {
@@ -145,7 +145,7 @@ test('an operation that ends meanwhile is left alone', async () => {
   expect(second()).toBeLessThanOrEqual(113);
 });
 
-test('the next check knows the step’s own changes, even if AWS still shows the old state', async () => {
+test('a polling step does not repeat a change that AWS does not show yet', async () => {
   const { run, step, looks } = invocation();
   const made: string[] = [];
   await run(
@@ -186,7 +186,7 @@ describe('polling with other operations running', () => {
     expect(later.length).toBeGreaterThan(1);
   });
 
-  test('the interval also applies between two invocations', async () => {
+  test('the polling interval also applies across Lambda invocations', async () => {
     const { run, step, looks } = invocation({ [START_S + 1]: counted(128) });
     await run(step(START_S + 3_000));
     const first = looks.length;
@@ -194,7 +194,7 @@ describe('polling with other operations running', () => {
     expect((looks[first] ?? 0) - (looks[first - 1] ?? 0)).toBeGreaterThanOrEqual(15);
   });
 
-  test.each([130, 131, 133])('an abort at second %i is obeyed within 3 s all the same', async (when) => {
+  test.each([130, 131, 133])('an abort at second %i stops a slowly polling step within 3 s', async (when) => {
     const { run, step, second } = invocation({
       [START_S + 1]: counted(128),
       [when]: (put) =>
@@ -225,7 +225,7 @@ describe('polling with other operations running', () => {
     expect(looks.length).toBeLessThan(36);
   });
 
-  test('responses that cannot end the wait are cached for 10 s', async () => {
+  test('a polling step refreshes its full observation only every 10 s', async () => {
     const { run, step } = invocation();
     const whole: number[] = [];
     let count = 0;

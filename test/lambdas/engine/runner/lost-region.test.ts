@@ -63,8 +63,8 @@ async function attempt(events: readonly Timed[], of = healthy, change: Partial<S
   return { hasObserved, rounds, pause: steps.get('scale-out')?.pause };
 }
 
-describe('the region that a planned move leaves is lost', () => {
-  test('a step that needs it asks about a forced plan, in a round that does not count towards the limit', async () => {
+describe('loss of the source region during a planned move', () => {
+  test('a step that needs the lost source region requests approval for a forced move', async () => {
     const { rounds, hasObserved } = await attempt([LOST]);
     expect(rounds[1]).toMatchObject({ plan: { forced: true }, lostRegion: HOME, isRenewal: true, decision: undefined });
     expect(hasObserved).toBe(false);
@@ -76,18 +76,18 @@ describe('the region that a planned move leaves is lost', () => {
     ['a new observation finds it well', [[LOST], healthy, { replan: async () => ({ ok: true, value: healthy }) }]],
     ['a new observation finds that its APIs answer', [[LOST], healthy, { replan: replanWithApis('healthy') }]],
     ['the move is forced', [[LOST], forced]],
-  ])('no one is asked if %s', async (_, given) => {
+  ])('no forced move away from the source region is proposed if %s', async (_, given) => {
     expect(await attempt(...given)).toMatchObject({ hasObserved: true, rounds: [{ round: 1 }], pause: undefined });
   });
-  test('the question names the APIs if only they still fail', async () => {
+  test('the request for a forced move says when only the AWS APIs are still failing', async () => {
     const { rounds } = await attempt([LOST], healthy, { replan: replanWithApis('lost') });
     expect(rounds[1]).toMatchObject({ why: expect.stringContaining('APIs in us-east-1 still fail'), lostRegion: HOME });
   });
-  test('the step goes on while people decide', async () => {
+  test('a step keeps running while a forced move awaits approval', async () => {
     expect(await attempt([LOST, asked(120)])).toMatchObject({ hasObserved: true, rounds: [{}, { round: 2 }] });
   });
   test.each(['declined', 'expired'] as const)(
-    'after a request that was %s the step pauses, and Retry asks again',
+    'a step pauses after a forced move is %s, and Retry requests it again',
     async (how) => {
       const answered = [LOST, asked(120), decided(how)];
       expect(await attempt(answered)).toMatchObject({ rounds: [{}, {}], pause: { lostRegion: HOME } });
@@ -100,13 +100,16 @@ describe('the region that a planned move leaves is lost', () => {
   });
 });
 
-describe('the region that takes over is lost', () => {
-  test.each(['pause', 'go-on'] as const)('a step that would %s at its limit pauses at once', async (atLimit) => {
-    const { pause, hasObserved } = await attempt([LOST], failback, { atLimit });
-    expect(pause).toMatchObject({ why: expect.stringContaining('Abort'), lostRegion: HOME });
-    expect(hasObserved).toBe(false);
-  });
-  test('past the point of no return the pause advises a promote, since no abort is accepted', async () => {
+describe('loss of the target region', () => {
+  test.each(['pause', 'go-on'] as const)(
+    'a step with `atLimit: %s` pauses immediately when the target region is lost',
+    async (atLimit) => {
+      const { pause, hasObserved } = await attempt([LOST], failback, { atLimit });
+      expect(pause).toMatchObject({ why: expect.stringContaining('Abort'), lostRegion: HOME });
+      expect(hasObserved).toBe(false);
+    },
+  );
+  test('losing the target region after the point of no return advises a promote instead of an abort', async () => {
     const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), LOST], failback);
     expect(pause?.why).toContain('If users are not served in us-west-2, type /dr promote shop');
     expect(pause?.why).not.toContain('Abort');
@@ -115,36 +118,36 @@ describe('the region that takes over is lost', () => {
   test.each([
     ['Users are sent there', ended('switch-traffic', 108)],
     ['The writer is there', timed({ type: 'database-observed', by: 'step:promote-database', data: writer }, 108)],
-  ])('the pause advises a promote unconditionally: %s', async (fact, event) => {
+  ])('losing the target region of a failback always advises a promote when: %s', async (fact, event) => {
     const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), event, LOST], failback);
     expect(pause?.why).toContain(`${fact}, so type /dr promote shop`);
   });
-  test('after Retry the step tries for two minutes', async () => {
+  test('after Retry, a step tries the lost region for two minutes before pausing again', async () => {
     const lost = [observed(true, 70), paused(71)];
     expect(await attempt([...lost, retried(81)], failback)).toMatchObject({ hasObserved: true, pause: undefined });
     expect((await attempt([...lost, retried(80)], failback)).pause).toBeDefined();
   });
 });
 
-describe('when the region answers again', () => {
+describe('recovery of a lost region', () => {
   test.each([
     ['before', [LOST, asked(120), observed(false, 130)]],
     ['just after', [LOST, observed(false, 119), asked(120)]],
-  ])('a request made %s the recovery is withdrawn', async (_, events) => {
+  ])('a forced move requested %s the region recovers is withdrawn', async (_, events) => {
     expect((await attempt(events)).rounds[1]?.decision?.outcome).toBe('not-needed');
   });
   test.each([
     ['before', [LOST, paused(120), observed(false, 130)]],
     ['just after', [LOST, observed(false, 119), paused(120)]],
-  ])('a pause that began %s the recovery ends', async (_, events) => {
+  ])('a step that paused %s the region recovered resumes by itself', async (_, events) => {
     expect(await attempt(events, failback)).toMatchObject({ hasObserved: true, pause: undefined });
   });
-  test('a pause with another cause stays', async () => {
+  test('a region’s recovery does not resume a step that paused for another reason', async () => {
     expect((await attempt([LOST, paused(120, {}), observed(false, 130)], failback)).pause).toBeDefined();
   });
 });
 
-test('the region’s loss is among an approval’s verified records, because the request depends on it', () => {
+test('approval verification covers the ledger event that recorded the region’s loss', () => {
   const events = chain(`op#us-west-2#${ID}`, [LOST, asked(120)]);
   expect(listApprovalRecords({ opRecords: events, voteRecords: [] }, 2)).toEqual(events);
 });

@@ -28,9 +28,9 @@ async function prepare(order: readonly NewEvent[], events: readonly NewEvent[] =
 
 test.each([
   ['a call', 'called', [], false, true, 1],
-  ['a second try, which takes its own place', 'called', [CALLED], false, true, 1],
-  ['a third try, which needs none', 'called', [CALLED, CALLED], false, true, 0],
-  ['a first try beside those of others', 'called', [CALLED, CALLED], true, true, 1],
+  ['a second attempt', 'called', [CALLED], false, true, 1],
+  ['a third attempt', 'called', [CALLED, CALLED], false, true, 0],
+  ['a first attempt after those of other invocations', 'called', [CALLED, CALLED], true, true, 1],
   ['a call after an abort', 'called', [accepted], true, false, 0],
   ['a call after the end', 'called', [overNow], true, false, 0],
   ['a moved writer', 'seen', [], false, true, 1],
@@ -40,7 +40,7 @@ test.each([
   ['the end once more', 'ended', [overNow], false, true, 0],
   ['the end after an abort', 'ended', [accepted], false, false, 0],
 ] as const)(
-  'whether the point of no return is passed and recorded for %s',
+  'tryPassNoReturn decides whether to pass and record the point of no return for %s',
   async (_, cause, order, isFirstTry, isPassed, places) => {
     const { of, operation, added } = await prepare(order);
     const act = { called: CALL, seen: WRITER, ended: END }[cause];
@@ -50,46 +50,46 @@ test.each([
 );
 
 test.each([
-  ['a sole try', [CALLED], [TRIED], true, true, 1],
-  ['a try without a place', [OTHER], [TRIED], true, true, 0],
-  ['a try beside another call', [CALLED, OTHER], [TRIED, by({ act: DETACH }, 'step-acting')], true, true, 1],
-  ['a first try beside the place of another', [CALLED, CALLED], [TRIED], true, false, 0],
-  ['a try beside the record of another', [CALLED], [TRIED, TRIED], true, false, 0],
-  ['a later try of the same record', [CALLED, CALLED], [TRIED], false, true, 1],
-])('whether a refusal allows an abort again: %s', async (_, order, events, isFirstTry, isWithdrawn, withdrawals) => {
-  const { of, operation, added } = await prepare(order, events);
-  const result = await withdrawRefusedCall(of, operation, STEP, CALL, 'no', { isFirstTry });
-  expect([result, added().length]).toEqual([isWithdrawn, withdrawals]);
-});
+  ['the only attempt', [CALLED], [TRIED], true, true, 1],
+  ['an attempt without a point of no return', [OTHER], [TRIED], true, true, 0],
+  ['one of two different calls', [CALLED, OTHER], [TRIED, by({ act: DETACH }, 'step-acting')], true, true, 1],
+  ['a call that another invocation has also made', [CALLED, CALLED], [TRIED], true, false, 0],
+  ['a call that another invocation has also recorded', [CALLED], [TRIED, TRIED], true, false, 0],
+  ['a retry', [CALLED, CALLED], [TRIED], false, true, 1],
+])(
+  'withdrawRefusedCall decides whether an abort is possible again after AWS rejects %s',
+  async (_, order, events, isFirstTry, isWithdrawn, withdrawals) => {
+    const { of, operation, added } = await prepare(order, events);
+    const result = await withdrawRefusedCall(of, operation, STEP, CALL, 'no', { isFirstTry });
+    expect([result, added().length]).toEqual([isWithdrawn, withdrawals]);
+  },
+);
 
 test.each([
   [[OTHER, CALLED], ['no-return-withdrawn']],
   [[OTHER], []],
-])(
-  'a call without effect is recorded as refused, and withdraws only its own point of no return: %#',
-  async (order, expected) => {
-    const { of, operation, added, told } = await prepare(order, [TRIED]);
-    await withdrawIneffectiveCall(of, operation, STEP, CALL, 'no effect');
-    expect([added(), told()]).toEqual([expected, ['step-refused']]);
-    expect((await requireOperation(of, ID)).standingNoReturns).toMatchObject([{ act: DETACH }]);
-  },
-);
+])('withdrawing an ineffective call keeps another call’s point of no return: %#', async (order, expected) => {
+  const { of, operation, added, told } = await prepare(order, [TRIED]);
+  await withdrawIneffectiveCall(of, operation, STEP, CALL, 'no effect');
+  expect([added(), told()]).toEqual([expected, ['step-refused']]);
+  expect((await requireOperation(of, ID)).standingNoReturns).toMatchObject([{ act: DETACH }]);
+});
 
-describe('a writer that others have moved', () => {
+describe('a database writer moved outside Muster', () => {
   const observe = (writer: string) => [by({ writer, movement: 'settled', says: '' }, 'database-observed')];
 
   test.each([
-    ['takes its place at the target', STANDBY, [], true, ['no-return']],
-    ['needs none beside Muster’s call', STANDBY, [CALLED], true, []],
-    ['keeps its place while it stays', STANDBY, [SEEN], true, []],
-    ['loses its place when it is back', HOME, [SEEN], true, ['no-return-withdrawn']],
-    ['withdraws no call of Muster', HOME, [CALLED], true, []],
-    ['lets no step pass after an abort', HOME, [accepted], false, []],
-  ])('%s', async (_, writer, order, isPassed, expected) => {
+    ['in the target region records a point of no return', STANDBY, [], true, ['no-return']],
+    ['after Muster’s own call records no second point of no return', STANDBY, [CALLED], true, []],
+    ['in the target region again keeps its point of no return', STANDBY, [SEEN], true, []],
+    ['back home withdraws its point of no return', HOME, [SEEN], true, ['no-return-withdrawn']],
+    ['at home does not withdraw Muster’s own call', HOME, [CALLED], true, []],
+    ['after an abort does not let the step continue', HOME, [accepted], false, []],
+  ])('a database writer observed %s', async (_, writer, order, isPassed, expected) => {
     const { of, operation, added } = await prepare(order, observe(writer));
     expect([await tryRecordObservedWriterMove(of, operation, STEP), added()]).toEqual([isPassed, expected]);
   });
-  test('gives way to an abort that the step has not read yet', async () => {
+  test('an externally moved writer does not pass the point of no return after a concurrent abort', async () => {
     const { of, ledger, operation } = await prepare([], observe(STANDBY));
     ledger.put(ledger.abort(ID), accepted);
     expect(await tryRecordObservedWriterMove(of, operation, STEP)).toBe(false);
@@ -99,7 +99,7 @@ describe('a writer that others have moved', () => {
 test.each([
   ['without an answer', [TRIED], false],
   ['with AWS’s yes', [by({ act: DETACH }, 'step-acting'), TRIED, by({ act: CALL }, 'step-accepted')], true],
-])('a call counts as accepted only by the ledger: %s', async (_, events, expected) => {
+])('a call counts as accepted only if the ledger records AWS’s acceptance: %s', async (_, events, expected) => {
   const { of, operation } = await prepare([], events);
   expect(await wasAnyCallAccepted(of, operation, STEP, [END, CALL])).toBe(expected);
 });

@@ -35,7 +35,7 @@ async function attempt(events: typeof DOWN, seconds: number, change: Partial<Ste
   return told().at(-1);
 }
 
-describe('while users cannot write', () => {
+describe('step time limits during an outage', () => {
   test.each([
     ['10 minutes after the approval', DOWN, 660],
     ['10 minutes after the outage began', [users('all', 30), started(70), users('some', 200)], 800],
@@ -43,7 +43,7 @@ describe('while users cannot write', () => {
     ['10 minutes after a Retry of any step', [...DOWN, retried], 900],
     ['2 minutes after its start, if it follows a slow step', [users('none', 30), started(600)], 720],
     ['2 minutes after its change', [...DOWN, acted('scale-out', PUT_FLAG, 600)], 720],
-  ])('a step that delays them pauses %s', async (_, events, seconds) => {
+  ])('during an outage, a step that delays recovery pauses %s', async (_, events, seconds) => {
     expect([await attempt(events, seconds - 1), await attempt(events, seconds)]).toEqual([
       'step-looked',
       'step-paused',
@@ -59,12 +59,12 @@ describe('while users cannot write', () => {
   });
 });
 
-describe('after an hour of waiting for Route 53’s API', () => {
+describe('step time limits after a Route 53 API outage', () => {
   const looked = (seconds: number, cause: object = {}) =>
     timed({ type: 'step-looked', by: 'step:scale-out', data: { step: 'scale-out', says: 'x', ...cause } }, seconds);
   const tried = [...DOWN, acted('scale-out', PUT_FLAG, 80), looked(120, { waitsFor: 'route53-api' })];
   const decide = () => ({ do: 'change', changes: [{ act: PUT_FLAG, action: undefined as never }] }) as const;
-  test('a change that was tried before is made', async () => {
+  test('a change is still retried after an hour of waiting for Route 53', async () => {
     const perform = vi.fn(() => Promise.resolve());
     expect(await attempt(tried, 3_500, { decide, perform })).toBe('step-looked');
     expect(perform).toHaveBeenCalled();
@@ -72,13 +72,13 @@ describe('after an hour of waiting for Route 53’s API', () => {
   test.each([
     ['another wait', {}],
     ['a failed check', { observe: () => Promise.reject(new Error('throttled')) }],
-  ])('%s causes no pause', async (_, change) => {
+  ])('after an hour of waiting for Route 53, %s does not pause the step', async (_, change) => {
     expect(await attempt(tried, 3_500, change)).toBe('step-looked');
   });
   test.each([
     ['outage', 600, {}],
     ['step', 900, { delaysUsers: () => false }],
-  ])('the time limit of the %s counts from the end of that wait', async (_, limit_s, change) => {
+  ])('the %s time limit restarts when the wait for Route 53 ends', async (_, limit_s, change) => {
     const attemptAfter = (seconds: number) =>
       attempt([...tried, looked(3_500)], 3_500 + seconds, { decide, ...change });
     expect([await attemptAfter(limit_s - 1), await attemptAfter(limit_s)]).toEqual([undefined, 'step-paused']);

@@ -89,21 +89,21 @@ describe('an irreversible call', () => {
   ] as const;
   const anHourLater = () => ({ now_ms: Date.parse(later(3600)) });
 
-  test.each(DESTRUCTIVE)('needs a recent approval: %s', async (_, changes) => {
+  test.each(DESTRUCTIVE)('an irreversible call needs a recent approval: %s', async (_, changes) => {
     const { calls, types, aborts } = await perform(changes, { adjust: anHourLater });
     expect([calls, types, aborts]).toEqual([[], ['approval-asked'], []]);
   });
-  test.each(DESTRUCTIVE)('needs signed votes: %s', async (_, changes) => {
+  test.each(DESTRUCTIVE)('an irreversible call needs signed votes: %s', async (_, changes) => {
     const { calls, types, aborts } = await perform(changes, { meanwhile: forgeVote });
     expect([calls, types, aborts]).toEqual([[], ['step-paused'], []]);
   });
-  test('is the only kind of call that needs a recent approval and signed votes', async () => {
+  test('a reversible call needs neither a recent approval nor signed votes', async () => {
     expect((await perform([SET], { adjust: anHourLater, meanwhile: forgeVote })).calls).toEqual(['set']);
   });
   test.each([
     ['this call', FAILOVER, []],
     ['another call', DETACH, ['move']],
-  ])('is not repeated if AWS has accepted it since the observation: it accepted %s', async (_, act, expected) => {
+  ])('an irreversible call is skipped only if it was already made: AWS accepted %s', async (_, act, expected) => {
     const meanwhile = (ledger: World['ledger']) => {
       for (const type of ['step-acting', 'step-accepted'] as const) ledger.put(ledger.op(ID), by({ act }, type));
     };
@@ -112,17 +112,17 @@ describe('an irreversible call', () => {
   });
 });
 
-describe('the ledger’s record', () => {
+describe('ledger records of changes', () => {
   test.each([
     [MOVE, ['step-acting', 'step-accepted'], ['no-return']],
     [SWITCH, ['step-acting'], ['no-return']],
     [DELETE, ['step-acting'], []],
     [SET, ['step-acting'], []],
-  ])('of $action prevents an abort only if it moves the writer or users', async (change, types, aborts) => {
+  ])('the change $action blocks an abort only if it moves the writer or traffic', async (change, types, aborts) => {
     const outcome = await perform([change]);
     expect(outcome).toMatchObject({ calls: [change.action], types, aborts, result: { status: 'again', wait_s: 1 } });
   });
-  test('holds the old state, and marks only the irreversible call', async () => {
+  test('the ledger records a change’s previous state and whether it is irreversible', async () => {
     const change = { resource: resource('ecs web'), region: STANDBY, before: 'old', after: 'new' };
     expect((await perform([SET, { ...MOVE, change }])).written).toStrictEqual([
       { step: STEP, act: PUT_FLAG },
@@ -134,64 +134,67 @@ describe('the ledger’s record', () => {
     [SET, 120, []],
     [SET, 121, ['step-acting']],
     [SWITCH, 121, []],
-  ])('of a second try is written only for a plain change after a Retry: %#', async (change, resumed_s, types) => {
-    const adjust = ({ state }: StepContext) => ({ state: state && { ...state, resumedAt: later(resumed_s) } });
-    expect(await perform([change], { before: [acting(change)], adjust })).toMatchObject({
-      calls: [change.action],
-      types,
-    });
-  });
+  ])(
+    'a repeated change is recorded again only if it is reversible and follows a Retry: %#',
+    async (change, resumed_s, types) => {
+      const adjust = ({ state }: StepContext) => ({ state: state && { ...state, resumedAt: later(resumed_s) } });
+      expect(await perform([change], { before: [acting(change)], adjust })).toMatchObject({
+        calls: [change.action],
+        types,
+      });
+    },
+  );
   test.each([
-    ['a first try takes a place of its own', [], 3],
-    ['a later try takes no third place', [acting(MOVE)], 2],
-  ])('of a call that already has two entries in the abort stream: %s', async (_, before, places) => {
+    ['a first attempt records a third', [], 3],
+    ['a retry records no third', [acting(MOVE)], 2],
+  ])('with two points of no return already recorded for a call, %s', async (_, before, places) => {
     const place = by({ act: FAILOVER, how: 'called' }, 'no-return');
     const meanwhile = (ledger: World['ledger']) => [place, place].map((event) => ledger.put(ledger.abort(ID), event));
     expect((await perform([MOVE], { before, meanwhile })).aborts).toHaveLength(places);
   });
-  test('of another change does not count as the record of this change', async () => {
+  test('a change is recorded although a different change is already in the ledger', async () => {
     expect((await perform([SET], { before: [acting(DELETE)] })).types).toEqual(['step-acting']);
   });
   test.each([
     ['healthy', false],
     ['lost', undefined],
-  ] as const)('says whether users were served, unless home was lost: %s', async (verdict, wereUsersServed) => {
-    const users = [{ at: later(100), canWrite: 'all', regions: [], routedTo: [], writer: null }] as const;
-    const adjust = changeOperation(({ facts }) => ({ users, facts: { ...facts, verdict } }));
-    const { written } = await perform([SET], { adjust, step: { checkUsersServed: async () => false } });
-    expect(written).toEqual([{ step: STEP, act: PUT_FLAG, wereUsersServed }]);
-  });
+  ] as const)(
+    'a change records whether users were served, unless the home region is lost: %s',
+    async (verdict, wereUsersServed) => {
+      const users = [{ at: later(100), canWrite: 'all', regions: [], routedTo: [], writer: null }] as const;
+      const adjust = changeOperation(({ facts }) => ({ users, facts: { ...facts, verdict } }));
+      const { written } = await perform([SET], { adjust, step: { checkUsersServed: async () => false } });
+      expect(written).toEqual([{ step: STEP, act: PUT_FLAG, wereUsersServed }]);
+    },
+  );
 });
 
-describe('after an abort', () => {
+describe('changes after an abort', () => {
   const abort = (ledger: World['ledger']) => ledger.put(ledger.abort(ID), accepted);
 
-  test.each([MOVE, SET])('$action is not called, and its record says so', async (change) => {
+  test.each([MOVE, SET])('after an abort, the change $action is skipped and recorded as not called', async (change) => {
     const { result, calls, types, written } = await perform([change], { meanwhile: abort });
     expect([result.status, calls, types]).toEqual(['stop', [], ['step-acting', 'step-refused']]);
     expect(written[1]).toMatchObject({ act: change.act, called: false });
   });
-  test('an earlier try keeps its record, so that it is rolled back', async () => {
+  test('an abort keeps the record of an earlier attempt so that it can be rolled back', async () => {
     expect(await perform([SET], { before: [acting(SET)], meanwhile: abort })).toMatchObject({ calls: [], types: [] });
   });
   test.each([
     [SET, SET, ['step-acting']],
     [SET, DELETE, ['step-acting', 'step-refused']],
     [SWITCH, SWITCH, ['step-acting', 'step-refused']],
-  ])(
-    'the same change by another invocation keeps its record, unless the abort stopped it too: %#',
-    async (own, other, types) => {
-      const meanwhile = (ledger: World['ledger']) => [ledger.put(ledger.op(ID), acting(other)), abort(ledger)];
-      expect(await perform([own], { meanwhile })).toMatchObject({ calls: [], types });
-    },
-  );
-  test('or after the operation’s end, not even a reversible change is made', async () => {
+  ])('an abort keeps the record of a change that another invocation may have made: %#', async (own, other, types) => {
+    const meanwhile = (ledger: World['ledger']) => [ledger.put(ledger.op(ID), acting(other)), abort(ledger)];
+    expect(await perform([own], { meanwhile })).toMatchObject({ calls: [], types });
+  });
+  test('no change is made after the operation has ended', async () => {
     const { result, calls } = await perform([SET], { meanwhile: (ledger) => ledger.put(ledger.op(ID), ended) });
     expect([result.status, calls]).toEqual(['stop', []]);
   });
 });
 
-describe('on Muster’s own approval', () => {
+describe('changes during an automatic failover', () => {
   const armed = (more: Partial<Operation>, answeredAt?: string) =>
     changeOperation(({ rounds, home }) => ({
       rounds: rounds.map((round) => ({ ...round, votes: round.votes.map((vote) => ({ ...vote, choice: 'armed' })) })),
@@ -199,7 +202,7 @@ describe('on Muster’s own approval', () => {
       ...more,
     }));
 
-  test('users are not moved once home has answered', async () => {
+  test('an automatic failover does not switch traffic once the home region answers', async () => {
     const { result, calls, written } = await perform([SET, SWITCH], { adjust: armed({}, later(110)) });
     expect([result.status, calls, written]).toMatchObject(['stop', [], [{ outcome: 'failed' }]]);
   });
@@ -207,7 +210,7 @@ describe('on Muster’s own approval', () => {
     ['home is still silent', SWITCH, armed({})],
     ['the change moves no user', SET, armed({}, later(110))],
     ['the writer has moved', SWITCH, armed({ noReturn: { how: 'called', act: FAILOVER, at: later(90) } }, later(110))],
-  ])('the step goes on if %s', async (_, change, adjust) => {
+  ])('an automatic failover makes its change if %s', async (_, change, adjust) => {
     expect((await perform([change], { adjust })).calls).toEqual([change.action]);
   });
 });
@@ -223,15 +226,15 @@ describe('a call that fails', () => {
     ['a failure of AWS', fails()],
     ['throttling', no('Throttling')],
     ['a refusal that the SDK has retried', no('Denied', 2)],
-  ])('with %s may have had its effect', async (_, error) => {
+  ])('a call that fails with %s is assumed to have possibly taken effect', async (_, error) => {
     expect(await refuse(undefined, [], error)).toMatchObject({ types: ['step-acting'], aborts: PLACE, pauses: [] });
   });
-  test('is repeated less often after a long time, unlike the check of an accepted one', async () => {
+  test('a long-running step backs off after a failed call but not after a successful one', async () => {
     const adjust = () => ({ elapsed_s: 600 });
     expect((await perform([SET, MOVE], { adjust, errors: { set: silence() } })).result.wait_s).toBeGreaterThan(1);
     expect((await perform([SET, MOVE], { adjust })).result.wait_s).toBe(1);
   });
-  test('permanently pauses the step with AWS’s message, and allows an abort again', async () => {
+  test('a permanent AWS error pauses the step and allows an abort again', async () => {
     expect(await refuse(undefined)).toMatchObject({
       result: ASK_RESULT,
       types: ['step-acting', 'step-refused'],
@@ -242,31 +245,38 @@ describe('a call that fails', () => {
   test.each([
     [[], WITHDRAWN],
     [[acting(MOVE)], PLACE],
-  ])(
-    'because AWS is busy causes no pause, and allows an abort only after a first attempt: %#',
-    async (before, aborts) => {
-      expect(await refuse(undefined, before, no('InvalidDBClusterStateFault'))).toMatchObject({ aborts, pauses: [] });
-    },
-  );
+  ])('a busy error from AWS allows an abort again only on the first attempt: %#', async (before, aborts) => {
+    expect(await refuse(undefined, before, no('InvalidDBClusterStateFault'))).toMatchObject({ aborts, pauses: [] });
+  });
   test.each([
     [true, ['step-refused'], WITHDRAWN],
     [false, [], PLACE],
-  ])('at a second try is withdrawn only if the step is sure: %s', async (surelyHadNoEffect, types, aborts) => {
-    const pause = { why: 'the step knows why', options: { canSkip: true } } as const;
-    const outcome = await refuse({ do: 'pause', ...pause, surelyHadNoEffect }, [acting(MOVE)], no('UpdateInProgress'));
-    expect(outcome).toMatchObject({ types, aborts, pauses: [pause] });
-  });
+  ])(
+    'a rejected retry allows an abort only if the step is sure it had no effect: %s',
+    async (surelyHadNoEffect, types, aborts) => {
+      const pause = { why: 'the step knows why', options: { canSkip: true } } as const;
+      const outcome = await refuse(
+        { do: 'pause', ...pause, surelyHadNoEffect },
+        [acting(MOVE)],
+        no('UpdateInProgress'),
+      );
+      expect(outcome).toMatchObject({ types, aborts, pauses: [pause] });
+    },
+  );
   test.each([
     [[], {}, FAILOVER, PLACE],
     [[], { allowsAbortUntilRetry: true } as const, FAILOVER, WITHDRAWN],
     [[acting(MOVE)], {}, undefined, PLACE],
-  ])('and is tried again counts as refused only at its first try: %#', async (before, more, refused, aborts) => {
-    const note = { kind: 'deletion-waits' } as const;
-    const outcome = await refuse({ do: 'retry', note, ...more }, before);
-    expect(outcome).toMatchObject({ aborts, pauses: [] });
-    expect(outcome.written.at(-1)).toEqual({ step: STEP, note, refused });
-  });
-  test('leads to a new approval request if the step has an alternative plan', async () => {
+  ])(
+    'a retryable rejection is recorded as having no effect only on the first attempt: %#',
+    async (before, more, refused, aborts) => {
+      const note = { kind: 'deletion-waits' } as const;
+      const outcome = await refuse({ do: 'retry', note, ...more }, before);
+      expect(outcome).toMatchObject({ aborts, pauses: [] });
+      expect(outcome.written.at(-1)).toEqual({ step: STEP, note, refused });
+    },
+  );
+  test('a rejected call requests a new approval when the step has an alternative plan', async () => {
     const outcome = await refuse({ do: 'ask', why: 'only a detach is left', ...from, surelyHadNoEffect: true });
     expect(outcome).toMatchObject({ types: ['step-acting', 'step-refused', 'approval-asked'], pauses: [] });
   });

@@ -54,20 +54,17 @@ const afterEntry = (write: (ledger: MemoryLedger) => void): Point => {
 test.each([
   ['before', [false, true]],
   ['after', [true, false]],
-])(
-  'a refusal withdraws nothing if another invocation used the same entry and called %s the refusal',
-  async (_, tries) => {
-    const { of, aborts } = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
-    const operation = await requireOperation(of, ID);
-    const refused = () => withdrawRefusedCall(of, operation, STEP, CALL, 'it moves already', { isFirstTry: true });
-    for (const isFirstTry of tries) await tryPassNoReturn(of, operation, STEP, CALL, 'called', { isFirstTry });
-    expect(await refused()).toBe(false);
-    expect(aborts()).toEqual(['no-return', 'no-return']);
-  },
-);
+])('a rejected call still blocks aborts if another invocation made the same call %s it', async (_, tries) => {
+  const { of, aborts } = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
+  const operation = await requireOperation(of, ID);
+  const refused = () => withdrawRefusedCall(of, operation, STEP, CALL, 'it moves already', { isFirstTry: true });
+  for (const isFirstTry of tries) await tryPassNoReturn(of, operation, STEP, CALL, 'called', { isFirstTry });
+  expect(await refused()).toBe(false);
+  expect(aborts()).toEqual(['no-return', 'no-return']);
+});
 
-describe('between the record of a call and the call', () => {
-  test.each([true, false])('if nothing happens, the call is made (no return: %s)', async (noReturn) => {
+describe('races between recording a call and making it', () => {
+  test.each([true, false])('a recorded call is made when nothing intervenes (irreversible: %s)', async (noReturn) => {
     const { of, told } = world();
     const { step, called } = mover({ noReturn });
     await run(step, of);
@@ -75,20 +72,23 @@ describe('between the record of a call and the call', () => {
     expect(told()).toEqual(noReturn ? ['step-acting', 'step-accepted'] : ['step-acting']);
   });
 
-  test.each([true, false])('an abort prevents the call (no return: %s)', async (noReturn) => {
-    const { of, told, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), accepted)));
-    const { step, called } = mover({ noReturn });
-    expect(await run(step, of)).toMatchObject({ status: 'stop' });
-    expect(called).toEqual([]);
-    // The call was not made, so the abort holds and the record is withdrawn.
-    expect(aborts()).toEqual(['abort-accepted']);
-    expect(told()).toEqual(['step-acting', 'step-refused']);
-    expect((await requireOperation(of, ID)).steps.get(STEP)?.acts).toEqual([]);
-    expect((await requireOperation(of, ID)).noReturn).toBeUndefined();
-  });
+  test.each([true, false])(
+    'an abort prevents a call that is recorded but not yet made (irreversible: %s)',
+    async (noReturn) => {
+      const { of, told, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), accepted)));
+      const { step, called } = mover({ noReturn });
+      expect(await run(step, of)).toMatchObject({ status: 'stop' });
+      expect(called).toEqual([]);
+      // The call was not made, so the abort holds and the record is withdrawn.
+      expect(aborts()).toEqual(['abort-accepted']);
+      expect(told()).toEqual(['step-acting', 'step-refused']);
+      expect((await requireOperation(of, ID)).steps.get(STEP)?.acts).toEqual([]);
+      expect((await requireOperation(of, ID)).noReturn).toBeUndefined();
+    },
+  );
 
   test.each([true, false])(
-    'the reconciler’s ending of the operation prevents the call (no return: %s)',
+    'ending the operation prevents a call that is recorded but not yet made (irreversible: %s)',
     async (noReturn) => {
       const { of } = world(afterEntry((ledger) => ledger.put(ledger.op(ID), ended)));
       const { step, called } = mover({ noReturn });
@@ -97,7 +97,7 @@ describe('between the record of a call and the call', () => {
     },
   );
 
-  test('a change that users may follow prevents an abort, and allows it again if it had no effect in time', async () => {
+  test('a traffic change blocks aborts until it times out without effect', async () => {
     const step: Step<null, string> = {
       ...mover().step,
       decide: () => ({ do: 'change', changes: [{ action: 'x', act: CALL, closesAbort: true }] }),
@@ -116,7 +116,7 @@ describe('between the record of a call and the call', () => {
     expect((await requireOperation(late.of, ID)).noReturn).toBeUndefined();
   });
 
-  test('an end that is only in the abort stream so far prevents irreversible calls', async () => {
+  test('an operation whose end is only partly recorded makes no irreversible call', async () => {
     const { of, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), overNow)));
     const { step, called } = mover();
     expect(await run(step, of)).toMatchObject({ status: 'stop' });
@@ -159,14 +159,14 @@ describe('a refused call', () => {
       ({ act }) => act,
     );
 
-  test('is retried without a pause if AWS is only busy', async () => {
+  test('a call is retried without pausing when AWS is only busy', async () => {
     const of = world();
     const { step, called } = mover({ ends: no('ScalingActivityInProgressFault') });
     expect(await run(step, of.of)).toMatchObject({ status: 'again' });
     await run(step, of.of);
     expect([called.length, of.told(), open(of)]).toEqual([2, ['step-acting'], [CALL]]);
   });
-  test('that was the only try makes an abort possible again', async () => {
+  test('an abort is possible again after AWS rejects a call’s only attempt', async () => {
     const of = world();
     await run(refused().step, of.of);
     expect([of.told(), of.aborts(), open(of)]).toEqual([
@@ -175,7 +175,7 @@ describe('a refused call', () => {
       [],
     ]);
   });
-  test('does not allow an abort if another invocation made the same call, which AWS may have accepted', async () => {
+  test('a rejected call still blocks aborts if AWS accepted it from another invocation', async () => {
     const of = world(
       afterEntry((ledger) => {
         ledger.put(ledger.op(ID), by({ act: CALL, noReturn: true }, 'step-acting'));
@@ -189,7 +189,7 @@ describe('a refused call', () => {
     expect(of.told()).not.toContain('step-refused');
     expect((await requireOperation(of.of, ID)).noReturn).toMatchObject({ act: CALL });
   });
-  test('does not withdraw another call that stands', async () => {
+  test('a rejected call does not withdraw a different call’s point of no return', async () => {
     const other = 'switchover of shop';
     const of = world(undefined, [
       by({ act: other, noReturn: true }, 'step-acting'),
@@ -199,20 +199,20 @@ describe('a refused call', () => {
     await run(refused().step, of.of);
     expect(open(of)).toEqual([other]);
   });
-  test('after an earlier try is not certain, and withdraws nothing', async () => {
+  test('a rejected call still blocks aborts if it was attempted before', async () => {
     const of = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
     of.ledger.put(of.ledger.abort(ID), by({ act: CALL, how: 'called' }, 'no-return'));
     await run(refused().step, of.of);
     expect([of.told(), open(of)]).toEqual([['step-paused'], [CALL]]);
   });
-  test.each([2, 3])('that the SDK tried %i times may have had an effect, and withdraws nothing', async (attempts) => {
+  test.each([2, 3])('a rejected call still blocks aborts if the SDK made %i attempts', async (attempts) => {
     const of = world();
     await run(mover({ ends: no('InvalidParameterValue', attempts) }).step, of.of);
     expect([of.told(), open(of)]).toEqual([['step-acting'], [CALL]]);
   });
 });
 
-describe('people are asked again', () => {
+describe('repeated approval rounds', () => {
   const ask = (plan = from.plan): Step<null, string> => ({
     ...mover().step,
     decide: () => ({ do: 'ask', why: 'another plan', plan, facts: from.facts }),
@@ -240,7 +240,7 @@ describe('people are asked again', () => {
       event.type === 'approval-asked' ? [event.data.round] : [],
     );
 
-  test('a third time, and not a fourth: the step fails, and says what to do', async () => {
+  test('a step fails instead of requesting a fourth approval round', async () => {
     const third = world(undefined, round(2));
     votes(third, 2);
     await run(ask(), third.of);
@@ -253,13 +253,13 @@ describe('people are asked again', () => {
       outcome: 'failed',
     });
   });
-  test('once more if a round was only a renewal', async () => {
+  test('renewing a stale approval does not count towards the limit of three rounds', async () => {
     const of = world(undefined, [...round(2, { isRenewal: true }), ...round(3)]);
     votes(of, 2, 3);
     await run(ask(), of.of);
     expect(asked(of)).toEqual([1, 2, 3, 4]);
   });
-  test('once if the step runs twice at the same time', async () => {
+  test('two concurrent invocations of a step open only one approval round', async () => {
     let isDone = false;
     const [other] = round(2);
     const of = world((point, ledger) => {
@@ -270,7 +270,7 @@ describe('people are asked again', () => {
     await run(ask(), of.of);
     expect([isDone, asked(of)]).toEqual([true, [1, 2]]);
   });
-  test('about exactly this plan: without that approval nothing runs', async () => {
+  test('a step stops if its plan does not match the approved hash', async () => {
     const other = { ...from.plan, maxLoss_s: 9_999 };
     const of = world(undefined, [
       {
@@ -303,7 +303,7 @@ describe('people are asked again', () => {
   });
 });
 
-describe('a decision, an end and a pause are written once', () => {
+describe('concurrent writes of decisions, results and pauses', () => {
   /** Another invocation writes the same event just before. */
   const first = (write: (ledger: MemoryLedger) => void): Point => {
     let isDone = false;
@@ -316,14 +316,14 @@ describe('a decision, an end and a pause are written once', () => {
   const count = ({ ledger }: ReturnType<typeof world>, type: EventType) =>
     (ledger.streams.get(ledger.op(ID)) ?? []).filter(({ event }) => event.type === type).length;
 
-  test('the end of a step', async () => {
+  test('a step’s result is recorded only once when two invocations race', async () => {
     const done = by({ outcome: 'done', detail: 'by another' }, 'step-done');
     const of = world(first((ledger) => ledger.put(ledger.op(ID), done)));
     await finishStep(of.of, await requireOperation(of.of, ID), STEP, 'failed', 'by me');
     expect(count(of, 'step-done')).toBe(1);
     expect((await requireOperation(of.of, ID)).steps.get(STEP)?.outcome).toBe('done');
   });
-  test('the decision of a round; and none after the end', async () => {
+  test('an approval decision is recorded only once, and never after the operation has ended', async () => {
     const ledger: MemoryLedger = memoryLedger({ now: () => later(70) });
     const of = world().of;
     const fresh = async (other: NewEvent | undefined) => {
@@ -351,7 +351,7 @@ describe('a decision, an end and a pause are written once', () => {
     await pauseStep(of.of, await requireOperation(of.of, ID), STEP, 'why', Date.parse(later(120)));
     return of;
   };
-  test('a pause, which lasts four hours, with a nonce of its own', async () => {
+  test('a pause is recorded with a four-hour deadline and a nonce', async () => {
     const of = await pausedNow();
     expect(of.ledger.streams.get(of.ledger.op(ID))?.at(-1)?.event.data).toEqual({
       step: STEP,
@@ -360,7 +360,7 @@ describe('a decision, an end and a pause are written once', () => {
       nonce: 'n0nce',
     });
   });
-  test.each(['retry', 'skip'] as const)('%s ends its pause, once', async (choice) => {
+  test.each(['retry', 'skip'] as const)('applying the `%s` decision twice ends a pause only once', async (choice) => {
     const of = await pausedNow();
     const operation = await requireOperation(of.of, ID);
     const pressed = { ...vote('bo', choice, 130, from.plan).event.data, at: later(130), reason: 'sure' };

@@ -11,7 +11,7 @@ import { began, changes, clearPerformed, failing, from, performed, run, step, tr
 
 afterEach(clearPerformed);
 
-test('a step that does not apply to the plan observes nothing, and ends with the reason that people have read', async () => {
+test('a step that does not apply to the plan finishes as `not-needed` without calling AWS', async () => {
   const terms = termsWith({ ...shop(), services: [] });
   const { plan, facts } = planned('lost', { terms });
   const begin = opening(plan, facts, 'ana', terms);
@@ -23,7 +23,7 @@ test('a step that does not apply to the plan observes nothing, and ends with the
   expect(outcome()).toMatchObject({ outcome: 'not-needed', detail: expect.any(String) });
 });
 
-describe('a step works with the configuration that was approved', () => {
+describe('the configuration used by a step', () => {
   const terms = createTerms(config(), 'promote', 'shop');
   const bound = planned('lost', { terms });
   const approvals = [vote('bo', 'approve', 59, bound.plan)];
@@ -31,7 +31,7 @@ describe('a step works with the configuration that was approved', () => {
   const target = (world: StepDependencies): { readonly traffic: { readonly standby: { target: string } } } =>
     world.config.applications['shop'] as never;
 
-  test('whatever was deployed since', async () => {
+  test('a step uses the approved configuration, even after a new one is deployed', async () => {
     const { world } = under(terms);
     target(world).traffic.standby.target = 'other-usw2.us-west-2.elb.amazonaws.com';
     const seen: string[] = [];
@@ -43,7 +43,7 @@ describe('a step works with the configuration that was approved', () => {
     expect(new Set(seen)).toEqual(new Set([shop().traffic.standby.target]));
     expect(performed).toEqual(['x']);
   });
-  test('and not with another one, whose hash people did not vote on', async () => {
+  test('a step stops if its configuration does not match the approved hash', async () => {
     const { world, told } = under({ ...terms, rule: { ...terms.rule, people: 1 } });
     expect(await run(step(changes, undefined), world)).toMatchObject({ status: 'stop' });
     expect(told()).toEqual([]);
@@ -58,7 +58,7 @@ test('a change is in the ledger before it is made', async () => {
   expect(performed).toEqual(['x']);
 });
 
-test('a change that is tried again is in the ledger once', async () => {
+test('a retried change is recorded in the ledger only once', async () => {
   const { world, told } = ledgerWith(tried, 110);
   await run(step(changes, undefined), world);
   expect([told(), performed]).toEqual([['step-accepted'], ['x']]);
@@ -71,19 +71,19 @@ test('a change is not made after an abort', async () => {
   expect(performed).toEqual([]);
 });
 
-test('a first try that AWS refuses is recorded as refused, and people are asked', async () => {
+test('a step records the rejection and pauses when AWS rejects its first attempt', async () => {
   const { world, told } = ledgerWith([began], 101);
   await run(step(changes, failing('InvalidStateFault', 400, 1)), world);
   expect(told()).toEqual(['step-acting', 'step-refused', 'step-paused']);
 });
 
-test('a refusal after an earlier try is not recorded as refused: the earlier try may have had an effect', async () => {
+test('a rejected retry is not recorded as having had no effect', async () => {
   const { world, told } = ledgerWith(tried, 140);
   await run(step(changes, failing('InvalidStateFault', 400, 1)), world);
   expect(told()).toEqual(['step-paused']);
 });
 
-test('a refusal of a call that the SDK itself retried proves nothing: the step observes again', async () => {
+test('a step checks AWS again instead of pausing when an SDK retry is rejected', async () => {
   const { world, told } = ledgerWith([began], 101);
   expect(await run(step(changes, failing('InvalidStateFault', 400, 2)), world)).toMatchObject({ status: 'again' });
   expect(told()).toEqual(['step-acting']);
@@ -93,7 +93,7 @@ test.each([
   ['throttled', failing('ThrottlingException', 400, 4)],
   ['failing', failing('InternalFailure', 500, 4)],
   ['silent', Object.assign(new Error('no'), { name: 'TimeoutError' })],
-])('a change that is %s is tried again until the limit, and then people are asked', async (_, error) => {
+])('a step retries while AWS is %s and pauses at its time limit', async (_, error) => {
   const early = ledgerWith(tried, 650);
   expect(await run(step(changes, error), early.world)).toMatchObject({ status: 'again' });
   const late = ledgerWith(tried, 700);
@@ -101,13 +101,13 @@ test.each([
   expect([early.told(), late.told(), performed]).toEqual([[], ['step-paused'], ['x']]);
 });
 
-test('at the limit a best-effort step goes on, unconfirmed', async () => {
+test('a best-effort step finishes instead of pausing at its time limit', async () => {
   const { world, told } = ledgerWith(tried, 700);
   expect(await run(step(changes, undefined, 'go-on'), world)).toMatchObject({ status: 'done' });
   expect(told()).toEqual(['step-done']);
 });
 
-test('a step’s time limit restarts at an approval, so that waiting for people does not count', async () => {
+test('a step’s time limit restarts after a new approval', async () => {
   const { plan } = from;
   const asked = {
     round: 2,
@@ -136,14 +136,14 @@ test('a step’s time limit restarts at an approval, so that waiting for people 
   expect(late.told()).toEqual(['step-paused']);
 });
 
-test('a change that was never tried is made even after the limit: people may just have approved it', async () => {
+test('a change gets its first attempt even after the step’s time limit', async () => {
   const { world, told } = ledgerWith([began], 5000);
   await run(step({ do: 'change', changes: [{ action: 'x', act: PUT_FLAG }] }, undefined), world);
   expect(told()[0]).toBe('step-acting');
   expect(performed).toEqual(['x']);
 });
 
-test('a step that is done answers done again without observing', async () => {
+test('a finished step returns `done` again without making any change', async () => {
   const { world, told } = ledgerWith([ended('scale-out', 100)], 110);
   expect(await run(step(changes, undefined), world)).toMatchObject({ status: 'done' });
   expect([told(), performed]).toEqual([[], []]);
@@ -167,7 +167,7 @@ const again: Step<null, string> = {
   handleRefusal: () => ({ do: 'retry', note: { kind: 'recreation-waits' } }),
 };
 
-test('a refusal that is tried again is recorded once, as a call without effect', async () => {
+test('repeated rejections of a retried call are recorded only once', async () => {
   const { world, told, outcome } = ledgerWith([began], 101);
   expect(await run(again, world)).toMatchObject({ status: 'again' });
   expect(told()).toEqual(['step-acting', 'step-noted']);
@@ -176,7 +176,7 @@ test('a refusal that is tried again is recorded once, as a call without effect',
   expect(told()).toEqual(['step-acting', 'step-noted']);
 });
 
-test('a refusal of the same call after another approval is recorded too, or the call would seem accepted', async () => {
+test('a call’s rejection is recorded again after a new approval', async () => {
   const data = { step: 'scale-out', act: FAILOVER, error: 'it had no effect until the approval was too old' } as const;
   const noted = { step: 'scale-out', note: { kind: 'recreation-waits' }, refused: FAILOVER } as const;
   const before = [
@@ -190,7 +190,7 @@ test('a refusal of the same call after another approval is recorded too, or the 
   expect(outcome()).toMatchObject({ refused: FAILOVER });
 });
 
-test('a call that can be aborted between attempts writes to the abort stream before each', async () => {
+test('a call that allows aborts between retries records a point of no return for each attempt', async () => {
   const note = { kind: 'recreation-waits' } as const;
   const free: Step<null, string> = {
     ...again,
@@ -210,7 +210,7 @@ test('an irreversible call that AWS accepted is never repeated, whatever is obse
   expect([told(), performed]).toEqual([[], []]);
 });
 
-test('a permanent refusal of a retried call withdraws it, and requests approval for the step’s alternative plan', async () => {
+test('a permanently rejected retry requests approval for the step’s alternative plan', async () => {
   const { plan, facts } = from;
   const gone: Step<null, string> = {
     ...step(changes, failing('InvalidStateFault', 400, 1)),
@@ -221,7 +221,7 @@ test('a permanent refusal of a retried call withdraws it, and requests approval 
   expect(told()).toEqual(['step-refused', 'approval-asked']);
 });
 
-test('a move that AWS cancelled is withdrawn in the ledger, and people are asked', async () => {
+test('a step records the cancellation and pauses when AWS cancels a database move', async () => {
   const { world, told } = ledgerWith(tried, 300);
   await run(step({ do: 'pause', why: 'AWS gave it up', cancelled: FAILOVER }, undefined), world);
   expect(told()).toEqual(['step-cancelled', 'step-paused']);
@@ -240,7 +240,7 @@ const final = [
   ),
 ];
 
-test('a move that AWS cancelled while another is approved is withdrawn, and the step continues', async () => {
+test('a step continues when AWS cancels one database move and another is already approved', async () => {
   const { world, told, aborts } = ledgerWith(final, 300);
   const gone: Decision<string> = { do: 'cancelled', cancelled: FAILOVER, why: 'AWS gave it up' };
   expect(await run(step(gone, undefined), world)).toMatchObject({ status: 'again' });
@@ -248,7 +248,7 @@ test('a move that AWS cancelled while another is approved is withdrawn, and the 
   expect(aborts().at(-1)).toBe('no-return-withdrawn');
 });
 
-test('a move that AWS cancelled during a pause is withdrawn too, and people read the present state', async () => {
+test('a paused step updates its reason when AWS cancels the database move', async () => {
   const data = { step: 'scale-out', why: 'stuck', deadline: later(9_000), nonce: 'n' } as const;
   const paused = timed({ type: 'step-paused', by: 'step:scale-out', data }, 200);
   const looking = (decision: Decision<string>): Step<null, string> => ({
@@ -283,18 +283,18 @@ describe('a paused step that keeps polling', () => {
     ...step(decision, undefined),
     pollsWhilePaused: true,
   });
-  test('is done if the problem was resolved meanwhile', async () => {
+  test('a paused step that keeps polling finishes once the problem is resolved', async () => {
     const { world, told } = ledgerWith([...tried, paused], 300);
     const done = { do: 'done', outcome: 'done', detail: 'it is there' } as const;
     expect(await run(looking(done), world)).toMatchObject({ status: 'done' });
     expect(told()).toEqual(['step-done']);
   });
-  test('changes nothing and goes on waiting for people otherwise', async () => {
+  test('a paused step that keeps polling makes no changes', async () => {
     const { world, told } = ledgerWith([...tried, paused], 300);
     expect(await run(looking(changes), world)).toMatchObject({ status: 'again' });
     expect([told(), performed]).toEqual([[], []]);
   });
-  test('polls only if its definition asks for that', async () => {
+  test('a paused step does not poll by default', async () => {
     const { world } = ledgerWith([...tried, paused], 300);
     const looked = vi.fn(async () => null);
     await run({ ...step(changes, undefined), observe: looked }, world);

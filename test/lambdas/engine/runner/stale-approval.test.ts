@@ -11,7 +11,7 @@ import { began, changes, clearPerformed, from, performed, run, step } from './on
 
 afterEach(clearPerformed);
 
-describe('an approval that has grown too old', () => {
+describe('stale approvals', () => {
   const { plan, facts } = from;
   const renewing = (decision = changes, ends?: Error): Step<null, string> => ({
     ...step(decision, ends),
@@ -28,39 +28,42 @@ describe('an approval that has grown too old', () => {
   });
   const renewal = timed({ type: 'approval-asked', by: 'step:scale-out', data: asked({ isRenewal: true }) }, 1_850);
 
-  test('is requested again before an irreversible call, which does not count as a round', async () => {
+  test('a stale approval must be renewed before an irreversible call', async () => {
     const { world, told, outcome } = ledgerWith([began], 1_900);
     expect(await run(renewing(), world)).toMatchObject({ status: 'again' });
     expect([told(), performed]).toEqual([['approval-asked'], []]);
     expect(outcome()).toMatchObject({ round: 2, isRenewal: true, why: expect.stringContaining('31 minutes') });
   });
-  test('does not delay a change that can be undone', async () => {
+  test('a stale approval does not delay a reversible change', async () => {
     const { world } = ledgerWith([began], 1_900);
     await run(renewing({ do: 'change', changes: [{ action: 'x', act: PUT_FLAG }] }), world);
     expect(performed).toEqual(['x']);
   });
-  test('is requested again only after the last attempt has had time to show an effect', async () => {
+  test('renewing a stale approval waits until the last attempt has had time to take effect', async () => {
     const { world, told } = ledgerWith([began, ...remembered('scale-out', changes, 101, true)], 1_810);
     await run(renewing(), world);
     expect([told(), performed]).toEqual([[], []]);
   });
-  test('withdraws a call that never had an effect, so that an abort is possible', async () => {
+  test('a stale approval allows an abort again if the attempted call had no effect', async () => {
     const before = [began, ...remembered('scale-out', changes, 101, true)];
     const { world, told, aborts } = ledgerWith(before, 1_900);
     await run(renewing(), world);
     expect(told()).toEqual(['step-refused', 'approval-asked']);
     expect(aborts()).toEqual(['no-return', 'no-return-withdrawn']);
   });
-  test.each(['declined', 'expired'] as const)('is not asked for again by itself once that was %s', async (decision) => {
-    const said = timed(
-      { type: 'approval-decided', by: 'muster', data: { round: 2, decision, by: [], votes: { seq: 0, mac: '' } } },
-      1_880,
-    );
-    const { world, told } = ledgerWith([began, renewal, said], 1_900);
-    await run(renewing(), world);
-    expect([told(), performed]).toEqual([['step-paused'], []]);
-  });
-  test('is asked for again when a person presses Retry', async () => {
+  test.each(['declined', 'expired'] as const)(
+    'a step pauses instead of asking again after an approval renewal is %s',
+    async (decision) => {
+      const said = timed(
+        { type: 'approval-decided', by: 'muster', data: { round: 2, decision, by: [], votes: { seq: 0, mac: '' } } },
+        1_880,
+      );
+      const { world, told } = ledgerWith([began, renewal, said], 1_900);
+      await run(renewing(), world);
+      expect([told(), performed]).toEqual([['step-paused'], []]);
+    },
+  );
+  test('Retry requests an expired approval renewal again', async () => {
     const said = timed(
       {
         type: 'approval-decided',
@@ -79,7 +82,7 @@ describe('an approval that has grown too old', () => {
   });
 });
 
-describe('Muster’s own approval that lapses after a try without an answer', () => {
+describe('an automatic approval that is no longer valid', () => {
   const armedConfig = config((raw) => {
     const app = raw.applications.shop;
     Object.assign(app, { armed: { veto_s: 30 }, traffic: { ...(app['traffic'] as object), homeCheckId: 'home' } });
@@ -100,20 +103,20 @@ describe('Muster’s own approval that lapses after a try without an answer', ()
     return ledger;
   };
 
-  test('is noted, and still prevents an abort', async () => {
+  test('an unanswered call still blocks aborts when the automatic approval lapses', async () => {
     const { aborts, outcome } = await runAt(200, [...tried, homeBack]);
     expect([aborts(), outcome()]).toEqual([['no-return'], { step: 'scale-out', note }]);
   });
-  test('waits for the last attempt to show an effect, and makes no more calls even if the cause has passed', async () => {
+  test('after an automatic approval lapses, the step waits for its last attempt to take effect', async () => {
     const { aborts, outcome } = await runAt(229, [...tried, lapsed]);
     expect([aborts(), outcome()]).toEqual([['no-return'], { step: 'scale-out', note }]);
   });
-  test('then withdraws the call and asks people', async () => {
+  test('a step requests human approval 30 s after its automatic approval lapses', async () => {
     const { aborts, outcome } = await runAt(230, [...tried, lapsed]);
     expect(aborts()).toEqual(['no-return', 'no-return-withdrawn']);
     expect(outcome()).toMatchObject({ round: 2, why: note.says });
   });
-  test('asks at once if nothing was tried', async () => {
+  test('a lapsed automatic approval requests human approval immediately if no call was attempted', async () => {
     expect((await runAt(200, [homeBack])).outcome()).toMatchObject({ round: 2, why: note.says });
   });
 });

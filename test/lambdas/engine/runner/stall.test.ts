@@ -56,7 +56,7 @@ test.each([
   });
 });
 
-test('a stalled step keeps trying past its limit under the same pause, and its success ends the pause', async () => {
+test('a step paused as stalled keeps retrying and resumes when it succeeds', async () => {
   const more = { perform: vi.fn(async () => undefined), getTimeLimit_s: () => 60 };
   for (const decision of [STALLED, CHANGE])
     expect((await attempt([WRITER_MOVED, ASKED], decision, more))?.pause?.why).toBe('asked');

@@ -21,17 +21,17 @@ async function verify(
 }
 
 test.each(['operation-drafted', 'operation-requested', 'approval-asked', 'approval-decided', 'vote'])(
-  'a step pauses if KMS does not confirm %s',
+  'a step pauses if the MAC of the `%s` record is invalid',
   async (type) => {
     expect(await verify(async ({ event }) => event.type !== type)).toEqual(['again', ['step-paused']]);
   },
 );
 
-test('a record that approves nothing needs no confirmation', async () => {
+test('approval verification ignores records that are unrelated to the approval', async () => {
   expect(await verify(async ({ event }) => event.type !== 'step-started')).toEqual([undefined, []]);
 });
 
-test('a step pauses if the signed records approve another plan than its own', async () => {
+test('a step pauses if the signed records approve a different plan', async () => {
   const { of, told } = world();
   const operation = { ...(await requireOperation(of, ID)), planHash: 'other' };
   expect([(await verifyApprovals(of, operation, STEP, of.getNow_ms()))?.status, told()]).toEqual([
@@ -59,12 +59,9 @@ test.each([
     180,
     ['step-noted'],
   ],
-])(
-  'verification pauses after a refusal or a minute, and never passes, if KMS %s',
-  async (_, error, events, seconds, told) => {
-    expect(await verify(() => Promise.reject(error), events, seconds)).toEqual(['again', told]);
-  },
-);
+])('approval verification waits or pauses, but never passes, when KMS %s', async (_, error, events, seconds, told) => {
+  expect(await verify(() => Promise.reject(error), events, seconds)).toEqual(['again', told]);
+});
 
 test('a finished step whose approval cannot be verified stops instead of pausing', async () => {
   const done = by({ outcome: 'done', detail: '' }, 'step-done');

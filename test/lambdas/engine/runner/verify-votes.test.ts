@@ -82,7 +82,7 @@ test('an irreversible call is made if every vote of the quorum was signed', asyn
   expect(said).toEqual([APPROVED, 'step-started', 'step-acting', 'step-accepted']);
 });
 
-test('a vote that was written without the key moves nothing: the step pauses, and says what to do', async () => {
+test('a forged vote pauses the step before any irreversible call', async () => {
   const { ledger, run } = await decided({ votes: [] });
   ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, 'of a forger');
   const { called, said, paused } = await run(70);
@@ -104,7 +104,7 @@ test.each([
   expect((await run(70, { step: { ...step, needsVerifiedVotes: () => true }, called })).result.status).toBe(status);
 });
 
-test('Retry verifies again, and Abort is still possible', async () => {
+test('Retry pauses the step again while a vote is still forged', async () => {
   const { ledger, run } = await decided({ votes: [] });
   ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, 'of a forger');
   await run(70);
@@ -158,7 +158,7 @@ test.each<[string, (ledger: MemoryLedger) => void, RegExp]>([
   expect(paused[0]).toMatch(says);
 });
 
-test('if KMS refuses to verify, nothing is called, and people read which right is missing', async () => {
+test('a step pauses and names the missing permission when KMS denies VerifyMac', async () => {
   const denied = Object.assign(new Error('not authorized'), {
     name: 'AccessDeniedException',
     $metadata: { httpStatusCode: 400, attempts: 1 },
@@ -169,7 +169,7 @@ test('if KMS refuses to verify, nothing is called, and people read which right i
   expect(paused[0]).toMatch(/AccessDenied.*kms:VerifyMac/);
 });
 
-test('while KMS is silent nothing is called; after a minute people are asked', async () => {
+test('a step pauses after KMS has been unresponsive for a minute', async () => {
   const silent = Object.assign(new Error('no answer'), { name: 'TimeoutError' });
   const { run } = await decided({ isGenuine: () => Promise.reject(silent) });
   const first = await run(70);

@@ -24,7 +24,7 @@ useLostHome();
 
 const VOTES = [vote('bo', 'approve', 20, PLANNED.plan), vote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan)];
 
-describe('Muster’s own approval', () => {
+describe('automatic approvals', () => {
   const object = (events: readonly Timed[] = [], wasHomeJustChecked?: boolean) => {
     fakeAws();
     const operation = fold([...APPROVED, ...events], VOTES);
@@ -38,7 +38,7 @@ describe('Muster’s own approval', () => {
     80,
   );
 
-  test('holds while home is silent and all resolvers lead to the standby', async () => {
+  test('an automatic approval stays valid while home is unreachable and DNS points to the standby', async () => {
     expect(await object()).toBeUndefined();
   });
 
@@ -46,11 +46,11 @@ describe('Muster’s own approval', () => {
     ['home has answered once', ANSWERED, HOME_IS_BACK],
     ['people were asked', ASKED, { why: naming('people were asked') }],
     ['a person has locked the application', event('application-locked', { reason: '' }, 80), { why: naming('locked') }],
-  ])('lapses if %s, whatever the newest check says', async (_, one, objection) => {
+  ])('an automatic approval lapses permanently if %s', async (_, one, objection) => {
     expect([await object([one]), await object([one], true)]).toEqual([objection, objection]);
   });
 
-  test('lapses if home answers a new check, which is skipped if the step has just made one', async () => {
+  test('an automatic approval lapses if the home region answers a fresh health probe', async () => {
     net.ask = () => ({ status: 503 });
     expect([await object([], true), net.sent]).toEqual([undefined, []]);
     expect(await object()).toEqual(HOME_IS_BACK);
@@ -61,14 +61,17 @@ describe('Muster’s own approval', () => {
     ['all lead home', APP.verify.resolvers, [HOME_IP]],
     ['one is silent', ['8.8.8.8'], new Error('queryA ETIMEOUT')],
     ['all are silent', APP.verify.resolvers, new Error('queryA ETIMEOUT')],
-  ])('needs all resolvers as witnesses, and lapses if %s', async (_, resolvers, answer) => {
-    const { resolve } = net;
-    net.resolve = (resolver, name, type) =>
-      resolvers.includes(resolver) && name === APP.traffic.record ? answer : resolve(resolver, name, type);
-    expect(await object()).toEqual({ why: naming('resolvers', STANDBY) });
-  });
+  ])(
+    'an automatic approval lapses unless every DNS resolver points to the standby: %s',
+    async (_, resolvers, answer) => {
+      const { resolve } = net;
+      net.resolve = (resolver, name, type) =>
+        resolvers.includes(resolver) && name === APP.traffic.record ? answer : resolve(resolver, name, type);
+      expect(await object()).toEqual({ why: naming('resolvers', STANDBY) });
+    },
+  );
 
-  test('can lapse, but an approval by people does not, even if it follows Muster’s', async () => {
+  test('a human approval does not lapse when the home region answers', async () => {
     const decided = event(
       'approval-decided',
       { round: 2, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
@@ -79,7 +82,7 @@ describe('Muster’s own approval', () => {
   });
 });
 
-describe('a pause of Muster’s own promote', () => {
+describe('paging for a paused automatic failover', () => {
   const paused = (step: 'verify' | 'scale-out', at_s: number) =>
     event('step-paused', { step, why: 'it takes too long', deadline: later(900), nonce: 'n' }, at_s);
   function createPausedWorld(of = CONFIG, pauses = [paused('scale-out', 80)]): World {
@@ -98,7 +101,7 @@ describe('a pause of Muster’s own promote', () => {
   }
   const incident = (nth: number) => [[CONFIG.paging?.topicArn, `${ID}-waits-${nth}`]];
 
-  test('pages once, also if another pause joins it, and a later pause is a new incident', async () => {
+  test('a paused automatic failover pages once, and again only for a later, separate pause', async () => {
     const world = createPausedWorld();
     world.put(world.ledger.view(ID), event('message-posted', { channel: 'C', ts: '1' }, 7));
     expect([await page(world), await page(world)]).toEqual([incident(1), []]);
@@ -108,20 +111,20 @@ describe('a pause of Muster’s own promote', () => {
     expect([await page(world), await page(world)]).toEqual([incident(2), []]);
   });
 
-  test('pages once for two pauses, also after one of them has changed', async () => {
+  test('two simultaneously paused steps cause only one page', async () => {
     const world = createPausedWorld(CONFIG, [paused('scale-out', 80), paused('verify', 80)]);
     expect(await page(world)).toEqual(incident(1));
     world.put(world.ledger.op(ID), paused('verify', 150));
     expect(await page(world)).toEqual([]);
   });
 
-  test('pages again with the next event if SNS fails', async () => {
+  test('a page about a paused failover is retried after SNS fails', async () => {
     const world = createPausedWorld();
     expect([await page(world, fails()), await page(world)]).toEqual([incident(1), incident(1)]);
   });
 
   const DISARMED = config();
-  test('is the only cause of such a page, which also needs a topic and an armed application', async () => {
+  test('a pause page requires a paused step, a paging topic and `armed`', async () => {
     const { paging: _, ...withoutTopic } = CONFIG;
     expect(await page(createPausedWorld(CONFIG, []))).toEqual([]);
     expect(await page(createPausedWorld(withoutTopic))).toEqual([]);

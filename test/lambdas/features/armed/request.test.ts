@@ -25,7 +25,7 @@ async function request(world: World, application = 'shop', answers: Record<strin
   return { decision, calls, started: inputsOf(calls, 'StartExecution').map(({ name }) => String(name)) };
 }
 
-test('Muster requests a forced promote in its own name, after a second check of home, and writes no vote', async () => {
+test('automatic failover requests a forced promote as Muster without casting a vote', async () => {
   const world = createWorld(0, [], NO_DATABASE);
   const { decision, started } = await request(world);
   expect([decision, started]).toEqual([{ does: 'move' }, [expect.stringMatching(/^promote-shop-20261120-2314-/)]]);
@@ -43,12 +43,12 @@ test('Muster requests a forced promote in its own name, after a second check of 
   expect(world.read(world.ledger.vote(id))).toEqual([]);
 });
 
-test('an armed promote is held if home answers Muster’s own check, whatever the watch has recorded', async () => {
+test('automatic failover does not start if the home region answers a final health probe', async () => {
   net.ask = () => ({ status: 503 });
   expect(await request(createWorld(0, [], NO_DATABASE))).toMatchObject({ decision: { does: 'hold' }, started: [] });
 });
 
-test('an armed promote is held if a person locks the application during planning', async () => {
+test('automatic failover does not start if the application is locked during planning', async () => {
   const world = createWorld(0, [], NO_DATABASE);
   const { ask } = net;
   net.ask = (sent) => {
@@ -58,7 +58,7 @@ test('an armed promote is held if a person locks the application during planning
   expect(await request(world)).toMatchObject({ decision: hold('locked', 'locked'), started: [] });
 });
 
-test('an armed promote is left to people if no plan is possible', async () => {
+test('automatic failover defers to operators when no plan is possible', async () => {
   const { decision, started } = await request(createWorld(0));
   expect([decision, started]).toEqual([
     { does: 'hold', why: 'needs-people', says: expect.stringMatching(/[^.]$/) },
@@ -67,7 +67,7 @@ test('an armed promote is left to people if no plan is possible', async () => {
 });
 
 test.each(['shop', 'unknown'])(
-  'an armed request makes no AWS call for the application %s, which is not armed',
+  'automatic failover makes no AWS call for the application "%s", which does not set `armed`',
   async (name) => {
     expect(await request(createWorld(0, [], DISARMED), name)).toMatchObject({
       decision: hold('needs-people', 'not armed'),
@@ -76,14 +76,14 @@ test.each(['shop', 'unknown'])(
   },
 );
 
-test('an armed request makes no AWS call while an operation runs', async () => {
+test('automatic failover makes no AWS call while another operation is running', async () => {
   expect(await request(createWorld(10, requestBy('ana')))).toMatchObject({
     decision: hold('busy', 'promote'),
     calls: [],
   });
 });
 
-test('an armed request of the last 24 hours is found behind many other requests', async () => {
+test('the limit of one automatic failover in 24 hours applies despite many newer manual requests', async () => {
   const expired = (requester: string, at_s: number): Timed[] =>
     [...requestBy(requester), event('operation-ended', { outcome: 'expired', why: '' }, 0)].map((one) => ({
       ...one,
@@ -97,7 +97,7 @@ test('an armed request of the last 24 hours is found behind many other requests'
 test.each<[string, 'lock' | 'app', (world: World) => void]>([
   ['locked', 'lock', ({ ledger }) => ledger.put(ledger.lock('shop'), LOCK.event)],
   ['busy', 'app', (world) => world.start(ID, requestBy('ana'))],
-])('an armed promote is held as %s if a person wins the race with its request', async (why, stream, act) => {
+])('automatic failover backs off as `%s` when it loses a race with an operator', async (why, stream, act) => {
   const world = createWorld(0, [], NO_DATABASE);
   const append: World['ledger']['append'] = (name, ...rest) => {
     if (name === world.ledger[stream]('shop')) act(world);
@@ -109,7 +109,7 @@ test.each<[string, 'lock' | 'app', (world: World) => void]>([
   });
 });
 
-test('an armed request claims no move if the state machine does not run', async () => {
+test('automatic failover does not report a move if the state machine is not running', async () => {
   const answers = { StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } };
   const { decision } = await request(createWorld(0, [], NO_DATABASE), 'shop', answers);
   expect(decision).toEqual(hold('needs-people', 'already over'));

@@ -29,7 +29,7 @@ useLostHome();
 const ABORTED = event('abort-accepted', { identity: 'ana', slackUser: 'U0ANA', click: 'c' }, 20);
 const ENDED = event('operation-ended', { outcome: 'failed', why: '' }, 20);
 
-describe('approve, during a veto window that ends at second 70', () => {
+describe('the automatic vote, with a veto window that ends at second 70', () => {
   const NOTHING = { votes: [], aborts: [], woken: [] };
   async function settle(world: World, poll: Omit<VetoPoll, 'armed'> = {}) {
     const calls = fakeAws({ SendTaskSuccess: {} });
@@ -48,11 +48,11 @@ describe('approve, during a veto window that ends at second 70', () => {
     woken: ['token'],
   });
 
-  test('writes nothing before its end', async () => {
+  test('no automatic vote is cast before the veto window ends', async () => {
     expect(await settle(createWorld(69, ANNOUNCED))).toEqual(NOTHING);
   });
 
-  test.each([70, 130])('votes once for the announced plan at second %i, and wakes the state machine', async (at_s) => {
+  test.each([70, 130])('the automatic vote is cast once at second %i and resumes the state machine', async (at_s) => {
     const world = createWorld(at_s, ANNOUNCED);
     const data = { identity: 'Muster', round: 1, planHash: fold(ANNOUNCED).planHash, choice: 'armed', accepted: true };
     expect(await settle(world)).toMatchObject({
@@ -63,18 +63,18 @@ describe('approve, during a veto window that ends at second 70', () => {
     expect(await settle(world)).toEqual(NOTHING);
   });
 
-  test('wakes no state machine that does not wait yet', async () => {
+  test('the automatic vote sends no task token if the state machine is not waiting yet', async () => {
     const events = ANNOUNCED.filter((one) => one.event.type !== 'approval-waiting');
     expect(await settle(createWorld(70, events))).toMatchObject({ votes: [{ data: { accepted: true } }], woken: [] });
   });
 
-  test('cancels the automatic vote permanently once a person has pressed Decline', async () => {
+  test('pressing Decline permanently cancels the automatic vote', async () => {
     const world = createWorld(70, ANNOUNCED);
     expect(await settle(world, { isVetoed: true })).toMatchObject(held('needs-people', 'Decline'));
     expect(await settle(world)).toEqual(NOTHING);
   });
 
-  test('withholds the vote for a lock, even one that was set after the request and lifted again', async () => {
+  test('a lock set during the veto window cancels the automatic vote, even if removed again', async () => {
     const world = createWorld(30, ANNOUNCED);
     world.put(world.ledger.lock('shop'), event('lock-set', { reason: 'a migration', command: 'c' }, 20));
     expect(await settle(world)).toMatchObject(held('locked', 'locked'));
@@ -82,7 +82,7 @@ describe('approve, during a veto window that ends at second 70', () => {
     expect(await settle(lifted)).toMatchObject(held('locked', 'locked'));
   });
 
-  test('waits 60 s for the announcement', async () => {
+  test('the automatic vote is cancelled if the failover is not announced within 60 s', async () => {
     expect(await settle(createWorld(65, REQUESTED))).toEqual(NOTHING);
     expect(await settle(createWorld(66, REQUESTED))).toMatchObject(held('not-announced', 'announcement'));
   });
@@ -90,14 +90,14 @@ describe('approve, during a veto window that ends at second 70', () => {
   test.each([
     [0, true],
     [1, false],
-  ])('votes if home fell silent %i s after the draft: %s', async (since_s, accepted) => {
+  ])('whether the automatic vote counts when the outage began %i s after planning: %s', async (since_s, accepted) => {
     const world = createWorld(70, ANNOUNCED);
     const check = { ...silentCheck(69), lostSince: { [HOME]: later(since_s) } };
     world.put(world.ledger.placement('shop'), event('placement-observed', check, 69));
     expect((await settle(world)).votes).toMatchObject([{ data: { accepted } }]);
   });
 
-  test('is not held up by one approval', async () => {
+  test('a single human approval does not prevent the automatic vote', async () => {
     const world = createWorld(70, ANNOUNCED);
     world.put(world.ledger.vote(ID), vote('bo', 'approve', 20, PLANNED.plan));
     expect((await settle(world)).votes).toMatchObject([{ data: { accepted: true } }]);
@@ -106,7 +106,7 @@ describe('approve, during a veto window that ends at second 70', () => {
   test.each<[string, readonly Timed[], boolean]>([
     ['the poll', [], true],
     ['the reconciler', [event('home-observed', { verdict: 'impaired', says: '' }, 20)], false],
-  ])('aborts the request, without a vote, if %s got an answer of home', async (_, events, hasHomeAnswered) => {
+  ])('an automatic failover is aborted if %s sees the home region answer', async (_, events, hasHomeAnswered) => {
     expect(await settle(createWorld(70, [...ANNOUNCED, ...events]), { hasHomeAnswered })).toMatchObject({
       votes: [],
       aborts: [{ type: 'abort-accepted', by: 'Muster', data: { identity: MUSTER_IDENTITY, reason: naming(HOME) } }],
@@ -114,7 +114,7 @@ describe('approve, during a veto window that ends at second 70', () => {
     });
   });
 
-  test('aborts nothing after the point of no return', async () => {
+  test('an automatic failover is not aborted after the point of no return', async () => {
     const world = createWorld(30, ANNOUNCED);
     world.put(world.ledger.abort(ID), event('no-return', { step: 'promote-database', act: FAILOVER, how: 'seen' }, 20));
     expect((await settle(world, { hasHomeAnswered: true })).aborts).toEqual([]);
@@ -128,7 +128,7 @@ describe('approve, during a veto window that ends at second 70', () => {
     ['a person’s request', requestBy('ana'), [], []],
     ['a draft that asked no one', REQUESTED.slice(0, 2), [], []],
     ['no request', [], [], []],
-  ])('neither votes nor aborts after %s', async (_, events, votes, aborts) => {
+  ])('Muster neither votes nor aborts automatically after %s', async (_, events, votes, aborts) => {
     const world = createWorld(70, events);
     world.put(world.ledger.vote(ID), ...votes);
     world.put(world.ledger.abort(ID), ...aborts);
@@ -136,7 +136,7 @@ describe('approve, during a veto window that ends at second 70', () => {
   });
 
   const DISARMED = config();
-  test('holds if a deployment has disarmed the application, and does nothing if it has removed it', async () => {
+  test('no automatic approval is given once a deployment removes `armed` or the application', async () => {
     expect(await settle(createWorld(70, ANNOUNCED, DISARMED))).toMatchObject(held('needs-people', 'not armed'));
     expect(await settle(createWorld(70, ANNOUNCED, { ...DISARMED, applications: {} }))).toEqual(NOTHING);
   });
@@ -148,7 +148,7 @@ test.each<[string, readonly Timed[], string, number]>([
   ['a guest', ANNOUNCED, 'U0GUEST', 0],
   ['a listed person after the approval', APPROVED, 'U0BO', 0],
   ['a listed person on a person’s request', requestBy('ana'), 'U0BO', 0],
-])('the press of Decline is a veto only from an approver in the window: %s', async (_, events, user, count) => {
+])('only an approver’s Decline during the veto window counts as a veto: %s', async (_, events, user, count) => {
   const calls = fakeAws({ Invoke: {} });
   await vetoIfArmed(createWorld(30), fold(events), user);
   expect(listInvocations(calls)).toEqual(
@@ -170,11 +170,11 @@ describe('request-approval, during the veto window', () => {
     return { seconds, invocations: listInvocations(calls) };
   }
 
-  test('asks approve every 3 s, at the end of the window, and then every second, while its time lasts', async () => {
+  test('the veto window is polled every 3 s, and every second once it has elapsed', async () => {
     expect((await poll(createWorld(62, ANNOUNCED), 10)).seconds).toEqual([62, 65, 68, 70, 71, 72]);
   });
 
-  test('goes on if approve fails, and ends when the window is closed', async () => {
+  test('veto window polling survives errors and stops when the request is closed', async () => {
     expect((await poll(createWorld(20, ANNOUNCED), 4, fails)).seconds).toEqual([20, 23]);
     const world = createWorld(20, ANNOUNCED);
     expect((await poll(world, 27, () => world.ledger.put(world.ledger.abort(ID), ABORTED.event))).seconds).toEqual([
@@ -188,7 +188,7 @@ describe('request-approval, during the veto window', () => {
     ['serves', { ask: () => ({ status: 200 }) }, true],
     ['answers with an error', { ask: () => ({ status: 503 }) }, true],
     ['cannot be resolved', { resolve: () => new Error('queryA ETIMEOUT') }, false],
-  ])('tells approve whether home has answered, if it %s', async (_, change, hasHomeAnswered) => {
+  ])('veto window polling reports whether the home region answered when it %s', async (_, change, hasHomeAnswered) => {
     Object.assign(net, change);
     expect((await poll(createWorld(20, ANNOUNCED))).invocations).toEqual([
       ['muster-approve', 'RequestResponse', { armed: ID, hasHomeAnswered }],
@@ -201,7 +201,7 @@ describe('request-approval, during the veto window', () => {
     ['when Slack took the message', REQUESTED, [TOLD, POSTED], [{ via: 'slack', at: later(12) }]],
     ['with a page that came first', ANNOUNCED, [POSTED], [{ via: 'page', at: later(7) }]],
     ['only with a message or a page', REQUESTED, [TOLD], []],
-  ])('starts the window %s', async (_, events, view, expected) => {
+  ])('the veto window starts %s', async (_, events, view, expected) => {
     const world = createWorld(20, events);
     world.put(world.ledger.view(ID), ...view);
     await poll(world);
