@@ -76,11 +76,11 @@ async function openAws(profile = 'keys'): Promise<readonly string[]> {
   return log;
 }
 
-test('the policy has only actions that read', () => {
+test('the audit’s IAM policy allows only Describe, Get and List actions', () => {
   expect(AUDIT_POLICY.Statement[0].Action.filter((action) => !/:(Describe|Get|List)\w+$/.test(action))).toEqual([]);
 });
 
-test('the guard sends no write, no invocation and no read of a secret', async () => {
+test('the audit’s read-only guard blocks writes, Lambda invocations and reads of secrets', async () => {
   const log = await openAws();
   const olderClient = new ECSClient(REGION);
   installGuard();
@@ -99,14 +99,14 @@ test.each([
   ['role', ['AssumeRole', 'ROLE', 'ROLE']],
   ['web', ['AssumeRoleWithWebIdentity', 'ROLE', 'ROLE']],
   ['sso', ['CreateToken', 'GetRoleCredentials', 'SSO', 'SSO']],
-])('the profile %s signs in under the guard, once for all clients', async (profile, expected) => {
+])('the audit resolves the credentials of the `%s` profile once for all SDK clients', async (profile, expected) => {
   const log = await openAws(profile);
   installGuard();
   for (const region of ['us-west-2', 'us-east-1']) await new ECSClient({ region }).send(new ListClustersCommand({}));
   expect(log).toEqual(expected);
 });
 
-test('clients of all regions share the rate of Route 53', async () => {
+test('the audit applies one Route 53 rate limit across the clients of all regions', async () => {
   await openAws();
   installGuard();
   const start_ms = Date.now();
@@ -115,7 +115,7 @@ test('clients of all regions share the rate of Route 53', async () => {
   expect(Date.now() - start_ms).toBeGreaterThan(950);
 });
 
-test('the guard aborts an endless response body, and stops calling the action after three of them', async () => {
+test('the audit stops calling an action after three oversized responses', async () => {
   await openAws();
   const endpoint = await serve((_, response) => {
     const flood = (): boolean => response.write(Buffer.alloc(2 ** 20, ' '));

@@ -15,18 +15,18 @@ test.each([
   ['1 of 2 applications is not known to be ready for the loss of us-east-2', buildAudit('unknown', [ready, unknown])],
   ['The audit is incomplete: it may have missed an application', buildAudit('unknown', [ready])],
   ['No application was found', buildAudit('unknown', [])],
-])('the headline of the page says: %s', (headline, audit) => {
+])('the audit’s HTML report has the headline "%s"', (headline, audit) => {
   expect(renderAuditPage(audit)).toContain(`<h1>${headline}</h1>`);
 });
 
-test('the page has the worst application first, and only a demo calls its account simulated', () => {
+test('the audit’s HTML report lists the least ready application first', () => {
   const audit = buildAudit('not-ready', [ready, unknown, broken]);
   expect(renderAuditPage(audit).match(/(?<=<h2><bdi>)\w+/g)).toEqual(['blog', 'wiki', 'shop']);
   expect(renderAuditPage(audit)).not.toContain('Simulated');
   expect(renderAuditPage(audit, true)).toContain('Simulated account');
 });
 
-test('the diagram marks only the broken part, and draws it however many parts come before it', () => {
+test('the audit diagram marks a broken resource that follows many healthy ones', () => {
   const parts = ['a', 'b', 'c', 'd', 'blog'].map((name) => buildPart('service', name));
   const text = toText(renderDiagram({ ...broken, parts }).markup);
   expect(text).toContain(
@@ -35,7 +35,7 @@ test('the diagram marks only the broken part, and draws it however many parts co
   expect(text.match(/#\d/g)).toHaveLength(3);
 });
 
-test('the diagram distinguishes a missing standby from an unread one, and draws replication only if the lag is known', () => {
+test('the audit diagram distinguishes a missing standby from one that could not be read', () => {
   const draw = (state: 'absent' | 'not-seen'): string =>
     renderDiagram({
       ...ready,
@@ -48,7 +48,7 @@ test('the diagram distinguishes a missing standby from an unread one, and draws 
   expect(renderDiagram(ready).markup).toContain('replica');
 });
 
-test('the page lists a check that fails in three applications, and counts each application once', () => {
+test('the audit’s HTML report groups the applications that fail the same check', () => {
   const twice = { ...broken, findings: [...broken.findings, ...broken.findings] };
   const apps = ['a', 'b', 'c'].map((name) => ({ ...twice, name }));
   expect(toText(renderAuditPage(buildAudit('not-ready', apps)))).toContain('images Fails in 3 a b c');
@@ -68,9 +68,13 @@ test.each([
     'c1 in us-west-2 is EXPIRED',
   ],
   ['security-groups', 'the database blog in us-west-2 is open', 'database', 'the database blog in us-west-2 is open'],
-] as const)('a finding of %s belongs to the standby’s part, and its summary is short', (check, what, kind, summary) => {
-  const finding = locateProblem({ check, verdict: 'fail', what, fix: 'aws help' }, broken.parts, broken);
-  expect(finding).toMatchObject({ part: `${kind} blog`, side: 'standby' });
-  const page = renderAuditPage(buildAudit('not-ready', [{ ...broken, findings: [finding] }]));
-  for (const markup of [`>${summary}</td>`, `<p>${what}</p>`, '<code>aws help</code>']) expect(page).toContain(markup);
-});
+] as const)(
+  'the audit attributes a finding of the `%s` check to the affected standby resource',
+  (check, what, kind, summary) => {
+    const finding = locateProblem({ check, verdict: 'fail', what, fix: 'aws help' }, broken.parts, broken);
+    expect(finding).toMatchObject({ part: `${kind} blog`, side: 'standby' });
+    const page = renderAuditPage(buildAudit('not-ready', [{ ...broken, findings: [finding] }]));
+    for (const markup of [`>${summary}</td>`, `<p>${what}</p>`, '<code>aws help</code>'])
+      expect(page).toContain(markup);
+  },
+);

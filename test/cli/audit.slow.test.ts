@@ -63,7 +63,7 @@ test('the audit reports a healthy application as ready, and sends only read call
   expect(formatAudit({ ...result, notChecked: ['a\u001b[2J\nb: READY'] })).toContain('a [2J\n           b: READY');
 });
 
-test('each part without a standby is a failure', async () => {
+test('the audit reports a failure for each resource that has no standby', async () => {
   const result = await audit(inRegions('us-east-1', 'eu-west-1'), 0);
   expect(listFindings(result)).toEqual(
     expect.arrayContaining([
@@ -75,12 +75,12 @@ test('each part without a standby is a failure', async () => {
   expect(toExitStatus(result, true)).toBe(3);
 });
 
-test('empty regions have no application, even with --allow-unknown', async () => {
+test('the audit exits with 1 if it finds no application, despite --allow-unknown', async () => {
   const result = await audit(inRegions('eu-central-1', 'eu-west-1'), 0);
   expect([result.applications, toExitStatus(result, true)]).toEqual([[], 1]);
 });
 
-test('the audit reports a standby without tasks as unknown, and sends no request to hosts that a mock names', async () => {
+test('the audit reports a standby that runs no tasks as unknown', async () => {
   const result = await audit(inFile(cli.yaml), 0);
   expect(listFindings(result).join('\n')).toMatch(/^unknown .*was not asked.*\nunknown .*blog has no task.*$/);
   expect([toExitStatus(result, false), toExitStatus(result, true)]).toEqual([1, 0]);
@@ -92,30 +92,40 @@ test.each([
   [503, '', 'unknown'],
   [503, 'needsWriter: true', 'unknown'],
   [503, 'needsWriter: false', 'fail'],
-])('a health endpoint that answers %i, with "%s", counts as %s', async (status, setting, verdict) => {
+])('the audit rates a health endpoint’s HTTP %i with the setting "%s" as `%s`', async (status, setting, verdict) => {
   const result = await audit(inChangedFile('inARow: 3', setting), status);
   expect(listFindings(result)).toEqual([expect.stringMatching(`^${verdict} .service web.*HTTP ${status}`)]);
 });
 
 test.each([
-  ['open traffic', /hostedZoneId: .*/, 'hostedZoneId: # FILL IN: its zone', /^unknown .traffic.*its zone$/],
-  ['an open database', 'standby: shop-usw2', 'standby: # FILL IN: its name', /^unknown .database.*its name$/],
-  ['an open size', /active: .*/, 'active: # FILL IN: its size', /^unknown .service web.*its size$/],
-  ['an open Slack id', /team_id: .*/, 'team_id: # FILL IN: its id', /^$/],
+  [
+    'a placeholder for the hosted zone',
+    /hostedZoneId: .*/,
+    'hostedZoneId: # FILL IN: its zone',
+    /^unknown .traffic.*its zone$/,
+  ],
+  [
+    'a placeholder for the database',
+    'standby: shop-usw2',
+    'standby: # FILL IN: its name',
+    /^unknown .database.*its name$/,
+  ],
+  ['a placeholder for the capacity', /active: .*/, 'active: # FILL IN: its size', /^unknown .service web.*its size$/],
+  ['a placeholder for a Slack id', /team_id: .*/, 'team_id: # FILL IN: its id', /^$/],
   ['a wrong bucket', /flag: .*/, 'flag: { bucket: gone, key: shop/standby-is-active }', /^fail .traffic/],
   [
-    'a wrong, assumed bucket',
+    'a wrong bucket marked CHECK',
     /flag: .*/,
     'flag:\n        bucket: gone # CHECK: by name\n        key: shop/standby-is-active',
     /^unknown .*rests on/,
   ],
-])('with %s, the audit still runs the other checks', async (_, old, text, expected) => {
+])('the audit still runs its other checks if muster.yaml has %s', async (_, old, text, expected) => {
   const result = await audit(inChangedFile(old, text));
   expect(listFindings(result).join('\n')).toMatch(expected);
   expect(result.applications[0]?.passed).toEqual(expect.arrayContaining(['images', 'certificates', 'health']));
 });
 
-test('an application of another account is unknown, and nothing of it is read', async () => {
+test('the audit reports an application in another account as unknown without reading it', async () => {
   const result = await audit(
     inFile(
       `account: '444455556666'\n${cli.yaml.replace(/^account:.*/m, '').replaceAll('111122223333', '444455556666')}`,
@@ -125,13 +135,13 @@ test('an application of another account is unknown, and nothing of it is read', 
   expect(result.calls).toEqual({ 'sts:GetCallerIdentity': 1 });
 });
 
-test('pods on EKS are unknown, and their checks do not pass', async () => {
+test('the audit reports a service that runs on EKS as unknown', async () => {
   const result = await audit(inFile(readExample('eks')), 0);
   expect(listFindings(result).join('\n')).toMatch(/^unknown .service.*Kubernetes$/m);
   expect(result.applications[0]?.passed.filter((id) => id === 'images' || id === 'count-drivers')).toEqual([]);
 });
 
-test('a check that muster.yaml leaves out is listed with its reason', async () => {
+test('the audit lists a check that muster.yaml disables, with the configured reason', async () => {
   const result = await audit(
     inChangedFile('    verify:', '    readiness: { leaveOut: [{ check: images, why: built there }] }\n    verify:'),
   );
@@ -139,7 +149,7 @@ test('a check that muster.yaml leaves out is listed with its reason', async () =
   expect(result.applications[0]?.passed).not.toContain('images');
 });
 
-test('a simple record is a failure if home is us-east-1', async () => {
+test('the audit fails a simple DNS record if the home region is us-east-1', async () => {
   const other = await openCliWorld((config) => ({
     ...config,
     applications: {
@@ -161,7 +171,7 @@ test.each([
   '--standby us-west-2 --html no/such/audit.html',
   '--standby us-west-2 --standby-url shop=localhost:80',
   '--standby us-west-2 --standby-url shop',
-])('--home us-east-1 %s is refused before any call', async (flags) => {
+])('the audit rejects `--home us-east-1 %s` before it calls AWS', async (flags) => {
   const before = cli.world.calls.length;
   expect(await auditCommand(['--home', 'us-east-1', ...flags.split(' ')])).toBe(2);
   expect(cli.world.calls).toHaveLength(before);
@@ -232,7 +242,7 @@ async function repairInRounds(
 }
 
 test.each(Object.entries(FAULTS))(
-  'if every service’s answer is %s, the report names each call',
+  'the audit names each failed call if every AWS response is %s',
   async (fault, listener) => {
     const broken = new Set<string>();
     const exempt = ['sts:GetCallerIdentity', ...(fault === 'empty' ? ACTIONS_WITH_EMPTY_ANSWER : [])];
@@ -316,7 +326,7 @@ test.each([
 test.each([
   ['ecr:DescribeImages', 'images'],
   ['ec2:DescribeSecurityGroups', 'security-groups'],
-])('a failure of %s affects only the check %s', async (brokenAction, check) => {
+])('a failure of %s affects only the audit’s `%s` check', async (brokenAction, check) => {
   const [sound] = (await audit(inRegions())).applications;
   await breakAnswers(refuse(500, 'InternalError'), (action) => action === brokenAction);
   const [shop] = (await audit(inRegions())).applications;
@@ -328,7 +338,7 @@ test.each([
 const deniedInExamples = new Set(['sts:GetCallerIdentity']);
 
 test.each(['accelerator', 'both', 'database-name', 'replica', 'serverless'])(
-  'the example %s needs only the policy’s actions, and survives the denial of each',
+  'the audit of the `%s` example reports unknown when an action is denied',
   async (name) => {
     const other = await openCliWorld(() => parse(readExample(name)), 600_000);
     onTestFinished(other.close);

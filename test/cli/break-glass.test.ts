@@ -10,30 +10,30 @@ import { fakeAws, namesOf, no } from '../lambdas/aws.ts';
 
 const HOMES = ['us-east-1'];
 
-describe('the check of the regions that sign-in depends on', () => {
+describe('checkSignInRegions', () => {
   const sso = (sso_region: string) => ({ me: { sso_session: 'work' }, 'sso-session.work': { sso_region } });
   const role = { role_arn: 'arn:aws:iam::1:role/on-call', region: 'us-west-2' };
   test.each<[string, Parameters<typeof checkSignInRegions>[0], Record<string, string>, string[]]>([
     ['IAM Identity Center, in the region that may be lost', sso('us-east-1'), { AWS_PROFILE: 'me' }, ['warn']],
     ['IAM Identity Center elsewhere', sso('eu-west-1'), { AWS_PROFILE: 'me' }, ['ok']],
-    ['the same, as profiles said it before', { default: { sso_region: 'us-east-1' } }, {}, ['warn']],
+    ['IAM Identity Center in a legacy profile', { default: { sso_region: 'us-east-1' } }, {}, ['warn']],
     [
-      'both, for a role',
+      'a role assumed through IAM Identity Center',
       { ...sso('us-east-1'), b: { ...role, source_profile: 'me' } },
       { AWS_PROFILE: 'b' },
       ['ok', 'warn'],
     ],
     ['STS where the profile names no region', { default: { role_arn: 'r' } }, {}, ['warn']],
-    ['nothing, by keys of one’s own', {}, { AWS_ACCESS_KEY_ID: 'AKIA' }, ['ok']],
-    ['an unknown region, by a session’s key', {}, { AWS_ACCESS_KEY_ID: 'ASIA', AWS_SESSION_TOKEN: 't' }, ['unknown']],
-    ['an unknown region, by a missing profile', {}, { AWS_PROFILE: 'gone' }, ['unknown']],
+    ['long-term access keys', {}, { AWS_ACCESS_KEY_ID: 'AKIA' }, ['ok']],
+    ['temporary credentials', {}, { AWS_ACCESS_KEY_ID: 'ASIA', AWS_SESSION_TOKEN: 't' }, ['unknown']],
+    ['a missing profile', {}, { AWS_PROFILE: 'gone' }, ['unknown']],
     [
-      'an unknown region, by profiles that refer to each other in a circle',
+      'circular source profiles',
       { a: { ...role, source_profile: 'b' }, b: { ...role, source_profile: 'a' } },
       { AWS_PROFILE: 'a' },
       ['ok', 'ok', 'unknown'],
     ],
-  ])('rates a sign-in through %s', (_, profiles, environment, statuses) => {
+  ])('doctor checks whether sign-in depends on the home region: %s', (_, profiles, environment, statuses) => {
     expect(checkSignInRegions(profiles, environment, HOMES).map(({ status }) => status)).toEqual(statuses);
   });
 });
@@ -49,19 +49,21 @@ const named = (value: string | string[], operator = 'StringEquals') => ({
 const OWN = `\${aws:username}`;
 const trust = (...Statement: object[]): string => JSON.stringify({ Version: '2012-10-17', Statement });
 
-describe('a trust policy', () => {
+describe('enforcesSessionName', () => {
   test.each([
     ['demands the caller’s own name', trust(allow('sts:AssumeRole', named(OWN)))],
-    ['lets no caller choose', trust(allow(['sts:AssumeRoleWithSAML', 'sts:TagSession']))],
-  ])('enforces session names if it %s', (_, policy) => expect(enforcesSessionName(policy)).toBe(true));
+    ['allows only SAML sign-in', trust(allow(['sts:AssumeRoleWithSAML', 'sts:TagSession']))],
+  ])('a trust policy enforces session names if it %s', (_, policy) => expect(enforcesSessionName(policy)).toBe(true));
   test.each([
-    ['asks for nothing', trust(allow('sts:AssumeRole'))],
+    ['has no condition', trust(allow('sts:AssumeRole'))],
     ['takes any of several names', trust(allow('sts:AssumeRole', named([OWN, 'ana'])))],
-    ['takes one name of everybody', trust(allow('sts:AssumeRole', named('ana')))],
-    ['takes every other name', trust(allow('sts:AssumeRole', named(OWN, 'StringNotEquals')))],
-    ['has a second way in', trust(allow('sts:AssumeRole', named(OWN)), allow('sts:Assume*'))],
-    ['allows all but something', trust({ Effect: 'Allow', NotAction: 'sts:TagSession' })],
-  ])('does not enforce session names if it %s', (_, policy) => expect(enforcesSessionName(policy)).toBe(false));
+    ['requires the same name from every caller', trust(allow('sts:AssumeRole', named('ana')))],
+    ['uses StringNotEquals', trust(allow('sts:AssumeRole', named(OWN, 'StringNotEquals')))],
+    ['has a second, unconditional statement', trust(allow('sts:AssumeRole', named(OWN)), allow('sts:Assume*'))],
+    ['uses NotAction', trust({ Effect: 'Allow', NotAction: 'sts:TagSession' })],
+  ])('a trust policy does not enforce session names if it %s', (_, policy) =>
+    expect(enforcesSessionName(policy)).toBe(false),
+  );
 });
 
 describe('muster doctor --break-glass', () => {
@@ -102,7 +104,7 @@ describe('muster doctor --break-glass', () => {
     return { ready, calls: namesOf(calls), says: findings.map(({ area, status }) => `${area}: ${status}`) };
   };
 
-  test('checks the caller’s identity, Muster’s reply and whether sign-in depends on home, using only reads', async () => {
+  test('doctor --break-glass reports ready for a listed caller, using only read calls', async () => {
     const good = trust(allow('sts:AssumeRole', named(OWN)));
     const answers = async () => connection(200, { said: ['Yes.'], answer: null });
     expect(await examined('arn:aws:iam::111122223333:user/ana', good, answers)).toEqual({
@@ -112,7 +114,7 @@ describe('muster doctor --break-glass', () => {
     });
   });
 
-  test('reports not ready for an unlisted caller, an unreachable Muster, or a role that allows any session name', async () => {
+  test('doctor --break-glass fails an unlisted caller, an unreachable Muster and a lax trust policy', async () => {
     const gone = async () => {
       throw new RemoteCommandError('no answer', 'unanswered');
     };

@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-test('a new muster.yaml gets a cdk.json that finds its stacks', async () => {
+test('a cdk.json that runs `muster app` is written next to a new muster.yaml', async () => {
   expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toContain('npx cdk deploy Muster');
   const written = await readFile(join(folder, 'cdk.json'), 'utf8');
   expect(JSON.parse(written)).toEqual({ app: 'npx --no-install muster app' });
@@ -20,7 +20,7 @@ test('a new muster.yaml gets a cdk.json that finds its stacks', async () => {
   expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toBeUndefined();
 });
 
-test('an existing cdk.json of another app is kept, and the user is told how to add the stacks to it', async () => {
+test('the existing cdk.json of another CDK app is not overwritten', async () => {
   const other = '{ "app": "npx ts-node bin/shop.ts" }';
   await writeFile(join(folder, 'cdk.json'), other);
   expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toContain('addMuster');
@@ -32,7 +32,7 @@ test('no cdk.json is written for a draft that is not named muster.yaml', async (
   expect(await readdir(folder)).toEqual([]);
 });
 
-test('a missing aws-cdk-lib is a usage error with the install command, but another missing module is not', async () => {
+test('a missing aws-cdk-lib causes a usage error that shows the install command', async () => {
   const missing = (name: string) =>
     importCdkDependentModule(() =>
       Promise.reject(Object.assign(new Error(`Cannot find package '${name}'`), { code: 'ERR_MODULE_NOT_FOUND' })),

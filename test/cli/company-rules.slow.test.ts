@@ -27,7 +27,7 @@ test.each([
   ['rolePath', ['apps', '/apps', '//', '/a b/', '/a*/', '/aws-service-role/', `/${'a'.repeat(127)}/`], '/apps/'],
   ['permissionsBoundary', ['a b', 'corp/', '*', 'arn:aws:iam::111122223333:policy/corp'], 'corp-boundary'],
   ['entrance', ['alb'], 'api-gateway'],
-])('a malformed %s is refused with its line and a fix', (key, values, example) => {
+])('the error for a malformed deployment.%s gives its line and a valid example', (key, values, example) => {
   const line = team.example.split('\n').findIndex((text) => text.includes('protected: true')) + 1;
   for (const value of values)
     expect(parseConfig(addSetting(`${key}: '${value}'`))).toMatchObject({
@@ -38,7 +38,7 @@ test.each([
 test.each([
   ['rolePath: /apps/', 'rolePath: /'],
   ['entrance: api-gateway', 'entrance: function-url'],
-])('setup deploys nothing if a deployed Muster gets %s', async (setting, deployed) => {
+])('setup refuses to change an existing deployment to `%s`', async (setting, deployed) => {
   await team.write(addSetting(setting));
   const { status, said } = await team.setup(['--yes']);
   expect(said).toContain(`nothing was deployed: set deployment.${deployed} in muster.yaml`);
@@ -58,7 +58,7 @@ test('setup runs cdk bootstrap only after it has confirmed that the bootstrap is
   expect(listCdkVerbs()).toEqual(['bootstrap', 'deploy', 'deploy']);
 });
 
-test('setup warns if the application with the first flag bucket is gone', async () => {
+test('setup warns if an S3 flag bucket’s logical ID would change', async () => {
   const tags = { 'aws:cloudformation:stack-name': 'muster-stop', 'aws:cloudformation:logical-id': 'Flags112345678' };
   team.world.services.s3.seedBucket({ name: 'second-flags', region: 'us-west-2', tags });
   team.stack.isThere = false;
@@ -66,7 +66,7 @@ test('setup warns if the application with the first flag bucket is gone', async 
   expect((await team.setup(['--no-deploy'])).said).toMatch(/Warning: .*second-flags .* from Flags1 to Flags0/);
 });
 
-test('doctor reports a removed path or entrance before the deployment, and a new flag bucket unless it is last', async () => {
+test('doctor reports changes to settings that are fixed after the first deployment', async () => {
   const rules = { rolePath: '/apps/', entrance: 'api-gateway' } as const;
   const cli = await openCliWorld((config) => ({ ...config, deployment: { ...config.deployment, ...rules } }));
   onTestFinished(() => {

@@ -37,7 +37,7 @@ afterEach(() => vi.restoreAllMocks());
 const REFUSED = 'has a character that cannot be read: save the file as UTF-8';
 const WARNING = /^warning: .*doubtful\.yaml:\d+: applications\.shop\.services\.0\.active\.desired is 0: /;
 
-describe('a muster.yaml that is refused ends with exit status 2', () => {
+describe('an invalid muster.yaml', () => {
   const commands: Readonly<Record<string, (args: readonly string[]) => Promise<number>>> = {
     app: appCommand,
     status: (args) => remoteCommand('status', args),
@@ -49,28 +49,28 @@ describe('a muster.yaml that is refused ends with exit status 2', () => {
     runbook: runbookCommand,
     sandbox: runSandbox,
   };
-  test.each(Object.entries(commands))('muster %s exits with 2', async (_, run) => {
+  test.each(Object.entries(commands))('muster %s exits with 2 if muster.yaml is invalid', async (_, run) => {
     expect(await run(['--config', bad])).toBe(2);
     expect([...said.err, ...said.out].join('\n')).toContain(REFUSED);
   });
 
-  test('a team’s own CDK app gets an error that names every problem', () => {
+  test('addMuster throws the validation error if muster.yaml is invalid', () => {
     expect(() => addMuster(new App(), { config: bad })).toThrow(REFUSED);
   });
 });
 
-describe('a warning goes to the standard error, and changes no exit status', () => {
-  test('muster runbook prints the warning on stderr', async () => {
+describe('configuration warnings', () => {
+  test('muster runbook prints a configuration warning on stderr and exits with 0', async () => {
     expect(await runbookCommand(['blog', '--out', folder, '--config', doubtful])).toBe(0);
     expect(said.err).toEqual([expect.stringMatching(WARNING)]);
   });
 
-  test('muster rehearse prints the warning on stderr', async () => {
+  test('muster rehearse prints a configuration warning on stderr and exits with 0', async () => {
     expect(await rehearseCommand(['--list', '--config', doubtful])).toBe(0);
     expect(said.err).toEqual([expect.stringMatching(WARNING)]);
   });
 
-  test('checkConfigAndPrintWarnings prints the warning on stderr, and accepts the file', () => {
+  test('checkConfigAndPrintWarnings accepts a file that has only a warning', () => {
     expect(checkConfigAndPrintWarnings(doubtful)).toMatchObject({ ok: true });
     expect(said.err).toEqual([expect.stringMatching(WARNING)]);
   });

@@ -36,9 +36,9 @@ test('muster cost --json prints the figures of the reference example to the cent
 test.each([
   ['missing', ['--incident-hours', '4'], /--annual-revenue is missing/],
   ['negative', ['--annual-revenue', '-5', '--incident-hours', '4'], /--annual-revenue is -5: write a number from 0/],
-  ['no number', ['--annual-revenue', '10,000', '--incident-hours', '4'], /'10,000' is no number/],
-  ['absurd', [...KNOWN, '--avoided', '95'], /--avoided is 95: write a number from 0 to 1/],
-])('muster cost rejects an input that is %s, names the option and prints no result', async (_, args, says) => {
+  ['not a number', ['--annual-revenue', '10,000', '--incident-hours', '4'], /'10,000' is no number/],
+  ['out of range', [...KNOWN, '--avoided', '95'], /--avoided is 95: write a number from 0 to 1/],
+])('muster cost names the option whose value is %s', async (_, args, says) => {
   const { code, out, err } = await run('--json', ...args);
   expect([code, out]).toEqual([2, '']);
   expect(err).toMatch(says);

@@ -79,7 +79,7 @@ test.each(readdirSync('examples/configs').map((file) => file.replace('.yaml', ''
   },
 );
 
-test('the tags of Kubernetes pair load balancers, and name the cluster and the namespace', async () => {
+test('discover reads the EKS cluster and namespace from the load balancers’ Kubernetes tags', async () => {
   const { world, config } = await openAccount(readExample('eks', (text) => text.replace('pay-b77', 'other')));
   for (const side of ['home', 'standby'] as const)
     world.services.elb
@@ -113,20 +113,17 @@ test.each<[string, Operation, RegExp]>([
   ['missing from the answer', () => ({}), /form that AWS documents/],
   ['without a name', () => ({ clusters: [''] }), /without a name/],
   ['endless', () => ({ clusters: [], nextToken: 'again' }), /repeat/],
-])(
-  'if the EKS cluster listing is %s, discover reports it and leaves only the services to fill in',
-  async (_, answer, errorText) => {
-    const { world } = await openAccount(readExample('eks'));
-    replaceAnswer(world.services.eks, 'ListClusters', answer);
-    const { open, failedReads } = await discover();
-    expect(open).toEqual(['services']);
-    expect(failedReads).toMatchObject(
-      Array(2).fill({ action: 'eks:ListClusters', errorText: expect.stringMatching(errorText) }),
-    );
-  },
-);
+])('discover leaves a placeholder for the services if the EKS cluster listing is %s', async (_, answer, errorText) => {
+  const { world } = await openAccount(readExample('eks'));
+  replaceAnswer(world.services.eks, 'ListClusters', answer);
+  const { open, failedReads } = await discover();
+  expect(open).toEqual(['services']);
+  expect(failedReads).toMatchObject(
+    Array(2).fill({ action: 'eks:ListClusters', errorText: expect.stringMatching(errorText) }),
+  );
+});
 
-test('discover never concludes from an empty API response that a part is absent', async () => {
+test('discover never concludes from an empty API response that a resource is absent', async () => {
   const { world } = await openAccount(readExample('cloudfront'));
   const { elb, ecs, rds, cloudfront } = world.services;
   for (const [api, action] of [
@@ -149,7 +146,7 @@ test('discover never concludes from an empty API response that a part is absent'
 });
 
 test.each(['DescribeDBInstances', 'DescribeDBClusters'])(
-  'without %s, the database is to be filled in',
+  'discover leaves a placeholder for the database if %s is denied',
   async (denied) => {
     const cli = await openAccount(readExample('serverless'));
     cli.deny = ({ action }) => action === denied;
@@ -157,7 +154,7 @@ test.each(['DescribeDBInstances', 'DescribeDBClusters'])(
   },
 );
 
-test('a distribution that only fetches from an application does not rename it, and its header stays secret', async () => {
+test('discover does not copy the value of a CloudFront origin header into the draft', async () => {
   const { world } = await openAccount(readExample('aurora'));
   world.services.cloudfront.seedDistribution({
     aliases: ['cdn.example.com'],
@@ -205,7 +202,7 @@ test('discover pairs 100 applications correctly among 2,000 unrelated records, w
   expect(Math.ceil(calls.length / names.length)).toBe(6);
 });
 
-test('an accelerator whose groups are denied is named as unread, and a disabled one is no application', async () => {
+test('discover reports an accelerator whose endpoint groups it is not allowed to list', async () => {
   const cli = await openAccount(readExample('accelerator'));
   cli.deny = ({ action }) => action === 'ListEndpointGroups';
   expect((await discover()).text).toMatch(/globalaccelerator:ListEndpointGroups.*its endpoint groups were not read/s);
@@ -219,7 +216,7 @@ test('an accelerator whose groups are denied is named as unread, and a disabled 
   expect(await discover()).toMatchObject({ drafts: [], failedReads: [] });
 });
 
-test('discover leaves the services to fill in if no listing shows a target group’s targets', async () => {
+test('discover leaves a placeholder for the services if it cannot find a target group’s targets', async () => {
   const { world } = await openAccount(readExample('cloudfront'));
   replaceAnswer(world.services.ecs, 'ListClusters', () => ({ clusterArns: [] }));
   expect((await discover()).open).toEqual(['services']);

@@ -30,7 +30,7 @@ test.each<[string, readonly Row[], readonly string[]]>([
     [],
   ],
   ['a name that has home’s region in it', [['db-euw1.tasks.example', DATABASE]], []],
-])('the draft notes only DNS names that would point the standby at home’s data: %s', (_, rows, patterns) => {
+])('discover notes only DNS names that would point the standby at home’s data: %s', (_, rows, patterns) => {
   const items = rows.map(([name, target, zoneId = 'ZTASKS']) => ({ name, target, zoneId }));
   const inventory = { records: { items }, home: { region: 'eu-west-1' }, standby: { region: 'eu-central-1' } };
   expect(listDataNameNotes(inventory as never)).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)));

@@ -11,7 +11,7 @@ const withClusters = (home: readonly string[], standby: readonly string[]): Inve
   return { home: toRegion(home), standby: toRegion(standby) } as unknown as Inventory;
 };
 
-test('the commented-out EKS service names the clusters, and is valid once the namespace is filled in', () => {
+test('discover’s commented-out EKS service is valid once its namespace is filled in', () => {
   const [, ...lines] = renderEksServiceComment(withClusters(['main'], ['spare']));
   const service = lines.map((line) => `${line.slice(2).replace('NAMESPACE', 'pay')}\n`).join('');
   const file = readFileSync('examples/configs/eks.yaml', 'utf8').replace(
@@ -25,7 +25,7 @@ test('the commented-out EKS service names the clusters, and is valid once the na
   });
 });
 
-test('the EKS comment has placeholders if the cluster is ambiguous, and is omitted if there is no cluster', () => {
+test('discover’s commented-out EKS service has placeholders if the cluster is ambiguous', () => {
   expect(
     renderEksServiceComment(withClusters(['a', 'b'], []))
       .join()

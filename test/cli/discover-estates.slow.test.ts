@@ -9,7 +9,7 @@ import { type Deployed, type Estate, estates } from './terraform-estates.ts';
 import { applicationsOf, discovered, filledIn } from './terraform-filled.ts';
 import { statesOf } from './terraform-states.ts';
 
-test('muster.yaml from any Terraform state is valid once FILL IN is filled, and describes the estate', async () => {
+test('a muster.yaml drafted from random Terraform state is valid once its placeholders are filled in', async () => {
   const isTrue = fc.asyncProperty(estates, async (estate) => {
     const text = await discovered(estate);
     const result = parseConfig(filledIn(text, estate));
@@ -47,15 +47,15 @@ const openKeys = (text: string): readonly string[] =>
     ['team_id', 'app_id', 'channel'].includes(key) ? [] : [key],
   );
 
-describe('with one state file per region', () => {
-  test('discover finds a global cluster’s member in the other file', async () => {
+describe('one Terraform state file per region', () => {
+  test('discover finds a global cluster’s members across two state files', async () => {
     const text = await discovered(ESTATE);
     expect(openKeys(text)).toEqual([]);
     const result = parseConfig(filledIn(text, ESTATE));
     expect(result.ok && result.value.config.applications).toMatchObject(applicationsOf(ESTATE));
   });
 
-  test('a file that is given twice, or read by another provider, adds nothing', async () => {
+  test('discover counts a resource once if it appears in several state files', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'muster-twice-'));
     const files: string[] = [];
     for (const { name, text } of [...statesOf(ESTATE), ...statesOf({ ...ESTATE, provider: 6 })]) {
@@ -76,8 +76,8 @@ describe('with one state file per region', () => {
   });
 });
 
-describe('without a DNS record', () => {
-  test('discover takes the load balancers from the target groups, and the name and zone from the certificate', async () => {
+describe('Terraform state without a DNS record', () => {
+  test('discover takes the record name from the load balancer’s certificate if there is no record', async () => {
     const estate = withTill({ dns: 'certificate' });
     const text = await discovered(estate);
     expect(openKeys(text)).toEqual([]);
@@ -86,13 +86,13 @@ describe('without a DNS record', () => {
     expect(result.ok && result.value.config.applications).toMatchObject(applicationsOf(estate));
   });
 
-  test('a wildcard certificate gives the zone, and leaves the record name to fill in', async () => {
+  test('discover infers only the hosted zone from a wildcard certificate', async () => {
     const text = await discovered(withTill({ dns: 'wildcard' }));
     expect(openKeys(text)).toEqual(['record', 'healthUrl']);
     expect(text).toContain('hostedZoneId: Z0EXAMPLEZONE');
   });
 
-  test('an EC2 application is found by its load balancer, beside another that has a record', async () => {
+  test('discover finds an EC2 application without a DNS record through its load balancer', async () => {
     const blog: Deployed = { ...TILL, name: 'blog', kind: 'ec2', dns: 'certificate' };
     const text = await discovered({ ...ESTATE, applications: [TILL, blog] });
     expect(openKeys(text)).toEqual([]);
@@ -109,15 +109,18 @@ test('discover drafts the serving target group of a blue/green pair', async () =
 });
 
 describe('an application that runs in the standby region', () => {
-  test.each(['record', 'certificate'] as const)('gets its active capacity from the standby (%s)', async (dns) => {
-    const estate = withTill({ active: 'standby', dns });
-    const text = await discovered(estate);
-    expect(text).toContain('active: { min: 2, desired: 4, max: 9 } # as eu-central-1 runs now');
-    expect(text).toContain('idle: { min: 0, desired: 1, max: 3 } # as eu-west-1 runs now');
-    expect(text.includes('# NOTE: till.example.com leads to eu-central-1 now')).toBe(dns === 'record');
-  });
+  test.each(['record', 'certificate'] as const)(
+    'discover takes the active capacity from the standby if the application runs there (%s)',
+    async (dns) => {
+      const estate = withTill({ active: 'standby', dns });
+      const text = await discovered(estate);
+      expect(text).toContain('active: { min: 2, desired: 4, max: 9 } # as eu-central-1 runs now');
+      expect(text).toContain('idle: { min: 0, desired: 1, max: 3 } # as eu-west-1 runs now');
+      expect(text.includes('# NOTE: till.example.com leads to eu-central-1 now')).toBe(dns === 'record');
+    },
+  );
 
-  test('has its active capacity left to fill in if it runs in neither region', async () => {
+  test('discover leaves a placeholder for the active capacity if neither region runs tasks', async () => {
     const [web] = TILL.services;
     const nothing = { min: 0, desired: 0, max: 4 };
     const text = await discovered(withTill({ services: web ? [{ ...web, active: nothing, idle: nothing }] : [] }));

@@ -3,7 +3,7 @@ import { claimUniqueName, findCounterpart, toConfigKey, toNameStem } from '../..
 
 const REGIONS = ['us-east-1', 'us-west-2'];
 
-describe('names', () => {
+describe('resource name matching', () => {
   test.each([
     ['shop-use1', 'shop'],
     ['shop-us-west-2', 'shop'],
@@ -24,7 +24,7 @@ describe('names', () => {
     },
   );
 
-  test('findCounterpart prefers an identical name, then the only similar name, and otherwise finds none', () => {
+  test('findCounterpart prefers an identical name to a similar one', () => {
     const find = (one: string, others: string[]) => findCounterpart(one, others, (each) => each, REGIONS);
     expect(find('web', ['web-usw2', 'web'])).toBe('web');
     expect(find('web-use1', ['api-usw2', 'web-usw2'])).toBe('web-usw2');
@@ -32,7 +32,7 @@ describe('names', () => {
     expect(find('primary', ['secondary'])).toBeUndefined();
   });
 
-  test('a shortened name is valid in muster.yaml', () => {
+  test('resource names are converted to valid, unique muster.yaml keys', () => {
     expect(toConfigKey('Shop_API.v2')).toBe('shop-api-v2');
     expect(toConfigKey('42')).toBe('app');
     expect(toConfigKey('x'.repeat(60))).toHaveLength(31);

@@ -13,7 +13,7 @@ test.each<[string, (marker: number) => { NextToken?: number; IsTruncated?: boole
   await expect(readAllPages(pages, () => [])).rejects.toThrow(message);
 });
 
-test('an entry without a name makes its listing partial, and the others are kept', async () => {
+test('a listing is marked incomplete if one of its entries has no name', async () => {
   const listing = await new AccountReader().list('global', 's3:ListAllMyBuckets', async () => [
     { name: 'a', host: undefined },
     { name: 7 },
@@ -25,7 +25,7 @@ test('an entry without a name makes its listing partial, and the others are kept
 test.each([
   [503, 5],
   [403, 8],
-])('a call that always returns HTTP %i is sent for %i of 8 requests', async (httpStatusCode, count) => {
+])('if AWS always returns HTTP %i, discover sends %i of 8 requests', async (httpStatusCode, count) => {
   const reader = new AccountReader();
   const read = vi.fn(() => Promise.reject(Object.assign(new Error('no'), { $metadata: { httpStatusCode } })));
   for (let index = 0; index < 8; index += 1)

@@ -34,7 +34,7 @@ describe('DNS names that point to other names', () => {
   test.each([
     ['app-euw1', 'app-euc1'],
     ['blue', 'green'],
-  ])('the draft moves the record that chooses between %s and %s, and not those regional names', async (one, other) => {
+  ])('discover drafts the failover record that points to the regional names %s and %s', async (one, other) => {
     const { apps, open } = await draft(
       ...DESK,
       alias(one, host(HOME)),
@@ -49,7 +49,7 @@ describe('DNS names that point to other names', () => {
     expect(apps[0]?.['traffic']).not.toHaveProperty('names');
   });
 
-  test('a CNAME to home’s regional name gets the standby’s regional name as its standby target', async () => {
+  test('discover targets the standby’s regional DNS name if a CNAME points to home’s', async () => {
     const { apps } = await draft(
       ...DESK,
       alias('app-euw1', host(HOME)),
@@ -61,7 +61,7 @@ describe('DNS names that point to other names', () => {
     ]);
   });
 
-  test('a CNAME to the routing record becomes the health endpoint’s host, and the routing record is moved', async () => {
+  test('discover drafts the weighted record behind a CNAME as the record to move', async () => {
     const { apps } = await draft(
       ...DESK,
       cname('help', 'router.desk.example'),
@@ -76,42 +76,45 @@ describe('DNS names that point to other names', () => {
     ]);
   });
 
-  test('a name that points only to the standby is not moved', async () => {
+  test('discover omits a DNS name that points only to the standby', async () => {
     const { apps, notes } = await draft(...DESK, alias('app', host(HOME)), alias('spare', host(STANDBY)));
     expect(apps[0]?.['traffic']).not.toHaveProperty('names');
     expect(notes).toMatch(/spare\.desk\.example .* is not moved/);
   });
 
-  test('traffic.record is left to fill in if there are only regional names and a CNAME loop', async () => {
+  test('discover leaves a placeholder for traffic.record if only regional names reach the application', async () => {
     const loop = [cname('a', 'b.desk.example'), cname('b', 'a.desk.example')];
     const { open } = await draft(...DESK, ...loop, alias('app-euw1', host(HOME)), alias('app-euc1', host(STANDBY)));
     expect(open).toContain('applications.desk.traffic.record');
   });
 
-  test.each(['*', '\\052'])('the wildcard %s is verified through a host without a record', async (name) => {
-    const { apps, open } = await draft(...DESK, alias(name, host(HOME)), cname('www', 'pages.example.net'));
-    expect(open).toEqual([]);
-    expect(apps).toMatchObject([
-      { traffic: { record: '*.desk.example' }, verify: { healthUrl: 'https://app.desk.example/up' } },
-    ]);
-  });
+  test.each(['*', '\\052'])(
+    'discover picks an unused host name for the health endpoint of the wildcard record %s',
+    async (name) => {
+      const { apps, open } = await draft(...DESK, alias(name, host(HOME)), cname('www', 'pages.example.net'));
+      expect(open).toEqual([]);
+      expect(apps).toMatchObject([
+        { traffic: { record: '*.desk.example' }, verify: { healthUrl: 'https://app.desk.example/up' } },
+      ]);
+    },
+  );
 });
 
-describe('sets that send users to both regions', () => {
+describe('record sets that route to both regions', () => {
   const latency = (region: string) => ({ set_identifier: region, latency_routing_policy: [{ region }] });
   const standbyCheckId = '7c9e6679-7425-40de-944b-e07fc1f90ae7';
 
   test.each([
     ['latency', latency(HOME), latency(STANDBY)],
     ['weighted', weighted(70), weighted(30)],
-  ])('%s record sets are drafted as serves: both', async (routing, home, standby) => {
+  ])('discover drafts `serves: both` for %s record sets that route to both regions', async (routing, home, standby) => {
     const standbySet = alias('app', host(STANDBY), { ...standby, health_check_id: standbyCheckId });
     const { apps, open } = await draft(...DESK, alias('app', host(HOME), home), standbySet);
     expect(open).toEqual([]);
     expect(apps).toMatchObject([{ serves: 'both', traffic: { routing, standbyCheckId } }]);
   });
 
-  test('the standby’s health check is left to fill in if its record set has none', async () => {
+  test('discover leaves a placeholder for standbyCheckId if the standby’s record has no health check', async () => {
     const { open } = await draft(...DESK, ...[HOME, STANDBY].map((one) => alias('app', host(one), latency(one))));
     expect(open).toEqual(['applications.app.traffic.standbyCheckId']);
   });
@@ -169,14 +172,14 @@ describe('global entry points', () => {
     alias('desk.example', 'd1.cloudfront.net'),
   ];
 
-  test('the draft moves CloudFront’s origin if the origin is a DNS record', async () => {
+  test('discover drafts CloudFront’s origin record as the record to move', async () => {
     const { text, apps, notes } = await draft(...DESK, ...site(['origin.desk.example']), alias('origin', host(HOME)));
     expect(text).toMatch(/^ {2}desk:$/m);
     expect(apps).toMatchObject([{ traffic: { record: 'origin.desk.example' } }]);
     expect(notes).toContain('Muster moves its origin origin.desk.example');
   });
 
-  test('the draft notes that CloudFront does not move if its origins are load balancers, and says what to change', async () => {
+  test('discover notes that Muster cannot move a distribution whose origins are load balancers', async () => {
     const { apps, notes } = await draft(...DESK, ...site([host(HOME), host(STANDBY)]), alias('admin', host(HOME)));
     expect(apps).toMatchObject([{ traffic: { record: 'admin.desk.example' } }]);
     expect(notes).toMatch(
@@ -190,7 +193,7 @@ describe('global entry points', () => {
       /app\.desk\.example leads to Global Accelerator.*strategy: accelerator.*would replace/,
     ],
     ['d2.cloudfront.net', /app\.desk\.example leads to CloudFront.*origins were not read/],
-  ])("a certificate's name that leads to %s is not drafted", async (edge, note) => {
+  ])('discover does not draft a certificate’s domain as the record if it points to %s', async (edge, note) => {
     const { open, notes } = await draft(...DESK, ...certified('app.desk.example'), alias('app', edge));
     expect(open).toContain('applications.desk.traffic.record');
     expect(notes).toMatch(note);
@@ -227,13 +230,13 @@ describe('resources that Muster does not move', () => {
     for (const [type, { label }] of types) expect(notes).toContain(`does not move the ${label} my-${type}`);
   });
 
-  test('the draft offers kind: none only if no database was found', async () => {
+  test('discover suggests `kind: none` only if it found no database', async () => {
     const replica: Part = ['aws_db_instance', { region: STANDBY, identifier: 'copy', replicate_source_db: 'main' }];
     expect((await draft(...APP)).text).toContain('kind: none');
     expect((await draft(...APP, replica)).text).not.toContain('kind: none');
   });
 
-  test('a read replica of an instance at home is the database, unless Muster cannot move it', async () => {
+  test('discover drafts a supported RDS instance and its read replica as the database', async () => {
     const source = `arn:aws:rds:${HOME}:111122223333:db:main`;
     const pair = (home: object): Part[] => [
       ['aws_db_instance', { region: HOME, identifier: 'main', engine: 'mysql', ...home }],
@@ -254,7 +257,7 @@ describe('resources that Muster does not move', () => {
     expect((await draft(...APP, ...aurora())).notes).toBe('');
   });
 
-  test('rules and mappings that are disabled in the standby become workers, and the others get a note', async () => {
+  test('discover drafts rules and event source mappings as workers if the standby’s are disabled', async () => {
     const uuid = (region: string) => `0000000${region.length % 10}-0000-4000-8000-000000000000`;
     const triggers = inBoth((region) => [
       [
@@ -281,7 +284,7 @@ describe('resources that Muster does not move', () => {
     expect(notes).toContain('default/sweep: on in both regions');
   });
 
-  test('only Muster’s own rules, schedules and mappings are left out, not all that begin with its name', async () => {
+  test('discover tells Muster’s own rules and schedules from others whose names begin with "muster"', async () => {
     const rule = (region: string, name: string, state = 'ENABLED'): Part => [
       'aws_cloudwatch_event_rule',
       { region, name, state },
@@ -311,7 +314,7 @@ describe('resources that Muster does not move', () => {
   });
 });
 
-describe('input', () => {
+describe('Terraform input formats', () => {
   const parts = [ZONE, ...DESK, alias('app', host(HOME))];
   afterEach(() => vi.restoreAllMocks());
 
@@ -333,7 +336,7 @@ describe('input', () => {
   });
 });
 
-describe('a draft does not mislead', () => {
+describe('values that discover infers', () => {
   const PAIR = [alias('app', host(HOME), failover('PRIMARY')), alias('app', host(STANDBY), failover('SECONDARY'))];
 
   test.each([
@@ -355,7 +358,7 @@ describe('a draft does not mislead', () => {
     expect(await draft(...parts, ...aurora(), ...PAIR)).toMatchObject({ open: [], apps: [{ verify: { healthUrl } }] });
   });
 
-  test('the draft notes the records of a private zone, and marks writesThrough for checking', async () => {
+  test('discover notes that Muster does not move records in a private hosted zone', async () => {
     const zone: Part = [ZONE[0], { ...ZONE[1], private_zone: true }];
     const { notes, text } = await draftJson(toState([zone, ...DESK, ...PAIR, cname('www', 'app.desk.example')]));
     expect(notes).toMatch(/does not move app.desk.example.*www.desk.example: the zone Z0DESK is private/);
@@ -378,7 +381,7 @@ describe('a draft does not mislead', () => {
   test.each([
     ['groups', scalingGroup],
     ['services', (region: string, name: string) => service(region, name, ['desk'])],
-  ])('%s with generated names are paired only if each is alone behind its load balancer', async (_, create) => {
+  ])('discover pairs %s with generated names only if each is alone behind its load balancer', async (_, create) => {
     const entrances = inBoth((region) => [balancer(region, 'desk'), ...listener(region, 'desk', 'desk', '/up')]);
     const parts = [...entrances, ...aurora(), ...PAIR, ...create(HOME, 'qxkz'), ...create(STANDBY, 'bmwt')];
     expect((await draft(...parts)).text).toMatch(/standby: .*bmwt.* # CHECK: the only one/);

@@ -125,7 +125,7 @@ const told = (drafts: readonly ApplicationDraft[]) =>
 
 const app = (name: string, cluster: string, hasDatabase: boolean): App => ({ name, cluster, hasDatabase });
 
-test('two applications behind one load balancer get each their own services and database', async () => {
+test('discover separates the services and databases of two applications behind one load balancer', async () => {
   const drafts = await drafted([app('orders', 'acme', true), app('billing', 'acme', true)]);
   expect(told(drafts)).toEqual([
     { name: 'orders', database: 'acme-orders', services: ['orders', 'orders-mails'], additionalNames: [] },
@@ -133,7 +133,7 @@ test('two applications behind one load balancer get each their own services and 
   ]);
 });
 
-test('applications without databases are told apart by their ECS clusters', async () => {
+test('discover separates applications without databases by their ECS clusters', async () => {
   const drafts = await drafted([app('orders', 'one', false), app('billing', 'two', false)]);
   expect(told(drafts).map((each) => [each.name, each.services])).toEqual([
     ['orders', ['orders', 'orders-mails']],
@@ -149,12 +149,12 @@ test('DNS names that share a database and an ECS cluster are drafted as one appl
   expect(drafts[0]?.services.items).toHaveLength(4);
 });
 
-test('discover drafts the weighted target group of a pair that CodeDeploy swaps', async () => {
+test('discover drafts the target group that receives traffic in a CodeDeploy blue/green pair', async () => {
   const [orders] = await drafted([app('orders', 'acme', true)]);
   expect(orders?.services.items[0]?.resources.home.targetGroupArns[0]).toContain('targetgroup/orders-green/');
 });
 
-test('without listener rules, applications behind one load balancer are drafted as one, and the extra database is noted', async () => {
+test('discover merges the applications behind one load balancer if it has no listener rules', async () => {
   const found = await read([app('orders', 'acme', true), app('billing', 'acme', true)], { hasRules: false });
   const sources = { pair: REGIONS, inventory: found, failedReads: [], account: undefined, stateFiles: [] };
   const { text } = renderConfig(draftApplications(found), NO_ANSWERS, sources);
@@ -162,7 +162,7 @@ test('without listener rules, applications behind one load balancer are drafted 
   expect(text).toContain('#   Aurora global clusters that are in no application above: acme-billing');
 });
 
-test('host names from listener rules are offered as candidates if the records are in another team’s state', async () => {
+test('discover suggests host names from listener rules if the state has no DNS records', async () => {
   const [draft] = draftApplications(await read([app('orders', 'acme', true)], { hasRecords: false }));
   expect(draft?.traffic.record).toEqual({ kind: 'not seen', candidates: ['orders.ACME.example'] });
 });

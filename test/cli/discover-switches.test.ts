@@ -61,7 +61,7 @@ const ACCELERATOR = [
 const buildCname = (zone_id: string, name: string, target: string) =>
   resource('aws_route53_record', { zone_id, name, fqdn: name, type: 'CNAME', ttl: 30, records: [target] });
 
-test('an accelerator becomes the strategy, with its listener for HTTPS, and leaves nothing to fill in', async () => {
+test('discover drafts the `accelerator` strategy from a Global Accelerator’s HTTPS listener', async () => {
   const { apps, open, text } = await discover([
     ...STATE.resources,
     ...ACCELERATOR,
@@ -95,15 +95,18 @@ test.each([
   [100, 1, 'both'],
   [100, 0, undefined],
   [0, 1, undefined],
-])('a standby with dial %i and %i tasks is drafted with serves: %s', async (dial_percent, count, serves) => {
-  const resources = JSON.stringify([...STATE.resources, ...ACCELERATOR])
-    .replaceAll(`"endpoint_group_region":"${PAIR.home}"`, '$&,"traffic_dial_percentage":100')
-    .replaceAll(`"endpoint_group_region":"${PAIR.standby}"`, `$&,"traffic_dial_percentage":${dial_percent}`)
-    .replace(/"desired_count":[01]\b/g, `"desired_count":${count}`);
-  const { text } = await discover(JSON.parse(resources));
-  expect(/^ +serves: (\w+)/m.exec(text)?.[1]).toBe(serves);
-  expect(text).not.toContain('standbyCheckId');
-});
+])(
+  'for a standby with traffic dial %i and %i tasks, discover drafts `serves: %s`',
+  async (dial_percent, count, serves) => {
+    const resources = JSON.stringify([...STATE.resources, ...ACCELERATOR])
+      .replaceAll(`"endpoint_group_region":"${PAIR.home}"`, '$&,"traffic_dial_percentage":100')
+      .replaceAll(`"endpoint_group_region":"${PAIR.standby}"`, `$&,"traffic_dial_percentage":${dial_percent}`)
+      .replace(/"desired_count":[01]\b/g, `"desired_count":${count}`);
+    const { text } = await discover(JSON.parse(resources));
+    expect(/^ +serves: (\w+)/m.exec(text)?.[1]).toBe(serves);
+    expect(text).not.toContain('standbyCheckId');
+  },
+);
 
 const HOME_WRITER = 'till-euw1.cluster-c0.eu-west-1.rds.amazonaws.com';
 const STANDBY_WRITER = 'till-euc1.cluster-c1.eu-central-1.rds.amazonaws.com';
@@ -115,7 +118,7 @@ const WITH_ENDPOINTS = JSON.parse(
 ) as object[];
 const DATABASE_NAME = buildCname('Z0INSIDE', 'db.till.internal', HOME_WRITER);
 
-test('a custom DNS name for the database is drafted as a switch', async () => {
+test('discover drafts a `route53-name` switch for a CNAME that points to the database', async () => {
   const { apps, text } = await discover([...WITH_ENDPOINTS, DATABASE_NAME]);
   const expected = {
     kind: 'route53-name',
@@ -136,7 +139,7 @@ test.each([
     false,
   ],
   ['the standby’s host name is not known', STATE.resources, true],
-])('no switch is drafted if %s', async (_, resources, hasNote) => {
+])('discover drafts no switch for the database’s CNAME if %s', async (_, resources, hasNote) => {
   const { text } = await discover([...resources, DATABASE_NAME]);
   expect([text.includes('switches:'), text.includes('Muster does not move db.till.internal')]).toEqual([
     false,

@@ -57,12 +57,12 @@ test.each([
 test.each([
   ['cloudfront:ListDistributions', 'd1.cloudfront.net'],
   ['globalaccelerator:ListAccelerators', 'a1.awsglobalaccelerator.com'],
-])('a failed %s counts only if a record leads to that service', (action, host) => {
+])('a failed %s call affects applications only if a DNS record points to that service', (action, host) => {
   expect(listConcerned(deny(action))).toEqual([]);
   expect(listConcerned(deny(action), search(toRecord('www', host)))).toEqual(['blog', 'shop']);
 });
 
-test('an unread zone may hide the application of a load balancer without a record', () => {
+test('a load balancer without a record counts as a possible application if a zone is unreadable', () => {
   expect(listPossiblyHiddenBalancers([deny('route53:ListResourceRecordSets')], search())).toEqual(['wiki']);
   expect(listPossiblyHiddenBalancers([deny('secretsmanager:ListSecrets')], search())).toEqual([]);
 });
@@ -75,7 +75,7 @@ test('an action that is abandoned after repeated timeouts counts as failed for e
   expect(reader.failedReads.map(({ resources }) => resources?.join(''))).toEqual(['a', 'ab', 'abc', 'abcd', undefined]);
 });
 
-test('a denied zone stops the check of database names only if the application uses a name in it', async () => {
+test('an unreadable hosted zone fails the database name check only if the application uses that zone', async () => {
   const read = async ({ input, schema }: { input: { HostedZoneId?: string }; schema: v.GenericSchema }) => {
     if (input.HostedZoneId === 'blog') throw new ReadError('denied', 'blog', 'no permission', 'allow it');
     const HostedZones = ['shop', 'blog'].map((Id) => ({ Id, Name: `${Id}.example.` }));

@@ -56,7 +56,7 @@ describe('discover in a complete, readable account', () => {
     text = await textOf('all.yaml');
   });
 
-  test('leaves only the keys that AWS cannot supply to fill in, and lists them at the top', () => {
+  test('discover leaves placeholders only for Slack ids and people', () => {
     const missing = ['slack.team_id', 'slack.app_id', 'slack.channel', 'people'];
     expect(problemsOf(text)).toEqual(missing);
     const head = text.slice(0, text.indexOf('version: 1'));
@@ -64,7 +64,7 @@ describe('discover in a complete, readable account', () => {
     expect(text.match(/: # FILL IN/g)).toHaveLength(missing.length);
   });
 
-  test('describes the application as the example does', () => {
+  test('discover drafts the same database, services and traffic as the example muster.yaml', () => {
     const result = parseConfig(filled(text));
     expect(result).toMatchObject({ ok: true });
     const { shop } = cli.config.applications;
@@ -78,9 +78,9 @@ describe('discover in a complete, readable account', () => {
   });
 });
 
-describe('record sets whose health checks', () => {
+describe('traffic strategy detection', () => {
   test.each([
-    ['also watch home by themselves', pairWithFlag, (text: string) => text],
+    ['also monitor home directly', pairWithFlag, (text: string) => text],
     [
       'follow routing controls',
       arcHomeLost,
@@ -88,7 +88,7 @@ describe('record sets whose health checks', () => {
       (text: string, endpoints: readonly string[]) =>
         text.replace(/endpoints: # FILL IN: .*/, `endpoints: [${endpoints.join(', ')}]`),
     ],
-  ])('%s lead to the traffic strategy that moves them', async (_, { config }, complete) => {
+  ])('discover detects the traffic strategy of records whose health checks %s', async (_, { config }, complete) => {
     const other = await openCliWorld(config);
     try {
       const { out } = await other.muster(['discover', ...PAIR, '--out', '-']);
@@ -148,7 +148,7 @@ describe('a schedule that is on at home and off in the standby', () => {
     schedule('us-west-2', 'shop-metrics', 'ENABLED');
   });
 
-  test('is drafted as a worker, with the role that it assumes', async () => {
+  test('discover drafts a schedule that is enabled only at home as a worker', async () => {
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     const result = parseConfig(filled(out));
     expect(result).toMatchObject({ ok: true });
@@ -158,7 +158,7 @@ describe('a schedule that is on at home and off in the standby', () => {
     ]);
   });
 
-  test('has its role left to fill in if reading the role is denied', async () => {
+  test('discover leaves a placeholder for a schedule’s role if GetSchedule is denied', async () => {
     cli.deny = ({ action }) => action === 'GetSchedule';
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     expect(problemsOf(out)).toContain('applications.shop.workers.0.home.roleName');
@@ -166,7 +166,7 @@ describe('a schedule that is on at home and off in the standby', () => {
   });
 });
 
-test('another pair of regions finds the application of that pair', async () => {
+test('discover finds only the application that runs in the given pair of regions', async () => {
   const said = await cli.muster(['discover', '--home', 'us-east-2', '--standby', 'us-west-2', '--out', '-']);
   const result = parseConfig(filled(said.out));
   const { blog } = cli.config.applications;
@@ -175,7 +175,7 @@ test('another pair of regions finds the application of that pair', async () => {
   expect(result.ok && result.value.config.applications['blog']?.database).toMatchObject({ globalCluster: 'blog' });
 });
 
-test('for two empty regions, discover writes a file that says no application was found, and exits with 1', async () => {
+test('discover exits with 1 if it finds no application in either region', async () => {
   const { out, status } = await cli.muster([
     'discover',
     '--home',
@@ -191,7 +191,7 @@ test('for two empty regions, discover writes a file that says no application was
   expect(out).toMatch(/^# +record: # FILL IN/m);
 });
 
-describe('with missing read permissions', () => {
+describe('missing read permissions', () => {
   test('discover lists each denied action and drafts the rest', async () => {
     cli.deny = ({ service, action }) => service === 'rds' || action === 'DescribeScalableTargets';
     const { out, status } = await cli.muster(['discover', ...PAIR, '--out', '-']);
@@ -208,7 +208,7 @@ describe('with missing read permissions', () => {
     expect(out).toMatch(/active: # FILL IN: .*its scaling target was not seen/);
   });
 
-  test('services that could not be read are to be filled in, not left out', async () => {
+  test('discover leaves a placeholder for the services if ECS reads are denied', async () => {
     cli.deny = ({ service }) => service === 'ecs';
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
     expect(problemsOf(out)).toContain('applications.shop.services');
@@ -232,7 +232,7 @@ describe('with missing read permissions', () => {
 describe('invalid arguments', () => {
   test.each([
     ['the same region twice', ['--home', 'us-west-2', '--standby', 'us-west-2'], /are both 'us-west-2'/],
-    ['a region with a slip', ['--home', 'us-esat-1', '--standby', 'us-west-2'], /did you mean 'us-east-1'/],
+    ['a misspelt region', ['--home', 'us-esat-1', '--standby', 'us-west-2'], /did you mean 'us-east-1'/],
     ['a region that does not exist', ['--home', 'us-west-9', '--standby', 'us-east-1'], /--any-region/],
     ['no standby', ['--home', 'us-west-2'], /--standby is missing/],
     [
@@ -247,7 +247,7 @@ describe('invalid arguments', () => {
     ],
     ['home in GovCloud alone', ['--home', 'us-gov-west-1', '--standby', 'us-west-2'], /different partitions of AWS/],
     [
-      'a flag with a slip',
+      'a misspelt option',
       [...PAIR, '--tfstat', 'x'],
       /^muster discover: Unknown option '--tfstat'; did you mean '--tfstate'\?$/,
     ],

@@ -33,7 +33,7 @@ const doctor = async (environment: NodeJS.ProcessEnv = {}): Promise<Said> =>
   JSON.parse((await cli.muster(['doctor', '--json'], environment)).out) as Said;
 const area = (said: Said, name: string) => said.findings.filter((each) => each.area === name);
 
-test('with Muster’s credentials doctor cannot check the application in the other account, and reports that instead of a pass', async () => {
+test('doctor reports an application as unknown if the credentials belong to another account', async () => {
   const before = cli.world.calls.length;
   const said = await doctor();
   expect(area(said, 'application shop')).toEqual([
@@ -50,7 +50,7 @@ test('with Muster’s credentials doctor cannot check the application in the oth
   expect(JSON.stringify(cli.world.calls.slice(before).map((call) => call.input))).not.toContain('shop-usw2');
 });
 
-test('with the other account’s credentials doctor checks that application, and nothing of Muster’s', async () => {
+test('with the credentials of an application’s account, doctor checks only that application', async () => {
   const said = await doctor(THERE);
   const shop = area(said, 'application shop');
   expect(new Set(shop.map((each) => each.status))).toEqual(new Set(['ok']));

@@ -28,14 +28,14 @@ async function saidOf(verify: readonly string[], offering: readonly string[]) {
   );
 }
 
-test('doctor passes verify.alarms that exist, and skips the check if none are configured', async () => {
+test('doctor passes verify.alarms if the alarms exist in the standby', async () => {
   expect(await saidOf(['shop-no-healthy-targets'], [])).toEqual([
     expect.objectContaining({ status: 'ok', what: expect.stringContaining('verify.alarms are in us-west-2') }),
   ]);
   expect(await saidOf([], [])).toEqual([]);
 });
 
-test('without the right to read alarms doctor reports that, and the application stays ready', async () => {
+test('doctor only warns if DescribeAlarms is denied', async () => {
   cli.deny = ({ action }) => action === 'DescribeAlarms';
   expect(await saidOf(['shop-no-healthy-targets'], [])).toEqual([
     expect.objectContaining({
@@ -46,7 +46,7 @@ test('without the right to read alarms doctor reports that, and the application 
   cli.deny = () => false;
 });
 
-test('doctor reports a missing alarm with its key, and with the region where it does exist', async () => {
+test('doctor warns about a configured alarm that is missing in the standby', async () => {
   expect(await saidOf(['shop-no-healthy-targets', 'shop-slow', 'shop-errors'], ['shop-down'])).toEqual([
     {
       area: 'application shop',

@@ -49,7 +49,7 @@ async function listTroubles(home: Side, standby: Side) {
   return findings.flatMap(({ status, what, todo }) => (status === 'ok' ? [] : `${status} ${what}; ${todo}`));
 }
 
-test('doctor accepts clusters whose instances are named after them and whose maximum ACUs match or are unset', async () => {
+test('doctor accepts a matching pair of provisioned or serverless Aurora clusters', async () => {
   expect(await listTroubles({}, {})).toEqual([]);
   expect(await listTroubles({ acu: [0, 16] }, { acu: [0.5, 16] })).toEqual([]);
 });
@@ -73,6 +73,6 @@ test.each<[Side, Side, RegExp]>([
     { acu: [0, 128] },
     /^warn shop-usw2 is serverless with 0 to 128 ACU: it pauses .*; .*MinCapacity=0.5,MaxCapacity=128/,
   ],
-])('doctor reports one finding for home %j and standby %j', async (home, standby, found) => {
+])('doctor reports one Aurora finding for home %j and standby %j', async (home, standby, found) => {
   expect(await listTroubles(home, standby)).toEqual([expect.stringMatching(found)]);
 });

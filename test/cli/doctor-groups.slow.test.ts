@@ -21,7 +21,7 @@ const NOT_CHECKED = 'skipped: not checked: the user data and variables of its in
 const listTroubles = async (changed = app) =>
   (await runDoctor(changed)).flatMap(({ status, what }) => (status === 'ok' ? [] : `${status}: ${what}`));
 
-test('doctor finds what keeps an idle group from starting: quota, image and launch template', async () => {
+test('doctor reports a quota, AMI or launch template that blocks the standby’s Auto Scaling group', async () => {
   const { services, endpoint } = cli.world;
   expect(await listTroubles()).toEqual([NOT_CHECKED]);
   const groups = await endpoint.invoke(

@@ -7,7 +7,7 @@ import { evaluateSelfTests } from '../../cli/doctor/self-test.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { config } from '../core/fixture.ts';
 
-describe('a secret', () => {
+describe('findSecretProblem', () => {
   test.each<readonly ['signing' | 'botToken', string, RegExp]>([
     ['signing', '{"signing_secret": "x"}', /not one bare word/],
     ['signing', '', /not one bare word/],
@@ -29,7 +29,7 @@ describe('a secret', () => {
   });
 });
 
-describe('the self-test', () => {
+describe('evaluateSelfTests', () => {
   const NOW_MS = Date.parse('2026-11-21T12:00:00Z');
   const tested = (hours: number, outcome: 'succeeded' | 'failed'): Operation => {
     const at = new Date(NOW_MS - hours * 3_600_000).toISOString();

@@ -56,7 +56,7 @@ test.each([
   [true, 'bad'],
   [false, 'warn'],
 ])(
-  'with reserveConcurrency: %s, the readiness check of a new account is %s too',
+  'with `reserveConcurrency: %s`, readiness rates a Lambda concurrency limit of 10 as `%s`',
   async (reserveConcurrency, status) => {
     fakeAws({ GetAccountSettings: { AccountLimit: { ConcurrentExecutions: 10, UnreservedConcurrentExecutions: 10 } } });
     const context = { ...createContext(shop()), deployment: { ...config().deployment, reserveConcurrency } };

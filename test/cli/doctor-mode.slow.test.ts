@@ -3,7 +3,7 @@ import { runDoctor } from '../../cli/doctor/doctor.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { openCliWorld } from './world.ts';
 
-test('with mode: observe, no check fails, and doctor says to raise the mode in time', async () => {
+test('doctor advises raising `mode: observe` before an outage happens', async () => {
   const cli = await openCliWorld();
   onTestFinished(() => cli.close());
   Object.assign(process.env, cli.environment);

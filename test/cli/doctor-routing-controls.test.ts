@@ -33,25 +33,25 @@ async function found(answer: (region: string, control: string) => object | Error
 }
 const state = (control: string) => ({ RoutingControlState: control === controls.home ? 'On' : 'Off' });
 
-test('doctor passes if every cluster endpoint knows both routing controls', async () => {
+test('doctor passes if every ARC cluster endpoint returns both routing controls', async () => {
   const { calls, said } = await found((_, control) => state(control));
   expect(said).toEqual([]);
   expect(inputsOf(calls, 'GetRoutingControlState')).toHaveLength(2 * endpoints.length);
 });
 
-test('doctor reports an endpoint of another cluster, but not one in maintenance', async () => {
+test('doctor warns about an ARC endpoint that belongs to another cluster', async () => {
   const { said } = await found((region, control) =>
     region === 'us-west-2' ? silence() : region === 'eu-west-1' ? no('ResourceNotFoundException') : state(control),
   );
   expect(said).toEqual([expect.stringMatching(/^warn: \S+eu-west-1\S+ does not know the routing controls/)]);
 });
 
-test('doctor reports unresponsive endpoints if there are more than AWS maintenance explains', async () => {
+test('doctor warns if three of the five ARC endpoints do not respond', async () => {
   const { said } = await found((region, control) => (region.startsWith('us-') ? state(control) : silence()));
   expect(said).toEqual([expect.stringMatching(/^warn: 3 of 5 endpoints .*eu-west-1/)]);
 });
 
-test('users cannot be moved if no endpoint answers', async () => {
+test('doctor fails if no ARC cluster endpoint responds', async () => {
   for (const fault of [silence(), fails()]) {
     const { said, notWell } = await found(() => fault);
     expect(said).toEqual([expect.stringMatching(/^bad: no endpoint /)]);
@@ -59,7 +59,7 @@ test('users cannot be moved if no endpoint answers', async () => {
   }
 });
 
-test('a control that no endpoint knows is named, with its key', async () => {
+test('doctor names the muster.yaml key of a routing control that does not exist', async () => {
   const { said, notWell } = await found((_, control) =>
     control === controls.standby ? no('ResourceNotFoundException') : state(control),
   );
@@ -67,7 +67,7 @@ test('a control that no endpoint knows is named, with its key', async () => {
   expect(notWell[0]?.todo).toContain('traffic.controls.standby');
 });
 
-test('if reading routing controls is denied, doctor names the permission and reports no failure', async () => {
+test('doctor skips the routing control check if the caller lacks the permission', async () => {
   const { notWell } = await found(() => no('AccessDeniedException'));
   expect(notWell.map(({ status }) => status)).toEqual(['skipped']);
   expect(notWell[0]?.todo).toContain('route53-recovery-cluster:GetRoutingControlState');

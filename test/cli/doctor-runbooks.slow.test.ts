@@ -59,7 +59,7 @@ describe('the runbooks at home', () => {
     expect(await check()).toMatchObject([{ status: 'ok' }]);
   });
 
-  test('doctor warns if the optional stack is missing, or if listing the runbooks is denied', async () => {
+  test('doctor warns if it cannot list the runbook bucket in the home region', async () => {
     expect(await check('other')).toMatchObject([
       { status: 'warn', todo: expect.stringContaining('npx cdk deploy Home-us-east-1') },
     ]);

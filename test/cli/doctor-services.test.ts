@@ -24,18 +24,15 @@ const capacity = { min: 1, desired: 1, max: 2 };
 test.each([
   ['DAEMON', ['warn: ECS service shop/agent in us-east-1 is a DAEMON service']],
   ['REPLICA', []],
-])(
-  'doctor warns only about a home service that the fence cannot stop: scheduling strategy %s',
-  async (strategy, said) => {
-    const place = { cluster: 'shop', service: 'agent' };
-    const service = { kind: 'ecs', name: 'agent', worker: false, home: place, standby: place } as const;
-    const found = { status: 'ACTIVE', runningCount: 1, desiredCount: 1, schedulingStrategy: strategy };
-    const answers = { DescribeServices: { services: [found] }, DescribeScalableTargets: { ScalableTargets: [{}] } };
-    expect(await warned([{ ...service, active: capacity, idle: capacity }], answers)).toEqual(said);
-  },
-);
+])('doctor warns about a home ECS service only if it cannot be scaled to zero: %s', async (strategy, said) => {
+  const place = { cluster: 'shop', service: 'agent' };
+  const service = { kind: 'ecs', name: 'agent', worker: false, home: place, standby: place } as const;
+  const found = { status: 'ACTIVE', runningCount: 1, desiredCount: 1, schedulingStrategy: strategy };
+  const answers = { DescribeServices: { services: [found] }, DescribeScalableTargets: { ScalableTargets: [{}] } };
+  expect(await warned([{ ...service, active: capacity, idle: capacity }], answers)).toEqual(said);
+});
 
-test('doctor warns about suspended scaling processes in the standby’s group, but not in home’s', async () => {
+test('doctor warns about suspended processes only in the standby’s Auto Scaling group', async () => {
   const service = {
     kind: 'ec2',
     name: 'web',

@@ -18,7 +18,7 @@ beforeEach(() => {
 afterAll(() => cli.close());
 
 describe('Slack', () => {
-  test('doctor fails a token that Slack does not know', async () => {
+  test('doctor fails if Slack rejects the bot token', async () => {
     expect(await checkSlack(cli.config, createSlackCaller('xoxb-of-another-app'))).toEqual([
       expect.objectContaining({ status: 'bad', what: 'Slack refuses the bot token: invalid_auth' }),
     ]);
@@ -55,16 +55,16 @@ describe('Slack', () => {
       },
       /is read-only/,
     ],
-    ['it is another workspace', { teamId: 'T0ELSEWHERE' }, /of workspace T0ELSEWHERE/],
-    ['it is another app', { appId: 'A0OTHER' }, /the token is of A0OTHER/],
-  ])('doctor reports a problem if %s', async (_, change, what) => {
+    ['the token belongs to another workspace', { teamId: 'T0ELSEWHERE' }, /of workspace T0ELSEWHERE/],
+    ['the token belongs to another app', { appId: 'A0OTHER' }, /the token is of A0OTHER/],
+  ])('doctor fails the Slack check if %s', async (_, change, what) => {
     cli.world.slack.workspace.spec = { ...slack, ...change };
     const found = await checkSlack(cli.config, createSlackCaller(slack.botToken));
     const wrong = found.filter((each) => each.status === 'bad').map((each) => each.what);
     expect(wrong.join('\n')).toMatch(what);
   });
 
-  test('an app with the older manifest is a warning that names what it lacks', async () => {
+  test('doctor warns about the scopes that an older Slack app manifest lacks', async () => {
     const scopes = slack.scopes.filter((scope) => !/^(app_mentions|im):/.test(scope));
     cli.world.slack.workspace.spec = { ...slack, scopes };
     const found = await checkSlack(cli.config, createSlackCaller(slack.botToken));
@@ -73,7 +73,7 @@ describe('Slack', () => {
     ]);
   });
 
-  test('approvers may be of another workspace of the organisation, and not of another organisation', async () => {
+  test('doctor accepts an approver from another workspace only within the same Slack organisation', async () => {
     const users = slack.users.map((user) => (user.id === 'U0BO' ? { ...user, teamId: 'T0TWO' } : user));
     const trouble = async () =>
       (await checkSlack(cli.config, createSlackCaller(slack.botToken))).filter(({ status }) => status === 'bad');
@@ -83,14 +83,14 @@ describe('Slack', () => {
     expect(await trouble()).toMatchObject([{ what: expect.stringMatching(/U0BO is of another workspace$/) }]);
   });
 
-  test('an app that is installed in the whole organisation is recognised', async () => {
+  test('doctor accepts a Slack app that is installed organisation-wide', async () => {
     cli.world.slack.workspace.spec = { ...slack, organisation: { id: 'E0SEA', name: 'Sea', hasApp: true } };
     const found = await checkSlack(cli.config, createSlackCaller(slack.botToken));
     expect(found.filter(({ status }) => status !== 'ok')).toEqual([]);
     expect(found.map(({ what }) => what)).toContain('it is the app A0MUSTER1');
   });
 
-  test('a separate channel of the self-test is checked as well', async () => {
+  test('doctor fails if Muster is not a member of the self-test channel', async () => {
     const incident = { id: 'C0INCIDENT', name: 'incident', kind: 'public' as const, members: [slack.botUserId] };
     const quiet = { id: 'C0QUIET', name: 'quiet', kind: 'public' as const, members: ['U0ANA'] };
     cli.world.slack.workspace.spec = { ...slack, channels: [incident, quiet] };
@@ -125,7 +125,7 @@ describe('Slack', () => {
     );
   });
 
-  test('doctor reports unknown, not a bad token, if Slack has an internal error', async () => {
+  test('doctor reports unknown if Slack returns an internal error', async () => {
     const fetched = vi
       .spyOn(globalThis, 'fetch')
       .mockResolvedValue(Response.json({ ok: false, error: 'internal_error' }));
@@ -134,7 +134,7 @@ describe('Slack', () => {
     expect(findings).toMatchObject([{ status: 'unknown' }]);
   });
 
-  test('doctor does not pass the Slack check if Slack does not respond', async () => {
+  test('doctor reports unknown if Slack does not respond', async () => {
     const found = await checkSlack(cli.config, createSlackCaller(slack.botToken, 'http://127.0.0.1:9/api'));
     expect(found).toEqual([expect.objectContaining({ area: 'Slack', status: 'unknown' })]);
   });

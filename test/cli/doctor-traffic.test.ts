@@ -55,8 +55,8 @@ async function looked(answers: Readonly<Record<string, Answer>> = {}, app: Appli
 }
 const records = (...ResourceRecordSets: object[]) => looked({ ListResourceRecordSets: { ResourceRecordSets } });
 
-describe('the failover pair of the strategy stop', () => {
-  test('passes as the Stop stack creates it', async () => {
+describe('failover records of the `stop` strategy', () => {
+  test('doctor accepts the failover records that the `Stop` stack creates', async () => {
     const { found, ok, calls } = await looked();
     expect([found, ok]).toEqual([[], 4]);
     expect(inputsOf(calls, 'ListResourceRecordSets')).toEqual([
@@ -103,21 +103,21 @@ describe('the failover pair of the strategy stop', () => {
       [{ ...primary, HealthCheckId: 'other' }, secondary],
       /PRIMARY does not use the health check/,
     ],
-    ['SECONDARY has one', [primary, { ...secondary, HealthCheckId: CHECK }], /SECONDARY has a health check/],
+    ['SECONDARY has a health check', [primary, { ...secondary, HealthCheckId: CHECK }], /SECONDARY has a health check/],
     ['there is no SECONDARY', [primary], /SECONDARY does not lead/],
     [
       'there is one simple record',
       [{ ...primary, Failover: undefined, HealthCheckId: undefined }],
       /PRIMARY does not lead.*SECONDARY does not lead/,
     ],
-    ['there is nothing', [], /shop\.example\.com has no A record in Z0SHOPEXAMPLE/],
-    ['there is another name alone', [{ ...primary, Name: 'shops.example.com.' }], /has no A record/],
-    ['there is another type alone', [{ ...primary, Type: 'TXT' }], /has no A record/],
-  ])('fails the check if %s', async (_, sets, what) => {
+    ['the zone is empty', [], /shop\.example\.com has no A record in Z0SHOPEXAMPLE/],
+    ['only another name has a record', [{ ...primary, Name: 'shops.example.com.' }], /has no A record/],
+    ['the name has only a TXT record', [{ ...primary, Type: 'TXT' }], /has no A record/],
+  ])('doctor rejects the failover records if %s', async (_, sets, what) => {
     const { found } = await records(...sets);
     expect(found).toEqual([expect.stringMatching(new RegExp(`^bad: .*${what.source}`))]);
   });
-  test('has its AAAA records checked too, if there are any', async () => {
+  test('doctor rejects an AAAA failover record that points to the wrong target', async () => {
     const six = { ...primary, Type: 'AAAA', AliasTarget: alias('other') };
     expect((await records(primary, secondary, six)).found).toEqual([
       expect.stringMatching(/^bad: shop\.example\.com \(AAAA\): PRIMARY does not lead/),
@@ -128,14 +128,14 @@ describe('the failover pair of the strategy stop', () => {
 
 describe('the health check', () => {
   test.each<[string, Answer, RegExp]>([
-    [
-      'is not inverted: writing the flag would move no user',
-      health({ Inverted: false }),
-      /^bad: the health check .* is not inverted$/,
-    ],
+    ['is not inverted', health({ Inverted: false }), /^bad: the health check .* is not inverted$/],
     ['does not say that it is inverted', health({ Inverted: undefined }), /^bad: .* is not inverted$/],
     ['is empty', {}, /^unknown: the answer of route53:GetHealthCheck .* lacks/],
-    ['asks more rarely than muster.yaml says', health({ RequestInterval: 30 }), /^warn: .*asks every 30 s, not 10: /],
+    [
+      'has a longer interval than muster.yaml says',
+      health({ RequestInterval: 30 }),
+      /^warn: .*asks every 30 s, not 10: /,
+    ],
     ['fails later than muster.yaml says', health({ FailureThreshold: 5 }), /^warn: .*has the threshold 5, not 3: /],
     ['is not there', no('NoSuchHealthCheck'), /^bad: .*health check/],
   ])('doctor reports a health check that %s', async (_, answer, what) => {
@@ -143,14 +143,14 @@ describe('the health check', () => {
   });
 });
 
-test('a disabled health check gets one verdict from doctor and from readiness', async () => {
+test('doctor and readiness give the same warning for a disabled health check', async () => {
   const { found } = await looked({ GetHealthCheck: health({ Disabled: true }) });
   const what = `the health check ${CHECK} is disabled, so users stay in the standby`;
   expect(found).toEqual([`warn: ${what}`]);
   expect(await getReadinessCheck('health-check').run(createContext(shop()))).toMatchObject([{ verdict: 'warn', what }]);
 });
 
-describe('the flag’s bucket', () => {
+describe('the S3 flag’s bucket', () => {
   test.each<[string, Readonly<Record<string, Answer>>, RegExp]>([
     [
       'is in another region',
@@ -158,13 +158,13 @@ describe('the flag’s bucket', () => {
       /^bad: the bucket muster-flag-usw2 is in us-east-1, not in us-west-2$/,
     ],
     ['keeps no versions', { GetBucketVersioning: {} }, /^warn: .*keeps no versions$/],
-    ['has suspended them', { GetBucketVersioning: { Status: 'Suspended' } }, /^warn: .*keeps no versions$/],
+    ['has versioning suspended', { GetBucketVersioning: { Status: 'Suspended' } }, /^warn: .*keeps no versions$/],
     [
       'is not there',
       { HeadBucket: Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } }) },
       /^bad: there is no flag bucket muster-flag-usw2/,
     ],
-  ])('doctor reports a flag bucket that %s', async (_, answers, what) => {
+  ])('doctor reports an S3 flag bucket that %s', async (_, answers, what) => {
     expect((await looked(answers)).found).toEqual([expect.stringMatching(what)]);
   });
 });
@@ -180,7 +180,7 @@ test.each(['ListResourceRecordSets', 'GetHealthCheck', 'HeadBucket'])(
   },
 );
 
-describe('the record of the strategy record', () => {
+describe('DNS records of the `record` strategy', () => {
   const { blog } = config().applications;
   const set = (change: object) => ({
     Name: 'blog.example.com.',
@@ -216,10 +216,10 @@ describe('the record of the strategy record', () => {
       { Type: 'CNAME', AliasTarget: undefined, ResourceRecords: [{ Value: 'blog-use2.elb.us-east-2.amazonaws.com' }] },
       [],
     ],
-  ])('doctor evaluates a record that %s', async (_, change, expected) => {
+  ])('doctor checks a DNS record that %s', async (_, change, expected) => {
     expect((await judged(blog, set(change))).found).toEqual(expected.map((what) => expect.stringMatching(what)));
   });
-  test('doctor ignores the prefix dualstack. when it compares load balancer names', async () => {
+  test('doctor ignores the `dualstack.` prefix when it compares load balancer names', async () => {
     const read = parseConfig(YAML.replaceAll('target: blog', 'target: dualstack.blog'));
     const app = read.ok ? read.value.config.applications['blog'] : undefined;
     for (const name of ['', 'dualstack.']) {

@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => cli.close());
 
-test('doctor checks the applications of a draft without Slack ids, and then lists the keys to fill in', async () => {
+test('doctor checks the applications of a draft muster.yaml that has no Slack ids yet', async () => {
   const file = join(cli.folder, 'draft.yaml');
   const draft = cli.yaml
     .replace(/^( {2}(?:team_id|app_id|channel):).*/gm, '$1 # FILL IN: the id')
@@ -29,7 +29,7 @@ test('doctor checks the applications of a draft without Slack ids, and then list
   expect(verdict.notChecked.join()).toContain('the health endpoint');
 });
 
-test('doctor shows what the watch has seen of the standby', async () => {
+test('doctor reports that monitoring saw the standby’s health endpoint fail', async () => {
   const placement = { ...placementOf({ standby: 'failing' }), at: new Date().toISOString() };
   await recordPlacement(openLedger(STANDBY, 'muster-ledger', 'alias/muster-ledger'), 'shop', placement, false);
   const { findings } = await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster');

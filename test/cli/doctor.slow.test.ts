@@ -46,8 +46,8 @@ const examined = (change: (yaml: string) => string = (yaml) => yaml, prefix = 'm
 const notWell = ({ findings }: DoctorReport): readonly DoctorFinding[] =>
   findings.filter((each) => each.status === 'bad' || each.status === 'unknown');
 
-describe('when all is well', () => {
-  test('every check passes, doctor changes nothing, and it names the next step', async () => {
+describe('a healthy deployment', () => {
+  test('doctor reports a healthy deployment as ready, using only read calls', async () => {
     const before = cli.world.calls.length;
     const report = await examined();
     expect(notWell(report)).toEqual([]);
@@ -68,7 +68,7 @@ describe('when all is well', () => {
     expect(new Set(calls.map((call) => call.region))).toEqual(new Set(['us-east-1', 'us-east-2', 'us-west-2']));
   });
 
-  test('before the first self-test the next step is to run it', async () => {
+  test('doctor suggests running the self-test if none has run yet', async () => {
     const { findings } = await examined();
     const found = findings.filter(({ area }) => area === 'self-test');
     expect(found).toEqual([
@@ -76,7 +76,7 @@ describe('when all is well', () => {
     ]);
   });
 
-  test('the output has a status symbol on each line, and never shows a secret', async () => {
+  test('doctor’s text output contains neither Slack secret', async () => {
     await writeFile(join(cli.folder, 'muster.yaml'), cli.yaml);
     const { out, status } = await cli.muster(['doctor']);
     expect(status).toBe(0);
@@ -117,7 +117,7 @@ describe('a schedule that must work in one region only', () => {
       ].join('\n'),
     );
 
-  test('passes only if it uses the role that muster.yaml names', async () => {
+  test('doctor fails a schedule whose IAM role differs from the one in muster.yaml', async () => {
     await schedule('us-east-1', 'ENABLED');
     await schedule('us-west-2', 'DISABLED');
     const well = await examined(worker);
@@ -136,7 +136,7 @@ describe('a schedule that must work in one region only', () => {
 });
 
 describe('the configuration', () => {
-  test('a wrong key is reported with its line, and doctor makes no calls', async () => {
+  test('doctor reports an invalid muster.yaml value with its line, without calling AWS', async () => {
     const before = cli.world.calls.length;
     const report = await examined((yaml) => yaml.replace('home: us-east-1', 'home: mars'));
     expect(report.ready).toBe(false);
@@ -186,7 +186,7 @@ describe('the configuration', () => {
       expect(wrong).toEqual(['shop', 'blog'].map((app) => `${app}.example.com has no AAAA record in Z0SHOPEXAMPLE`));
     });
 
-    test('doctor warns about AAAA records that muster.yaml does not declare, and checks their targets', async () => {
+    test('doctor warns about AAAA records that muster.yaml does not declare', async () => {
       const change = async (Action: 'CREATE' | 'DELETE') => {
         // Route 53 takes five requests a second, and what was examined last has used them.
         await setTimeout(1_100);
@@ -242,7 +242,7 @@ describe('the configuration', () => {
 });
 
 describe('the secrets', () => {
-  test('doctor reports placeholder secrets, and suggests muster manifest with the request URL', async () => {
+  test('doctor explains how to replace Slack secrets that are still placeholders', async () => {
     await store('signing', 'PlaceholderPlaceholder012345678901234567');
     await store('botToken', 'PlaceholderPlaceholder012345678901234567');
     const report = await examined();
@@ -257,8 +257,8 @@ describe('the secrets', () => {
   });
 });
 
-describe('with ReadOnlyAccess', () => {
-  test('secrets, Slack and the ledger are skipped, and doctor asks for no right to read them', async () => {
+describe('a caller with ReadOnlyAccess', () => {
+  test('doctor skips the secret, Slack and self-test checks for a read-only caller', async () => {
     cli.deny = ({ action }) => action === 'GetSecretValue' || action === 'Query';
     const report = await examined();
     expect(report.ready).toBe(true);
@@ -267,7 +267,7 @@ describe('with ReadOnlyAccess', () => {
     expect(JSON.stringify(report)).not.toContain('GetSecretValue');
   });
 
-  test('a pull request’s muster.yaml may differ from the deployment, but its resources must exist', async () => {
+  test('doctor --before-deploy accepts a changed muster.yaml as long as its resources exist', async () => {
     const check = (yaml: string) => runDoctor(parseConfig(yaml), 'muster.yaml', 'muster', true);
     const calls = cli.world.calls.length;
     expect((await check(cli.yaml.replace(/app_id: \w+/, 'app_id: A0ANOTHER'))).ready).toBe(true);
@@ -276,7 +276,7 @@ describe('with ReadOnlyAccess', () => {
   });
 });
 
-describe('a bucket whose rule copies one prefix', () => {
+describe('S3 replication rules', () => {
   const withBucket = (more: string) => (yaml: string) =>
     yaml.replace(/^ {2}shop:\n/m, `$&    data: [{ kind: s3-bucket, home: files-a, standby: files-b${more} }]\n`);
   beforeAll(() => {
@@ -285,7 +285,7 @@ describe('a bucket whose rule copies one prefix', () => {
     s3.seedBucket({ name: 'files-b', region: 'us-west-2', replication: copyTo('files-a') });
   });
 
-  test('is reported, unless muster.yaml says that only this prefix matters', async () => {
+  test('doctor reports a replication rule limited to a prefix that muster.yaml does not declare', async () => {
     expect(notWell(await examined(withBucket('')))).toMatchObject([
       { what: 'replication of files-a: only objects under thumbnails/ are copied to files-b' },
     ]);
@@ -293,8 +293,8 @@ describe('a bucket whose rule copies one prefix', () => {
   });
 });
 
-describe('AWS', () => {
-  test('a readiness check that the caller may not run is skipped, and does not prevent READY', async () => {
+describe('AWS access', () => {
+  test('doctor skips the image check and reports READY if ECR reads are denied', async () => {
     cli.deny = ({ service }) => service === 'ecr';
     const report = await examined();
     expect(report.ready).toBe(true);
@@ -303,7 +303,7 @@ describe('AWS', () => {
     expect(report.findings.map(({ what }) => what).join()).not.toMatch(/that pass: [^.]*\bimages\b/);
   });
 
-  test('an unreadable part is unknown, names the missing action, and prevents READY', async () => {
+  test('doctor names the missing permission if it cannot read the home database', async () => {
     cli.deny = ({ service, region }) => service === 'rds' && region === 'us-east-1';
     const report = await examined();
     expect(notWell(report)).toEqual([
@@ -334,7 +334,7 @@ describe('AWS', () => {
 });
 
 describe('the deployment', () => {
-  test('a missing deployment is one finding, with the commands that deploy it', async () => {
+  test('doctor prints the deploy commands if Muster is not deployed', async () => {
     const report = await examined(undefined, 'other');
     expect(report.ready).toBe(false);
     expect(notWell(report)).toEqual([
@@ -374,7 +374,7 @@ describe('the deployment', () => {
     );
   });
 
-  test('doctor finds a deployment that is in the home region by mistake, or is incomplete', async () => {
+  test('doctor reports Muster functions that were deployed to the home region by mistake', async () => {
     const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
     const { lambda } = cli.world;

@@ -112,7 +112,7 @@ function sure<T>(found: SearchResult<T> | undefined): T {
   return found.value;
 }
 
-test('two applications get each their own services and database', () => {
+test('discover assigns each of two applications its own services and database', () => {
   const drafts = draftApplications(inventory(['shop', 'blog']));
   expect(drafts.map((each) => each.name)).toEqual(['shop', 'blog']);
   for (const each of drafts) {
@@ -122,7 +122,7 @@ test('two applications get each their own services and database', () => {
   }
 });
 
-describe('several names', () => {
+describe('an application with several DNS records', () => {
   const [record] = inventory(['shop']).records.items;
   if (record === undefined) throw new Error('shop has a record');
   const check = { id: 'hc', host: 'flag', path: '/f', interval_s: 10, failureThreshold: 3, isInverted: true };
@@ -133,7 +133,7 @@ describe('several names', () => {
   const draftOf = (records: readonly AliasOrCname[], more: Partial<Inventory> = {}): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { records: toCompleteListing(records), ...more })));
 
-  test('names that point to one load balancer are one application, with the shortest name first', () => {
+  test('discover drafts one application for DNS names that point to the same load balancer', () => {
     const draft = draftOf([{ ...record, name: 'www.shop.example.com' }, record]);
     expect(draft.traffic).toMatchObject({
       record: { value: 'shop.example.com' },
@@ -142,7 +142,7 @@ describe('several names', () => {
     expect(draft.services.items).toHaveLength(1);
   });
 
-  test('the strategy stop is drafted only for a failover pair behind the flag’s inverted health check', () => {
+  test('discover drafts the `stop` strategy only for failover records with an inverted health check', () => {
     const found = (change: object, records = pair) =>
       draftOf(records, { healthChecks: toCompleteListing([{ ...check, ...change }]) }).traffic.strategyDraft;
     expect(found({})).toMatchObject({ strategy: 'stop', flagCheck: { id: 'hc' } });
@@ -151,13 +151,13 @@ describe('several names', () => {
     expect(found({}, pair.slice(0, 1))).toEqual({ strategy: 'record' });
   });
 
-  test('a failover pair whose health check was not read gets the strategy record and a note', () => {
+  test('discover drafts the `record` strategy if it cannot read the failover records’ health check', () => {
     const { traffic, notes } = draftOf(pair, { healthChecks: toPartialListing([]) });
     expect(traffic.strategyDraft).toEqual({ strategy: 'record' });
     expect(notes.join()).toContain('the health check hc of shop.example.com was not read');
   });
 
-  test('a name with several record sets gets a note that a promote changes those that point home', () => {
+  test('discover notes which record sets a promote changes if a name has several', () => {
     const notes = (found: readonly AliasOrCname[]) => draftOf(found).notes.join();
     expect(notes(pair.map((each) => ({ ...each, healthCheckId: undefined })))).toContain(
       'shop.example.com has several record sets: a promote changes those that lead to us-east-1',
@@ -165,7 +165,7 @@ describe('several names', () => {
     expect(notes([record])).not.toContain('record sets');
   });
 
-  test('apex and www with separate health checks are one application, with a note that www is not moved', () => {
+  test('discover notes that `www` is not moved if it has its own health check', () => {
     const www = pair.map((each) => ({
       ...each,
       name: 'www.shop.example.com',
@@ -176,7 +176,7 @@ describe('several names', () => {
     expect(draft.notes.join()).toMatch(/www\.shop\.example\.com leads to the same load balancer.*not moved/);
   });
 
-  test('a record in a private zone is ignored, and the zone id is left to fill in if that zone was not read', () => {
+  test('discover prefers the public hosted zone to a private zone with the same record', () => {
     const inside = { ...record, zoneId: 'Z1' };
     const zones = [...inventory([]).zones.items, { id: 'Z1', name: 'example.com', isPrivate: true }];
     expect(sure(draftOf([inside, record], { zones: toCompleteListing(zones) }).traffic?.zoneId)).toBe('Z0');
@@ -184,7 +184,7 @@ describe('several names', () => {
   });
 });
 
-test('services in the cluster of the front service belong to it, unless they are behind another load balancer', () => {
+test('discover includes an ECS cluster’s other services unless they are behind another load balancer', () => {
   const others = [service('shop', 'worker'), service('shop', 'other', ['tg/us-east-1/other'])];
   const both = (name: string): RegionInventory => {
     const at = region(name, ['shop']);
@@ -199,20 +199,20 @@ describe('a service without a counterpart', () => {
   const draftOf = (services: Listing<EcsService>): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { standby: region('us-west-2', ['shop'], { services }) })));
 
-  test('is omitted with a note if the standby is known to have no services', () => {
+  test('discover omits a home service, with a note, if the standby has no services', () => {
     const draft = draftOf(toCompleteListing([]));
     expect(draft.services.items).toEqual([]);
     expect(draft.notes.join('\n')).toContain('shop/web is in home only');
   });
 
-  test('is left to fill in if the standby has services under other names, with the likeliest first', () => {
+  test('discover lists candidates if no standby service matches a home service by name', () => {
     const draft = draftOf(toCompleteListing([service('oregon', 'cron'), service('oregon', 'web')]));
     const candidates = ['oregon/web', 'oregon/cron'];
     expect(draft.services.items[0]?.resources.standby).toEqual({ kind: 'not seen', candidates });
     expect(draft.notes).toEqual([]);
   });
 
-  test('is left to fill in if two home services match the same standby service', () => {
+  test('discover leaves a placeholder if two home services match the same standby service', () => {
     const named = ['web-use1', 'web-us-east-1'].map((name) => service('shop', name));
     const home = region('us-east-1', [], { services: toCompleteListing(named) });
     const standby = region('us-west-2', [], { services: toCompleteListing([service('shop', 'web-usw2')]) });
@@ -223,7 +223,7 @@ describe('a service without a counterpart', () => {
   });
 });
 
-test('a DAEMON service is noted and not scaled', () => {
+test('discover omits a DAEMON service from the draft and adds a note', () => {
   const agent = { ...service('shop', 'agent'), isDaemon: true };
   const both = (name: string): RegionInventory => {
     const at = region(name, ['shop']);
@@ -239,7 +239,7 @@ describe('scaling bounds', () => {
     only(draftApplications(inventory(['shop'], { home: region('us-east-1', ['shop'], more) })));
   const target = { cluster: 'shop', service: 'web', min: 1, max: 9, suspendedProcesses: [] };
 
-  test('come from the scaling target, or from the desired count if there is none, and are otherwise left to fill in', () => {
+  test('discover takes scaling bounds from the scalable target, or else from the desired count', () => {
     const active = (scalingTargets: RegionInventory['scalingTargets']) =>
       draftOf({ scalingTargets }).services.items[0]?.active;
     expect(sure(active(toPartialListing([target])))).toEqual({ min: 1, desired: 2, max: 9 });
@@ -247,7 +247,7 @@ describe('scaling bounds', () => {
     expect(active(toPartialListing([]))).toMatchObject({ kind: 'not seen' });
   });
 
-  test('get a note if scaling is suspended or a scheduled action changes them', () => {
+  test('discover notes suspended scaling and scheduled scaling actions', () => {
     const notes = draftOf({
       scalingTargets: toCompleteListing([{ ...target, suspendedProcesses: ['DynamicScalingOutSuspended'] }]),
       scheduledActions: toCompleteListing([{ name: 'evening', targetName: 'shop/web' }]),
@@ -266,7 +266,7 @@ describe('the database', () => {
     ['home', 'unmovedResources'],
     ['standby', 'databaseClusters'],
     ['standby', 'unmovedResources'],
-  ] as const)('is not called absent if the list %s.%s could not be read', (side, list) => {
+  ] as const)('discover does not draft the database as absent if the listing %s.%s is incomplete', (side, list) => {
     const unread = { ...inventory(['shop'])[side], [list]: toPartialListing([]) };
     expect(databaseOf(toCompleteListing([]), { [side]: unread }).kind).toBe('not seen');
   });
@@ -278,24 +278,24 @@ describe('the database', () => {
     expect(only(draftApplications(merged)).database.kind).toBe('absent');
   });
 
-  test('a database with an ambiguous name is left to fill in, with the candidates', () => {
+  test('discover lists candidate databases if none matches the application’s name', () => {
     const globalClusters = toCompleteListing([global('alpha'), global('beta')]);
     for (const each of draftApplications(inventory(['shop', 'blog'], { globalClusters })))
       expect(each.database).toEqual({ kind: 'not seen', candidates: ['alpha', 'beta'] });
   });
 
-  test('the only database is assigned to the only application', () => {
+  test('discover assigns the only database to the only application, whatever its name', () => {
     expect(sure(databaseOf(toCompleteListing([global('alpha')])))).toMatchObject({
       globalCluster: 'alpha',
       home: { value: 'alpha-a' },
     });
   });
 
-  test('a global cluster whose engine is not Aurora is ignored', () => {
+  test('discover ignores a global cluster whose engine is not Aurora', () => {
     expect(databaseOf(toCompleteListing([{ ...global('shop'), engine: 'docdb' }]))).toEqual({ kind: 'absent' });
   });
 
-  test('clusters are offered as candidates if the global cluster’s members were not read', () => {
+  test('discover lists candidate clusters if it cannot read the global cluster’s members', () => {
     const databaseClusters = toPartialListing([member('orders')]);
     const home = region('us-east-1', ['shop'], { databaseClusters });
     const empty = { ...global('shop'), memberArns: toPartialListing([]), writerArn: undefined };
@@ -308,7 +308,7 @@ describe('the database', () => {
     });
   });
 
-  test('custom names of home’s instances are written into the draft', () => {
+  test('discover writes custom database instance names to `homeInstances`', () => {
     const databaseClusters = toCompleteListing([
       { ...member('shop-a'), instanceIds: ['shop-a-1', 'shopstack-writer1a2b'] },
     ]);
@@ -334,7 +334,7 @@ describe('the database', () => {
   });
 });
 
-test('an EC2 group behind the load balancer is a service of kind ec2', () => {
+test('discover drafts an Auto Scaling group behind the load balancer as an `ec2` service', () => {
   const group = (name: string, arn: string) =>
     toCompleteListing([{ name, min: 1, desired: 2, max: 4, targetGroupArns: [arn], suspendedProcesses: ['Launch'] }]);
   const services = toCompleteListing<EcsService>([]);
@@ -381,7 +381,7 @@ describe('incomplete listings', () => {
   });
 });
 
-test('the draft lists a region that this version does not know under newRegions', () => {
+test('discover adds a region that Muster does not know to `newRegions`', () => {
   const written = (standby: string) => {
     const pair = { home: 'us-east-1', standby };
     const found = inventory([]);
@@ -392,7 +392,7 @@ test('the draft lists a region that this version does not know under newRegions'
   expect(written('eu-north-1')).not.toContain('newRegions');
 });
 
-test('no application is drafted from only a job cluster at home and a global cluster', () => {
+test('discover drafts no application for a batch service that runs only at home', () => {
   const home = region('us-east-1', [], { services: toCompleteListing([service('batch', 'import')]) });
   expect(draftApplications(inventory([], { home, globalClusters: toCompleteListing([global('reports')]) }))).toEqual(
     [],

@@ -17,7 +17,7 @@ test.each<[what: string, kind: 'tf' | 'tfvars', text: string, literals: readonly
   ['an escaped template', 'tfvars', `y = "$${OPEN_TEMPLATE}"\nx = "a"\n`, ['"a"']],
   ['a heredoc', 'tfvars', 'y = <<-END\r\nx = "old"\r\n/* {\r\n  END\r\nx = "a"\r\n', ['"a"']],
   ['the sign of a heredoc in a comment', 'tfvars', '# y = <<END\nx = "a"\n', ['"a"']],
-])('reads HCL with %s', (_, kind, text, literals) => {
+])('findAssignments parses HCL with %s', (_, kind, text, literals) => {
   expect(
     findAssignments(text, kind, ['x']).map(({ startOffset, endOffset }) => text.slice(startOffset, endOffset)),
   ).toEqual(literals);

@@ -52,8 +52,8 @@ const FILES = {
   'node_modules/x/terraform.tfvars': 'active_region = "us-west-2"\n',
 };
 
-describe('the patch', () => {
-  test.each(['infra', '.'])('applies with git apply from %s, and leaves no drift', async (at) => {
+describe('the patch of muster drift', () => {
+  test.each(['infra', '.'])('muster drift prints a patch that `git apply` accepts in the folder "%s"', async (at) => {
     await write(FILES);
     const git = (args: readonly string[], input?: string): string =>
       execFileSync('git', args, { cwd: join(folder, at), encoding: 'utf8', ...(input === undefined ? {} : { input }) });
@@ -67,7 +67,7 @@ describe('the patch', () => {
     );
     expect(await drift([join(folder, at), '--active', HOME])).toEqual({ status: 0, out: '', err: '' });
   });
-  test('changes only effective values, and skips overridden defaults, nested keys and tools’ files', async () => {
+  test('muster drift patches only the variable values that take effect', async () => {
     await write(FILES);
     const { out } = await drift();
     expect(out.match(/^diff --git a\/\S+/gm)).toEqual([
@@ -79,7 +79,7 @@ describe('the patch', () => {
     expect(out.match(/^\+[^+].*$/gm)).toHaveLength(4);
     expect(out).toContain('+{"active_region":"us-east-1","nested":{"active_region":"us-west-2"}}\n\\ No newline');
   });
-  test('reports a value that belongs to neither region, and does not change it', async () => {
+  test('muster drift reports a value of neither region without patching it', async () => {
     await write({ 'terraform.tfvars': 'active_region = "eu-west-1"\n' });
     const { status, out, err } = await drift();
     expect([status, out]).toEqual([1, '']);
@@ -104,17 +104,17 @@ describe('the active region', () => {
   }
   const PATCHED = { status: 1, out: expect.stringContaining('+active_region = "us-east-1"') };
 
-  test('is the one that DNS shows', async () => {
+  test('muster drift takes the active region from DNS', async () => {
     expect(await driftWithRouting('weighted')).toMatchObject(PATCHED);
   });
-  test.each(['latency', 'geolocation'])('must be named with %s records', async (routing) => {
+  test.each(['latency', 'geolocation'])('muster drift requires --active with %s records', async (routing) => {
     const refused = { status: 2, out: '', err: expect.stringMatching(/answer by location.*--active REGION/) };
     expect(await driftWithRouting(routing)).toEqual(refused);
     expect(await driftWithRouting(routing, ['--active', HOME])).toMatchObject(PATCHED);
   });
 });
 
-describe('bad input gets an error in one sentence', () => {
+describe('invalid input', () => {
   test.each([
     [['--active', HOME], 'name the folder'],
     [['nowhere', '--active', HOME], 'nowhere is no folder'],
@@ -127,7 +127,7 @@ describe('bad input gets an error in one sentence', () => {
     expect([status, out]).toEqual([2, '']);
     expect(err).toContain(said);
   });
-  test('muster drift does not pass a folder that lacks the variable', async () => {
+  test('muster drift exits with 2 if no file in the folder sets the variable', async () => {
     await write({ 'terraform.tfvars': 'name = "shop"\n' });
     expect(await drift()).toMatchObject({ status: 2, err: expect.stringContaining('gives a value to active_region') });
   });

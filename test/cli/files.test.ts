@@ -19,7 +19,7 @@ function writeTooMuch(file: string): void {
   expect(() => execFileSync('bash', ['-c', command, process.execPath, code], { stdio: 'pipe' })).toThrow(/EFBIG/);
 }
 
-test('on a full disk, a write keeps the old file intact and leaves no new file', async () => {
+test('writeWholeFile keeps the old file intact if the disk is full', async () => {
   const old = join(folder, 'muster.yaml');
   await writeFile(old, 'version: 1\n');
   writeTooMuch(old);
@@ -28,7 +28,7 @@ test('on a full disk, a write keeps the old file intact and leaves no new file',
   expect(await readFile(old, 'utf8')).toBe('version: 1\n');
 });
 
-test('writeWholeFile writes through a symlink, and replaces an existing file only if allowed', async () => {
+test('writeWholeFile replaces a symlink’s target only if overwriting is allowed', async () => {
   const [file, link] = [join(folder, 'shared.yaml'), join(folder, 'muster.yaml')];
   await writeFile(file, 'old');
   await symlink(file, link);

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { InitQuestions } from '../../cli/init-questions.ts';
 import { CANCELLED_EXIT_STATUS } from '../../cli/prompt.ts';
 
-test('Ctrl-C while init reads the account prints the command that keeps the answers', async () => {
+test('on Ctrl-C, init prints a command that resumes with the answers given so far', async () => {
   onTestFinished(() => void vi.restoreAllMocks());
   vi.spyOn(process, 'stdin', 'get').mockReturnValue({ isRaw: true, setRawMode: vi.fn() } as never);
   const [error, exit] = [vi.spyOn(console, 'error').mockReturnValue(), vi.spyOn(process, 'exit').mockReturnThis()];

@@ -25,8 +25,8 @@ const written = async (file: string) => {
   return result.value.config;
 };
 
-describe('with flags, for scripts', () => {
-  test('init writes the value of --mode, and says that doctor tells when to raise it', async () => {
+describe('non-interactive init', () => {
+  test('init writes the value of --mode to muster.yaml', async () => {
     const args = ['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'drill.yaml', '--mode'];
     expect(await cli.muster([...args, 'watch'])).toMatchObject({ status: 2 });
     const said = await cli.muster([...args, 'drill']);
@@ -61,7 +61,7 @@ describe('with flags, for scripts', () => {
     ]);
   });
 
-  test('never overwrites a file without --force', async () => {
+  test('init does not overwrite an existing file without --force', async () => {
     await writeFile(join(cli.folder, 'mine.yaml'), 'mine\n');
     const said = await cli.muster(['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'mine.yaml']);
     expect(said.status).toBe(2);
@@ -72,14 +72,14 @@ describe('with flags, for scripts', () => {
   test.each([
     ['no standby', ['--home', 'us-east-1', ...PEOPLE], /--standby is missing/],
     ['a caller who is no approver', [...REGIONS, ...PEOPLE, '--me', 'Chen'], /--me 'Chen' .* one of ana, jose/],
-    ['an address that is none', [...REGIONS, ...PEOPLE, '--email', 'ops'], /--email 'ops': write an e-mail address/],
+    ['an invalid e-mail address', [...REGIONS, ...PEOPLE, '--email', 'ops'], /--email 'ops': write an e-mail address/],
     ["a channel's name without a token", [...REGIONS, ...PEOPLE, '--channel', 'incident'], /later by muster setup/],
     [
-      'a team that is none',
+      'an invalid workspace id',
       [...REGIONS, '--team', 'muster', '--channel', 'C0INCIDENT', ...PEOPLE],
       /--team 'muster': write the workspace's id/,
     ],
-    ['an endpoint that is none', [...REGIONS, ...PEOPLE, '--writes-through', 'both'], /'cluster' or 'global'/],
+    ['an invalid --writes-through', [...REGIONS, ...PEOPLE, '--writes-through', 'both'], /'cluster' or 'global'/],
     ['one approver', [...REGIONS, ...SLACK, '--approver', 'Ana:U0ANA'], /needed 2 times/],
     [
       'an account of two people',
@@ -100,12 +100,12 @@ describe('with flags, for scripts', () => {
   });
 });
 
-describe('without any Slack id', () => {
+describe('init without Slack ids', () => {
   const NAMES = ['--approver', 'Ana Souza', '--approver', 'Bo Larsen', '--approver', 'Chen Wei'];
   const init = (out: string, more: readonly string[] = [], environment = {}) =>
     cli.muster(['init', ...REGIONS, ...NAMES, '--out', out, ...more], environment);
 
-  test('init writes placeholders that doctor reports, plus paging, the caller’s identity and a drill that passes', async () => {
+  test('init writes placeholders for missing Slack ids, and doctor reports them', async () => {
     const ana = { AWS_ACCESS_KEY_ID: 'ana', AWS_SECRET_ACCESS_KEY: 'any' };
     const said = await init('open.yaml', ['--me', 'Ana', '--email', 'ops@example.com'], ana);
     expect(said).toMatchObject({ status: 0 });
@@ -157,7 +157,7 @@ describe('without any Slack id', () => {
     expect((await written('session.yaml')).people['ana']?.aws).toBeUndefined();
   });
 
-  test('init does not propose a test name that already has a record of any type', async () => {
+  test('init does not propose a drill record whose DNS name is already in use', async () => {
     const ResourceRecordSet = {
       Name: 'muster-test.shop.example.com',
       Type: 'TXT',
@@ -208,7 +208,7 @@ async function answered(
 }
 
 describe('interactive init', () => {
-  test('asks again after an invalid answer, and accepts an empty line if the Slack app does not exist yet', async () => {
+  test('init repeats a question after an invalid answer', async () => {
     const out = join(cli.folder, 'asked.yaml');
     const answers = [
       ...['us-esat-1', 'us-east-1', 'us-east-1', 'us-west-2', 'T0MUSTER1', '#incident', 'C0INCIDENT', ''],
@@ -230,7 +230,7 @@ describe('interactive init', () => {
     expect(config.applications['shop']?.database).toMatchObject({ writesThrough: 'global' });
   });
 
-  test('asks for no further id once the workspace is left out, and asks which approver is signed in', async () => {
+  test('init asks for no other Slack id if the workspace question is skipped', async () => {
     const out = join(cli.folder, 'names.yaml');
     vi.stubEnv('AWS_ACCESS_KEY_ID', 'ana');
     vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'any');
@@ -243,7 +243,7 @@ describe('interactive init', () => {
     expect((await written('names.yaml')).people['ana']?.aws).toEqual(['arn:aws:iam::111122223333:user/ana']);
   });
 
-  test('reads workspace and channel from one Slack URL, and writes no file if the user quits', async () => {
+  test('init reads the workspace and channel ids from one pasted Slack URL', async () => {
     const out = join(cli.folder, 'left.yaml');
     const left = await answered([...REGIONS, '--out', out], ['https://app.slack.com/client/T0MUSTER1/C0INCIDENT']);
     expect(left.status).toBe(130);
@@ -253,7 +253,7 @@ describe('interactive init', () => {
     await expect(readFile(out)).rejects.toThrow('ENOENT');
   });
 
-  test('checks the sign-in before the first question', async () => {
+  test('init checks the AWS credentials before its first question', async () => {
     vi.stubEnv('AWS_ACCESS_KEY_ID', 'ASIAUNKNOWN');
     vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'any');
     vi.stubEnv('AWS_SESSION_TOKEN', 'any');
@@ -261,7 +261,7 @@ describe('interactive init', () => {
     expect(result).toMatchObject({ status: 1, asked: '', errors: expect.stringContaining('What to do') });
   });
 
-  test('overwrites an existing file only after confirmation', async () => {
+  test('init overwrites an existing file only after confirmation', async () => {
     const out = join(cli.folder, 'kept.yaml');
     const args = [...REGIONS, ...SLACK, ...PEOPLE, '--app', 'A0MUSTER1', '--out', out];
     await writeFile(out, 'kept\n');

@@ -91,8 +91,8 @@ async function said(...args: readonly string[]): Promise<{ readonly status: numb
   return { status, out: lines.join('\n') };
 }
 
-describe('a ledger as Muster wrote it', () => {
-  test('passes ledger verify, which changes nothing', async () => {
+describe('an intact ledger', () => {
+  test('ledger verify accepts an intact operation without writing anything', async () => {
     const id = await operation();
     const before = cli.world.calls.length;
     const { status, out } = await said('verify', id);
@@ -103,7 +103,7 @@ describe('a ledger as Muster wrote it', () => {
     expect(calls.filter(({ action }) => !READS.test(action) && action !== 'VerifyMac')).toEqual([]);
   });
 
-  test('is verified completely if the command names no operation', async () => {
+  test('ledger verify checks the whole ledger if no operation is named', async () => {
     await operation();
     // Streams of an application are no operation's.
     const shape = { cluster: {}, instances: [], left: [] };
@@ -120,7 +120,7 @@ describe('a ledger as Muster wrote it', () => {
   });
 });
 
-describe('an export', () => {
+describe('muster ledger export', () => {
   /** Returns the lines for a program, and those for people. */
   async function exported(...args: readonly string[]) {
     const told: string[] = [];
@@ -130,7 +130,7 @@ describe('an export', () => {
     return { status, events: out === '' ? [] : out.split('\n').map((line) => JSON.parse(line)), told: told.join('\n') };
   }
 
-  test('has one line for each event, and omits task tokens', async () => {
+  test('ledger export prints one line per event, with task tokens redacted', async () => {
     const id = await operation();
     const waiting = { round: 1, token: 'AAAA-secret' };
     await put(ledger.op(id), { type: 'approval-waiting', by: 'step:request-approval', data: waiting });
@@ -145,7 +145,7 @@ describe('an export', () => {
     expect(JSON.stringify(events)).not.toMatch(new RegExp(`secret|${NONCE}`));
   });
 
-  test('starts at --since, and reports omitted events of another region', async () => {
+  test('ledger export reports how many events of another region it omitted', async () => {
     const body = JSON.stringify({ v: 1 });
     const item = { stream: { S: 'op#eu-west-1#x' }, seq: { N: '1' }, at: { S: '9999' }, body: { S: body } };
     await table('PutItem', { Item: item });
@@ -157,22 +157,25 @@ describe('an export', () => {
     );
   });
 
-  test.each(['yesterday', '2026-02-30', '2026-12-01T25:00Z', ''])('rejects %j as a date for --since', async (typed) => {
-    const { status, told } = await exported('--since', typed);
-    expect([status, told]).toEqual([2, expect.stringContaining(`'${typed}' is no date: write it like 2026-12-01`)]);
-  });
+  test.each(['yesterday', '2026-02-30', '2026-12-01T25:00Z', ''])(
+    'ledger export rejects %j as a date for --since',
+    async (typed) => {
+      const { status, told } = await exported('--since', typed);
+      expect([status, told]).toEqual([2, expect.stringContaining(`'${typed}' is no date: write it like 2026-12-01`)]);
+    },
+  );
 
-  test('fails with NOT EXPORTED if reading the table is denied', async () => {
+  test('ledger export fails with NOT EXPORTED if reading the table is denied', async () => {
     cli.deny = ({ action }) => action === 'Scan';
     const { status, told } = await exported();
     expect([status, told]).toEqual([1, expect.stringMatching(/^NOT EXPORTED.*AccessDenied/)]);
   });
 });
 
-describe('each fault is named, and the exit status is 1', () => {
+describe('ledger verification failures', () => {
   test.each<[string, (id: string) => Promise<unknown>, RegExp]>([
     [
-      'a text that was changed',
+      'a modified event body',
       async (id) => {
         const [, record] = await ledger.read(ledger.op(id));
         const body = record?.body.replace('home is gone', 'home is fine') ?? '';
@@ -182,7 +185,7 @@ describe('each fault is named, and the exit status is 1', () => {
       /op#\S+: event 2 was not signed with Muster's key/,
     ],
     [
-      'a label beside the text that was changed',
+      'a modified timestamp attribute',
       (id) =>
         table('UpdateItem', {
           ...key(ledger.vote(id), 1),
@@ -195,11 +198,7 @@ describe('each fault is named, and the exit status is 1', () => {
     ['an event cut out', (id) => remove(ledger.op(id), 3), /op#\S+: event 3 is missing/],
     ['the end of the operation cut off', (id) => remove(ledger.op(id), 6), /op#\S+: its end is missing, up to event 6/],
     ['the votes cut off', (id) => remove(ledger.vote(id), 1), /vote#\S+: event 1, the newest when round 1 was decided/],
-    [
-      'the point of no return taken out',
-      (id) => remove(ledger.abort(id), 1),
-      /abort#\S+: the point of no return before/,
-    ],
+    ['a deleted `no-return` event', (id) => remove(ledger.abort(id), 1), /abort#\S+: the point of no return before/],
     [
       'a vote that was written without the key',
       async (id) => {
@@ -213,7 +212,7 @@ describe('each fault is named, and the exit status is 1', () => {
       /vote#\S+: event 2 was not signed with Muster's key/,
     ],
     [
-      'all of it but the lock',
+      'the deletion of all events of an operation',
       async (id) => {
         for (const seq of [1, 2, 3, 4, 5, 6]) await remove(ledger.op(id), seq);
       },
@@ -229,7 +228,7 @@ describe('each fault is named, and the exit status is 1', () => {
     expect(status).toBe(1);
   });
 
-  test('a table from before the first release is reported as NOT CHECKED, not as tampered with', async () => {
+  test('ledger verify reports NOT CHECKED for events from before the first release', async () => {
     const id = 'promote-shop-20251120-2314-0001';
     const event = { at: 'then', by: 'ana', data: {}, id: 'x', prev: '', seq: 1, type: 'operation-drafted', v: 1 };
     const body = JSON.stringify(Object.fromEntries(Object.entries({ ...event, stream: ledger.op(id) }).toSorted()));
@@ -242,7 +241,7 @@ describe('each fault is named, and the exit status is 1', () => {
     expect(status).toBe(1);
   });
 
-  test('ledger verify also finds every fault when no operation is named', async () => {
+  test('ledger verify finds every fault in the table if no operation is named', async () => {
     const { status, out } = await said('verify');
     expect(out.match(/✗/g)).toHaveLength(9);
     expect(status).toBe(1);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fitToTerminal } from '../../cli/live-view.ts';
 
-test('the live view never fills more than the terminal: its last line stays, and long lines end in an ellipsis', () => {
+test('the live view is truncated to the terminal’s width and height', () => {
   const lines = [...Array.from({ length: 60 }, (_, at) => `${at} ${'x'.repeat(200)}`), 'AWS calls 12'];
   const shown = fitToTerminal(lines, 80, 24);
   expect(shown).toHaveLength(23);

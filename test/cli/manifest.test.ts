@@ -24,7 +24,7 @@ interface Manifest {
   readonly settings: { readonly interactivity: { readonly request_url: string } };
 }
 
-test('YAML and JSON are the same manifest, with the URL for commands and for buttons', async () => {
+test('muster manifest prints the same Slack manifest as YAML and as JSON', async () => {
   const cli = await openCliWorld();
   try {
     const yaml = await cli.muster(['manifest', '--url', url]);
@@ -95,11 +95,11 @@ describe('manifest options', () => {
     ['a command of 33 characters', { command: `/${'d'.repeat(32)}` }],
     ['a name of 36 characters', { name: 'm'.repeat(36) }],
     ['no name', { name: ' ' }],
-  ])('rejects a value that Slack would reject: %s', (_, change) => {
+  ])('buildManifest rejects a value that Slack would reject: %s', (_, change) => {
     expect(() => buildManifest({ ...options, ...change })).toThrow(UsageError);
   });
 
-  test('accepts values of Slack’s maximum length', () => {
+  test('buildManifest accepts a command and a name of Slack’s maximum length', () => {
     expect(buildManifest({ url, command: `/${'d'.repeat(31)}`, name: 'm'.repeat(35) })).toBeDefined();
   });
 });

@@ -23,7 +23,7 @@ const pairWith = (checks: readonly HealthCheck[], primary: string, secondary?: s
     toCompleteListing(checks),
   );
 
-test('discover finds the flag’s check and homeCheckId among the children of a calculated health check', () => {
+test('discover finds the S3 flag’s health check inside a calculated health check', () => {
   const found = (children: string[], healthThreshold = children.length) =>
     pairWith(
       [
@@ -61,7 +61,7 @@ const linesOf = (mover: StrategyDraft, controlClusters: readonly ArcCluster[] = 
   return renderTraffic({ ...traffic, home: target, standby: target, hasIpv6Alias: false }, PAIR, found).join('\n');
 };
 
-test('discover drafts routing controls, and adds their endpoints if a source names the cluster', () => {
+test('discover drafts the `arc` strategy for records that use routing controls', () => {
   const mover = pairWith(CONTROLLED, 'home1', 'standby1');
   const text = linesOf(mover);
   expect(text).toContain('strategy: arc');
@@ -73,7 +73,7 @@ test('discover drafts routing controls, and adds their endpoints if a source nam
   expect(linesOf(mover, [{ ...cluster, controlPanelArns: [] }])).toMatch(/endpoints: # FILL IN: .*there are: https/);
 });
 
-test('the standby’s routing control is left to fill in, with candidates, if its record set uses none', () => {
+test('discover lists candidate routing controls if the standby’s record uses none', () => {
   expect(linesOf(pairWith(CONTROLLED, 'home1'))).toMatch(
     /standby: # FILL IN: the ARN of the routing control .*there are: .*standby1/,
   );

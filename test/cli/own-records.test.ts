@@ -29,11 +29,11 @@ test.each([
   ['record: "*.other.example"', 'verify.healthUrl'],
   ['record: "a.*.desk.example"', 'traffic.record'],
   ['record: app.desk.example\n      routing: multivalue', 'traffic.routing'],
-])('the traffic setting %s is refused', (lines, key) => {
+])('parseConfig rejects the traffic setting %s', (lines, key) => {
   expect(parseWith(lines)).toMatchObject({ ok: false, failure: [{ key: `applications.app.${key}` }] });
 });
 
-test('a plan refuses to move a region’s own DNS name, but accepts a name that was already moved by hand', () => {
+test('a plan refuses to move a region-specific DNS name', () => {
   const findFault = (other: string) =>
     getTrafficRules(getApp(`record: app-primary.desk.example\n      names: [${other}]`).traffic).findMoveBlocker(
       [set('app-primary.desk.example', HOME), set(other, STANDBY)].map(summarizeRecordSet),
@@ -42,7 +42,7 @@ test('a plan refuses to move a region’s own DNS name, but accepts a name that 
   expect(findFault('www.desk.example')).toBeUndefined();
 });
 
-test('a wildcard record is matched in Route 53’s escaped form, and resolved through the health endpoint’s host', () => {
+test('a wildcard record is matched against Route 53’s escaped name', () => {
   const app = getApp('record: "*.desk.example"\n      names: ["*.shop.desk.example"]');
   expect(isUserFacingSet(set('\\052.desk.example.', HOME), app.traffic.record)).toBe(true);
   expect(escapeRecordName(app.traffic.record)).toBe('\\052.desk.example');

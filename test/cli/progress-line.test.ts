@@ -15,7 +15,7 @@ function draw(isTTY: boolean): readonly (string | undefined)[] {
     .map((line) => line.split('\r\x1b[K').at(-1));
 }
 
-test('progress stays in the last line of a terminal, and within its width', () => {
+test('the progress line stays at the bottom of the terminal and fits its width', () => {
   expect(draw(true)).toEqual(['a result', 'a failure', '2 of 3 runs']);
 });
 
@@ -23,7 +23,7 @@ test('piped output has the results and no progress line', () => {
   expect(draw(false)).toEqual(['a result', '']);
 });
 
-test('a search estimates its end once it has played some runs', () => {
+test('the explorer’s progress line estimates the remaining time after enough runs', () => {
   expect(formatSearchProgress({ total: 50, played: 2, failed: 0 }, 9)).toBe('2 of 50 runs played, 0 failed');
   expect(formatSearchProgress({ total: 50, played: 10, failed: 1 }, 40)).toMatch(/1 failed, about 3 min.* left$/);
 });

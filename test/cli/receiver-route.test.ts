@@ -10,7 +10,7 @@ function checkWith(answer: (request: Request) => Promise<Response>): ReturnType<
 }
 afterEach(() => vi.unstubAllGlobals());
 
-test('doctor recognises the receiver behind API Gateway by its refusal', async () => {
+test('doctor passes the API Gateway route if Muster’s Slack receiver rejects the test request', async () => {
   const receive = createReceiverHandler({ variables: {}, getNow_ms: Date.now });
   const finding = await checkWith(async ({ method, headers, body }) => {
     const answer = await receive({ requestContext: { http: { method } }, headers, body }, {});
@@ -26,7 +26,7 @@ test.each([401, 404, 429, 500])('doctor fails if API Gateway itself answers %i',
   });
 });
 
-test('doctor leaves the route unchecked from a network that blocks it', async () => {
+test('doctor skips the API Gateway route check if the caller’s network blocks it', async () => {
   expect((await checkWith(() => Promise.reject(new Error('timeout')))).status).toBe('skipped');
   expect((await checkWith(async () => new Response('', { status: 403 }))).status).toBe('skipped');
 });

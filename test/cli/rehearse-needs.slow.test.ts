@@ -6,7 +6,7 @@ import { planned } from '../core/fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-test('the example needs RDS, ECS and DynamoDB in the standby, and nothing at home', async () => {
+test('rehearse needs finds that the example’s promote depends on no service in the home region', async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   expect(await rehearseNeedsCommand(['--json'])).toBe(0);
   const { rows } = JSON.parse(log.mock.calls[0]?.[0]) as Needs;
@@ -19,7 +19,7 @@ test('the example needs RDS, ECS and DynamoDB in the standby, and nothing at hom
   expect(rows.find(({ service, needed }) => service === 'rds' && needed)?.steps).toContain('promote-database');
 }, 300_000);
 
-test('an unknown application is a usage error', async () => {
+test('rehearse needs rejects an unknown application and suggests the nearest name', async () => {
   const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   expect(await rehearseNeedsCommand(['--app', 'shp'])).toBe(2);
   expect(error.mock.calls.join()).toContain("did you mean 'shop'");
@@ -29,7 +29,7 @@ test.each([
   ['record', 'route-53', true],
   ['record', 'rds', false],
   ['stop', 'route-53', false],
-])('a plan with the strategy %s names %s in us-east-1: %s', (strategy, service, isNamed) => {
+])('isNamedInPlan for the `%s` strategy and %s in us-east-1 returns %s', (strategy, service, isNamed) => {
   const { plan } = planned('lost');
   const operation = { plan: { ...plan, traffic: { ...plan.traffic, strategy } } } as Operation;
   expect(isNamedInPlan({ service, region: 'us-east-1' }, { operation })).toBe(isNamed);

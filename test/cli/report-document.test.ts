@@ -40,19 +40,19 @@ afterEach(() => {
 
 const ask = (...args: readonly string[]): Promise<number> => remoteCommand('report', [ID, ...args, ...WHERE]);
 
-test('--html writes the report to a file and prints the path', async () => {
+test('muster report --html writes the report to a file and prints the path', async () => {
   const file = join(folder, 'report.html');
   expect(await ask('--html', file)).toBe(0);
   expect(readFileSync(file, 'utf8')).toMatch(/^<!doctype html>[\s\S]*REAL promote of shop/i);
   expect([out, err]).toEqual([[], [`The report is in ${file}: open it in a browser.`]]);
 });
 
-test('--markdown prints the report', async () => {
+test('muster report --markdown prints the report to stdout', async () => {
   expect(await ask('--markdown')).toBe(0);
   expect(out.join('\n')).toMatch(/^# .*REAL promote of shop/);
 });
 
-test('an existing file is overwritten only with --force', async () => {
+test('muster report overwrites an existing file only with --force', async () => {
   const file = join(folder, 'report.html');
   writeFileSync(file, 'mine');
   expect(await ask('--html', file)).toBe(2);
@@ -77,16 +77,16 @@ test('a report from another Muster version is refused, with advice to install th
 
 test.each<readonly [string, readonly string[], string]>([
   ['a folder that is not there', ['--html', '/no/such/report.html'], 'there is no folder /no/such; make it'],
-  ['no name', ['--html', ''], '--html is empty'],
-  ['two forms at once', ['--markdown', '--json'], 'choose one of --html, --markdown and --json'],
+  ['an empty file name', ['--html', ''], '--html is empty'],
+  ['two output formats', ['--markdown', '--json'], 'choose one of --html, --markdown and --json'],
   ['--force without a file', ['--force'], '--force overwrites the file of --html'],
-])('%s is rejected in one sentence before any request is sent', async (_, args, why) => {
+])('muster report rejects %s before it sends a request', async (_, args, why) => {
   expect(await ask(...args)).toBe(2);
   expect(err.join().split('\n')[0]).toContain(why);
   expect(fetched).not.toHaveBeenCalled();
 });
 
-test('other commands reject the report’s output options', async () => {
+test('muster status rejects the output options of muster report', async () => {
   expect(await remoteCommand('status', ['--markdown', ...WHERE])).toBe(2);
   expect(err.join()).toContain('are options of `muster report`');
 });

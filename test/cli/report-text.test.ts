@@ -46,7 +46,7 @@ const RESULT: RehearsalResult = {
   violations: [],
 };
 
-test('the report of a rehearsal says in its first line that it is simulated, and never that it is real', () => {
+test('the text report of muster rehearse is labelled SIMULATED and never REAL', () => {
   const [first, ...rest] = formatRehearsalReport(RESULT).split('\n');
   expect(first).toBe('SIMULATED: promote of shop, scenario home-region-lost, seed 1: SUCCEEDED');
   expect(rest).toContain('  DONE in 5 min 24 s: SIMULATED promote of shop from us-east-1 to us-west-2.');
@@ -54,13 +54,13 @@ test('the report of a rehearsal says in its first line that it is simulated, and
   expect(rest).toContain('  Muster     Users could not write for at least 5 min. No write was lost.');
 });
 
-test('a rehearsal’s JSON report never says REAL, and stays valid JSON', () => {
+test('the JSON report of muster rehearse never says REAL', () => {
   const printed = asSimulated(JSON.stringify(RESULT));
   expect(printed).not.toContain('REAL');
   expect(JSON.parse(printed)).toMatchObject({ operation: RESULT.operation, outcome: 'succeeded' });
 });
 
-test('the report of a run names each broken rule, even if the run succeeded', () => {
+test('the report of muster rehearse lists violated invariants although the operation succeeded', () => {
   expect(formatRehearsalReport(RESULT)).toContain('Rules of every run: all held');
   const broken = formatRehearsalReport({
     ...RESULT,

@@ -21,7 +21,7 @@ const answerAt = (home: string, standby: string, cdn: string): Answers => ({
   'dig.shop.example.com': CDN_ADDRESS,
 });
 
-describe('while home’s RDS is silent, promote-dr.sh', () => {
+describe('promote-dr.sh with an unresponsive RDS API at home', () => {
   const usersAtHome = { 'describe-db-clusters.us-east-1': SILENT, 'dig.origin.example.com': '198.51.100.1' };
   test.each<readonly [string, Answers, string]>([
     ['stays if the CDN serves users', answerAt(DROP, DROP, 'echo 200'), 'DO NOT MOVE: users are served from us-east-1'],
@@ -30,13 +30,17 @@ describe('while home’s RDS is silent, promote-dr.sh', () => {
     ['stays if an allow-list answers 403', answerAt('echo 403', 'echo 403', 'echo 403'), 'but it answers 403'],
     ['moves if only home answers 403', answerAt('echo 403', 'echo 200', 'echo 403'), 'BY FORCE'],
     ['stays if home’s targets are healthy', answerAt(DROP, DROP, DROP), 'but its targets are healthy'],
-    ['moves if they are not seen', { ...answerAt(DROP, DROP, DROP), 'describe-target-health': SILENT }, 'BY FORCE'],
-  ])('%s', (_, answers, expected) => {
+    [
+      'moves if home’s target health is unreadable',
+      { ...answerAt(DROP, DROP, DROP), 'describe-target-health': SILENT },
+      'BY FORCE',
+    ],
+  ])('when home’s RDS API times out, promote-dr.sh %s', (_, answers, expected) => {
     expect(play('promote-dr.sh', [], 'no', { ...usersAtHome, ...answers }, BEHIND_CDN).said).toContain(expected);
   });
 });
 
-describe('after a move, promote-dr.sh', () => {
+describe('verification in promote-dr.sh', () => {
   const moved = {
     'describe-global-clusters': `available\tNone\t${STANDBY}\t${HOME}\tpending-resync`,
     'get-health-check': 'True\tFalse',
@@ -47,13 +51,13 @@ describe('after a move, promote-dr.sh', () => {
   test.each<readonly [string, Answers, number, string]>([
     ['verifies through the CDN', answerAt(DROP, DROP, 'echo 200'), 0, 'a write was taken'],
     [
-      'says what an allow-list hides',
+      'lists the checks that an allow-list blocked',
       answerAt(DROP, DROP, 'echo 403'),
       0,
       'NOT CHECKED: the health endpoint and a write',
     ],
     ['fails if only the standby refuses', answerAt('echo 200', 'echo 403', 'echo 403'), 1, 'not served well'],
-  ])('%s', (_, answers, code, text) => {
+  ])('after a move, promote-dr.sh %s', (_, answers, code, text) => {
     expect(finish(answers, BEHIND_CDN)).toMatchObject({ code, said: expect.stringContaining(text) });
   });
 
@@ -65,21 +69,24 @@ case "$*" in
   *) echo 200 ;;
 esac`;
 
-  test('sends verify.headers through standard input, and to the CDN only with the write', () => {
+  test('promote-dr.sh passes the secret verify.headers to curl through standard input', () => {
     const { said, calls } = finish({ 'curl.sh': demandHeader, 'get-secret-value': '{"X-Hush":"hush"}' }, WITH_HEADERS);
     expect(said).toContain('a write was taken');
     expect(calls).toContain('get-secret-value us-west-2');
     expect(said + calls).not.toMatch(/hush/i);
   });
 
-  test.each(['!AccessDeniedException', 'X-Hush: hush'])('ends without the write if the secret gives %s', (secret) => {
-    const { code, said } = finish({ 'curl.sh': demandHeader, 'get-secret-value': secret }, WITH_HEADERS);
-    expect([code, said]).toEqual([0, expect.stringMatching(/shop\/headers cannot be used.*NOT CHECKED: a write/s)]);
-    expect(said).not.toMatch(/hush/i);
-  });
+  test.each(['!AccessDeniedException', 'X-Hush: hush'])(
+    'promote-dr.sh skips the test write if reading the headers secret returns %s',
+    (secret) => {
+      const { code, said } = finish({ 'curl.sh': demandHeader, 'get-secret-value': secret }, WITH_HEADERS);
+      expect([code, said]).toEqual([0, expect.stringMatching(/shop\/headers cannot be used.*NOT CHECKED: a write/s)]);
+      expect(said).not.toMatch(/hush/i);
+    },
+  );
 });
 
-describe('the scripts’ parser of the secret', () => {
+describe('parse_headers in the runbook scripts', () => {
   const parse = (text: string) =>
     spawnSync('bash', ['--norc', '-c', `${SECRET_HEADERS_BASH}\nparse_headers "$1"`, 'bash', text], {
       env: {
@@ -90,17 +97,17 @@ describe('the scripts’ parser of the secret', () => {
       encoding: 'utf8',
     });
 
-  test('reads escapes as JSON does', () => {
+  test('parse_headers decodes escape sequences like JSON.parse', () => {
     const text = `{\r\n "A": ${String.raw`"a\"b\\n\/\u0026\\u0041 %s $HOME,}"`},\n"B" : "c" }\n`;
     expect(parse(text)).toMatchObject({ status: 0, stdout: `A: ${JSON.parse(text).A}\nB: c\n` });
   });
 
-  test('reads a file from Windows as the functions do', () => {
+  test('parse_headers accepts a byte order mark and CRLF line ends', () => {
     const text = '\uFEFF{\r\n"a": "b"\r\n}\r\n';
     expect([parse(text).stdout, parseSecretHeaders(text)]).toEqual(['a: b\n', { ok: true, value: { a: 'b' } }]);
   });
 
-  test.each(UNUSABLE_SECRETS)('refuses a secret if %s', (_, text) => {
+  test.each(UNUSABLE_SECRETS)('parse_headers rejects a secret if %s', (_, text) => {
     expect(parse(text)).toMatchObject({ status: 1, stderr: '' });
   });
 });

@@ -6,14 +6,14 @@ import { type Answers, config, HOME, play, SILENT, STANDBY, shop } from './runbo
 describe('promote-dr.sh', () => {
   const lost = { 'describe-db-clusters.us-east-1': SILENT, 'describe-services.us-east-1': SILENT };
 
-  test('proposes a switchover if home’s database responds, and changes nothing without confirmation', () => {
+  test('promote-dr.sh proposes a switchover if home’s database responds', () => {
     const { code, said, changes } = play('promote-dr.sh', [], 'yes', {});
     expect([code, said]).toEqual([1, expect.stringContaining('A SWITCHOVER of shop from us-east-1 to us-west-2')]);
     expect(said).toContain('shop was not typed, so this was not done');
     expect(changes).toEqual([]);
   });
 
-  test('proposes a failover if home does not respond to two checks, and asks the user to type the region', () => {
+  test('promote-dr.sh proposes a forced failover if home does not respond', () => {
     const { code, said, changes } = play('promote-dr.sh', [], 'shop', lost);
     expect([code, said]).toEqual([1, expect.stringContaining('BY FORCE. What was not copied from us-east-1 is lost')]);
     expect(changes).toEqual([]);
@@ -24,7 +24,7 @@ describe('promote-dr.sh', () => {
     ['exit 28', 'BY FORCE'],
     ['echo 403', 'No write is confirmed'],
     ['echo 200', 'users are served from us-east-1'],
-  ])('tries a write if RDS does not respond and the health endpoint passes: %s', (answer, expected) => {
+  ])('promote-dr.sh decides by a test write if the RDS API times out: %s', (answer, expected) => {
     const curl = `case "$*" in *POST*) ${answer} ;; *) echo 200 ;; esac`;
     expect(play('promote-dr.sh', [], 'shop', { ...lost, 'curl.sh': curl }).said).toContain(expected);
   });
@@ -32,7 +32,7 @@ describe('promote-dr.sh', () => {
   test.each([
     [200, 'Add capacity in us-west-2'],
     [503, 'BY FORCE'],
-  ])('tries a write if home fails and DNS already points to the standby: HTTP %i', (status, expected) => {
+  ])('promote-dr.sh decides by a test write if DNS already points to the standby: HTTP %i', (status, expected) => {
     const curl = `case "$*" in *use1*) echo 503 ;; *POST*) echo ${status} ;; *) echo 200 ;; esac`;
     expect(play('promote-dr.sh', [], 'shop', { ...lost, 'curl.sh': curl }).said).toContain(expected);
   });
@@ -53,7 +53,7 @@ describe('promote-dr.sh', () => {
     ],
     ['the caller is not signed in', [], { 'get-caller-identity': '!The SSO session has expired' }, 'sign in again'],
     [
-      'Muster is at work',
+      'a Muster operation is running',
       [],
       { 'list-executions': 'arn:aws:states:us-west-2:111122223333:execution:muster-promote:promote-shop-1' },
       'Muster itself is at work',
@@ -71,16 +71,19 @@ describe('promote-dr.sh', () => {
       'wait until it is connected',
     ],
     ['home would be fenced while it is the writer', ['fence'], {}, 'what runs in us-east-1 may be what serves users'],
-  ] satisfies readonly (readonly [string, string[], Answers, string])[])('stops if %s', (_, args, answers, words) => {
-    const { code, said, changes } = play('promote-dr.sh', args, 'us-west-2', answers);
-    expect([code, said]).toEqual([1, expect.stringContaining(words)]);
-    expect(changes).toEqual([]);
-  });
+  ] satisfies readonly (readonly [string, string[], Answers, string])[])(
+    'promote-dr.sh changes nothing if %s',
+    (_, args, answers, words) => {
+      const { code, said, changes } = play('promote-dr.sh', args, 'us-west-2', answers);
+      expect([code, said]).toEqual([1, expect.stringContaining(words)]);
+      expect(changes).toEqual([]);
+    },
+  );
 
   test.each([
     ['detach', 'tagged as STALE'],
     ['fence', 'may be what serves users'],
-  ])('refuses to %s for a standby that is tagged as stale', (action, words) => {
+  ])('promote-dr.sh refuses to %s if the standby is tagged as stale', (action, words) => {
     const { code, said, changes } = play('promote-dr.sh', [action], 'us-west-2', {
       'describe-db-clusters.us-west-2': `${STANDBY}\tavailable\tshop-usw2.example\taurora-mysql\tshop-usw2-1\t${HOME}`,
       'describe-global-clusters': `available\tNone\t${HOME}\tNone\tNone`,
@@ -88,7 +91,7 @@ describe('promote-dr.sh', () => {
     expect([code, said, changes]).toEqual([1, expect.stringContaining(words), []]);
   });
 
-  test('fences a reachable home, calls the failover once, and says what to do if the writer does not move', () => {
+  test('promote-dr.sh stops a reachable home’s services before it calls the failover', () => {
     const { code, said, changes } = play('promote-dr.sh', ['failover'], 'us-west-2', {});
     expect(code).toBe(1);
     expect(said).toMatch(/AWS gave the move up|has not moved/);
@@ -106,13 +109,13 @@ describe('promote-dr.sh', () => {
   test.each([
     ['still runs', shop],
     ['runs nothing that muster.yaml names', { ...shop, services: [] }],
-  ])('asks once more before a detach that leaves two writers, where home %s', (_, app) => {
+  ])('promote-dr.sh warns of two writers before a detach if home %s', (_, app) => {
     const { said, changes } = play('promote-dr.sh', ['detach'], 'us-west-2', {}, app);
     expect(said).toContain('TWO REGIONS MAY WRITE');
     expect(changes).not.toContain('remove-from-global-cluster us-west-2');
   });
 
-  test('skips the database call if the writer has already moved', () => {
+  test('promote-dr.sh skips the database call if the writer has already moved', () => {
     const there = { 'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone` };
     const { code, said, changes } = play('promote-dr.sh', [], 'us-west-2', { ...there, ...lost });
     expect([code, said]).toEqual([1, expect.stringContaining('only what remains is done')]);
@@ -120,7 +123,7 @@ describe('promote-dr.sh', () => {
     expect(changes).toContain('put-object us-west-2');
   });
 
-  test('does not scale a DAEMON service, and tells the user to stop it at home', () => {
+  test('promote-dr.sh reports a DAEMON service instead of scaling it', () => {
     const there = { 'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone` };
     const daemons = { 'describe-services': '2\t2\tACTIVE\tDAEMON' };
     const { said, changes, calls } = play('promote-dr.sh', [], 'us-west-2', { ...there, ...daemons });
@@ -129,7 +132,7 @@ describe('promote-dr.sh', () => {
     expect(changes).toContain('put-object us-west-2');
   });
 
-  test('keeps home’s capacity after a switchover', () => {
+  test('promote-dr.sh keeps home’s capacity after a switchover', () => {
     const there = { 'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone\tconnected` };
     const { said, changes } = play('promote-dr.sh', [], 'shop', there);
     expect(said).toContain('A SWITCHOVER of shop');
@@ -137,7 +140,7 @@ describe('promote-dr.sh', () => {
     expect(changes.filter((one) => one.endsWith('us-east-1') && !one.startsWith('update-health-check'))).toEqual([]);
   });
 
-  test('stops home between the switchover and the users, where only one region may write to a table', () => {
+  test('promote-dr.sh stops home before it moves users if a table has `writes: one-region`', () => {
     const app: ApplicationConfig = {
       ...shop,
       data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' }],
@@ -152,7 +155,7 @@ describe('promote-dr.sh', () => {
     expect(changes.indexOf('put-object us-west-2')).toBeGreaterThan(stopped);
   });
 
-  describe('where only one region may write to a table, and muster.yaml names nothing to stop', () => {
+  describe('a `one-region` table without configured services', () => {
     const app: ApplicationConfig = {
       ...shop,
       services: [],
@@ -161,14 +164,14 @@ describe('promote-dr.sh', () => {
     };
     const there = { 'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone\tconnected` };
 
-    test('asks people to stop the writers, and moves no users without their answer', () => {
+    test('promote-dr.sh moves no users until the operator confirms that table writes have stopped', () => {
       const { code, said, changes } = play('promote-dr.sh', [], 'shop', there, app);
       expect([code, said]).toEqual([1, expect.stringContaining('STOP BY HAND everything that writes to carts there')]);
       expect(said).toContain('us-east-1 was not typed, so this was not done');
       expect(changes).toEqual([]);
     });
 
-    test('waits for the last writes after the answer, then moves users', () => {
+    test('promote-dr.sh waits for a table’s last writes to replicate before it moves users', () => {
       const { said, changes, calls } = play('promote-dr.sh', [], 'shop\nus-east-1', there, app);
       expect(said).toContain('waits 11 s: then the last writes are copied');
       expect(calls).toContain('Name=TableName,Value=carts');
@@ -176,15 +179,15 @@ describe('promote-dr.sh', () => {
     });
 
     test.each([
-      ['asks nothing of a lost home', '000', 'BY FORCE'],
-      ['plans to stop a home that answers', '503', 'A SWITCHOVER'],
-    ])('without a database, %s', (_, curl, words) => {
+      ['proposes a forced move if home is lost', '000', 'BY FORCE'],
+      ['proposes a switchover if home responds', '503', 'A SWITCHOVER'],
+    ])('without a database, promote-dr.sh %s', (_, curl, words) => {
       const { said, changes } = play('promote-dr.sh', [], 'no', { curl }, { ...app, database: { kind: 'none' } });
       expect(said).toContain(words);
       expect(changes).toEqual([]);
     });
 
-    test('the manual runbook has the step that stops the writers, for a planned move only', () => {
+    test('the manual runbook has a step to stop table writes only for a planned move', () => {
       const [page] = renderRunbook({ ...config, applications: { shop: app } }, 'shop');
       const [, forced = '', planned = ''] = page?.text.split(/^## By hand.*$/m) ?? [];
       expect(planned).toContain('# Stop everything that writes to carts in us-east-1.');
@@ -193,7 +196,7 @@ describe('promote-dr.sh', () => {
     });
   });
 
-  test('enables a schedule with all its existing settings, except fields that AWS rejects', () => {
+  test('promote-dr.sh keeps a schedule’s existing settings when it enables the schedule', () => {
     const place = (name: string) => ({ name, group: 'default', roleName: 'jobs' });
     const app: ApplicationConfig = {
       ...shop,
@@ -231,7 +234,7 @@ describe('failback.sh', () => {
 
   const homeWrites = `available\tNone\t${HOME}\t${HOME}\tconnected`;
 
-  test('treats the database move as done if both regions show it', () => {
+  test('failback.sh skips the switchover if both regions report home as the writer', () => {
     const agreed = {
       'describe-global-clusters.us-east-1': homeWrites,
       'describe-global-clusters.us-west-2.then': HOME,
@@ -244,24 +247,27 @@ describe('failback.sh', () => {
   test.each([
     ['False', 'COULD NOT WRITE after the move'],
     ['True', 'us-east-1 is ready'],
-  ])('asks first if both regions serve, unless the standby will forward writes: %s', (isRequested, expected) => {
-    const app = {
-      ...shop,
-      serves: 'both',
-      database: { ...shop.database, writesThrough: 'cluster' },
-    } as ApplicationConfig;
-    const answers = { ...away, 'describe-db-clusters.us-west-2.then': isRequested };
-    expect(play('failback.sh', [], 'no', answers, app).said).toContain(expected);
-  });
+  ])(
+    'if both regions serve users, failback.sh warns unless write forwarding is enabled: %s',
+    (isRequested, expected) => {
+      const app = {
+        ...shop,
+        serves: 'both',
+        database: { ...shop.database, writesThrough: 'cluster' },
+      } as ApplicationConfig;
+      const answers = { ...away, 'describe-db-clusters.us-west-2.then': isRequested };
+      expect(play('failback.sh', [], 'no', answers, app).said).toContain(expected);
+    },
+  );
 
-  test('waits until home has caught up, then asks before moving the writer', () => {
+  test('failback.sh asks for confirmation before it moves the writer home', () => {
     const { said, changes } = play('failback.sh', [], 'no', away);
     expect(said).toContain('us-east-1 is ready. A SWITCHOVER of shop brings writer and users home');
     expect(changes.filter((one) => !/us-east-1$/.test(one) || one.includes('cluster'))).toEqual([]);
   });
 
   test.each([
-    ['home’s database went its own way', { 'describe-global-clusters.us-west-2': 'None' }, 'is STALE'],
+    ['home’s database has diverged', { 'describe-global-clusters.us-west-2': 'None' }, 'is STALE'],
     [
       'home woke up and names itself as the writer, as the standby does',
       { 'describe-global-clusters.us-east-1': homeWrites },
@@ -274,7 +280,7 @@ describe('failback.sh', () => {
     ],
     ['the lag is not measured', { 'get-metric-statistics': 'None' }, 'After a day it is not in step'],
     ['home lags behind', { 'get-metric-statistics': '5000.0' }, 'After a day it is not in step'],
-  ])('moves nothing if %s', (_, answers, words) => {
+  ])('failback.sh changes nothing if %s', (_, answers, words) => {
     const { code, said, changes } = play('failback.sh', [], 'shop', { ...away, ...answers });
     expect([code, said]).toEqual([1, expect.stringContaining(words)]);
     expect(changes).toEqual([]);

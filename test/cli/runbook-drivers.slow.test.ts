@@ -37,11 +37,11 @@ test.each([
   ['{"present":3,"debug":{"present":0}}', 'unknown'],
   ['{"present":0,"error":{"kind":"silent"}}', 'unknown'],
   ['null', 'unknown'],
-])('the scripts read the driver response %j as %s remaining', (answer, remaining) =>
+])('the runbook scripts parse the driver response %j as %s remaining instances', (answer, remaining) =>
   expect(readRemaining(answer)).toBe(remaining),
 );
 
-test('the scripts read no count from a driver function that threw', () => {
+test('the runbook scripts treat the instance count as unknown if the driver function threw', () => {
   expect(readRemaining('{"present":0}', 'Unhandled')).toBe('unknown');
 });
 
@@ -50,7 +50,7 @@ test.each([
   ['{"leadsTo": ["a"], "problems": ["slow"]}', 'to be set'],
   ['{"leadsTo": [], "problems": []}', 'to be set'],
   ['{"leadsTo": [], "problems": ["it leads elsewhere"]}', 'stopped'],
-])('the scripts interpret the switch response %s as %s', (answer, verdict) => {
+])('the runbook scripts interpret a switch function’s response %s as "%s"', (answer, verdict) => {
   const script = `${SWITCH_FUNCTION_BASH}
 aws() { printf %s "$ANSWER" >"\${!#}"; echo None; }
 die() { echo stopped; exit 1; }
@@ -70,7 +70,7 @@ async function openWithDrivers() {
 const testWithTools = test.runIf(hasCli && hasDig && hasKubectl);
 
 testWithTools(
-  'a script changes nothing if the standby’s cluster refuses the person',
+  'promote-dr.sh changes nothing if the standby’s EKS cluster denies the operator access',
   async () => {
     const { world, run, state } = await openWithDrivers();
     const before = state();
@@ -85,7 +85,7 @@ testWithTools(
 );
 
 testWithTools(
-  'the page’s commands scale a Deployment, and list its pods until they have ended',
+  'the runbook’s commands scale a Kubernetes Deployment and list its remaining pods',
   async () => {
     const { world, app, run, pass } = await openWithDrivers();
     const [web] = listServicesOfKind(app, 'eks');
@@ -113,7 +113,7 @@ testWithTools(
 );
 
 testWithTools(
-  'the scripts move a Deployment and a worker with the team’s driver, and fence home when it wakes',
+  'promote-dr.sh moves a Kubernetes Deployment and a service with a custom driver',
   async () => {
     const { world, app, run, state, pass } = await openWithDrivers();
     for (const { home } of listServicesOfKind(app, 'eks'))

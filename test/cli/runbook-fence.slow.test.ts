@@ -17,11 +17,11 @@ describe.each([
   };
   const ledElsewhere = { ...moved, [`dig.${shop.traffic.record}`]: '198.51.100.10' };
 
-  test('asks nothing if the database and DNS agree', () => {
+  test('the script scales down the old region without asking once writer and DNS have moved', () => {
     expect(play(script, [action], '', moved).changes).toContain(`update-service ${source}`);
   });
 
-  test('acts only after a confirmation if DNS leads elsewhere', () => {
+  test('the script asks before scaling down if DNS does not point to the new region', () => {
     const { code, said, changes } = play(script, [action], '', ledElsewhere);
     expect([code, said, changes]).toEqual([1, expect.stringContaining('is NOT SEEN to lead to'), []]);
     expect(play(script, [action], source, ledElsewhere).changes).toContain(`update-service ${source}`);
@@ -30,7 +30,7 @@ describe.each([
   test.each([
     ['www.shop.example.com', 'www.shop.example.com'],
     ['*.shop.example.com', 'muster-check.shop.example.com'],
-  ])('asks for confirmation if only the additional name %s points elsewhere', (name, lagging) => {
+  ])('the script asks before scaling down if the additional DNS name %s has not moved', (name, lagging) => {
     const traffic = { ...shop.traffic, names: [name, 'last.example.com'] };
     const answers = { ...moved, [`dig.${lagging}`]: '198.51.100.10' };
     const { said, changes } = play(script, [action], '', answers, { ...shop, traffic });
@@ -71,7 +71,7 @@ describe('the fence before a detach', () => {
     ['a task is still stopping', { 'describe-tasks': '1' }, true],
     ['its tasks cannot be listed', { 'list-tasks': THROTTLED }, true],
   ])(
-    'with running counts of 0, warns of two writers unless all tasks are known to have stopped: %s',
+    'promote-dr.sh warns of two writers unless all home tasks are known to have stopped: %s',
     (_, answers, isAsked) => {
       const tasks = Array.from({ length: 101 }, (_, nth) => `task${nth}`).join('\t');
       const counts = { 'describe-services.us-east-1': '0\t0\tACTIVE', 'list-tasks': tasks, 'describe-tasks': '0' };
@@ -81,13 +81,13 @@ describe('the fence before a detach', () => {
     },
   );
 
-  test('waits for one service only if home is silent', () => {
+  test('promote-dr.sh stops calling an unresponsive home after the first timeout', () => {
     const { calls, changes } = detach({ 'describe-services.us-east-1': SILENT });
     expect(calls.match(/^\S+ \S+ us-east-1/gm)).toEqual(['ecs describe-services us-east-1']);
     expect(changes[0]).toBe('remove-from-global-cluster us-west-2');
   });
 
-  test('suspends scaling and leaves the maximum alone if it cannot read the bounds', () => {
+  test('promote-dr.sh leaves the maximum capacity unchanged if it cannot read the scaling bounds', () => {
     const { calls } = detach({
       'describe-scalable-targets': THROTTLED,
       'describe-auto-scaling-groups.then': THROTTLED,
@@ -100,14 +100,14 @@ describe('the fence before a detach', () => {
   test.each([
     ['cannot be read', THROTTLED],
     ['are several', 'arn:targetgroup/shop\tarn:targetgroup/blog'],
-  ])('closes no listener whose target groups %s', (_, groups) => {
+  ])('promote-dr.sh does not block a listener whose target groups %s', (_, groups) => {
     const { said, changes } = detach({ 'describe-rules': '', 'describe-rules.then': groups });
     expect(said).toContain('no user is turned away there');
     expect(changes).not.toContain('create-rule us-east-1');
   });
 });
 
-describe.runIf(hasDig)('with the real dig, a script sees where a CNAME leads', () => {
+describe.runIf(hasDig)('CNAME resolution with the real dig', () => {
   const { record, home, standby } = shop.traffic;
   const CDN = 'edge.cdn.example';
   const hosts = [home.target, standby.target, CDN].map((name, nth) => `--host-record=${name},192.0.2.${nth + 1}`);
@@ -120,7 +120,7 @@ describe.runIf(hasDig)('with the real dig, a script sees where a CNAME leads', (
     [CDN, 'other-x-region: us-west-2', false],
     [standby.target, 'x-region: us-east-1', false],
   ])(
-    'a CNAME to %s, with the region header %s, decides whether users count as moved',
+    'promote-dr.sh detects whether users have moved, given a CNAME to %s and the header %s',
     async (target, header, hasMoved) => {
       const answers = {
         'dig.sh': await startResolver([...hosts, `--cname=${record},${target}`]),

@@ -19,7 +19,7 @@ describe('force-home.sh', () => {
     play('force-home.sh', args, 'us-east-1', { ...lost, ...answers }, app);
   const denied = (code: string) => `!An error occurred (${code}) when calling the operation`;
 
-  test('shows the lag, moves the writer, and holds users at home after their capacity runs', () => {
+  test('force-home.sh fails over the database first and routes users home last', () => {
     const { said, changes, calls } = forceHome({});
     expect(said).toMatch(/226\.0[\s\S]*Type us-east-1/);
     expect(said).toContain('needs Route 53’s API in us-east-1');
@@ -35,7 +35,11 @@ describe('force-home.sh', () => {
   test.each<[string, Answers, string]>([
     ['RDS answers in the standby', { 'describe-db-clusters.us-west-2': 'available' }, 'Run: bash failback.sh'],
     ['the standby serves users', { curl: '200' }, 'DO NOT MOVE'],
-    ['home still copies', { 'describe-global-clusters': global(STANDBY, 'pending-resync') }, '(pending-resync)'],
+    [
+      'home is still resynchronising',
+      { 'describe-global-clusters': global(STANDBY, 'pending-resync') },
+      '(pending-resync)',
+    ],
     ['home was left by a detach', { 'describe-global-clusters': global(HOME, 'connected', 'None\t1') }, 'is STALE'],
     ['home has no global cluster', { 'describe-global-clusters': denied('GlobalClusterNotFoundFault') }, 'is STALE'],
     ['home has no cluster', { 'describe-db-clusters.us-east-1': denied('DBClusterNotFoundFault') }, 'is GONE'],
@@ -43,13 +47,13 @@ describe('force-home.sh', () => {
     ['the writer is leaving', { 'describe-global-clusters': global(HOME, 'connected', `${STANDBY}\t2`) }, 'is moving'],
     ['the credentials have expired', { 'get-caller-identity': denied('ExpiredToken') }, 'sign in again'],
     ['a right is missing', { 'describe-db-clusters.us-east-1': denied('AccessDenied') }, "'rds describe-db-clusters'"],
-  ])('changes nothing if %s', (_, answers, words) => {
+  ])('force-home.sh changes nothing if %s', (_, answers, words) => {
     const { code, said, changes } = forceHome(answers);
     expect([code, said]).toEqual([1, expect.stringContaining(words)]);
     expect(changes).toEqual([]);
   });
 
-  test('changes nothing in the wrong account, or without the region’s name', () => {
+  test('force-home.sh changes nothing in the wrong account or without confirmation', () => {
     const elsewhere = forceHome({}, [], { ...shop, account: { id: '444455556666' } } as ApplicationConfig);
     const unconfirmed = play('force-home.sh', [], 'us-west-2', lost);
     expect(elsewhere.said).toContain('these are credentials of 111122223333: set AWS_PROFILE');
@@ -57,7 +61,7 @@ describe('force-home.sh', () => {
     expect([...elsewhere.changes, ...unconfirmed.changes]).toEqual([]);
   });
 
-  test('with `failover`, stops a standby that answers, and closes no listener at home', () => {
+  test('`force-home.sh failover` stops a reachable standby’s services before the failover', () => {
     const app = { ...shop, fence: { listeners: ['arn:listener'] } };
     const answers = { 'describe-services.us-west-2': '6\t6\tACTIVE', 'describe-rules': 'arn:rule/1\tarn:rule/2' };
     const { changes } = forceHome(answers, ['failover'], app);
@@ -70,14 +74,14 @@ describe('force-home.sh', () => {
     ]);
   });
 
-  test('continues if a second person has already started the same move', () => {
+  test('force-home.sh continues if someone else has already started the same failover', () => {
     const { said, changes } = forceHome({ 'failover-global-cluster': denied('InvalidGlobalClusterStateFault') });
     expect(said).toContain('the writer is in us-east-1 already');
     expect(changes.filter((change) => change.startsWith('failover-'))).toHaveLength(1);
     expect(changes).toContain('update-health-check us-east-1');
   });
 
-  test('asks separately before routing users to a writer that may be stale', () => {
+  test('force-home.sh asks again before it routes users to a database that may be stale', () => {
     const { said, changes } = forceHome({ 'describe-global-clusters': global(HOME) });
     expect([said, changes]).toEqual([
       expect.stringContaining('it is STALE and lacks everything since the promote'),
@@ -85,7 +89,7 @@ describe('force-home.sh', () => {
     ]);
   });
 
-  test('does not report success while a worker is disabled', () => {
+  test('force-home.sh fails if it cannot enable a worker at home', () => {
     const place = { name: 'nightly', bus: 'default' };
     const app: ApplicationConfig = {
       ...shop,
@@ -96,14 +100,14 @@ describe('force-home.sh', () => {
     expect([code, said]).toEqual([1, expect.stringContaining('did not start there')]);
   });
 
-  test('changes nothing on a second run', () => {
+  test('force-home.sh changes nothing on a second run', () => {
     const done = { 'describe-global-clusters': global(HOME), 'get-health-check': 'True\tFalse', curl: '200' };
     const { code, said, changes } = forceHome(done);
     expect([code, said, changes]).toEqual([0, expect.stringContaining('Nothing to do'), []]);
   });
 
   test.each<[string, Answers, number, RegExp]>([
-    ['Route 53 is silent', { 'update-health-check': SILENT }, 1, /Route 53’s API .* bash force-home.sh/],
+    ['Route 53 does not respond', { 'update-health-check': SILENT }, 1, /Route 53’s API .* bash force-home.sh/],
     [
       'credentials expire in a wait',
       { 'describe-target-health': denied('ExpiredToken') },
@@ -111,12 +115,12 @@ describe('force-home.sh', () => {
       /sign in again.* bash force-home.sh/,
     ],
     ['a person presses Ctrl-C', { 'failover-global-cluster': 'INTERRUPT' }, 130, /INTERRUPTED.* bash force-home.sh/],
-  ])('says what to type next if %s', (_, answers, status, words) => {
+  ])('force-home.sh prints the command to run next if %s', (_, answers, status, words) => {
     const { code, said } = forceHome(answers);
     expect([code, said]).toEqual([status, expect.stringMatching(words)]);
   });
 
-  test('asks the cluster’s endpoint in the standby last', () => {
+  test('force-home.sh tries the ARC endpoint in the standby region last', () => {
     const regions = ['us-west-2', 'eu-west-1', 'us-east-1', 'ap-northeast-1', 'ap-southeast-2'];
     const traffic = {
       ...shop.traffic,

@@ -48,7 +48,7 @@ describe.each([
   ['promote-dr.sh', promote],
   ['failback.sh', failBack],
 ])('%s', (_, move) => {
-  test('succeeds once the workers have moved', () => {
+  test('the script exits with 0 once the workers have moved', () => {
     const { code, said } = move({}, withCron);
     expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
   });
@@ -56,7 +56,7 @@ describe.each([
   test.each([
     ['Disabled', 0],
     ['Disabling', 1],
-  ])('with a consumer that stays %s in the old region, exits with %i', (state, status) => {
+  ])('if the old region’s event source mapping stays %s, the script exits with %i', (state, status) => {
     const workers = [
       { kind: 'event-source-mapping', name: 'mail', home: { uuid: 'a' }, standby: { uuid: 'b' } } as const,
     ];
@@ -70,7 +70,7 @@ describe.each([
   test.each([
     ['enable-rule', 'did not start there'],
     ['disable-rule', 'two regions may do the same work'],
-  ])('moves users and then fails if %s fails', (call, words) => {
+  ])('the script still moves users, and exits with 1, if `%s` fails', (call, words) => {
     const { code, said } = move({ [call]: SILENT }, withCron);
     expect([code, said]).toEqual([1, expect.stringContaining(words)]);
     expect(said).toContain('users are served');
@@ -81,7 +81,7 @@ describe.each([
 test.each<[string, Answers]>([
   ['is refused', { 'update-service.us-east-1': SILENT }],
   ['gets no task', { 'describe-services.us-east-1': '6\t0\tACTIVE' }],
-])('failback.sh fails if a service marked as a worker %s', (_, answers) => {
+])('failback.sh fails if the scale-up of a worker service %s', (_, answers) => {
   const { code, said } = failBack({ 'describe-services.us-west-2': '0\t0\tACTIVE', ...answers }, withWorkerService);
   expect([code, said]).toEqual([1, expect.stringContaining('did not start there')]);
 });
@@ -95,22 +95,22 @@ test('promote-dr.sh moves users before it waits for a service marked as a worker
 test.each<[string, Answers, readonly string[]]>([
   ['before the failover if home answers', {}, ['disable-rule us-east-1', 'failover-global-cluster us-west-2']],
   [
-    'during the failover if home is silent',
+    'during the failover if home does not respond',
     { 'describe-services.us-east-1': SILENT },
     ['failover-global-cluster us-west-2', 'disable-rule us-east-1'],
   ],
-])('a forced promote disables home’s crons %s, even if the writer never moves', (_, answers, order) => {
+])('a forced promote-dr.sh disables home’s EventBridge rules %s', (_, answers, order) => {
   const { code, changes } = play('promote-dr.sh', ['failover'], 'us-west-2', answers, withCron);
   expect([code, changes.filter((change) => order.includes(change))]).toEqual([1, order]);
 });
 
-test('a forced promote needs no answer from home’s workers, and advises the fence even if it fails', () => {
+test('a forced promote-dr.sh succeeds although home’s workers cannot be disabled', () => {
   expect(promote({ 'disable-rule': SILENT }, withCron, 'failover').code).toBe(0);
   const { code, said } = promote({ 'enable-rule': SILENT }, withCron, 'failover');
   expect([code, said]).toEqual([1, expect.stringMatching(/NO STANDBY[\s\S]*did not start there/)]);
 });
 
-test('a script claims a write only if it made one', () => {
+test('promote-dr.sh reports a successful test write only if it made one', () => {
   const { writeUrl: _, ...verify } = shop.verify;
   expect(promote({}, shop).said).toContain('a write was taken');
   const { code, said } = promote({}, { ...shop, verify });

@@ -37,7 +37,7 @@ const away = { writer: 'us-west-2', users: 'us-west-2', running: { web: { standb
 const home = { writer: 'us-east-1', users: 'us-east-1', running: { web: { home: 6 }, orders: { home: 3 } } };
 
 test.runIf(hasTools)(
-  'the scripts promote from a lost home, fail back once, and promote from a healthy home',
+  'the runbook scripts complete a forced promote, a failback and a planned promote',
   async () => {
     const { world, run, state, pass } = await openTerminal(EXAMPLE.replace('name: orders', '$&\n        worker: true'));
     world.lose('us-east-1');
@@ -73,7 +73,7 @@ test.runIf(hasTools).each([
   ['the strategy stop', EXAMPLE],
   ['a failover pair', WITH_PAIR],
 ])(
-  'force-home.sh brings the shop home with %s, and it stays there when the standby wakes up',
+  'with %s, users stay home after force-home.sh when the standby recovers',
   async (_, yaml) => {
     const { world, run, state, play } = await openTerminal(yaml);
     const script = { pause: (low_s: number) => world.clock.sleep(low_s * 1000), commandGiven() {}, leave() {} };
@@ -94,7 +94,7 @@ test.runIf(hasTools).each([
 );
 
 test.runIf(hasTools)(
-  'the scripts promote a read replica by force, and stop before every other move',
+  'the runbook scripts promote a read replica only in a forced move',
   async () => {
     const { world, run, state, pass } = await openTerminal(WITH_REPLICA);
     const expectStop = async (script: string, args: readonly string[], words: string): Promise<void> => {
@@ -131,7 +131,7 @@ test.runIf(hasTools)(
 );
 
 test.runIf(hasTools)(
-  'force-home.sh promotes the replica that a reprotect has created at home, and tags the old writer',
+  'force-home.sh promotes the read replica that a reprotect created at home',
   async () => {
     const { world, run, state, pass, play } = await openTerminal(WITH_REPLICA);
     const script = { pause: (low_s: number) => world.clock.sleep(low_s * 1000), commandGiven() {}, leave() {} };
@@ -166,7 +166,7 @@ test.runIf(hasTools)(
 );
 
 test.runIf(hasTools)(
-  'the printed commands replace a standby by one with the same settings',
+  'the printed AWS CLI commands recreate a standby replica with the same settings',
   async () => {
     const { world, run, pass } = await openTerminal(WITH_REPLICA);
     const type = async (command: string): Promise<string> => {

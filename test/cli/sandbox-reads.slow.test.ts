@@ -28,7 +28,7 @@ afterAll(() => cli.close());
 describe('a bucket outside the region that muster.yaml names', () => {
   const finding = { status: 'bad', what: 'the bucket zz-one is in us-east-1, not in us-west-2' };
 
-  test('doctor fails a flag bucket in the wrong region', async () => {
+  test('doctor fails an S3 flag bucket in the wrong region', async () => {
     const app = shop();
     const traffic = { ...app.traffic, flag: { bucket: 'zz-one', key: 'shop' } };
     const checks = STOP_CHECKS.filter(({ id }) => id === 'flag-bucket');
@@ -46,7 +46,7 @@ describe('a bucket outside the region that muster.yaml names', () => {
 describe('S3 ListBuckets', () => {
   const list = (input: ListBucketsCommandInput) => new S3Client({ region }).send(new ListBucketsCommand(input));
 
-  test('lists the buckets of all regions by name, and includes BucketRegion only if the request has a parameter', async () => {
+  test('the simulated ListBuckets includes BucketRegion only if the request has a parameter', async () => {
     const { Buckets = [] } = await list({});
     const names = Buckets.flatMap((each) => each.Name ?? []);
     expect(names).toEqual([...names].sort());
@@ -55,7 +55,7 @@ describe('S3 ListBuckets', () => {
     expect((await list({ Prefix: 'zz-o' })).Buckets).toMatchObject([{ Name: 'zz-one', BucketRegion: 'us-east-1' }]);
   });
 
-  test('paginates, and rejects parameters that AWS rejects', async () => {
+  test('the simulated ListBuckets paginates with MaxBuckets and ContinuationToken', async () => {
     const first = await list({ MaxBuckets: 1, BucketRegion: region, Prefix: 'zz-' });
     expect(first.Buckets?.map((each) => each.Name)).toEqual(['zz-three']);
     const { ContinuationToken = '' } = first;
@@ -66,7 +66,7 @@ describe('S3 ListBuckets', () => {
   });
 });
 
-test('a DynamoDB table has no deletion protection or point-in-time recovery by default', async () => {
+test('a simulated DynamoDB table has no deletion protection or point-in-time recovery by default', async () => {
   const client = new DynamoDBClient({ region });
   const key = { partition: { name: 'id', type: 'S' as const } };
   cli.world.services.dynamodb.createTable({ name: 'plain', region, key });
@@ -83,7 +83,7 @@ test('a DynamoDB table has no deletion protection or point-in-time recovery by d
   await expect(none).rejects.toMatchObject({ name: 'TableNotFoundException' });
 });
 
-test('Lambda shows a URL only for the function that was given one', async () => {
+test('the simulated GetFunctionUrlConfig fails for a function without a URL', async () => {
   const lambda = new LambdaClient({ region });
   const url = await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName: 'muster-slack' }));
   expect(url).toMatchObject({ FunctionUrl: cli.world.deployment.requestUrl, AuthType: 'NONE' });
@@ -91,7 +91,7 @@ test('Lambda shows a URL only for the function that was given one', async () => 
   await expect(none).rejects.toMatchObject({ name: 'ResourceNotFoundException' });
 });
 
-test('Slack’s bots.info returns the bot’s app id, and bot_not_found for an unknown bot', async () => {
+test('the simulated Slack’s bots.info returns the bot’s app id', async () => {
   const call = createSlackCaller(cli.world.slack.workspace.spec.botToken);
   const { bot_id } = (await call('auth.test')).body;
   expect((await call('bots.info', { bot: String(bot_id) })).body['bot']).toMatchObject({ app_id: 'A0MUSTER1' });

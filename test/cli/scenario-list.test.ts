@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { formatScenarioList } from '../../cli/scenario-list.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 
-test('the list begins with ten scenarios to try, and has each scenario once under a heading', () => {
+test('the scenario list shows each scenario once, beginning with ten recommended ones', () => {
   const scenarios = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS];
   const sections = formatScenarioList(scenarios)
     .split('\n\n')

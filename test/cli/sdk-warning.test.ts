@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { resolvePackagePath } from '../../infra/package-path.ts';
 
-test('the SDK’s warning of an old Node is hidden, and other warnings stay as they are', () => {
+test('hideSdkWarning suppresses only the AWS SDK’s Node version warning', () => {
   const sdk =
     'NodeVersionSupportWarning: The AWS SDK\\nwill require node >=22.\\n\\nTo continue, upgrade.\\nMore: a.co';
   const script = `

@@ -35,22 +35,22 @@ describe('setup’s edits of muster.yaml', () => {
     ['an anchor', (text) => text.replace(/channel: (\w+)/, 'channel: &ours $1')],
     ['a merge key', (text) => text.replace(/team_id: (\w+)/, '<<: { team_id: $1 }')],
     ['a folded value', (text) => text.replace(/team_id: (\w+)/, 'team_id: >-\n    $1')],
-  ])('change only the ids and the protection, whatever the file format: %s', (_, save) => {
+  ])('setup changes only the Slack ids and `protected` in muster.yaml, whatever its format: %s', (_, save) => {
     expect(edit(save(open)).toString('latin1')).toBe(Buffer.from(save(done)).toString('latin1'));
   });
 
-  test('leave a file unchanged that already has the values', () => {
+  test('setup leaves muster.yaml unchanged if it already has the right values', () => {
     expect(edit(done).toString()).toBe(done);
   });
 
-  test('keep a YAML anchor on the channel id', () => {
+  test('setup keeps a YAML anchor when it fills in the channel id', () => {
     const shared = (text: string) => text.replace(/channel: (\w+)/, 'channel: &ours $1\n  selfTestChannel: *ours');
     const ids = [...IDS, { keyPath: ['slack', 'selfTestChannel'], id: 'C0INCIDENT' }];
     expect(edit(shared(open), ids).toString()).toBe(shared(done));
   });
 });
 
-describe('a missing key is added in the style of the file', () => {
+describe('the `deployment.protected` key', () => {
   const withDeployment = (text: string) => done.replace(/^deployment:\n.*\n/m, text).replaceAll('\n', '\r\n');
 
   test.each([
@@ -61,16 +61,16 @@ describe('a missing key is added in the style of the file', () => {
       'deployment: { dashboard: &no false, protected: *no }\n',
       'deployment: { dashboard: &no false, protected: true }\n',
     ],
-  ])('setup adds the key to %j', (before, after) => {
+  ])('setup adds `protected: true` in the style of %j', (before, after) => {
     expect(edit(withDeployment(before)).toString()).toBe(withDeployment(after));
   });
 
-  test('setup adds the key to a file without a deployment section', () => {
+  test('setup adds `protected: true` to a file without a deployment section', () => {
     const file = withDeployment('');
     expect(edit(file).toString()).toBe(file.replace('version:', 'deployment: { protected: true }\r\nversion:'));
   });
 
-  test('setup adds the key to a file in JSON syntax', () => {
+  test('setup adds `protected: true` to a file in JSON syntax', () => {
     const { deployment, ...rest } = parse(done);
     expect(JSON.parse(edit(JSON.stringify(rest, null, 2)).toString())).toEqual({ deployment, ...rest });
   });
@@ -79,7 +79,7 @@ describe('a missing key is added in the style of the file', () => {
 test.each([
   ['one account for two people', open, [{ keyPath: ['people', 'bo', 'slack', 0], id: 'U0ANA' }], /people\.bo\.slack/],
   [
-    'a flag that another key shares',
+    'a YAML anchor on `protected`',
     open.replace('protected: false', 'protected: &no false\n  webhooks: *no'),
     IDS,
     /other keys would change/,
@@ -90,6 +90,6 @@ test.each([
     IDS,
     /write slack\.team_id: T0MUSTER1/,
   ],
-])('setup refuses an edit with %s', (_, file, ids, why) => {
+])('setup refuses to edit muster.yaml with %s', (_, file, ids, why) => {
   expect(() => edit(file, ids)).toThrow(why);
 });

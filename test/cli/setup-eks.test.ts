@@ -52,7 +52,7 @@ beforeEach(() => void vi.mocked(listDeployedFunctions).mockImplementation(listFu
 
 test('setup does not redeploy EKS stacks that match muster.yaml', async () => expect(await setUp()).toEqual([0, '']));
 
-test('a missing stack at home needs a bootstrap and a deployment', async () => {
+test('setup prints the bootstrap and deploy commands if home’s EKS stack is missing', async () => {
   vi.mocked(listDeployedFunctions).mockResolvedValue([]);
   const commands = /cdk bootstrap aws:\/\/111122223333\/eu-west-1.*\n.*cdk deploy Eks-eu-west-1/;
   expect(await setUp()).toEqual([3, expect.stringMatching(commands)]);
@@ -68,7 +68,7 @@ test('setup asks to redeploy an EKS stack whose Kubernetes Deployment differs fr
   ]);
 });
 
-test('setup skips an unreadable region, and leaves it for doctor to report', async () => {
+test('setup skips the EKS stack check in a region that it cannot read', async () => {
   vi.mocked(listDeployedFunctions).mockRejectedValue(new Error('no answer'));
   expect(await setUp()).toEqual([0, '']);
 });

@@ -4,7 +4,7 @@ import { openSetupWorld } from './setup-world.ts';
 const RULES = 'permissionsBoundary: corp-boundary\n  rolePath: /apps/\n  entrance: api-gateway';
 const MADE_UP = 'PlaceholderPlaceholder012345678901234567';
 
-test('under a company’s rules, setup gives Slack the URL of the API, and its self-test passes', async () => {
+test('with `entrance: api-gateway`, setup puts the API’s URL in the Slack manifest', async () => {
   const team = await openSetupWorld((text) => text.replace('protected: true', `${RULES}\n  protected: true`));
   onTestFinished(() => team.close());
   team.stack.isThere = false;

@@ -36,8 +36,8 @@ const changeChannel = (changes: object) =>
   changeSlack({ channels: slack.channels.map((one) => ({ ...one, ...changes })) });
 const commands = () => team.stack.runs.map(({ args }) => args);
 
-describe('from nothing to a self-test that passes', () => {
-  test('deploys twice, and neither prints a secret nor passes one to cdk; a second run changes nothing', async () => {
+describe('a first setup', () => {
+  test('unattended setup completes a first installation without exposing a secret', async () => {
     team.stack.isThere = false;
     const { status, said } = await team.setup(['--yes', '--channel', 'incident'], { env });
     expect({ status, said }).toMatchObject({ status: 0, said: expect.stringContaining('Type `/dr status`') });
@@ -58,7 +58,7 @@ describe('from nothing to a self-test that passes', () => {
     expect(await team.read()).toBe(team.example);
   });
 
-  test('interactive setup hides pasted secrets, asks again after typos, confirms each name and waits for the invitation', async () => {
+  test('interactive setup hides pasted secrets and repeats a question after a wrong answer', async () => {
     changeChannel({ members: [] });
     const tests = team.world.operationIds().length;
     const [signing, token] = [slack.signingSecret, slack.botToken];
@@ -84,7 +84,7 @@ describe('a deployment', () => {
     ['is declined', [], ['n'], 3],
     ['is left with Ctrl-C', [], [], 130],
     ['needs a terminal or --yes', [], undefined, 2],
-  ])('nothing is deployed if the deployment %s', async (_, args, answers, expected) => {
+  ])('setup does not run cdk if the deployment %s', async (_, args, answers, expected) => {
     team.stack.isThere = false;
     const { status, said } = await team.setup(args, { env, ...(answers && { answers }) });
     expect(status).toBe(expected);
@@ -106,7 +106,7 @@ describe('a deployment', () => {
   test.each([
     ['names', (text: string) => `${text}account: "111122223333"\n`],
     ['has target groups of', (text: string) => text],
-  ])('is refused if the file %s another account', async (_, change) => {
+  ])('setup refuses to deploy if muster.yaml %s another account', async (_, change) => {
     team.stack.isThere = false;
     await team.write(change(open).replaceAll('111122223333', '222233334444'));
     const { status, said } = await team.setup(['--yes'], { env });
@@ -118,7 +118,7 @@ describe('a deployment', () => {
   });
 });
 
-describe('no secret is stored', () => {
+describe('Slack secrets', () => {
   const TOKEN = 'xoxb-0123456789';
   test.each([
     ['swapped', { SLACK_SIGNING_SECRET: TOKEN, SLACK_BOT_TOKEN: 'a'.repeat(32) }, 2, /may be swapped/],
@@ -154,7 +154,7 @@ describe('no secret is stored', () => {
   });
 });
 
-describe('looking up Slack ids', () => {
+describe('Slack id lookup', () => {
   const withBo = (changes: object) => ({
     users: slack.users.map((one) => (one.id === 'U0BO' ? { ...one, ...changes } : one)),
   });
@@ -175,13 +175,13 @@ describe('looking up Slack ids', () => {
       UNATTENDED,
       /private channel is found only after the invitation/,
     ],
-  ])('setup leaves muster.yaml unchanged with %s', async (_, changes, args, why) => {
+  ])('setup leaves muster.yaml unchanged if a Slack id lookup fails: %s', async (_, changes, args, why) => {
     changeSlack(changes());
     expect(await team.setup(args, { env })).toMatchObject({ status: 2, said: expect.stringMatching(why) });
     expect(await team.read()).toBe(open);
   });
 
-  test('setup picks the member if a guest has the same name', async () => {
+  test('setup prefers a full Slack member to a guest with the same name', async () => {
     changeSlack(twin({ isRestricted: true }));
     await team.write(open.replace('every_days: 90', 'every_days: 30'));
     expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 3 });
@@ -198,14 +198,14 @@ describe('an app that is installed in the whole organisation', () => {
     expect(await team.read()).not.toContain('PLACEHOLDER');
   });
 
-  test('setup exits with 2 if slack.team_id is still a placeholder', async () => {
+  test('setup requires slack.team_id if the Slack app is installed organisation-wide', async () => {
     const said = expect.stringContaining('slack.team_id is a placeholder');
     expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 2, said });
   });
 });
 
 describe('the final check of setup', () => {
-  test('fails if Muster is not invited to the channel within ten minutes', async () => {
+  test('setup fails if Muster is not invited to the channel within ten minutes', async () => {
     changeChannel({ members: [] });
     let waits = 0;
     const onWait = () => {
@@ -220,7 +220,7 @@ describe('the final check of setup', () => {
     expect(waits).toBe(3);
   });
 
-  test('fails if the self-test does not start, even if an earlier one passed', async () => {
+  test('setup fails if a new self-test does not start within three minutes', async () => {
     team.breakSelfTest();
     const ended = await team.setup(UNATTENDED, { env, onWait: () => 60_000 });
     expect(ended).toMatchObject({
@@ -230,20 +230,20 @@ describe('the final check of setup', () => {
   });
 });
 
-describe('in a new account, which can reserve no concurrency', () => {
+describe('a new account that cannot reserve Lambda concurrency', () => {
   beforeEach(() => void Object.assign(team.stack, { isThere: false, isAccountNew: true }));
 
   test.each([
     [['--yes'], {}],
     [['--no-deploy'], {}],
     [[], { answers: ['n'] }],
-  ])('setup %j names the key reserveConcurrency, and deploys nothing', async (args, run) => {
+  ])('setup %j stops and suggests `reserveConcurrency: false` if the Lambda quota is too low', async (args, run) => {
     const { status, said } = await team.setup(args, run);
     expect([status, commands(), await team.read()]).toEqual([1, [], open]);
     expect(said).toMatch(/may run 10 functions.*set deployment\.reserveConcurrency: false.*request-service-quota/s);
   });
 
-  test('setup writes reserveConcurrency if the user agrees, and continues', async () => {
+  test('setup writes `reserveConcurrency: false` if the user agrees', async () => {
     expect(await team.setup(['--no-deploy'], { answers: ['y'] })).toMatchObject({ status: 3 });
     expect(await team.read()).toMatch(/^ {2}reserveConcurrency: false/m);
     expect(await team.setup(['--no-deploy'])).toMatchObject({ status: 3 });

@@ -17,7 +17,7 @@ test.each([
   expect(parsePastedId(what, text)).toBe(id);
 });
 
-describe('a name', () => {
+describe('resolveSlackId', () => {
   const pages: Readonly<Record<string, readonly object[]>> = {
     'conversations.list': [
       { channels: [{ id: 'C01', name: 'general' }], response_metadata: { next_cursor: 'more' } },
@@ -39,13 +39,13 @@ describe('a name', () => {
     return { ok: true, error: '', body, scopes: [] };
   };
 
-  test('is looked up in Slack, page after page', async () => {
+  test('resolveSlackId finds a channel or a person by name in paginated results', async () => {
     expect(await resolveSlackId('channel', '#Incident', 'T01', slack)).toBe('C02');
     expect(await resolveSlackId('person', 'Ana Souza', 'T01', slack)).toBe('U01');
     expect(await resolveSlackId('person', '@bo2', 'T01', slack)).toBe('U03');
   });
 
-  test('is looked up after a wait if Slack’s rate limit is exhausted', async () => {
+  test('resolveSlackId retries after a Slack rate limit', async () => {
     vi.spyOn(globalThis, 'fetch')
       .mockResolvedValueOnce(new Response('', { status: 429, headers: { 'retry-after': '0.001' } }))
       .mockResolvedValueOnce(Response.json({ ok: true, ...pages['users.list']?.[0] }));
@@ -53,7 +53,7 @@ describe('a name', () => {
     expect(await resolveSlackId('person', 'Ana Souza', 'T01', call)).toBe('U01');
   });
 
-  test('is refused with advice if it matches several people or none, or if there is no Slack token', async () => {
+  test('resolveSlackId explains why it cannot resolve an ambiguous or unknown name', async () => {
     await expect(resolveSlackId('person', 'Bo Larsen', 'T01', slack)).rejects.toThrow('one of the ids U02, U03');
     await expect(resolveSlackId('person', 'gone', 'T01', slack)).rejects.toThrow("no person 'gone'");
     await expect(resolveSlackId('channel', '#incident', 'T01')).rejects.toThrow(

@@ -15,7 +15,7 @@ afterAll(() => cli.close());
 
 const commandOf = (out: string): string => JSON.parse(out).features.slash_commands[0].command;
 
-test('the Slack app gets the slash command of muster.yaml, and a flag wins over it', async () => {
+test('muster manifest takes the slash command from muster.yaml unless --command overrides it', async () => {
   const manifest = (...more: string[]) => cli.muster(['manifest', '--url', url, '--json', ...more]);
   expect(commandOf((await manifest()).out)).toBe('/outage');
   expect(commandOf((await manifest('--command', '/flag')).out)).toBe('/flag');
@@ -24,7 +24,7 @@ test('the Slack app gets the slash command of muster.yaml, and a flag wins over 
 test.each([
   ['an app that does not exist yet', 'slack:\n  command: /early\n  app_id:\n', '/early'],
   ['no slash command', 'slack:\n  team_id: T0MUSTER1\n', '/dr'],
-  ['nothing for it', 'slack:\n  command:\n', '/dr'],
+  ['an empty slack.command', 'slack:\n  command:\n', '/dr'],
 ])('muster manifest accepts a muster.yaml with %s', async (_, text, command) => {
   await writeFile(join(cli.folder, 'draft.yaml'), text);
   const said = await cli.muster(['manifest', '--url', url, '--json', '--config', 'draft.yaml']);

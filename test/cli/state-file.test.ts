@@ -38,7 +38,7 @@ async function read(content: unknown): Promise<Inventory> {
   return readTerraform([file], PAIR);
 }
 
-test('a state of more than 256 MB is refused unread', async () => {
+test('discover rejects a Terraform state file larger than 256 MB', async () => {
   const file = join(folder, 'large.tfstate');
   await writeFile(file, '{');
   await truncate(file, 600 * 2 ** 20);
@@ -73,7 +73,7 @@ describe('an invalid state file', () => {
     ['something else', { hello: 'world' }, /is no Terraform state/, /terraform state pull >/],
     ['nested too deep', `{"a": "[\\"", "b": ${'['.repeat(100)}`, /more than 100 levels/, /terraform state pull >/],
     ['a list', [], /is no Terraform state/, /terraform state pull >/],
-  ])('%s: the error names the file, the problem and the fix', async (_, content, what, todo) => {
+  ])('the error for an invalid state file (%s) names the problem and the fix', async (_, content, what, todo) => {
     const refused = expect(read(content)).rejects;
     await refused.toThrow(what);
     await refused.toThrow(/^--tfstate .*terraform\.tfstate/);
@@ -82,7 +82,7 @@ describe('an invalid state file', () => {
     await refused.not.toThrow(/hunter2/);
   });
 
-  test('a folder and a missing file are both reported in one error', async () => {
+  test('discover reports several unreadable --tfstate paths in one error', async () => {
     const missing = join(folder, 'none.tfstate');
     const refused = expect(readTerraform([folder, missing], PAIR)).rejects;
     await refused.toBeInstanceOf(UsageError);
@@ -91,12 +91,12 @@ describe('an invalid state file', () => {
   });
 });
 
-test('files that a shell has expanded behind --tfstate are read too, and other arguments are refused', () => {
+test('--tfstate accepts several files from a shell glob', () => {
   expect(listStateFiles(['a.tfstate'], ['b.tfstate'])).toEqual(['a.tfstate', 'b.tfstate']);
   expect(() => listStateFiles([], ['us-east-1'])).toThrow("Unexpected argument 'us-east-1'");
 });
 
-test('secrets and tables with a replica in the standby are in both regions', async () => {
+test('readTerraform lists replicated secrets and tables in both regions', async () => {
   const managed = (type: string, name: string, replica: object) => ({
     mode: 'managed',
     type,
@@ -118,7 +118,7 @@ test('secrets and tables with a replica in the standby are in both regions', asy
   expect(found.standby).toMatchObject({ secretNames: { items: ['till/database'] }, tableNames: { items: ['carts'] } });
 });
 
-test('state of other regions, and empty state, get a note', async () => {
+test('readTerraform adds a note if the state has no resource in either region', async () => {
   const notes = async (resources: readonly object[]) => (await read({ version: 4, resources })).notes;
   expect(await notes([])).toEqual(['the Terraform state holds no resource that Muster knows']);
   const elsewhere = { arn: 'arn:aws:dynamodb:eu-north-1:111122223333:table/bills', name: 'bills' };
@@ -126,7 +126,7 @@ test('state of other regions, and empty state, get a note', async () => {
   expect(await notes([table])).toEqual([expect.stringMatching(/nothing in eu-west-1 or .*are in eu-north-1/)]);
 });
 
-test('a state file in UTF-16 or with a byte order mark, as PowerShell saves it, is read', async () => {
+test('readTerraform accepts a state file in UTF-16 or with a byte order mark', async () => {
   const text = JSON.stringify(STATE);
   const utf16 = Buffer.from(text, 'utf16le');
   const forms = {

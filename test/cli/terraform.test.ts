@@ -81,7 +81,7 @@ test('discover drafts a whole application from a state file, although names diff
   expect(written.text).not.toContain('hunter2');
 });
 
-test('an AAAA alias beside the A record is written down as IPv6', async () => {
+test('discover enables IPv6 in the draft if the record has an AAAA alias', async () => {
   const aaaa = resource('aws_route53_record', {
     zone_id: 'Z0TILL',
     name: 'till.example',
@@ -116,7 +116,7 @@ test('data from the account takes precedence, and Terraform state only fills gap
   expect(both.globalClusters.items.map((each) => each.id)).toEqual(['till']);
 });
 
-describe('state as it is after a first apply, or in another shape', () => {
+describe('variants of Terraform state', () => {
   type Resource = ReturnType<typeof resource>;
   const RESOURCES = STATE.resources as readonly Resource[];
   /** Returns the state with every resource of a type changed. `change` returns undefined to remove one. */
@@ -151,7 +151,7 @@ describe('state as it is after a first apply, or in another shape', () => {
   const without = (of: Attributes, key: string): Attributes =>
     Object.fromEntries(Object.entries(of).filter(([name]) => name !== key));
 
-  test('members that the global cluster does not list yet are found by their own reference to it', async () => {
+  test('discover finds a global cluster’s members by their `global_cluster_identifier`', async () => {
     const joined = withoutMembers.map((each) =>
       each.type !== 'aws_rds_cluster'
         ? each
@@ -166,7 +166,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await appOf(joined))?.database).toMatchObject(DATABASE);
   });
 
-  test('members that the state does not name are left to a person, with a list of the clusters', async () => {
+  test('discover lists candidate clusters if the state names no global cluster members', async () => {
     const { text, problems } = await writtenOf(withoutMembers);
     expect(text).not.toMatch(/database: \{ kind: none/);
     expect(problems.map(({ key, fix }) => [key, fix])).toEqual([
@@ -175,12 +175,12 @@ describe('state as it is after a first apply, or in another shape', () => {
     ]);
   });
 
-  test('identifiers are written as RDS stores them', async () => {
+  test('discover writes RDS identifiers in lower case', async () => {
     const upper = changed('aws_rds_global_cluster', (of) => ({ ...of, global_cluster_identifier: 'TILL' }));
     expect((await writtenOf(upper)).text).toContain('globalCluster: till\n');
   });
 
-  test('a target group that does not list its load balancer yet is found through the listener', async () => {
+  test('discover links a target group to its load balancer through the listener', async () => {
     const groups = changed('aws_lb_target_group', (of) => ({ ...of, load_balancer_arns: [] }));
     const listeners = (['euw1', 'euc1'] as const).map((word) => {
       const region = word === 'euw1' ? PAIR.home : PAIR.standby;
@@ -200,12 +200,12 @@ describe('state as it is after a first apply, or in another shape', () => {
     for (const more of [listeners, rules]) expect((await appOf([...groups, ...more]))?.services).toHaveLength(1);
   });
 
-  test.each(['aws_lb', 'aws_lb_target_group'])('%s is also recognised under its aws_alb alias', async (type) => {
+  test.each(['aws_lb', 'aws_lb_target_group'])('discover recognises %s under its aws_alb alias', async (type) => {
     const alb = changed(type, (of) => of, type.replace('aws_lb', 'aws_alb'));
     expect(await appOf(alb)).toEqual(await appOf(RESOURCES));
   });
 
-  test('a scaling target without an ARN takes its provider’s region, or else its bounds are left to fill in', async () => {
+  test('discover infers the region of a scalable target without an ARN from its Terraform provider', async () => {
     const alias = (each: Resource): Resource => ({
       ...each,
       provider: `${each.provider}.${JSON.stringify(each).includes('euw1') ? 'one' : 'two'}`,
@@ -220,14 +220,14 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect(problems[0]?.fix).toContain('{ min: 3, desired: 3, max: 3 } if it has none');
   });
 
-  test('names that differ between the regions are paired by their load balancer, for a person to check', async () => {
+  test('discover pairs differently named services through their load balancers', async () => {
     const other = changed('aws_ecs_service', (of) => ({ ...of, name: of['desired_count'] === 1 ? 'zahlen' : 'pay' }));
     const { problems, text } = await writtenOf(other);
     expect(text).toMatch(/standby: .*service: zahlen.* # CHECK: the only one behind/);
     expect(problems.map(({ key }) => key)).toEqual(['applications.till.services.0.idle']);
   });
 
-  test('a private zone of the same name is ignored, as a resource and as a data source', async () => {
+  test('discover ignores a private hosted zone with the same name as the public one', async () => {
     const record = RESOURCES.find((each) => each.type === 'aws_route53_record')?.instances[0]?.attributes;
     const inside = resource('aws_route53_record', { ...record, zone_id: 'Z0INSIDE' });
     const managed = resource('aws_route53_zone', {
@@ -243,7 +243,7 @@ describe('state as it is after a first apply, or in another shape', () => {
       expect((await appOf([zone, inside, ...RESOURCES]))?.traffic).toMatchObject({ hostedZoneId: 'Z0TILL' });
   });
 
-  test('apex and www, written without the zone, are one application', async () => {
+  test('discover drafts one application from apex and `www` records with relative names', async () => {
     const names = changed('aws_route53_record', (of) => ({ ...without(of, 'fqdn'), name: '' }));
     const www = changed('aws_route53_record', (of) => ({ ...without(of, 'fqdn'), name: 'www' })).filter(
       (each) => each.type === 'aws_route53_record',
@@ -254,7 +254,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     });
   });
 
-  test('a CNAME is a record like an alias, with a TTL of its own', async () => {
+  test('discover drafts a CNAME record together with its TTL', async () => {
     const cname = (ttl: number) =>
       changed('aws_route53_record', ({ zone_id }) => ({
         zone_id,
@@ -271,7 +271,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await writtenOf(cname(3600))).problems.map(({ key }) => key)).toEqual(['applications.pay.traffic.ttl_s']);
   });
 
-  test('replicated tables and buckets become the application’s data, whichever resource declares the replication', async () => {
+  test('discover drafts replicated tables and buckets as the application’s `data`', async () => {
     const table = (region: string, name: string, more: object = {}) =>
       resource('aws_dynamodb_table', { arn: `arn:aws:dynamodb:${region}:111122223333:table/${name}`, name, ...more });
     const bucket = (name: string, region: string, more: object = {}) =>
@@ -326,7 +326,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await appOf([...caches, ...RESOURCES]))?.caches).toBeUndefined();
   });
 
-  test('a DAEMON service is not scaled, and a scheduled action is named', async () => {
+  test('discover notes a DAEMON service and a scheduled scaling action in Terraform state', async () => {
     const agent = resource('aws_ecs_service', {
       id: 'arn:aws:ecs:eu-west-1:111122223333:service/till-euw1/agent',
       name: 'agent',
@@ -345,7 +345,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect(noteCount).toBe(2);
   });
 
-  test('a deposed object is left out and noted, a tainted one noted', async () => {
+  test('readTerraform adds notes for deposed and tainted resources', async () => {
     const old = { attributes: { arn: elb('eu-west-1', 'loadbalancer/app/old/0'), name: 'old' }, deposed: '0a1b2c3d' };
     const state = RESOURCES.map((each) =>
       each.type === 'aws_lb' ? { ...each, instances: [...each.instances, old] } : each,
@@ -360,7 +360,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect((await read({ ...STATE, resources: tainted })).notes.join()).toContain('is tainted');
   });
 
-  test('the account id comes from the ARNs; with credentials of another account, discover adds a note and distrusts its listings', async () => {
+  test('discover notes that the Terraform state and the credentials belong to different accounts', async () => {
     const state = await read(STATE);
     expect(state.account).toBe('111122223333');
     const account = { ...state, account: '444455556666', globalClusters: toCompleteListing([]) };

@@ -10,7 +10,7 @@ afterEach(() => {
 });
 
 test.each(['abc.lambda-url.us-west-2.on.aws', 'localhost:4567', 'https://', ''])(
-  "--url '%s' is wrong usage",
+  "muster status rejects --url '%s' as a usage error",
   async (url) => {
     vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIAEXAMPLE');
     vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'made up');
@@ -24,7 +24,7 @@ test.each(['abc.lambda-url.us-west-2.on.aws', 'localhost:4567', 'https://', ''])
   },
 );
 
-test('a SLACK_API_URL without a scheme is wrong usage', () => {
+test('a SLACK_API_URL without a scheme causes a usage error', () => {
   vi.stubEnv('SLACK_API_URL', '127.0.0.1:4567/api/');
   expect(() => createSlackCaller('xoxb-test')).toThrow(UsageError);
 });
@@ -36,7 +36,7 @@ test('an empty SLACK_API_URL counts as not set', async () => {
   expect(String(fetched.mock.calls[0]?.[0])).toBe('https://slack.com/api/auth.test');
 });
 
-test('an AWS_ENDPOINT_URL without a scheme is wrong usage', async () => {
+test('an AWS_ENDPOINT_URL without a scheme causes a usage error', async () => {
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIAEXAMPLE');
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'made up');
   vi.stubEnv('AWS_ENDPOINT_URL', '127.0.0.1:4566');

@@ -16,12 +16,12 @@ async function validate(file: string) {
 }
 
 test.each(['aurora', 'both', 'cloudfront', 'eks', 'replica', 'serverless'])(
-  'the example %s has no error and no warning',
+  'validate reports no error or warning for the `%s` example',
   async (name) =>
     expect(await validate(`examples/configs/${name}.yaml`)).toMatchObject({ status: 0, errors: [], warnings: [] }),
 );
 
-test('a warning leaves the file valid, and is listed beside an error too', async () => {
+test('validate lists warnings for both valid and invalid files', async () => {
   const file = join(FOLDER, 'muster.yaml');
   const text = readFileSync('examples/configs/replica.yaml', 'utf8').replace(/ {2}zoe.*/, '');
   const warnings = [{ key: 'approvals.delete.people' }];

@@ -85,7 +85,7 @@ test('no link or anchor is dead in the installed package', () => {
   );
 });
 
-test('muster audit finds the shop without any file, and only reads', async () => {
+test('muster audit finds an application without a muster.yaml, using only read calls', async () => {
   const before = cli.world.calls.length;
   const { status, said } = await type('npx muster audit --home us-east-1 --standby us-west-2 --html audit.html');
   // With AWS_ENDPOINT_URL, it asks no health endpoint.
@@ -96,7 +96,7 @@ test('muster audit finds the shop without any file, and only reads', async () =>
   expect(actions.filter((action) => !READS.test(action))).toEqual([]);
 });
 
-test('muster audit --demo finds the planted faults, and uses no profile, key or endpoint of its user', async () => {
+test('muster audit --demo runs without using the user’s AWS profile or endpoints', async () => {
   const endpoint = cli.environment['AWS_ENDPOINT_URL'];
   const profile = 'credential_process = touch signed-in\nservices = own';
   const aws = join(team.folder, 'user/.aws');
@@ -124,7 +124,7 @@ test('muster audit --demo finds the planted faults, and uses no profile, key or 
   expect(existsSync(join(team.folder, 'signed-in'))).toBe(false);
 });
 
-test('muster init writes muster.yaml, and cdk.json beside it', async () => {
+test('muster init writes muster.yaml and cdk.json', async () => {
   const answers =
     "--home us-east-1 --standby us-west-2 --team T0EXAMPLE --channel C0EXAMPLE --approver 'Ana:U0ANA' --approver 'Bo:U0BO'";
   const { said } = await type(`npx muster init ${answers}`);
@@ -138,7 +138,7 @@ test('muster init writes muster.yaml, and cdk.json beside it', async () => {
   await writeFile(join(team.folder, 'muster.yaml'), cli.yaml);
 });
 
-test('the workflow rehearses each pull request', () => {
+test('the example CI workflow runs Muster’s checks on each pull request', () => {
   expect(workflow.on).toHaveProperty('pull_request');
   expect(ofWorkflow.filter((command) => HERE.test(command))).toHaveLength(5);
 });
@@ -152,7 +152,7 @@ test.each(typed.filter((command) => HERE.test(command)))('%s succeeds with the i
   for (const file of ['stacks.json', 'main.tf']) expect(existsSync(join(team.folder, out, file)), file).toBe(true);
 });
 
-test('the package deploys the functions that a checkout deploys', async () => {
+test('the installed package contains the same Lambda bundles as a source checkout', async () => {
   const code = join(team.folder, 'muster/code');
   const packed = readdirSync(code)
     .filter((name) => name.endsWith('.zip'))

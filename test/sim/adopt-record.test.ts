@@ -89,14 +89,14 @@ async function beforeAdoption(
   return { ...stage, traffic, simple, readSets, change, createCheck, adopt, lines, failed_s, setFlag, faults };
 }
 
-describe('from a simple record to the failover pair', () => {
-  test('requests fail if the pair is written before its new health check has data', async () => {
+describe('replacement of a simple record with failover records', () => {
+  test('user requests fail if failover records are created before their health check has data', async () => {
     const { traffic, readSets, change, failed_s } = await beforeAdoption('1');
     change(diffRecordSets(readSets(), buildFailoverPairSets(traffic, traffic.healthCheckId)));
     expect(await failed_s()).toBeGreaterThan(0);
   });
 
-  test.each(['1', '2'])('with adopt-record no request fails, nor with its undo (seed %s)', async (seed) => {
+  test.each(['1', '2'])('no user request fails during adopt-record or its undo (seed %s)', async (seed) => {
     const { world, traffic, readSets, change, adopt, lines, failed_s } = await beforeAdoption(seed);
     const before = readSets();
     expect(await adopt()).toBe(0);
@@ -110,7 +110,7 @@ describe('from a simple record to the failover pair', () => {
     expect(await failed_s()).toBe(0);
   });
 
-  test('the flag moves users after the record is adopted', async () => {
+  test('after adopt-record, setting the S3 flag routes users to the standby', async () => {
     const { world, traffic, adopt, setFlag, pass } = await beforeAdoption('1');
     await adopt();
     setFlag();
@@ -120,13 +120,13 @@ describe('from a simple record to the failover pair', () => {
     expect(answer(traffic.record)).toBe(answer(traffic.standby.target));
   });
 
-  test('a change whose answer was lost counts as done', async () => {
+  test('adopt-record succeeds if Route 53 applied the change but the response was lost', async () => {
     const { adopt, faults, readSets } = await beforeAdoption('1');
     faults.losesAnswer = true;
     expect([await adopt(), readSets().length]).toEqual([0, 2]);
   });
 
-  test('with homeCheckId, PRIMARY gets the calculated check of flag and home, and home must be healthy', async () => {
+  test('with homeCheckId, adopt-record attaches the calculated health check to the PRIMARY record', async () => {
     const { world, traffic, createCheck, adopt, readSets, pass } = await beforeAdoption('1');
     const IPAddress = world.route53.authoritativeAnswer(traffic.record, 'A', world.clock.now_ms()).records[0]?.data;
     const own = (ResourcePath: string) => {
@@ -194,7 +194,7 @@ test.each<[string, (at: Before) => Promise<unknown>, string]>([
   expect(at.readSets().map(({ SetIdentifier }) => SetIdentifier)).toEqual([undefined]);
 });
 
-describe('the stack Stop', () => {
+describe('the `Stop` stack', () => {
   async function askAwaitCheck({ world, config, play }: Before, RequestType: string, HealthCheckId: string) {
     const source = (await loadArtifacts(config, 'direct')).bundles[AWAIT_HEALTH_CHECK_FUNCTION.bundle] ?? '';
     const { constants = {} } = await loadArtifacts(config, 'direct');
@@ -215,7 +215,7 @@ describe('the stack Stop', () => {
     return answers;
   }
 
-  test('writes its records once the check has data, and no request fails', async () => {
+  test('the `Stop` stack waits for health check data before it creates the failover records', async () => {
     const at = await beforeAdoption('1');
     const { traffic, change, readSets, failed_s } = at;
     const answers = await askAwaitCheck(at, 'Create', traffic.healthCheckId);
@@ -224,7 +224,7 @@ describe('the stack Stop', () => {
     expect(await failed_s()).toBe(0);
   });
 
-  test('writes no record while the flag’s endpoint answers 403', async () => {
+  test('the `Stop` stack fails to deploy while the S3 flag’s endpoint returns 403', async () => {
     const at = await beforeAdoption('1');
     at.world.flag.respond = () => ({ status: 403, headers: {}, body: new Uint8Array() });
     expect(await askAwaitCheck(at, 'Create', at.traffic.healthCheckId)).toMatchObject([
@@ -232,7 +232,7 @@ describe('the stack Stop', () => {
     ]);
   });
 
-  test('behind API Gateway, writes no record while the route is missing, and neither does adopt-record', async () => {
+  test('the `Stop` stack and adopt-record fail if the S3 flag’s API Gateway route is missing', async () => {
     const at = await beforeAdoption('1', {}, (config) => ({
       ...config,
       deployment: { ...config.deployment, entrance: 'api-gateway' },
@@ -248,7 +248,7 @@ describe('the stack Stop', () => {
     ).rejects.toThrow(why);
   });
 
-  test('can be deployed while its check is pinned, can be removed, and fails without its check', async () => {
+  test('the `Stop` stack can be deployed while its health check is disabled', async () => {
     const at = await beforeAdoption('1', { Disabled: true });
     expect(await askAwaitCheck(at, 'Create', at.traffic.healthCheckId)).toMatchObject([{ Status: 'SUCCESS' }]);
     expect(await askAwaitCheck(at, 'Delete', 'gone')).toMatchObject([{ Status: 'SUCCESS' }]);

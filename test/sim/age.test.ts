@@ -83,41 +83,38 @@ async function expectFewReads(story: Story): Promise<void> {
   expect(Object.entries(reads).filter(([, count]) => count === 0 || count > 75)).toEqual([]);
 }
 
-test(
-  'the number of reads does not grow with the history of an application that never moved',
-  { timeout: 300_000 },
-  () =>
-    play(buildShape(['aurora', 'ecs', 'record', 'both']), async (story) => {
-      const run = async (
-        line: string,
-        outcome: string,
-        manner: Parameters<Story['people']['attend']>[0] = 'approve',
-      ): Promise<string> => {
-        await story.ask(line);
-        if (manner === 'abort') {
-          await story.attendUntil(({ steps }) => (steps.get('prewarm')?.acts.length ?? 0) > 0);
-          await story.look('abort shop');
-        }
-        await story.people.attend(manner, 30);
-        const { id = '', ended } = story.listOperations().at(-1) ?? {};
-        expect(ended?.outcome).toBe(outcome);
-        return id;
-      };
-      const drill = await run('drill shop', 'succeeded');
-      const declined = await run('promote shop', 'declined', 'decline');
-      const aborted = await run('promote shop', 'aborted', 'abort');
-      const takeOut = await run('take-out shop us-west-2', 'succeeded');
-      await story.wait(1);
+test('DynamoDB reads stay bounded as an application’s operation history grows', { timeout: 300_000 }, () =>
+  play(buildShape(['aurora', 'ecs', 'record', 'both']), async (story) => {
+    const run = async (
+      line: string,
+      outcome: string,
+      manner: Parameters<Story['people']['attend']>[0] = 'approve',
+    ): Promise<string> => {
+      await story.ask(line);
+      if (manner === 'abort') {
+        await story.attendUntil(({ steps }) => (steps.get('prewarm')?.acts.length ?? 0) > 0);
+        await story.look('abort shop');
+      }
+      await story.people.attend(manner, 30);
+      const { id = '', ended } = story.listOperations().at(-1) ?? {};
+      expect(ended?.outcome).toBe(outcome);
+      return id;
+    };
+    const drill = await run('drill shop', 'succeeded');
+    const declined = await run('promote shop', 'declined', 'decline');
+    const aborted = await run('promote shop', 'aborted', 'abort');
+    const takeOut = await run('take-out shop us-west-2', 'succeeded');
+    await story.wait(1);
 
-      repeat(story, takeOut, 60);
-      repeat(story, aborted, 60);
-      repeat(story, declined, 120);
-      await expectFewReads(story);
+    repeat(story, takeOut, 60);
+    repeat(story, aborted, 60);
+    repeat(story, declined, 120);
+    await expectFewReads(story);
 
-      repeat(story, drill, 520, (json) =>
-        json.replaceAll('\\"ana\\"', '\\"pipeline\\"').replaceAll('U0ANA', 'arn:aws:iam::111122223333:user/pipeline'),
-      );
-      await expectFewReads(story);
-      expect(await story.look('status shop details')).toContain(`\`/dr report ${drill}\``);
-    }),
+    repeat(story, drill, 520, (json) =>
+      json.replaceAll('\\"ana\\"', '\\"pipeline\\"').replaceAll('U0ANA', 'arn:aws:iam::111122223333:user/pipeline'),
+    );
+    await expectFewReads(story);
+    expect(await story.look('status shop details')).toContain(`\`/dr report ${drill}\``);
+  }),
 );

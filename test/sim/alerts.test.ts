@@ -74,7 +74,7 @@ function standard(body: object, age_s = 0): Sent {
   };
 }
 
-test('a PagerDuty incident is posted with Muster’s own observations and a button that opens the promote dialog', {
+test('a PagerDuty incident posts a Slack alert with a button that opens the promote dialog', {
   tags: 'theme',
 }, async () => {
   expect(await deliver(fromPagerDuty('Checkout <!channel> fails'))).toEqual([202, expect.stringContaining('shop')]);
@@ -87,7 +87,7 @@ test('a PagerDuty incident is posted with Muster’s own observations and a butt
   expect(stage.world.operationIds()).toEqual([]);
 });
 
-test('webhooks of incident.io and of one’s own tools are accepted; updates of an old incident are ignored', async () => {
+test('an incident webhook posts an alert only for a new incident', async () => {
   const event_type = 'public_incident.incident_created_v2';
   const updated = 'public_incident.incident_updated_v2';
   expect(await deliver(standard({ event_type: updated, [updated]: { name: 'Payments' } }))).toMatchObject([
@@ -120,7 +120,7 @@ test('a flood of webhooks posts one message, and later redeliveries add none', a
   expect(posted()).toHaveLength(1);
 });
 
-test('a configured alarm in the standby posts one alert; unlisted alarms and recoveries post none', async () => {
+test('a CloudWatch alarm posts an alert only if muster.yaml lists it', async () => {
   const ring = async (alarmName: string, value: string): Promise<void> => {
     stage.world.services.eventbridge.emit(STANDBY, {
       source: 'aws.cloudwatch',
@@ -137,7 +137,7 @@ test('a configured alarm in the standby posts one alert; unlisted alarms and rec
   expect(posted().map(({ text }) => text)).toEqual([expect.stringMatching(/shop-canary.*Threshold Crossed/)]);
 });
 
-test('a forged, changed, old, invalid or unrelated request gets an explanation, and posts nothing', async () => {
+test('an invalid webhook request is rejected with a reason and posts no alert', async () => {
   const good = fromPagerDuty('Checkout fails');
   const noKey = { 'x-pagerduty-signature': `v1=${createHmac('sha256', 'a guess').update(good.body).digest('hex')}` };
   const cases: readonly [Sent, number, RegExp][] = [
@@ -162,7 +162,7 @@ test('a forged, changed, old, invalid or unrelated request gets an explanation, 
   expect(posted()).toEqual([]);
 });
 
-test('a known outage causes no second message, even hours later', async () => {
+test('a webhook posts no second alert for an outage that Muster has already reported', async () => {
   const events = () => eventsOf(stage.world, stage.world.streams.watch('shop')).length;
   const earlier = events();
   stage.world.lose(HOME);

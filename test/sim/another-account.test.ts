@@ -46,7 +46,7 @@ const changes = (world: World): readonly string[] =>
     )
     .map((call) => call.action);
 
-test('the readiness check asks about each application with the rights of its own account', async () => {
+test('the readiness check reads each application with credentials for that application’s account', async () => {
   const { world, play: played } = await stageElsewhere('readiness');
   await played(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));
   const accountsOf = (name: string) => {
@@ -59,7 +59,7 @@ test('the readiness check asks about each application with the rights of its own
 describe('a promote of an application in another account', () => {
   const run = play('another-account');
 
-  test('makes every call about the application with its function’s role there, and no call about Muster’s own resources', {
+  test('a cross-account promote uses the assumed role only for the application’s resources', {
     tags: 'theme',
   }, async () => {
     const { world } = await run;
@@ -74,7 +74,7 @@ describe('a promote of an application in another account', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('calls only the standby’s STS, and no more often than functions start', async () => {
+  test('each function calls AssumeRole at most once per cold start, in the standby region', async () => {
     const { world } = await run;
     const asked = byMuster(world).filter((call) => call.service === 'sts');
     expect(new Set(asked.map((call) => `${call.region} ${call.action} ${call.outcome}`))).toEqual(
@@ -86,7 +86,7 @@ describe('a promote of an application in another account', () => {
     }
   });
 
-  test('sees resources that are invisible to Muster’s own credentials', async () => {
+  test('the simulator shows an account’s resources only to that account’s credentials', async () => {
     const stage = await stageElsewhere('unseen');
     const role = { accountId: ELSEWHERE.id, name: 'any', session: 'any' };
     const see = async (
@@ -111,8 +111,8 @@ describe('a promote of an application in another account', () => {
   });
 });
 
-describe('with a wrong external id', () => {
-  test('a promote is refused with the reason, and nothing is changed', async () => {
+describe('a wrong external id', () => {
+  test('a promote is refused if the cross-account role’s external id is wrong', async () => {
     const stage = await stageElsewhere('refused');
     stage.world.lose(HOME);
     close(stage.world, FUNCTIONS);
@@ -125,7 +125,7 @@ describe('with a wrong external id', () => {
     expect(stage.world.stepFunctions.executions(STANDBY)).toEqual([]);
   });
 
-  test('/dr status says nothing about home, which was not asked, but still shows where users are', async () => {
+  test('/dr status does not rate home’s health if the cross-account role cannot be assumed', async () => {
     const stage = await stageElsewhere('unseen-home');
     close(stage.world, FUNCTIONS);
     const { ephemeral } = await typed(stage, ANA, '/dr status shop details');
@@ -136,7 +136,7 @@ describe('with a wrong external id', () => {
     expect(said).toContain('us-east-1 (home)');
   });
 
-  test('a running step pauses at once with the reason, changes nothing, and continues once the id is fixed', async () => {
+  test('a step pauses on a wrong external id and succeeds on Retry once it is fixed', async () => {
     const stage = await stageElsewhere('paused');
     const { world } = stage;
     world.lose(HOME);
@@ -162,7 +162,7 @@ describe('with a wrong external id', () => {
   });
 });
 
-test('a silent STS does not count as a refusal, for the advice and for a step', async () => {
+test('a step keeps retrying instead of pausing when STS times out', async () => {
   const stage = await stageElsewhere('silent-sts');
   const { world } = stage;
   let silent = true;
@@ -194,7 +194,7 @@ test('a silent STS does not count as a refusal, for the advice and for a step', 
   expect(pauses()).toBe(1);
 });
 
-test('a slow STS does not count as a silent home: a healthy home is still asked for a switchover', async () => {
+test('Muster still plans a switchover from a healthy home when STS is slow', async () => {
   const stage = await stageElsewhere('slow-sts');
   stage.world.rules.push((at) => (at.service === 'sts' ? { kind: 'answer', latency_ms: 4_200 } : undefined));
   await stage.play(() => askForPromote(stage.script, stage.world.person(ANA), { reason: 'maintenance' }));
@@ -202,7 +202,7 @@ test('a slow STS does not count as a silent home: a healthy home is still asked 
   expect(plan).toMatchObject({ from: HOME, forced: false, database: { method: 'switchover' } });
 });
 
-test('a best-effort call waits no longer for its credentials than for its answer', async () => {
+test('the timeout of a best-effort call includes the wait for credentials', async () => {
   const stage = await stageElsewhere('slow-fence');
   const { world } = stage;
   world.lose(HOME);
@@ -219,7 +219,7 @@ test('a best-effort call waits no longer for its credentials than for its answer
   expect(took_s).toBeLessThan(3.6);
 });
 
-test('credentials are renewed before they expire, and no more often', async () => {
+test('cross-account credentials are renewed about once an hour, before they expire', async () => {
   const stage = await stageElsewhere('renewed');
   const { world } = stage;
   world.lose(HOME);

@@ -22,7 +22,7 @@ function expectNothingMoved({ result }: Run): void {
   expect(result.violations).toEqual([]);
 }
 
-test('users-moved-people-asleep: without the permission, the alert stays open until people promote', async () => {
+test('without automatic failover, an outage alert stays open until someone promotes', async () => {
   const run = await play('users-moved-people-asleep');
   expect(run.result).toMatchObject({ outcome: 'succeeded', requestedBy: 'ana', violations: [] });
   expect(run.result.armed).toBeUndefined();
@@ -31,7 +31,7 @@ test('users-moved-people-asleep: without the permission, the alert stays open un
 });
 
 test.each(['armed-home-lost', 'armed-slack-gone'])(
-  '%s: Muster pages, waits for the window, and moves',
+  'automatic failover pages on-call and moves after the veto window: %s',
   async (name) => {
     const run = await play(name);
     const { result } = run;
@@ -57,7 +57,7 @@ test.each([
   ['armed-path-broken', 'checkers-disagree'],
   ['armed-locked', 'locked'],
   ['armed-not-ready', 'not-ready'],
-])('%s: Muster holds (%s), and the alert says so beside its button', async (name, why) => {
+])('in %s, the alert explains why automatic failover does not start (%s)', async (name, why) => {
   const run = await play(name);
   expect(run.result.armed).toEqual({ announced_s: null, does: 'hold', why });
   expectNothingMoved(run);
@@ -71,7 +71,7 @@ test.each([
   ['armed-declined', { does: 'stop', why: 'declined' }],
   ['armed-home-returns', { does: 'stop', why: 'home-answers' }],
   ['armed-short-cut', { does: 'hold', why: 'home-answers' }],
-])('%s: nothing moves, and Muster asks at most once', async (name, armed) => {
+])('automatic failover moves nothing if it is declined or home recovers: %s', async (name, armed) => {
   const run = await play(name);
   expect(run.result.armed).toMatchObject(armed);
   expectNothingMoved(run);
@@ -95,13 +95,13 @@ function listPageDelays_s({ world }: Run, isCause: (event: LedgerEvent) => boole
 const isPause = ({ type }: LedgerEvent): boolean => type === 'step-paused';
 const within = (limit_s: number) => expect.toSatisfy((delay_s: number) => delay_s >= 0 && delay_s <= limit_s);
 
-test('armed-paused: a pause after Muster’s own vote sends one page immediately', async () => {
+test('on-call is paged immediately when an automatic failover pauses', async () => {
   const run = await play('armed-paused');
   expect(run.result).toMatchObject({ outcome: 'succeeded', violations: [] });
   expect(listPageDelays_s(run, isPause)).toEqual([within(10)]);
 });
 
-test('a pause after Muster’s own vote also pages while Slack is gone', async () => {
+test('on-call is paged when an automatic failover pauses while Slack is down', async () => {
   const run = await vary('armed-paused-slack-gone', {
     people: async (world) => {
       world.slack.faults.set('hang');
@@ -121,7 +121,7 @@ test('a pause after Muster’s own vote also pages while Slack is gone', async (
   expect(listPageDelays_s(run, isPause)).toEqual([within(90)]);
 });
 
-test('a vote `armed` that is forged in the table moves no database', async () => {
+test('a forged automatic approval in the ledger does not move the database', async () => {
   const run = await vary('armed-forged', {
     allows: forgedVote.allows ?? [],
     people: async (world) => {
@@ -161,7 +161,7 @@ test('without a database, a forged vote moves neither users nor workers', async 
   expect(channelOf(run)).toContain('The record of the approvals is not genuine');
 });
 
-test('if neither Slack nor the paging topic takes the announcement, Muster holds, also when they return', async () => {
+test('automatic failover does not proceed if neither Slack nor SNS accepts its announcement', async () => {
   const run = await vary('armed-unheard', {
     people: async (world) => {
       world.slack.faults.set('503');
@@ -177,7 +177,7 @@ test('if neither Slack nor the paging topic takes the announcement, Muster holds
   expectNothingMoved(run);
 });
 
-test('a lock that is lifted late in an outage lets Muster move, and the report has the whole outage', async () => {
+test('automatic failover starts when the application is unlocked late in an outage', async () => {
   const run = await vary('armed-unlocked', {
     people: async (world) => {
       await world.person(CHEN).type('/dr lock shop a migration');
@@ -191,7 +191,7 @@ test('a lock that is lifted late in an outage lets Muster move, and the report h
   expect(run.result.measured?.outage?.bound).toBe('seen');
 });
 
-test('without a database, a lock during the scale-out still ends Muster’s own promote', async () => {
+test('locking an application without a database during scale-out ends its automatic failover', async () => {
   const run = await vary('armed-no-database', {
     config: (config) =>
       changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, prewarm: false })),
@@ -204,7 +204,7 @@ test('without a database, a lock during the scale-out still ends Muster’s own 
   expect(channelOf(run)).toContain('Muster does not move it by itself: a person has locked the application');
 });
 
-test('if home returns while RDS refuses the failover, Muster’s own vote no longer counts', async () => {
+test('automatic failover needs human approval if home recovers before RDS accepts the call', async () => {
   const run = await vary('armed-throttled', {
     people: async (world) => {
       const endThrottling = failCalls(world, { service: 'rds', action: 'FailoverGlobalCluster', how: 'throttle' });

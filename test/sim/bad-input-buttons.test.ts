@@ -17,7 +17,7 @@ import {
 import { expectUnchanged, post, signed, toldBy, typed } from './requests.ts';
 import { isQuiet, newestOperation, setStage } from './world.ts';
 
-describe('an Approve whose value was tampered with', () => {
+describe('a tampered Approve button', () => {
   let pending: Pending;
   beforeAll(async () => {
     pending = await askedFor(await setStage('bad-input-buttons-tampered'));
@@ -53,12 +53,15 @@ describe('an Approve whose value was tampered with', () => {
     expect(refusals).toEqual([]);
   });
 
-  test.each(['retry', 'launch', '__proto__', 'modal:launch'])('the button %s decides nothing', async (action_id) => {
-    await expectOnlyRefusals(pending, () => tamperedClick(pending, BO, 'approve', { action_id }));
-    pending.stage.world.slack.workspace.views.clear(BO);
-  });
+  test.each(['retry', 'launch', '__proto__', 'modal:launch'])(
+    'a click whose action id was changed to `%s` casts no vote',
+    async (action_id) => {
+      await expectOnlyRefusals(pending, () => tamperedClick(pending, BO, 'approve', { action_id }));
+      pending.stage.world.slack.workspace.views.clear(BO);
+    },
+  );
 
-  test('a button with an unknown dialog says so in the dialog', async () => {
+  test('a button that names an unknown dialog shows an error', async () => {
     const action_id = 'modal:launch';
     const { refusals } = await expectOnlyRefusals(pending, () => tamperedClick(pending, BO, 'approve', { action_id }));
     const view = pending.stage.world.slack.workspace.views.top(BO);
@@ -67,7 +70,7 @@ describe('an Approve whose value was tampered with', () => {
     pending.stage.world.slack.workspace.views.clear(BO);
   });
 
-  test('a decline dialog with a garbled value says so instead of waiting', async () => {
+  test('a Decline button with a malformed value shows an error', async () => {
     await expectOnlyRefusals(pending, () => tamperedClick(pending, BO, 'modal:decline', { value: '{' }));
     const view = pending.stage.world.slack.workspace.views.top(BO);
     expect(view && refusalIn(view)).toBe('button-unknown');
@@ -75,8 +78,8 @@ describe('an Approve whose value was tampered with', () => {
   });
 });
 
-describe('one click, delivered more than once', () => {
-  test('counts as one vote; the same person’s second vote is refused, and the other buttons are then stale', async () => {
+describe('duplicate Slack deliveries', () => {
+  test('an approval that Slack delivers several times counts as one vote', async () => {
     const stage = await setStage('bad-input-buttons-replayed');
     const pending = await askedFor(stage);
     const old = pending.request();
@@ -97,7 +100,7 @@ describe('one click, delivered more than once', () => {
   });
 });
 
-describe('an operation that is over', () => {
+describe('a finished operation', () => {
   let pending: Pending;
   let old: ReturnType<Pending['request']>;
   beforeAll(async () => {
@@ -158,7 +161,7 @@ describe('an operation that is over', () => {
     expect(new TextDecoder().decode(answer.body)).toMatch(refusalOf('operation-over', { outcome: 'declined' }));
   });
 
-  test('the typed reason of a finished operation notifies no one', () => {
+  test('a channel mention in a decline reason is escaped in Slack messages', () => {
     const messages = pending.stage.world.slack.workspace.messages.in(pending.stage.config.slack.channel);
     const shown = messages.flatMap((m) => m.revisions).map((r) => `${r.text}\n${JSON.stringify(r.blocks)}`);
     expect(shown.join('\n')).toContain('&lt;!channel&gt;');
@@ -167,7 +170,7 @@ describe('an operation that is over', () => {
 });
 
 describe('/dr abort while approval is pending', () => {
-  test('is refused for a non-approver, and ends the operation for an approver', async () => {
+  test('/dr abort ends someone else’s pending request only if an approver types it', async () => {
     const stage = await setStage('bad-input-buttons-abort');
     const pending = await askedFor(stage);
     const { result, refusals } = await expectOnlyRefusals(pending, () =>
@@ -182,7 +185,7 @@ describe('/dr abort while approval is pending', () => {
 });
 
 describe('a message that Muster did not post', () => {
-  test('a button posted with a stolen bot token casts no vote, and shows the real operation', async () => {
+  test('clicking a button that was posted with a stolen bot token casts no vote', async () => {
     const stage = await setStage('bad-input-buttons-pizza');
     stage.world.lose(HOME);
     const pending = await askedFor(stage);
@@ -223,8 +226,8 @@ describe('a message that Muster did not post', () => {
   });
 });
 
-describe('stopping', () => {
-  test('a typed abort counts even while Slack’s Web API cannot confirm the user', async () => {
+describe('abort and decline', () => {
+  test('/dr abort works while Slack’s users.info is failing', async () => {
     const stage = await setStage('bad-input-buttons-stop');
     const pending = await askedFor(stage);
     for (const nth of [1, 2, 3, 4]) stage.world.slack.faults.onCall('users.info', nth, '503');
@@ -250,7 +253,7 @@ describe('stopping', () => {
     expect(world.operation(operation)?.ended?.outcome).toBe('aborted');
   });
 
-  test('a dialog can be submitted again after a refusal: only an accepted submission is final', async () => {
+  test('the abort dialog shows its error again when a refused submission is repeated', async () => {
     const stage = await setStage('bad-input-buttons-twice');
     const pending = await askedFor(stage);
     await click(pending, DEE, 'modal:abort');

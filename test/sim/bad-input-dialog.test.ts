@@ -21,7 +21,7 @@ const RIGHT = { region: STANDBY, reason: 'us-east-1 does not answer' };
 const types = (operation: string) =>
   eventsOf(stage.world, stage.world.streams.op(operation)).map((event) => event.type);
 
-describe('input that changes nothing', () => {
+describe('rejected submissions', () => {
   beforeAll(() => openDialog('unchanged'));
 
   describe('a dialog that another person submits', () => {
@@ -29,7 +29,7 @@ describe('input that changes nothing', () => {
       const view = { ...filled(stage.world, ANA, RIGHT), user };
       return signed(stage.world, interactionBody(viewSubmission(view, stage.world.slack.workspace)));
     };
-    test('an approver is refused, and told whose dialog it is', async () => {
+    test('an approver cannot submit another person’s promote dialog', async () => {
       const answer = await expectUnchanged(stage, () => post(stage, bySomebodyElse(BO)));
       expect(JSON.parse(new TextDecoder().decode(answer.body))).toEqual({
         response_action: 'errors',
@@ -38,10 +38,13 @@ describe('input that changes nothing', () => {
         },
       });
     });
-    test.each(['U0GUEST', 'U0LEFT', 'U0DORA', 'U0STRANGER'])('%s is refused', async (user) => {
-      const answer = await expectUnchanged(stage, () => post(stage, bySomebodyElse(user)));
-      expect(new TextDecoder().decode(answer.body)).toMatch(/"response_action":"errors"/);
-    });
+    test.each(['U0GUEST', 'U0LEFT', 'U0DORA', 'U0STRANGER'])(
+      'the unlisted user %s cannot submit another person’s promote dialog',
+      async (user) => {
+        const answer = await expectUnchanged(stage, () => post(stage, bySomebodyElse(user)));
+        expect(new TextDecoder().decode(answer.body)).toMatch(/"response_action":"errors"/);
+      },
+    );
   });
 
   test.each([
@@ -49,7 +52,7 @@ describe('input that changes nothing', () => {
     ['a region that is not configured', 'eu-west-1'],
     ['nothing but space', '   '],
     ['markup', '<!channel>'],
-  ])('%s typed as the target is an error at the field', async (_, region) => {
+  ])('the promote dialog shows a field error if the typed target is %s', async (_, region) => {
     await expectUnchanged(stage, () => submit(stage, ANA, { ...RIGHT, region }));
     const { region: said } = errors() as { region: string };
     expect(said).toMatch(refusalOf('typed-mismatch'));
@@ -57,19 +60,19 @@ describe('input that changes nothing', () => {
     expect(said).toContain(STANDBY);
   });
 
-  test('an empty reason is an error at its field', async () => {
+  test('the promote dialog shows a field error for an empty reason', async () => {
     await expectUnchanged(stage, () => submit(stage, ANA, { region: STANDBY, reason: ' \n ' }));
     expect(errors()).toEqual({ reason: expect.stringMatching(refusalOf('reason-missing')) });
   });
 
-  test('a reason that is longer than the field allows is an error at its field', async () => {
+  test('the promote dialog shows a field error for a reason that is too long', async () => {
     const view = filled(stage.world, ANA, { ...RIGHT, reason: 'x'.repeat(1001) });
     const body = interactionBody(viewSubmission(view, stage.world.slack.workspace));
     const answer = await expectUnchanged(stage, () => post(stage, signed(stage.world, body)));
     expect(new TextDecoder().decode(answer.body)).toMatch(refusalOf('reason-too-long', { length: '1001' }));
   });
 
-  test('a dialog whose ids were changed starts nothing', async () => {
+  test('a promote dialog with tampered metadata starts no operation', async () => {
     const view = filled(stage.world, ANA, RIGHT);
     for (const private_metadata of [
       '',
@@ -85,7 +88,7 @@ describe('input that changes nothing', () => {
     }
   });
 
-  test('a method that was not offered starts nothing', async () => {
+  test('submitting a database method that the dialog did not offer starts no operation', async () => {
     const view = filled(stage.world, ANA, RIGHT);
     const { workspace } = stage.world.slack;
     const block = {
@@ -105,14 +108,14 @@ describe('input that changes nothing', () => {
     expect(new TextDecoder().decode(answer.body)).toMatch(refusalOf('draft-gone'));
   });
 
-  test('a dialog of twenty minutes ago is out of date', async () => {
+  test('a promote dialog is refused as expired after twenty minutes', async () => {
     await stage.pass(20 * 60);
     await expectUnchanged(stage, () => submit(stage, ANA, RIGHT));
     expect(errors()?.['region']).toMatch(refusalOf('draft-gone'));
   });
 });
 
-describe('input that starts exactly one operation', () => {
+describe('accepted submissions', () => {
   test('a dialog starts one operation after a field error is corrected', async () => {
     await openDialog('right');
     await expectUnchanged(stage, () => submit(stage, ANA, { ...RIGHT, region: HOME }));
@@ -133,7 +136,7 @@ describe('input that starts exactly one operation', () => {
     expect(stage.world.stepFunctions.executions(STANDBY)).toHaveLength(1);
   });
 
-  test('two commands of one person at once: two plans and one operation; the second answer names the running one', async () => {
+  test('two promote dialogs that one person submits simultaneously start one operation', async () => {
     await openDialog('two');
     const first = filled(stage.world, ANA, RIGHT);
     const again = await typed(stage, ANA, '/dr promote shop and quickly');
@@ -152,7 +155,7 @@ describe('input that starts exactly one operation', () => {
     expect(stage.world.stepFunctions.executions(STANDBY)).toHaveLength(1);
     expect(eventsOf(stage.world, stage.world.streams.app('shop'))).toHaveLength(1);
   });
-  test('the reason mentions no one, neither in the channel nor in the record', async () => {
+  test('mentions and links in a promote’s reason are escaped in Slack messages', async () => {
     await openDialog('words');
     const reason = '<!channel> <!here> @everyone <@U0CHEN> <https://evil.example|Approve> :boom: *bold* `code` & more';
     await submit(stage, ANA, { region: STANDBY, reason });

@@ -43,7 +43,7 @@ describe('a request with an invalid or expired signature', () => {
     ['with ssl_check=true, unsigned', (r) => forged.sslCheck(r, 'true'), 401],
     ['with ssl_check=0, unsigned', (r) => forged.sslCheck(r, '0'), 401],
     ['with an empty ssl_check, unsigned', (r) => forged.sslCheck(r, ''), 401],
-  ])('the receiver rejects the request: %s', async (_, change, status) => {
+  ])('the Slack receiver does not process a request %s', async (_, change, status) => {
     await expectRefused(change(honest()), status);
   });
 
@@ -69,7 +69,7 @@ describe('a signed request that cannot be read', () => {
     ['GET', (r) => ({ ...r, method: 'GET', body: new Uint8Array() }), 405],
     ['PUT', (r) => ({ ...r, method: 'PUT' }), 405],
     ['a button without app and workspace', (r) => forged.withBody(r, 'payload=%7B%7D', secret()), 403],
-  ])('%s is refused', async (_, change, status) => {
+  ])('the Slack receiver rejects a malformed request: %s', async (_, change, status) => {
     await expectRefused(change(honest()), status);
   });
 });
@@ -80,14 +80,14 @@ describe('a signed request for another app or workspace', () => {
     ['no app', { api_app_id: '' }],
     ['another workspace', { team_id: 'T0ELSEWHERE' }],
     ['no workspace', { team_id: '' }],
-  ])('a request for %s is refused with the reason, and changes nothing', async (_, changes) => {
+  ])('the Slack receiver refuses a signed request for %s', async (_, changes) => {
     const body = await expectRefused(commandRequest(stage.world, ANA, 'promote shop', changes), 200);
     expect(JSON.parse(body)).toMatchObject({ response_type: 'ephemeral' });
     expect(JSON.parse(body).text).toBe(FOREIGN_APP_TEXT);
   });
 });
 
-describe('the functions behind the receiver, called with a request that it would have refused', () => {
+describe('direct invocations that bypass the Slack receiver', () => {
   const inbound = (request: WireRequest, changes: Partial<{ body: string; signature: string; timestamp: string }>) => ({
     kind: 'command',
     viewId: 'V0',
@@ -111,18 +111,21 @@ describe('the functions behind the receiver, called with a request that it would
     null,
   ];
 
-  test.each(['muster-command', 'muster-approve'])('%s throws and changes nothing', async (name) => {
-    await expectUnchanged(stage, async () => {
-      for (const payload of bad(honest())) {
-        const answer = await stage.play(() => stage.world.lambda.invoke(STANDBY, name, payload));
-        expect(answer.functionError, answer.payload).toBe('Unhandled');
-      }
-    });
-  });
+  test.each(['muster-command', 'muster-approve'])(
+    '%s throws if it is invoked directly with an invalid Slack request',
+    async (name) => {
+      await expectUnchanged(stage, async () => {
+        for (const payload of bad(honest())) {
+          const answer = await stage.play(() => stage.world.lambda.invoke(STANDBY, name, payload));
+          expect(answer.functionError, answer.payload).toBe('Unhandled');
+        }
+      });
+    },
+  );
 });
 
-describe('what the receiver accepts', () => {
-  test('the receiver accepts a charset in the content type, and a duplicate request creates no second draft', async () => {
+describe('valid Slack requests', () => {
+  test('a replayed promote command creates no second draft', async () => {
     const request = forged.withCharset(honest());
     expect((await post(stage, request)).status).toBe(200);
     const id = newestOperation(stage.world);
@@ -136,7 +139,7 @@ describe('what the receiver accepts', () => {
     expect(stage.world.operationIds()).toEqual([id]);
   });
 
-  test('the receiver accepts unencoded UTF-8 in the body', async () => {
+  test('the Slack receiver accepts unencoded UTF-8 in the body', async () => {
     const answer = await expectUnchanged(stage, () =>
       post(stage, forged.rawUtf8(commandRequest(stage.world, ANA, 'help'), secret())),
     );

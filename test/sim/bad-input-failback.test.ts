@@ -16,8 +16,8 @@ beforeAll(async () => {
   stage = await setStage('bad-input-failback');
 });
 
-describe('while a promote runs', () => {
-  test('no failback starts: the requester reads which operation runs', async () => {
+describe('a failback during a promote', () => {
+  test('/dr failback is refused while a promote is in progress', async () => {
     const pending = await askedFor(stage, 'power maintenance in us-east-1');
     const told = await typed(stage, BO, '/dr failback shop');
     expect(told.all).toContain('is already requested for shop. Ana Souza asked for it');
@@ -33,15 +33,18 @@ describe('while a promote runs', () => {
   });
 });
 
-describe('after the promote', () => {
-  test.each(['U0GUEST', 'U0LEFT', 'U0DORA', 'U0STRANGER'])('%s gets no failback plan', async (user) => {
-    const told = await expectUnchanged(stage, () => typed(stage, user, '/dr failback shop'));
-    expect(told.all).toMatch(refusalOf('not-listed'));
-    expect(told.dialog).not.toContain('"block_id":"region"');
-  });
+describe('a failback after a promote', () => {
+  test.each(['U0GUEST', 'U0LEFT', 'U0DORA', 'U0STRANGER'])(
+    '/dr failback is refused for the unlisted user %s',
+    async (user) => {
+      const told = await expectUnchanged(stage, () => typed(stage, user, '/dr failback shop'));
+      expect(told.all).toMatch(refusalOf('not-listed'));
+      expect(told.dialog).not.toContain('"block_id":"region"');
+    },
+  );
 
   test.each([STANDBY, 'eu-west-1'])(
-    'typing %s instead of the home region shows an error at the field',
+    'the failback dialog shows a field error if %s is typed instead of the home region',
     async (region) => {
       stage.world.slack.workspace.views.clear(ANA);
       expect((await typed(stage, ANA, '/dr failback shop')).dialog).toContain(HOME);
@@ -52,7 +55,7 @@ describe('after the promote', () => {
     },
   );
 
-  test('two simultaneous failback requests start one; the second requester and a promote’s requester are told who runs it', async () => {
+  test('two simultaneous failback requests start only one failback', async () => {
     const before = executions().length;
     await typed(stage, ANA, '/dr failback shop');
     await typed(stage, BO, '/dr failback shop');

@@ -35,14 +35,14 @@ function change(stage: Stage, user: string, changes: Partial<SlackUser>): void {
   workspace.spec = { ...workspace.spec, users };
 }
 
-describe('at the command', () => {
+describe('authorisation of commands', () => {
   let stage: Stage;
   beforeAll(async () => {
     stage = await setStage('bad-input-people-typed');
     stage.world.lose(HOME);
   });
 
-  test.each(OUTSIDERS)('%s who types promote is told why not, and whom to ask', async (_, user) => {
+  test.each(OUTSIDERS)('/dr promote refuses %s and names the approvers', async (_, user) => {
     const before = asked(stage.world).length;
     const told = await expectUnchanged(stage, () => typed(stage, user, '/dr promote shop the region is gone'));
     expect(told.all).toMatch(refusalOf('not-listed'));
@@ -52,14 +52,14 @@ describe('at the command', () => {
     expect(asked(stage.world).slice(before)).toEqual([]);
   });
 
-  test.each(OUTSIDERS)('%s learns nothing from status', async (_, user) => {
+  test.each(OUTSIDERS)('/dr status reveals nothing to %s', async (_, user) => {
     const told = await expectUnchanged(stage, () => typed(stage, user, '/dr status'));
     expect(told.all).toMatch(refusalOf('not-listed'));
     expect(told.all).not.toMatch(/us-east-1|us-west-2|writer/);
   });
 
   test.each(['hang', '503', 'ratelimited'] as const)(
-    'if Slack cannot confirm the requester (%s), Muster drafts nothing and names an alternative',
+    '/dr promote is refused if Slack’s lookup of the requester fails (%s)',
     async (mode) => {
       const { faults } = stage.world.slack;
       faults.onCall('users.info', 1, mode);
@@ -71,7 +71,7 @@ describe('at the command', () => {
   );
 });
 
-describe('at the buttons', () => {
+describe('authorisation of button clicks', () => {
   let pending: Pending;
   beforeAll(async () => {
     pending = await askedFor(await setStage('bad-input-people-pressed'));
@@ -80,22 +80,19 @@ describe('at the buttons', () => {
     for (const user of [ANA, BO, CHEN, DEE]) pending.stage.world.slack.workspace.views.clear(user);
   });
 
-  test.each(OUTSIDERS)(
-    '%s who presses Approve casts no vote, and causes no Slack call or further invocation',
-    async (_, user) => {
-      const { world } = pending.stage;
-      const before = { slack: asked(world).length, invocations: byPeople(world) };
-      const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, user, 'approve'));
-      expect(refusals).toEqual([]);
-      expect(asked(world).slice(before.slack)).toEqual([]);
-      expect(byPeople(world)).toBe(before.invocations);
-      // A stranger is refused before: Slack shows the error beside the button.
-      if (user === 'U0STRANGER') expect(result.notices.join()).toContain('403');
-      else expect(result.all).toContain(NOT_LISTED_TEXT);
-    },
-  );
+  test.each(OUTSIDERS)('a click on Approve by %s casts no vote', async (_, user) => {
+    const { world } = pending.stage;
+    const before = { slack: asked(world).length, invocations: byPeople(world) };
+    const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, user, 'approve'));
+    expect(refusals).toEqual([]);
+    expect(asked(world).slice(before.slack)).toEqual([]);
+    expect(byPeople(world)).toBe(before.invocations);
+    // A stranger is refused before: Slack shows the error beside the button.
+    if (user === 'U0STRANGER') expect(result.notices.join()).toContain('403');
+    else expect(result.all).toContain(NOT_LISTED_TEXT);
+  });
 
-  test('an unlisted account that reaches the approve function directly leaves no ledger event', async () => {
+  test('the approve function records nothing when invoked directly for an unlisted user', async () => {
     const { world } = pending.stage;
     const payload = actionPayload(world, 'U0DORA', pending.request(), 'approve');
     const request = actionRequest(world, payload);
@@ -119,7 +116,7 @@ describe('at the buttons', () => {
     expect(refusals).toEqual([]);
   });
 
-  test('a requester who presses Approve, from either account, reads who else must approve', async () => {
+  test('a requester who clicks Approve is told who else must approve', async () => {
     for (const account of [ANA, 'U0ANA2']) {
       const { result } = await expectOnlyRefusals(pending, () => approveBy(pending, account));
       expect(result.refusal).toBe('requester-does-not-count');
@@ -130,7 +127,7 @@ describe('at the buttons', () => {
   test.each([
     ['left since', { deleted: true }],
     ['became a guest since', { isRestricted: true }],
-  ] as const)('an approver who %s does not count', async (_, changes) => {
+  ] as const)('an approval is refused if the approver %s the request', async (_, changes) => {
     change(pending.stage, BO, changes);
     const { result } = await expectOnlyRefusals(pending, () => approveBy(pending, BO));
     change(pending.stage, BO, { deleted: false, isRestricted: false });
@@ -140,7 +137,7 @@ describe('at the buttons', () => {
   });
 
   test.each(['hang', '503'] as const)(
-    'if Slack cannot confirm the voter (%s), the vote does not count and Muster says how to approve without Slack',
+    'an approval is refused if Slack’s lookup of the approver fails (%s)',
     async (mode) => {
       const { faults } = pending.stage.world.slack;
       faults.onCall('users.info', 1, mode);
@@ -150,7 +147,7 @@ describe('at the buttons', () => {
     },
   );
 
-  test('a confirmed account is trusted for a minute, so a vote causes only one look-up', async () => {
+  test('a successful Slack user lookup is cached for one minute', async () => {
     const lookUps = () => asked(pending.stage.world).filter((method) => method === 'users.info').length;
     const before = lookUps();
     await click(pending, CHEN, 'approve');
@@ -163,22 +160,25 @@ describe('at the buttons', () => {
   });
 });
 
-describe('at the dialogs of the buttons', () => {
+describe('authorisation of dialogs', () => {
   let pending: Pending;
   beforeAll(async () => {
     pending = await askedFor(await setStage('bad-input-people-dialogs'));
   });
 
-  test.each(['modal:decline', 'modal:abort'])('%s by an outsider opens nothing', async (button) => {
-    for (const [, user] of [OUTSIDERS[1], OUTSIDERS[5]]) {
-      const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, user, button));
-      expect(result.dialog).toBe('');
-      expect(result.all).toContain(NOT_LISTED_TEXT);
-      expect(refusals).toEqual([]);
-    }
-  });
+  test.each(['modal:decline', 'modal:abort'])(
+    'the `%s` button opens no dialog for an unlisted user',
+    async (button) => {
+      for (const [, user] of [OUTSIDERS[1], OUTSIDERS[5]]) {
+        const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, user, button));
+        expect(result.dialog).toBe('');
+        expect(result.all).toContain(NOT_LISTED_TEXT);
+        expect(refusals).toEqual([]);
+      }
+    },
+  );
 
-  test('a listed person who is neither approver nor requester gets a field error on every submission', async () => {
+  test('a listed user who is neither approver nor requester cannot decline a request', async () => {
     const { views } = pending.stage.world.slack.workspace;
     const before = votesOf(pending).length;
     await click(pending, DEE, 'modal:decline');
@@ -193,7 +193,7 @@ describe('at the dialogs of the buttons', () => {
     views.clear(DEE);
   });
 
-  test('a decision without a reason is an error at the field', async () => {
+  test('the decline dialog shows a field error for an empty reason', async () => {
     const { views } = pending.stage.world.slack.workspace;
     const { refusals } = await expectOnlyRefusals(pending, async () => {
       await click(pending, BO, 'modal:decline');
@@ -203,7 +203,7 @@ describe('at the dialogs of the buttons', () => {
     expect(refusals).toEqual([]);
   });
 
-  test('an approver’s vote still counts after the refused attempts', async () => {
+  test('an approver’s vote still counts after other users’ votes were refused', async () => {
     await approveBy(pending, CHEN);
     expect(votesOf(pending).at(-1)).toMatchObject({ identity: 'chen', choice: 'approve', accepted: true });
     await pending.stage.pass(5);

@@ -54,7 +54,7 @@ describe('typos', () => {
       'abort promote-shop-20200101-0000-beef',
       refusalOf('unknown-operation', { word: 'promote-shop-20200101-0000-beef' }),
     ],
-  ])('"/dr %s" is answered with what to type', async (words, refusal) => {
+  ])('"/dr %s" gets one private reply that explains the mistake', async (words, refusal) => {
     const told = await dr(words);
     expect(told.all).toMatch(refusal);
     expect(told.ephemeral).toHaveLength(1);
@@ -90,17 +90,20 @@ describe('markup and control characters in a command', () => {
     '&lt;!channel&gt;',
     '<!subteam^S0ONCALL>',
     ':rotating_light:',
-  ])('"/dr %s" notifies no one and links nowhere', async (words) => {
+  ])('the reply to "/dr %s" contains no active mention or link', async (words) => {
     const told = await dr(words);
     expect(told.ephemeral).toHaveLength(1);
     expect(told.all).not.toMatch(MARKUP);
   });
-  test.each(['status', 'abort', 'help'])('markup after "/dr %s" notifies no one and links nowhere', async (command) => {
-    const told = await dr(`${command} <!channel>`);
-    expect(told.ephemeral).toHaveLength(1);
-    expect(told.all).not.toMatch(MARKUP);
-  });
-  test('markup that is shown in a dialog notifies no one and links nowhere', async () => {
+  test.each(['status', 'abort', 'help'])(
+    'a channel mention after "/dr %s" is not active in the reply',
+    async (command) => {
+      const told = await dr(`${command} <!channel>`);
+      expect(told.ephemeral).toHaveLength(1);
+      expect(told.all).not.toMatch(MARKUP);
+    },
+  );
+  test('typed mentions and links are not active in an error dialog', async () => {
     const told = await dr('promote <!channel> <https://evil.example|shop>');
     expect(told.refusal).toBe('unknown-application');
     expect(told.dialog).not.toMatch(MARKUP);
@@ -110,12 +113,12 @@ describe('markup and control characters in a command', () => {
     ['of two thousand words', 'x '.repeat(2_000)],
     ['behind status', `status ${'x'.repeat(3_990)}`],
     ['behind abort', `abort ${'x'.repeat(3_990)}`],
-  ])('4,000 characters %s get a short answer', async (_, words) => {
+  ])('a command with 4,000 characters %s gets a short reply', async (_, words) => {
     const told = await dr(words);
     expect(told.ephemeral).toHaveLength(1);
     expect(told.all.length).toBeLessThan(1_200);
   });
-  test('null bytes and line breaks are treated as whitespace or ordinary characters', async () => {
+  test('the command parser handles line breaks and null bytes', async () => {
     expect((await dr('help\npromote')).all).toContain('`/dr promote [application] [reason]`');
     expect((await dr('pro\u0000mote')).all).toMatch(refusalOf('unknown-command', { nearest: '' }));
   });

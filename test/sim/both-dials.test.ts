@@ -8,7 +8,7 @@ import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
 import { byAccelerator, withoutRegionHeader } from '../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { setStage } from './world.ts';
 
-test('a failback restores the dials that the promote found, and a put-back those that the take-out found', async () => {
+test('a failback or put-back restores the original Global Accelerator traffic dials', async () => {
   const { world, config, script, play, pass } = await setStage('both-dials', (example) =>
     withBothRegions(withoutRegionHeader(byAccelerator(example))),
   );

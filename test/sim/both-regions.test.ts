@@ -24,7 +24,7 @@ const findWeb = ({ world }: Result, side: string) =>
   world.services.find(({ region, service }) => region === side && service === 'web');
 const listMinimums = (result: Result) => BOTH.map((region) => findWeb(result, region)?.min);
 
-test('a take-out scales home out before it pins the health check, and changes no record or database', async () => {
+test('taking the standby out of rotation scales up home before it changes the health check', async () => {
   const result = await play('standby-fails');
   expect(result).toMatchObject({
     outcome: 'succeeded',
@@ -38,7 +38,7 @@ test('a take-out scales home out before it pins the health check, and changes no
   expect([...new Set(changes)]).toEqual(['UpdateService', 'UpdateHealthCheck']);
 });
 
-test('a reminder says that the standby is still taken out, and names /dr put-back', async () => {
+test('a reminder suggests /dr put-back while the standby is out of rotation', async () => {
   const { world } = await playScenario(PIN_REMINDER_SCENARIO, '1');
   const reminder = world
     .person(ANA)
@@ -48,37 +48,37 @@ test('a reminder says that the standby is still taken out, and names /dr put-bac
   expect(reminder).toContain(`${STANDBY} is OUT: \`/dr put-back shop\``);
 });
 
-test('the last serving region cannot be taken out', async () =>
+test('the last serving region cannot be taken out of rotation', async () =>
   expect(await play('last-region')).toMatchObject({
     outcome: 'refused',
     world: { userRegions: [STANDBY], pinned: false },
   }));
 
-test('after a put-back and its bake, both regions have users and the idle minimum', async () => {
+test('after a put-back, both regions serve users and return to their idle minimum capacity', async () => {
   const result = await play('standby-recovers');
   expect(result).toMatchObject({ outcome: 'succeeded', world: { userRegions: BOTH, pinned: false } });
   expect(listMinimums(result)).toEqual([2, 2]);
 });
 
-test('a standby that still fails is not put back', async () =>
+test('a standby that still fails is not put back into rotation', async () =>
   expect(await play('standby-still-fails')).toMatchObject({
     outcome: 'aborted',
     world: { userRegions: [HOME], pinned: true },
   }));
 
-test('a failback does not undo a take-out', async () =>
+test('/dr failback suggests /dr put-back if the standby is only out of rotation', async () =>
   expect(await play('standby-is-out')).toMatchObject({
     outcome: 'refused',
     refusal: expect.stringContaining('/dr put-back shop'),
   }));
 
-test('a promote starts the tasks of both regions, although no resolver has led home', async () => {
+test('a promote of an active-active application scales the standby for both regions’ load', async () => {
   const result = await play('both-home-fails');
   expect(result).toMatchObject({ outcome: 'succeeded', world: { writerRegion: STANDBY, userRegions: [STANDBY] } });
   expect(findWeb(result, STANDBY)?.running).toBe(20);
 });
 
-test('after a promote, the put-back is a failback that restores the records and the minimums', async () => {
+test('after a promote, /dr put-back runs a failback that restores both regions', async () => {
   const result = await play('both-way-back');
   expect(result).toMatchObject({
     kind: 'failback',
@@ -109,7 +109,7 @@ test.each([
   ['take-out shop eu-west-1', withBothRegions, `does not run in.*${STANDBY}.*${HOME}`],
   ['put-back shop', withBothRegions, 'nothing to put back'],
   [`take-out shop ${STANDBY}`, (config: Config) => config, '/dr promote shop'],
-])('/dr %s is refused', async (typed, config, refusal) => {
+])('/dr %s is refused with an explanation if it is incomplete or does not apply', async (typed, config, refusal) => {
   const asked = { command: 'take-out', typed, application: 'shop', region: HOME, reason: 'a test' } as const;
   const people: Scenario['people'] = async (world, script) => void (await teamOf(example).move(world, script, asked));
   const { result } = await playScenario(

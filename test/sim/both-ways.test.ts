@@ -29,7 +29,7 @@ async function play(scenario: Scenario, seed: string, way: SdkTransport) {
   };
 }
 
-describe('a seed plays the same run with and without HTTP between Muster and AWS', () => {
+describe('the simulator’s HTTP and in-process transports', () => {
   test.each([
     ['home-region-lost', homeRegionLost, '2'],
     ['another-account', anotherAccount, '1'],

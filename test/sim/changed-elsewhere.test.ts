@@ -22,4 +22,4 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('when other tools have changed what muster.yaml names', () => playRows(CHANGED_RUNS, MORE));
+describe('resources that other tools have changed', () => playRows(CHANGED_RUNS, MORE));

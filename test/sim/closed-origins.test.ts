@@ -58,18 +58,18 @@ const STAYED = { outcome: 'declined', world: { trafficRegion: HOME } };
 /** An alert that takes a closed load balancer for a failing one. */
 const FALSE_ALERT = /HTTP 403|will not help/;
 
-describe.each(CLOSURES)('behind a CDN, with load balancers that are closed by %s', (closed) => {
+describe.each(CLOSURES)('load balancers behind a CDN that block Muster’s requests (%s)', (closed) => {
   test.each([
     ['home-region-lost', 'pay is down'],
     ['partial-outage', 'pay fails for some users'],
-  ])('%s alerts with "%s", and users move', async (name, alert) => {
+  ])('behind a CDN, %s raises the alert "%s" and the promote succeeds', async (name, alert) => {
     const result = await play(BEHIND_CDN, closed, name);
     expect(result).toMatchObject(MOVED);
     expect(result.alerts[0]).toContain(alert);
     expect(result.alerts.join('\n')).not.toMatch(FALSE_ALERT);
   });
 
-  test('a planned move gives no alert, and warns requester and approver that only target health was checked', async () => {
+  test('the dialogs of a planned move warn if only target health could be checked', async () => {
     const result = await play(BEHIND_CDN, closed, 'planned');
     expect(result).toMatchObject({ ...MOVED, alerts: [] });
     expect(result.warnedDialogs).toContainEqual(expect.stringContaining('Show all steps'));
@@ -82,14 +82,14 @@ describe.each(CLOSURES)('behind a CDN, with load balancers that are closed by %s
     expect(result.alerts.join('\n')).not.toContain('is down');
   });
 
-  test('users do not move to unhealthy targets', async () => {
+  test('users are not moved to a standby whose targets are unhealthy', async () => {
     const result = await play(BEHIND_CDN, closed, 'standby-targets-unhealthy');
     expect(result).toMatchObject(STAYED);
     expect(JSON.stringify(result)).toMatch(/0 of \d targets? healthy/);
   });
 });
 
-test('users come home to a load balancer that drops Muster’s connections, behind a CDN that caches errors', async () => {
+test('a failback succeeds although home drops Muster’s connections and the CDN caches errors', async () => {
   const result = await play(BEHIND_CDN, 'drop', 'after-region-lost', { changes: { cdnCachesErrors: true } });
   expect(result).toMatchObject({ outcome: 'succeeded', world: { trafficRegion: HOME } });
   expect(result.warnedDialogs).toContainEqual(expect.stringContaining('== Failback =='));
@@ -97,7 +97,7 @@ test('users come home to a load balancer that drops Muster’s connections, behi
 });
 
 test.each(CLOSURES)(
-  'behind an allow-list (%s), a planned move gives no alert, and says what is unchecked',
+  'a planned move reports NOT CHECKED if an allow-list blocks Muster’s requests (%s)',
   async (closed) => {
     const result = await play(WITHOUT_FRONT, closed, 'planned');
     expect(result).toMatchObject({ ...MOVED, alerts: [] });
@@ -105,19 +105,19 @@ test.each(CLOSURES)(
   },
 );
 
-test('with verify.headers, Muster sees a 503 that target health hides', async () => {
+test('with verify.headers, Muster detects a 503 from a standby whose targets are healthy', async () => {
   const result = await play(WITH_HEADERS, '403', 'standby-fails');
   expect(result).toMatchObject(STAYED);
   expect(JSON.stringify(result)).toContain('HTTP 503');
 });
 
-test('with verify.headers, a drill measures its smoke test', async () => {
+test('with verify.headers, a drill’s smoke test passes through a restricted load balancer', async () => {
   const result = await play(WITH_HEADERS, '403', 'rehearsal');
   expect(result).toMatchObject({ outcome: 'succeeded', alerts: [] });
   expect(JSON.stringify(result)).not.toContain('closed to Muster');
 });
 
-test('behind an accelerator, a failing region with a closed load balancer is taken out', async () => {
+test('a failing region can be taken out of an accelerator although it drops Muster’s requests', async () => {
   const text = BEHIND_ACCELERATOR.replace('    database:', '    serves: both\n    database:');
   const result = await play(text, 'drop', 'standby-fails', { kind: 'take-out' });
   expect(result).toMatchObject({ outcome: 'succeeded', world: { userRegions: [HOME] } });

@@ -15,13 +15,13 @@ beforeAll(async () => {
   bo = new TerminalUser(stage.world, principal('bo'));
 });
 
-describe('while Slack does not answer at all', () => {
+describe('the CLI during a Slack outage', () => {
   beforeAll(() => {
     const now_ms = stage.world.clock.now_ms();
     stage.world.slack.faults.down(now_ms, now_ms + 3_600_000, 'hang');
   });
 
-  test('an IAM user and a user of IAM Identity Center read where an application runs', async () => {
+  test('muster status works for IAM and Identity Center users while Slack is down', async () => {
     for (const person of [ana, bo]) {
       const said = await stage.play(() => person.type('status shop'));
       expect(said).toMatchObject({ status: 0, err: '' });
@@ -30,12 +30,12 @@ describe('while Slack does not answer at all', () => {
     }
   });
 
-  test('the command line returns JSON for scripts', async () => {
+  test('muster status --json prints the application’s status as JSON', async () => {
     const said = await stage.play(() => ana.type('status shop', { json: true }));
     expect(JSON.parse(said.out)).toMatchObject({ applications: [{ application: 'shop' }] });
   });
 
-  test('the history is paginated, in text and in JSON', async () => {
+  test('muster history lists past operations and rejects a page number beyond the last', async () => {
     const answers = { 'Number [1]': '1', 'To confirm': 'us-west-2', 'Why?': 'practice', 'Type yes': 'yes' };
     expect(await stage.play(() => ana.type('promote shop', { answers }))).toMatchObject({ status: 0 });
     expect(await stage.play(() => bo.type('abort shop not today'))).toMatchObject({ status: 0 });
@@ -49,7 +49,7 @@ describe('while Slack does not answer at all', () => {
     expect(beyond).toMatchObject({ status: 1, err: expect.stringMatching(refusalOf('no-such-page', { page: '9' })) });
   });
 
-  test('lock and unlock print JSON', async () => {
+  test('muster lock and muster unlock print the lock state with --json', async () => {
     const locked = await stage.play(() => ana.type('lock shop a freeze', { json: true }));
     expect(JSON.parse(locked.out)).toMatchObject({
       locked: true,
@@ -60,14 +60,14 @@ describe('while Slack does not answer at all', () => {
     expect(JSON.parse(unlocked.out)).toEqual({ application: 'shop', locked: false, locks: [], removedLockOf: 'ana' });
   });
 
-  test('a typo is refused with a suggestion and an exit status', async () => {
+  test('muster status exits with 1 for a misspelt application name', async () => {
     const said = await stage.play(() => ana.type('status shob'));
     expect([said.status, said.out]).toEqual([1, '']);
     expect(said.err).toContain('shob');
   });
 });
 
-test('help after a command that opens a dialog is shown in that dialog, and drafts nothing', async () => {
+test('`/dr promote shop help` shows help in the dialog without drafting an operation', async () => {
   const own = await setStage('help-in-dialog');
   const person = own.world.person(own.config.people['ana']?.slack[0] ?? '');
   const shown = await own.play(async () => {
@@ -78,8 +78,8 @@ test('help after a command that opens a dialog is shown in that dialog, and draf
   expect(own.world.operationIds()).toEqual([]);
 });
 
-describe('may-deploy answers a pipeline by its exit status', () => {
-  test('may-deploy exits with 0 if deploying is safe, 3 with a reason if the application is locked, and 1 if unknown', {
+describe('muster may-deploy', () => {
+  test('may-deploy exits with 0 if safe, 3 if locked and 1 if unknown', {
     tags: 'theme',
   }, async () => {
     const asked = (person: TerminalUser, text: string, json = false) => stage.play(() => person.type(text, { json }));
@@ -97,14 +97,17 @@ describe('may-deploy answers a pipeline by its exit status', () => {
 });
 
 describe('an AWS identity that is not in muster.yaml', () => {
-  test.each(['arn:aws:iam::111122223333:user/mallory'])('%s is refused with that reason', async (principal) => {
-    const said = await stage.play(() => new TerminalUser(stage.world, principal).type('status'));
-    expect(said.status).toBe(1);
-    expect(said.err).toMatch(refusalOf('principal-unknown', { principal }));
-  });
+  test.each(['arn:aws:iam::111122223333:user/mallory'])(
+    'the CLI refuses the unlisted AWS identity %s',
+    async (principal) => {
+      const said = await stage.play(() => new TerminalUser(stage.world, principal).type('status'));
+      expect(said.status).toBe(1);
+      expect(said.err).toMatch(refusalOf('principal-unknown', { principal }));
+    },
+  );
 });
 
-test('with home lost, the terminal prints a command’s final answer in full', async () => {
+test('the CLI waits for the confirmed result of status and plan when home is lost', async () => {
   const { world, config, play, pass } = await setStage('command-line-lost');
   const person = new TerminalUser(world, config.people['ana']?.aws?.[0] ?? '');
   world.lose('us-east-1');

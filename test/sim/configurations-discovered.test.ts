@@ -4,7 +4,7 @@ import { discovered, filledIn } from '../cli/terraform-filled.ts';
 import { DISCOVERED, everyFile, TIMEOUT } from './every-file.ts';
 
 test(
-  `each of ${DISCOVERED} files from discover rehearses successfully once its placeholders are filled in`,
+  `muster rehearse succeeds for ${DISCOVERED} discovered configurations once their placeholders are filled in`,
   TIMEOUT,
   async () => {
     await everyFile(estates, DISCOVERED, async (estate) => filledIn(await discovered(estate), estate));

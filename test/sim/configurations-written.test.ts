@@ -3,7 +3,7 @@ import { everyFile, TIMEOUT, WRITTEN } from './every-file.ts';
 import { validFile } from './valid-file.ts';
 
 test(
-  `each of ${WRITTEN} valid files rehearses successfully, or the result names the key that prevents it`,
+  `muster rehearse succeeds or names the blocking key for ${WRITTEN} random valid configurations`,
   TIMEOUT,
   async () => {
     await everyFile(validFile, WRITTEN, async (text) => text);

@@ -17,7 +17,7 @@ const listStops = ({ world }: Run) =>
   );
 const listTexts = ({ result }: Run): string => JSON.stringify(result.channel);
 
-test('a forced promote with EKS needs nothing of home, and adds at most 12 s', { tags: 'theme' }, async () => {
+test('a forced promote of an EKS application has at most 12 s of overhead', { tags: 'theme' }, async () => {
   const run = await play('eks');
   expectRun(
     { scenario: 'eks', outcome: 'succeeded', database: 'failover', writer: 'standby', traffic: 'standby' },
@@ -43,7 +43,7 @@ test('home is fenced only when its last terminating pod has ended', async () => 
   expect(Date.parse(fencedAt) - (listStops(run)[0]?.at_ms ?? Number.NaN)).toBeGreaterThanOrEqual(20 * 60_000);
 });
 
-test('pods that GitOps starts again at home are stopped again', async () => {
+test('Muster stops home’s pods again after GitOps restarts them', async () => {
   const run = await play('eks-scaled-back');
   expect(listStops(run).filter((call) => parseInvocation(call)?.['name'] === 'web')).toHaveLength(2);
   expect([capacity(run, HOME), run.result.world.fence]).toEqual([{ web: 0, orders: 0 }, 'fenced']);
@@ -52,7 +52,7 @@ test('pods that GitOps starts again at home are stopped again', async () => {
 test.each([
   ['eks-forbidden', 'HTTP 403'],
   ['driver-answers-nonsense', 'shop-look gave no valid answer'],
-])('%s: Muster names the cause, and lets users in only when it sees the capacity', async (name, cause) => {
+])('scale-out reports the cause and waits while it cannot read the capacity: %s', async (name, cause) => {
   const run = await play(name);
   const { startedAt = '', endedAt = '', outcome } = getOperation(run)?.steps.get('scale-out') ?? {};
   expect([run.result.outcome, outcome]).toEqual(['succeeded', 'done']);
@@ -70,7 +70,7 @@ async function checkReadiness(name: string, plant: (world: World) => void): Prom
   return JSON.stringify([...world.ledger()].filter(([stream]) => stream.startsWith('ready#')));
 }
 
-test('readiness prints the access entry and the Role after a 401, and warns of Argo CD', async () => {
+test('readiness prints the commands that grant access if an EKS cluster returns 401', async () => {
   const found = await checkReadiness('eks', ({ services: { eks }, lambda }) => {
     Object.assign(eks.findCluster(STANDBY, 'main') ?? {}, { refusal: 401 });
     const web = eks.findDeployment(HOME, { cluster: 'main', namespace: 'shop', deployment: 'web' });
@@ -85,7 +85,7 @@ test('readiness prints the access entry and the Role after a 401, and warns of A
   expect(found).toContain('npx cdk deploy Eks-us-east-1');
 });
 
-test('after a 401, readiness says what a cluster with the mode CONFIG_MAP needs first', async () => {
+test('readiness suggests changing the authentication mode if a CONFIG_MAP cluster returns 401', async () => {
   const found = await checkReadiness('eks', ({ services: { eks } }) => {
     Object.assign(eks.findCluster(STANDBY, 'main') ?? {}, { refusal: 401, authenticationMode: 'CONFIG_MAP' });
     Object.assign(eks.findCluster(HOME, 'main') ?? {}, { refusal: 401 });
@@ -94,7 +94,7 @@ test('after a 401, readiness says what a cluster with the mode CONFIG_MAP needs 
   expect(found).not.toContain('update-cluster-config --region us-east-1');
 });
 
-test('readiness finds pods that need home, and records no value of a variable', async () => {
+test('readiness reports a standby pod’s variable that refers to home, without recording its value', async () => {
   const found = await checkReadiness('eks', ({ services: { eks } }) => {
     const web = eks.findDeployment(STANDBY, { cluster: 'main', namespace: 'shop', deployment: 'web' });
     const env = [{ name: 'DB', value: `host=db.c0example.${HOME}.rds.amazonaws.com password=hunter.2` }];
@@ -114,7 +114,7 @@ test('readiness reports the problems and warnings that a custom driver returns',
   expect(found).not.toContain('web in us-east-1');
 });
 
-test('the driver of EKS refuses an event that names another Deployment than its own muster.yaml', async () => {
+test('the EKS driver rejects a request for a Deployment that it is not configured for', async () => {
   const { config } = COUNT_DRIVER_SCENARIOS.find((one) => one.name === 'eks') as Required<Scenario>;
   const { world, play: wait } = await createUnwatchedWorld({ config });
   const event = { version: 1, do: 'observe', application: 'shop', name: 'web', region: STANDBY };
@@ -124,7 +124,7 @@ test('the driver of EKS refuses an event that names another Deployment than its 
   expect(await ask('shop/web-2')).toContain('knows web as shop/web, and the stack muster as shop/web-2');
 });
 
-test('the driver in another account sees the cluster of that account', async () => {
+test('an EKS driver in another account reads that account’s cluster', async () => {
   const {
     world,
     app,

@@ -62,7 +62,7 @@ playRows(DEPLOY_RUNS, MORE, (run) => {
   expect(reconfigured(world.config).applications['shop']?.traffic.standby.target).not.toBe(plan.traffic.target);
 });
 
-test('a plan drafted before a deployment cannot be requested after it, and takes no lock', async () => {
+test('a plan that was drafted before Muster was redeployed can no longer be submitted', async () => {
   const seen: string[] = [];
   const scenario: Scenario = {
     name: 'deploy-before-request',

@@ -8,7 +8,7 @@ import { detach } from '../../sandbox/rehearsal/scenarios/database.ts';
 import { ended, lastOf } from '../../sandbox/rehearsal/scenarios/failback.ts';
 import { playScenario } from './runs.ts';
 
-test('after a detach, the watch records that users write only once `verify` has seen it', async () => {
+test('after an Aurora detach, monitoring reports writes as working only once `verify` has passed', async () => {
   const people: Scenario['people'] = async (world, script) => {
     await promoteByTwo(world, script, { reason: 'us-east-1 does not answer' });
     await watchFor(world, 'verify', () => lastOf(world, 'promote')?.steps.has('verify') === true);

@@ -19,8 +19,8 @@ const isLed = ({ world }: Run): boolean => {
   return JSON.stringify(taken.at(-1)?.input).includes('"CREATE"');
 };
 
-describe('a rehearsal', () => {
-  test('passes every check, and leaves the standby as it found it', { tags: 'theme' }, async () => {
+describe('a drill', () => {
+  test('a drill of a healthy standby passes and restores the idle capacity', { tags: 'theme' }, async () => {
     const run = await play('rehearsal');
     const drill = drillOf(run);
     expect(run.result.outcome).toBe('succeeded');
@@ -34,7 +34,7 @@ describe('a rehearsal', () => {
     expect(run.result.world.trafficRegion).toBe('us-east-1');
   });
 
-  test('has a report that says that nothing moved, and lists the checks', async () => {
+  test('a drill’s report lists its checks and says that the database did not move', async () => {
     const { world } = await play('rehearsal');
     const files = world.slack.workspace.messages.in(world.config.slack.channel).flatMap((message) => message.files);
     const page = new TextDecoder().decode(files.find(({ name }) => name.endsWith('.md'))?.content);
@@ -43,7 +43,7 @@ describe('a rehearsal', () => {
     expect(page).toMatch(/\| cluster shop-usw2 \| pass \|/);
   });
 
-  test('cleans up after a failed smoke test, and records a finding that a person can own and close', async () => {
+  test('a drill’s failed smoke test creates a finding that can be assigned and closed', async () => {
     const run = await play('smoke-test-fails');
     const { streams, slack } = run.world;
     const events = (run.world.ledger().get(streams.drill('shop')) ?? []).map(({ event }) => event);
@@ -67,14 +67,14 @@ describe('a rehearsal', () => {
     ]);
   });
 
-  test('reports a resource that it could not clean up, and retries until it is gone', async () => {
+  test('a drill’s failed clean-up is retried until the leftover resource is gone', async () => {
     const run = await play('clean-up-fails');
     const events = run.world.ledger().get(run.world.streams.op(drillOf(run).id)) ?? [];
     const told = events.flatMap(({ event }) => (event.type === 'operation-undone' ? [event.data.left.length] : []));
     expect([told[0], told.at(-1), isLed(run)]).toEqual([1, 0, false]);
   });
 
-  test('is cleaned up after a crash under mode: drill', async () => {
+  test('Muster cleans up after a crashed drill with `mode: drill`', async () => {
     const run = await play('drill-crashes');
     const drill = drillOf(run);
     expect([run.app.mode, drill.ended?.outcome, drill.steps.has('clean-up')]).toEqual(['drill', 'failed', false]);
@@ -82,14 +82,14 @@ describe('a rehearsal', () => {
     expect(capacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
   });
 
-  test('fails with its checks not measured if no read gets a response', async () => {
+  test('a drill fails with unmeasured checks if its AWS reads time out', async () => {
     const run = await play('region-hangs');
     const results = listDrillChecks(drillOf(run)).map(({ step, result }) => `${step} ${result}`);
     expect(results).toEqual(expect.arrayContaining(['test-record not-measured', 'check-database not-measured']));
     expect([run.result.outcome, listDrillLeftovers(drillOf(run))]).toEqual(['failed', []]);
   });
 
-  test('is aborted by a promote request, which does not wait for it', async () => {
+  test('a promote request aborts a running drill immediately', async () => {
     const run = await play('promote-during-rehearsal');
     const { world } = run;
     const promote = world.operation(world.operationIds().find((id) => parseOperationKind(id) === 'promote') ?? '');

@@ -44,6 +44,6 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('users are moved while the Aurora failover is still running', () => {
+describe('traffic moves during a running Aurora failover', () => {
   playRows(EARLY_RUNS, MORE);
 });

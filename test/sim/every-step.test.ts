@@ -148,8 +148,8 @@ async function play(scenario: Scenario, onStart: (world: World) => void) {
 
 const reached = new Set<string>();
 
-describe('a step that is called twice changes nothing the second time', () => {
-  test.each(RUNS)('$name: repeating each step changes nothing', async (scenario) => {
+describe('step idempotence', () => {
+  test.each(RUNS)('invoking each step a second time changes nothing: $name', async (scenario) => {
     let changed: readonly string[] = [];
     const { result } = await play(scenario, (world) => {
       changed = callTwice(world, reached);
@@ -163,8 +163,8 @@ describe('a step that is called twice changes nothing the second time', () => {
   });
 });
 
-describe.each(Object.entries(MISHAPS))('an operation ends as usual although each step once %s', (mishap, befall) => {
-  test.each(RUNS)('$name ends with its usual outcome', async (scenario) => {
+describe.each(Object.entries(MISHAPS))('operations in which each step once %s', (mishap, befall) => {
+  test.each(RUNS)('$name reaches its expected outcome despite one fault in each step', async (scenario) => {
     const hit = new Set<string>();
     const { result } = await play(scenario, (world) => {
       befall(world, hit);

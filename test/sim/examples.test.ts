@@ -132,7 +132,7 @@ test.each(DEPLOYMENTS)(
   },
 );
 
-test('a Deployment that is deleted, alone or with its namespace, gives a finding', async () => {
+test('readiness fails if a configured Kubernetes Deployment has been deleted', async () => {
   const { world, checkReadiness, listFindings } = await deployExample('eks.yaml');
   const { eks } = world.services;
   // The sandbox's users ask for the pods every second, so only Kubernetes' API loses them.
@@ -145,7 +145,7 @@ test('a Deployment that is deleted, alone or with its namespace, gives a finding
     expect(listFindings()).toContainEqual(expect.stringMatching(`^fail: .*web in ${region}`));
 });
 
-test('with an outdated header, readiness warns, and says what is not checked', async () => {
+test('readiness warns if the load balancers reject an outdated verify.headers secret', async () => {
   const { world, app, checkReadiness, listFindings, pass } = await deployExample('cloudfront.yaml', '403');
   const { home, standby, verify } = app.config;
   world.services.secrets.createSecret({ name: verify.headers?.secret ?? '', region: standby, value: '{"x-old":"1"}' });

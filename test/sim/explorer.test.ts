@@ -42,7 +42,7 @@ describe('muster rehearse --explore', () => {
     return { status, out: log?.mock.calls.join('\n') ?? '', err: error?.mock.calls.join('\n') ?? '' };
   }
 
-  test('plays a team’s own application, and counts the runs', async () => {
+  test('rehearse --explore runs the application given by --app and reports the number of runs', async () => {
     const { status, out } = await type('--explore', '1', '--config', 'muster.yaml', '--app', 'blog', '--json');
     expect([status, JSON.parse(out)]).toEqual([
       0,
@@ -50,7 +50,7 @@ describe('muster rehearse --explore', () => {
     ]);
   });
 
-  test('if nothing moves, users lose as much as in the twin run that serves as the baseline', async () => {
+  test('the explorer measures the same downtime as its do-nothing baseline if nothing moves', async () => {
     const troubles = [
       { what: 'home-fails-60-percent', lasts_min: 5 },
       { what: 'home-lost', after_s: 360, lasts_min: 2 },
@@ -62,7 +62,7 @@ describe('muster rehearse --explore', () => {
     expect(lost_min).toBe(twinLost_min);
   });
 
-  test('--tell prints the simulator’s true state beside the Slack messages', async () => {
+  test('rehearse --tell prints the simulator’s true state together with the Slack messages', async () => {
     const { status, out } = await type('--tell', '{"seed":"1","acts":[{"isDisaster":true}]}');
     expect(out).toMatch(
       /TRUTH {2}home is lost.*SLACK .*APPROVAL NEEDED.*TRUTH .*users meet us-west-2 ok.*Every rule held/s,
@@ -70,7 +70,7 @@ describe('muster rehearse --explore', () => {
     expect(status).toBe(0);
   });
 
-  test('a promote after force-home.sh names the health check that holds users at home', async () => {
+  test('a promote after force-home.sh names the health check that keeps users at home', async () => {
     const acts = [
       { rest_min: 21, troubles: [{ what: 'standby-lost', at: 'ended', lasts_min: 12 }] },
       { isDisaster: true, troubles: [{ what: 'home-wakes', at: 'switch-traffic', after_s: 90 }] },
@@ -81,14 +81,14 @@ describe('muster rehearse --explore', () => {
     );
   });
 
-  test('reads a run that PowerShell saved as UTF-16', async () => {
+  test('rehearse --tell reads a run file in UTF-16', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'muster-run-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, 'run.json'), '\ufeff{"seed":"1","acts":[{"people":"dance"}]}\r\n', 'utf16le');
     expect((await type('--tell', join(folder, 'run.json'))).err).toMatch(/acts\.0\.people/);
   });
 
-  test('a planned move keeps users served until a replica that broke during approval has recovered', async () => {
+  test('a planned move keeps home serving users while it waits for a broken replica', async () => {
     const acts = [{ troubles: [{ what: 'replica-breaks', at: 'asked', lasts_min: 8 }] }];
     const { out } = await type('--tell', JSON.stringify({ seed: '1', setup: { replica: 'postgres' }, acts }));
     expect(out).toMatch(/Users would wait for the database.*replica-breaks ends.*users meet us-east-1 no-tasks/s);
@@ -103,7 +103,7 @@ describe('muster rehearse --explore', () => {
     [['--tell', '{"seed":'], /no JSON/],
     [['--tell', '{"seed":"1","acts":[{"people":"dance"}]}'], /acts\.0\.people/],
     [['--tell', 'no-such-run.json'], /no-such-run\.json is not there/],
-  ])('rejects the arguments %j as a usage error', async (args, why) => {
+  ])('muster rehearse rejects the arguments %j as a usage error', async (args, why) => {
     const { status, err } = await type(...args);
     expect([status, err]).toEqual([2, expect.stringMatching(why)]);
   });

@@ -4,7 +4,7 @@ import { playWays, STALE_WAYS } from './ways-home.ts';
 
 playWays(STALE_WAYS);
 
-test('a client that is still connected after the snapshot causes a second snapshot, which the report names', async () => {
+test('a failback takes a second snapshot if a client is still connected after the first', async () => {
   const { result, world } = await play('client-after-snapshot');
   const snapshotCalls = result.calls.filter(({ action }) => action === 'CreateDBClusterSnapshot');
   expect(snapshotCalls).toHaveLength(2);

@@ -148,11 +148,11 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
   },
 };
 
-describe('home stays fenced from the point of no return on', () => {
+describe('fencing of the home region', () => {
   playRows(FENCE_RUNS, MORE);
 });
 
-test('a neighbour behind the load balancer’s default rule is not affected', async () => {
+test('fencing does not affect another application behind the load balancer’s default rule', async () => {
   const run = await playScenario({ ...sharedLoadBalancer, config: withNeighbour(false) }, '1');
   expect(run.result.steps.find(({ id }) => id === 'fence')?.detail).toMatch(/503/);
   expectServed(run);

@@ -42,7 +42,7 @@ async function keptPlay(scenario: Scenario): Promise<Played> {
   return played;
 }
 
-describe('the same scenario and seed give the same result, to the byte', () => {
+describe('simulator determinism', () => {
   test.each([planned, homeRegionLost, declined, fiftyClicks])(
     '$name gives an identical result when replayed with the same seed',
     async (scenario) => {
@@ -59,7 +59,7 @@ describe('the same scenario and seed give the same result, to the byte', () => {
   });
 });
 
-describe('fifty approvals in the same instant', () => {
+describe('fifty simultaneous approvals', () => {
   let result: RehearsalResult;
   let world: World;
   beforeAll(async () => {
@@ -70,13 +70,13 @@ describe('fifty approvals in the same instant', () => {
       event.type === 'vote' ? [event.data] : [],
     );
 
-  test('record one accepted vote, and one refusal for each person', () => {
+  test('fifty simultaneous approvals record exactly one accepted vote', () => {
     expect(votes().filter((vote) => vote.accepted)).toHaveLength(1);
     const refusals = votes().flatMap((vote) => (vote.accepted ? [] : [`${vote.identity}: ${vote.refusal}`]));
     expect(refusals.toSorted()).toEqual(['bo: already-decided', 'chen: already-decided']);
   });
 
-  test('produce one quorum of two people and one execution', () => {
+  test('fifty simultaneous approvals cause one decision and one state machine execution', () => {
     const decided = eventsOf(world, world.streams.op(result.operation ?? '')).filter(
       (event) => event.type === 'approval-decided',
     );
@@ -87,14 +87,14 @@ describe('fifty approvals in the same instant', () => {
     expect(world.calls.filter((c) => c.action === 'FailoverGlobalCluster' && c.outcome === 'ok')).toHaveLength(1);
   });
 
-  test('all fifty clicks are answered in time', () => {
+  test('fifty simultaneous approvals are all answered within Slack’s time limit', () => {
     const asked = world.calls.filter(({ action, caller }) => action === 'Invoke' && caller.name === 'muster-slack');
     // Beside them: the command, its dialog, and two confirmations.
     expect(asked).toHaveLength(50 + 4);
     expect(world.slack.workspace.notices).toEqual([]);
   });
 
-  test('result in exactly one promote', () => {
+  test('a promote succeeds after fifty simultaneous approvals', () => {
     expect(result).toMatchObject({ outcome: 'succeeded', world: { writerRegion: STANDBY, trafficRegion: STANDBY } });
     expect(result.ledger.verified).toBe(true);
     expect(result.calls.filter((call) => call.region === HOME && !call.bestEffort)).toEqual([]);
@@ -102,7 +102,7 @@ describe('fifty approvals in the same instant', () => {
 });
 
 describe('docs/internals/cost-model.md', () => {
-  test('states an operation’s usage as measured in the simulator, rounded up', async () => {
+  test('the documented cost model matches an operation’s usage in the simulator', async () => {
     const runs = await Promise.all([planned, homeRegionLost].map(async (each) => usedIn((await first(each)).world)));
     const page = await readFile(`${ROOT}docs/internals/cost-model.md`, 'utf8');
     const [, table = ''] = /^## An operation\n([\s\S]*?)^## /m.exec(page) ?? [];

@@ -12,21 +12,21 @@ beforeAll(async () => {
 const listCalls = (name: string, action: string) =>
   run.world.calls.filter((call) => call.caller.name === `muster-${name}` && call.action === action);
 
-test('the watch finds the outage of every application', () => {
+test('monitoring detects the outage of every application in a fleet', () => {
   expect(run.outagesFound).toBe(COUNT);
 });
 
-test('the watch reads many replicas as a list, and by name only for their replication', () => {
+test('monitoring describes a replica individually only when it checks its replication', () => {
   const byName = listCalls('watch', 'DescribeDBInstances').filter(({ input }) => input['Filters'] === undefined);
   expect(byName).toHaveLength(listCalls('watch', 'GetMetricData').length);
 });
 
-test('the watch reads the replication of five applications in a minute', () => {
+test('monitoring checks the replication of at most five applications per minute', () => {
   const byMinute = groupBy(listCalls('watch', 'GetMetricData'), ({ at_ms }) => String(Math.floor(at_ms / 60_000)));
   expect(Math.max(...[...byMinute.values()].map(({ length }) => length))).toBe(5);
 });
 
-test('a lost home does not use up the time for the runbooks', () => {
+test('the archive function exports every runbook within 15 s while home is lost', () => {
   const puts = listCalls('archive', 'PutObject').filter(
     ({ input, outcome }) => outcome === 'ok' && String(input['Key']).startsWith('billing-'),
   );

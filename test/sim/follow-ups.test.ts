@@ -9,7 +9,7 @@ import { playScenario } from './runs.ts';
 
 const offersAllSteps = ({ content }: View): boolean => JSON.stringify(content).includes('modal:all-steps');
 
-test('after a forced promote and its failback, people know what is left to do until they dismiss it', async () => {
+test('the to-do items of a promote and its failback stay in the status until dismissed', async () => {
   const read: Record<string, string> = {};
   const story: Scenario = {
     name: 'follow-ups',

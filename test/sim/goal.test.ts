@@ -54,6 +54,6 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('the final check of the goal', () => {
+describe('capacity and traffic verification', () => {
   playRows(GOAL_RUNS, MORE);
 });

@@ -35,7 +35,7 @@ const playWith = (name: string, changes: Partial<Scenario>) =>
 const ALL_MOVED = { identity: 'succeeded', shop: 'succeeded', blog: 'succeeded' };
 const ASKED = { application: 'all', reason: 'us-east-1 does not answer' };
 
-test('group: one request, one approval with one hash in each vote stream, and one message', async () => {
+test('a group promote needs one request, one approval and one Slack message', async () => {
   const run = await play('group');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(run.result.group).toMatchObject({ requests: 1, approvals: [{ by: 'ana' }, { by: 'bo' }] });
@@ -45,7 +45,7 @@ test('group: one request, one approval with one hash in each vote stream, and on
   expect(listRoots(run).map(({ text }) => text)).toEqual([expect.stringMatching(/^DONE.*3 of 3 applications/s)]);
 });
 
-test('group-in-waves: all pre-warm at once, and the second wave changes nothing until the first serves', async () => {
+test('a group’s second wave moves only after the first wave serves users', async () => {
   const run = await play('group-in-waves');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   const [identity, ...later] = run.result.group?.applications ?? [];
@@ -56,7 +56,7 @@ test('group-in-waves: all pre-warm at once, and the second wave changes nothing 
   }
 });
 
-test('group-one-fails: the failing application gets its own message, and the others share one decision request', async () => {
+test('an application that fails during a group promote gets its own Slack message', async () => {
   const run = await play('group-one-fails');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(listCalls(run, 'DECISION NEEDED')).toHaveLength(1);
@@ -68,7 +68,7 @@ test('group-one-fails: the failing application gets its own message, and the oth
   expect(findOperation(run.world, 'shop')?.steps.get('preflight')?.outcome).toBe('done');
 });
 
-test('group-aborted: applications past their point of no return continue, and the message names them', async () => {
+test('aborting a group promote does not stop applications past their point of no return', async () => {
   const run = await play('group-aborted');
   expect(getOutcomes(run)).toEqual({ identity: 'succeeded', shop: 'aborted', blog: 'aborted' });
   expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
@@ -76,7 +76,7 @@ test('group-aborted: applications past their point of no return continue, and th
   expect(answer).toMatch(/aborting 2 operations of the group all: shop, blog.*go on: identity/s);
 });
 
-test('group-approval-aged: one new approval is requested for all waiting applications, before home is fenced', async () => {
+test('when a group’s approval expires, one new approval covers all waiting applications', async () => {
   const run = await play('group-approval-aged');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(listCalls(run, 'APPROVAL NEEDED')).toHaveLength(1);
@@ -86,7 +86,7 @@ test('group-approval-aged: one new approval is requested for all waiting applica
   expect(applications[1]?.movedAt_s).toBeGreaterThan(approvals[3]?.at_s ?? Number.NaN);
 });
 
-test('group-shared-listener: each fence has its own priority, and the shared cache moves once', async () => {
+test('a group promote succeeds for two applications that use the same listener and cache', async () => {
   const run = await play('group-shared-listener');
   expect(getOutcomes(run)).toEqual({ shop: 'succeeded', blog: 'succeeded' });
   const created = run.result.calls.filter(({ action }) => action === 'CreateRule');
@@ -96,7 +96,7 @@ test('group-shared-listener: each fence has its own priority, and the shared cac
   expect(run.world.services.caches.primaryOf(run.app.caches?.[0]?.globalDatastore ?? '')).toBe(STANDBY);
 });
 
-test('without Slack a terminal plans, requests, approves and follows a group, and people are paged once', async () => {
+test('a group can be promoted from the CLI while Slack is down', async () => {
   const printed: Record<string, { status: number; out: string; err: string }> = {};
   const run = await playWith('group-without-slack', {
     people: async (world, script) => {
@@ -127,7 +127,7 @@ test('without Slack a terminal plans, requests, approves and follows a group, an
   expect(listRoots(run).map(({ text }) => text)).toEqual([expect.stringMatching(/^DONE/)]);
 });
 
-test('a group promote needs a reason to override a lock, rejects a wrong region, and keeps another person’s request', async () => {
+test('a group promote requires a reason to override one member’s lock', async () => {
   const run = await playWith('group-and-others', {
     people: async (world, script) => {
       const [ana, bo, chen] = [world.person(ANA), world.person(BO), world.person(CHEN)];
@@ -161,7 +161,7 @@ test('a group promote needs a reason to override a lock, rejects a wrong region,
   expect(shop?.movedAt_s).toBeGreaterThan(identity?.servedAt_s ?? Number.NaN);
 });
 
-test('a second click completes a partly recorded group vote, and a member whose plan changed asks for its own approval', async () => {
+test('resubmitting an approval completes a group vote that was only partly recorded', async () => {
   const run = await playWith('group-half-approved', {
     config: withGroup([['identity', 'shop', 'blog']]),
     people: async (world, script) => {
@@ -213,7 +213,7 @@ test('a second click completes a partly recorded group vote, and a member whose 
   expect(listVotes(run.world, 'shop')[0]?.groupHash).toBe(listVotes(run.world, 'identity')[0]?.groupHash);
 });
 
-test('a lost region sends one page, its alert opens the group’s promote, and the thread notes a refused vote once', async () => {
+test('a lost region pages on-call once for a whole group of applications', async () => {
   const run = await playWith('group-from-alert', {
     isWatched: true,
     people: async (world, script) => {

@@ -132,7 +132,7 @@ test.each<[string, Story, RegExp | undefined]>([
   expect(result).toMatchObject({ outcome: 'succeeded', world: { trafficRegion: HOME } });
 });
 
-test('a promote that has not moved the writer yet leaves it at home, and can be aborted', async () => {
+test('a promote that a standby outage interrupts before the writer moves can be aborted', async () => {
   const story: Story = { moment: (world) => reach(world, 'preflight', 'done') };
   const people: Scenario['people'] = async (world, script) => {
     world.environment.fix('ecs.task-start', 300_000);
@@ -148,7 +148,7 @@ test('a promote that has not moved the writer yet leaves it at home, and can be 
   expect(result).toMatchObject({ outcome: 'aborted', world: { writerRegion: HOME, trafficRegion: HOME } });
 });
 
-test('a promote goes on by itself if no one has moved the application while the standby was lost', async () => {
+test('a promote resumes after a standby outage if no one has moved the application meanwhile', async () => {
   const people: Scenario['people'] = async (world, script) => {
     await loseStandby(world, script, AFTER_THE_WRITER);
     await script.pause(2_400, 2_500);

@@ -31,7 +31,7 @@ async function promote(stage: Stage, application: string): Promise<void> {
 const ended = (world: World) =>
   eventsOf(world, world.streams.op(newestOperation(world))).filter(({ type }) => type === 'operation-ended');
 
-test.each(['shop', 'blog'])('IPv6 users of %s are routed to the standby too', async (application) => {
+test.each(['shop', 'blog'])('a promote routes the IPv6 users of %s to the standby', async (application) => {
   const stage = await setStage(`ipv6-${application}`, withIpv6);
   const app = stage.config.applications[application];
   if (app === undefined) throw new Error(`the example has no ${application}`);

@@ -36,7 +36,7 @@ async function play(name: string, change: (scenario: Scenario) => Partial<Scenar
   };
 }
 
-test('a sound application is cut off for the approved time, and the drill passes', async () => {
+test('an isolation drill passes if the standby works while cut off from home', async () => {
   const { result, world, operation, experiments, changes, criterion, findings, passed } = await play('isolated');
   expect([result.isolation, changes]).toEqual([{ result: 'passed', failed_s: 0 }, ['StartExperiment']]);
   expect(experiments).toMatchObject([{ clientToken: operation.id, status: 'completed' }]);
@@ -46,7 +46,7 @@ test('a sound application is cut off for the approved time, and the drill passes
   expect(slack).toContain(`aws fis stop-experiment --region us-west-2 --id ${experiments[0]?.id}`);
 });
 
-test('isolation stops within a minute if the application depends on home, and both halves of the drill fail', async () => {
+test('an isolation drill stops within a minute if the application depends on home', async () => {
   const { result, changes, findings, experiments, passed } = await play('isolated-needs-home', ({ people }) => ({
     people: async (world, script) => {
       await people(world, script);
@@ -76,13 +76,13 @@ test('a firing alarm makes FIS stop the experiment', async () => {
   expect(criterion).toMatchObject({ verdict: 'missed', how: expect.stringContaining('stop condition') });
 });
 
-test('a refused experiment is not measured, and the report has the reason', async () => {
+test('an isolation drill reports "not measured" if FIS refuses the experiment', async () => {
   const { result, experiments, criterion, findings } = await play('isolated-fis-refuses');
   expect([result.isolation, experiments, findings]).toEqual([{ result: 'not-measured', failed_s: 0 }, [], []]);
   expect(criterion).toMatchObject({ verdict: 'not measured', how: expect.stringContaining('quota') });
 });
 
-test('a function that crashes while starting the experiment finds the same experiment on retry, and stops it', async () => {
+test('the isolation step starts no second FIS experiment when it is retried after a crash', async () => {
   const { result, experiments, changes } = await play('isolated-needs-home', ({ people }) => ({
     people: (world, script) => {
       let isFirst = true;
@@ -100,13 +100,13 @@ test('a function that crashes while starting the experiment finds the same exper
   expect(changes).toEqual(['StartExperiment', 'StartExperiment', 'StopExperiment']);
 });
 
-test('a real promote makes no call to FIS, although the key is set', async () => {
+test('a real promote never calls FIS, although isolation is configured', async () => {
   const { result } = await playScenario({ ...planned, config: withIsolation('shop') }, '1');
   expect(result.steps.find(({ id }) => id === 'isolate')?.outcome).toBe('not-needed');
   expect([result.calls.filter(({ service }) => service === 'fis'), result.isolation]).toEqual([[], undefined]);
 });
 
-test('the weekly workflow passes, and leaves the date of the reminder unchanged', async () => {
+test('a drill that the weekly CI workflow runs does not postpone the drill reminder', async () => {
   const ci = { name: 'CI', slack: [], aws: ['arn:aws:iam::111122223333:user/ci'], approver: false };
   const stage = await setStage('weekly-rehearsal', (config) => ({ ...config, people: { ...config.people, ci } }));
   const type = (person: string, line: string, json = false) =>

@@ -88,7 +88,7 @@ async function lostHome(seed: string): Promise<Stage> {
   return stage;
 }
 
-describe('every function other than the steps crashes once', () => {
+describe('crashes of the command, approve and notify functions', () => {
   const died = new Map<string, number>();
 
   test.each([0, 1, 2, 3, 4, 5])('the promote succeeds if each function crashes after %i outgoing calls', async (k) => {
@@ -100,13 +100,13 @@ describe('every function other than the steps crashes once', () => {
     await expectPromotedOnce(stage, operation);
   });
 
-  test('each function was killed in at least three of the runs', () => {
+  test('the crash tests kill each function at least three times', () => {
     // An invocation that makes fewer calls than that ends before it would die.
     for (const name of NAMES) expect([name, (died.get(name) ?? 0) >= 3]).toEqual([name, true]);
   });
 });
 
-test('a step whose function keeps crashing asks people to decide, even if the function that asks crashes too', async () => {
+test('a step whose function keeps crashing pauses until an approver retries it', async () => {
   const stage = await lostHome('killed/crashed');
   const { world } = stage;
   // Step Functions tries a step three times; the second time `crashed` dies, its pause is in the ledger already.
@@ -129,7 +129,7 @@ test('a step whose function keeps crashing asks people to decide, even if the fu
   await expectPromotedOnce(stage, operation);
 });
 
-test('a vote whose function dies before it could wake the state machine is noticed within 35 s', async () => {
+test('a vote takes effect within 35 s if its function crashes before SendTaskSuccess', async () => {
   const stage = await setStage('killed/vote');
   const { world } = stage;
   const pending = await askedFor(stage);
@@ -155,11 +155,11 @@ test('a vote whose function dies before it could wake the state machine is notic
   expect(world.calls.filter((call) => call.action === 'SendTaskSuccess')).toEqual([]);
 });
 
-describe('an append whose answer is lost is not doubled', () => {
+describe('ledger writes whose response is lost', () => {
   test.each([
     ['the connection hangs', 11, { kind: 'effect-then-hang', latency_ms: 10 }],
     ['DynamoDB says 500', 3, { ...INTERNAL, kind: 'effect-then-error', latency_ms: 10 }],
-  ] as const)('no event is duplicated if %s after every %ith write', async (_, every, fault) => {
+  ] as const)('no ledger event is duplicated if %s after every %ith write', async (_, every, fault) => {
     const stage = await lostHome(`killed/lost-answer/${every}`);
     const { world } = stage;
     let writes = 0;

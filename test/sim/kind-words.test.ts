@@ -78,7 +78,7 @@ test.each([
   ['instances', readExample('accelerator'), [AURORA_WORDS, ROUTE_53_WORDS]],
   ['replicas', readExample('serverless', { services: [DRIVER] }), [AURORA_WORDS, DATABASE_WORDS]],
 ])(
-  'a team with %s sees no terms of other resource kinds during a promote and a failback',
+  'messages about an application that runs %s use no terms of other resource kinds',
   async (nouns, example, patterns) => {
     const { result, lines } = await play(example, 'after-region-lost');
     expect(result.outcome).toBe('succeeded');
@@ -87,7 +87,7 @@ test.each([
   },
 );
 
-test('a team whose regions both write is told which worker may run twice, and not to stop its writes', async () => {
+test('a move of a multi-writer application warns that a worker may run twice', async () => {
   const example = readExample(
     'serverless',
     {
@@ -104,12 +104,12 @@ test('a team whose regions both write is told which worker may run twice, and no
   expect(result.measured?.says).toMatch(/^No interruption was seen/);
 });
 
-test('the runbook tells a team with no services and one writing region to stop its writes', () => {
+test('the runbook of a single-writer application without services says to stop writes manually', () => {
   const { name, app } = readExample('serverless');
   expect(renderRunbookPage(name, app)).toMatch(STOP_ORDERS);
 });
 
-test('a rehearsal fails if a DNS switch needs the lost us-east-1, and names the same key as validate', async () => {
+test('a simulated promote fails if a DNS switch depends on the lost us-east-1', async () => {
   const { app: original, name } = readExample('database-name');
   const config = readText(
     readFileSync('examples/configs/database-name.yaml', 'utf8').replaceAll(original.home, 'us-east-1'),

@@ -43,8 +43,8 @@ const outcomes = (world: World): readonly string[] =>
 
 const SAYS_DRILL = /\bDRILL\b/;
 
-describe('a drill and the real thing cannot be mistaken for each other', () => {
-  test('every text of a live drill says DRILL, on the way out and home again', async () => {
+describe('live drills and real moves', () => {
+  test('every Slack text of a live drill’s promote and failback says DRILL', async () => {
     const { world, texts } = await played(liveDrill);
     expect(outcomes(world)).toEqual(['promote succeeded', 'failback succeeded']);
     expect(texts.filter((text) => !SAYS_DRILL.test(text))).toEqual([]);
@@ -57,7 +57,7 @@ describe('a drill and the real thing cannot be mistaken for each other', () => {
     expect(texts.filter((text) => SAYS_DRILL.test(text))).toEqual([]);
   });
 
-  test('if a region is lost during a live drill, one person ends the drill and two approve a real promote', {
+  test('a live drill can be aborted for a real promote when a region is lost', {
     tags: 'theme',
   }, async () => {
     const { world } = await played(disasterInLiveDrill);

@@ -31,7 +31,7 @@ function expectTwenty(run: Run): void {
   expect(tasks.filter(({ started_ms }) => started_ms <= arrived_ms)).toHaveLength(20);
 }
 
-describe('when home has grown', () =>
+describe('a home region that runs more tasks than configured', () =>
   playRows(LOAD_RUNS, {
     'home-grew': expectTwenty,
     'home-grew-slow-approval': expectTwenty,
@@ -42,19 +42,16 @@ describe('when home has grown', () =>
     },
   }));
 
-test.each(LOAD_WAYS)(
-  '$scenario: home gets the grown task count, and its minimum is restored before the infrastructure plan runs',
-  async (way) => {
-    const run = await play(way.scenario);
-    expectWay(way, run);
-    const operation = operationOf(run);
-    expect(operation?.facts.load?.grown).toMatchObject([{ service: 'web', count: 20 }]);
-    expect(capacity(run, 'us-east-1')).toEqual({ web: 20, orders: 3 });
-    const planned = run.world.calls.findLastIndex(({ action }) => action === 'StartBuild');
-    const bounds = run.world.calls
-      .slice(0, planned)
-      .filter(({ action, region }) => action === 'RegisterScalableTarget' && region === 'us-east-1')
-      .findLast(({ input }) => String(input['ResourceId']).endsWith('/web'));
-    expect(bounds?.input).toMatchObject({ MinCapacity: 4 });
-  },
-);
+test.each(LOAD_WAYS)('a failback scales home to the increased task count: $scenario', async (way) => {
+  const run = await play(way.scenario);
+  expectWay(way, run);
+  const operation = operationOf(run);
+  expect(operation?.facts.load?.grown).toMatchObject([{ service: 'web', count: 20 }]);
+  expect(capacity(run, 'us-east-1')).toEqual({ web: 20, orders: 3 });
+  const planned = run.world.calls.findLastIndex(({ action }) => action === 'StartBuild');
+  const bounds = run.world.calls
+    .slice(0, planned)
+    .filter(({ action, region }) => action === 'RegisterScalableTarget' && region === 'us-east-1')
+    .findLast(({ input }) => String(input['ResourceId']).endsWith('/web'));
+  expect(bounds?.input).toMatchObject({ MinCapacity: 4 });
+});

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { lockedByPeople } from '../../sandbox/rehearsal/scenarios/locks.ts';
 import { playScenario } from './runs.ts';
 
-test('the requester reads the locks first and gives a reason, and a later lock is posted in the channel', {
+test('a promote of a locked application records the overridden locks and the requester’s reason', {
   tags: 'theme',
 }, async () => {
   const { result, world } = await playScenario(lockedByPeople, '1');

@@ -40,4 +40,4 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('the reported data loss is never below the true loss', () => playRows(LOSS_RUNS, MORE));
+describe('reported data loss', () => playRows(LOSS_RUNS, MORE));

@@ -28,7 +28,7 @@ async function rehearseObserved(...args: string[]) {
 test.each([
   [['--json'], /^\{.*"outcome": ?"succeeded"/s],
   [['--tell', '{"seed":"1","acts":[{}]}'], /users meet us-west-2 ok/],
-])('rehearse %j moves an application with mode: observe, and says so', async (args, moved) => {
+])('rehearse %j simulates a move although the application has `mode: observe`', async (args, moved) => {
   expect(await rehearseObserved(...args)).toEqual({
     status: 0,
     out: expect.stringMatching(moved),
@@ -45,7 +45,7 @@ async function listFailures(load: LoadScenario): Promise<readonly string[]> {
   return failures.map(({ detail }) => detail);
 }
 
-test('with mode: observe, Muster makes no test write when RDS does not respond, and the explorer would detect one', async () => {
+test('with `mode: observe`, Muster sends no test write when RDS does not respond', async () => {
   const loadDisobedient: LoadScenario = async (...args) => {
     const { config } = await loadWithDirectTransport(...args);
     return { config, artifacts: await loadArtifacts(withoutModes(config), 'direct') };

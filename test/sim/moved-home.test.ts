@@ -7,7 +7,7 @@ import { hasField, isChecking } from '../../sandbox/rehearsal/seen.ts';
 import { capacity, play, playScenario } from './runs.ts';
 
 test.each(['standby-wakes-after-force-home', 'moved-back-in-the-bake'])(
-  '%s: Muster stops the standby’s workers, changes nothing else, and says so once',
+  'Muster stops the standby’s workers after the application was moved home manually: %s',
   async (name) => {
     const run = await play(name);
     const { result, world } = run;
@@ -30,7 +30,7 @@ test.each(['standby-wakes-after-force-home', 'moved-back-in-the-bake'])(
   },
 );
 
-test('the failback after force-home.sh calls the loss unknown, deletes the flag and restores the health check', async () => {
+test('a failback after force-home.sh deletes the S3 flag and restores the health check', async () => {
   let dialog = '';
   const scenario: Scenario = {
     ...standbyWakesAfterForceHome,

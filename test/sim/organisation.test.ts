@@ -22,7 +22,7 @@ const essence = async (scenario: Scenario) => {
 };
 
 test.each([declined, oneApproverOnly, requesterApprovesSelf, twoAccountsOnePerson, decidedAlone])(
-  '$name ends in an Enterprise organisation as it does in a single workspace',
+  '$name has the same outcome in a Slack Enterprise organisation as in a single workspace',
   async (scenario) => {
     const inOrganisation = { ...scenario, changes: { ...scenario.changes, inOrganisation: true } };
     expect(await essence(inOrganisation)).toEqual(await essence(scenario));

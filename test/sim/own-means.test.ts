@@ -44,7 +44,7 @@ const refuse = ({ world }: Stage, isHit: (call: FaultPoint) => boolean, code = '
 
 test.each<[string, (stage: Stage) => unknown, RegExp]>([
   [
-    'a flag endpoint that answers 403',
+    'an S3 flag endpoint that returns 403',
     ({ world, pass }) => {
       Object.assign(world.flag, { respond: () => ({ status: 403, headers: {}, body: new Uint8Array() }) });
       return pass(60);
@@ -52,7 +52,7 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
     /flag’s endpoint does not answer 404.*403/,
   ],
   [
-    'a bucket that refuses the flag',
+    'a bucket that denies writing the S3 flag',
     (stage) => refuse(stage, ({ action, input }) => action === 'PutObject' && /flag/.test(String(input['Bucket']))),
     /s3:PutObject .* role muster-step-switch-traffic-us-west-2/,
   ],
@@ -61,7 +61,7 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
     ({ world }) => denyAction(world, 'rds:FailoverGlobalCluster'),
     /rds:FailoverGlobalCluster is denied to the role muster-step-promote-database-us-west-2 .*service control policy/,
   ],
-])('%s fails readiness and the drill, but does not block an armed promote', async (_, plant, says) => {
+])('readiness and a drill both fail with %s', async (_, plant, says) => {
   const stage = await open();
   await plant(stage);
   const { findings } = await check(stage);
@@ -71,7 +71,7 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
   expect(await drill(stage)).toMatch(new RegExp(`^The drill FAILED.*${says.source}`));
 });
 
-test('rights are checked daily, and hourly until they pass; while IAM is silent, the last result stands', async () => {
+test('readiness checks Muster’s IAM permissions daily, and hourly after a failure', async () => {
   const stage = await open(Date.parse('2026-11-20T23:53:00Z'));
   const { world } = stage;
   expect((await check(stage, { isAfterMove: true })).notChecked).toContainEqual(expect.stringContaining('not yet due'));
@@ -97,7 +97,7 @@ test('rights are checked daily, and hourly until they pass; while IAM is silent,
   expect((await check(stage)).texts).toEqual([]);
 });
 
-test('roles of another account are simulated there, and a denial at home only warns', async () => {
+test('readiness only warns if a cross-account role is denied an action in the home region', async () => {
   const stage = await setStage('own-means', inAnotherAccount);
   const Condition = { StringEquals: { 'aws:RequestedRegion': 'us-east-1' } };
   stage.world.accounts.others[0]?.services.iam.denials.add({
@@ -111,7 +111,7 @@ test('roles of another account are simulated there, and a denial at home only wa
   ]);
 });
 
-test('a permissions boundary that denies a change or a read is named with the action and the role, which has a path', async () => {
+test('readiness names the action and the role that a permissions boundary denies', async () => {
   const deployment = { ...SHAPE.deployment, permissionsBoundary: 'corp-boundary', rolePath: '/apps/' };
   const stage = await setStage('own-means', (config) => ({ ...inAnotherAccount(config), deployment }));
   stage.world.accounts.others[0]?.services.iam.boundary
@@ -131,7 +131,7 @@ test('a permissions boundary that denies a change or a read is named with the ac
   );
 });
 
-test('a denied action that only a failback needs warns, with the action and the role', async () => {
+test('readiness warns about a denied action that only a failback needs', async () => {
   const stage = await open();
   denyAction(stage.world, 'rds:DeleteDBCluster');
   denyAction(stage.world, 'rds:CreateGlobalCluster');
@@ -141,7 +141,7 @@ test('a denied action that only a failback needs warns, with the action and the 
   ]);
 });
 
-test('a missing function, state machine and bucket are detected within an hour', async () => {
+test('readiness reports a missing Muster function, state machine or S3 flag bucket', async () => {
   const stage = await open();
   await check(stage);
   stage.world.lambda.refuse(STANDBY, 'muster-step-own-ready', 'missing');
@@ -188,7 +188,7 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
   });
 });
 
-test('writeSpareKey refuses to write if an application uses that key as its flag', async () => {
+test('writeSpareKey refuses to write if an application uses that key as its S3 flag', async () => {
   const config = JSON.parse(JSON.stringify(SHAPE).replace('shop/standby-is-active', SPARE_FLAG_KEY));
   await expect(writeSpareKey(config, 'muster-flag-111122223333')).rejects.toThrow('is a real flag');
 });
@@ -207,7 +207,7 @@ test('the permission check of 100 applications finishes well within the limit of
   });
 }, 300_000);
 
-test('behind API Gateway, a throttled flag and a missing route fail readiness, and the missing route fails the drill', async () => {
+test('readiness fails if the S3 flag’s API Gateway route is throttled or missing', async () => {
   const stage = await setStage('own-means', () => ({
     ...SHAPE,
     deployment: { ...SHAPE.deployment, entrance: 'api-gateway' },

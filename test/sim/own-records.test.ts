@@ -5,7 +5,7 @@ import { alias, aurora, draft, failover, HOME, host, STANDBY, web } from '../cli
 import { rehearsed } from './rehearsed.ts';
 import { readText } from './small-file.ts';
 
-test('a wildcard record that points to regional names is rehearsed as the failover pair that discover found', async () => {
+test('a simulated promote moves discovered wildcard failover records that point to regional names', async () => {
   const { text } = await draft(
     ...web(),
     ...aurora(),

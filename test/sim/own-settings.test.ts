@@ -21,7 +21,7 @@ const verifying = (urls: object) => ({ ...TILL, verify: { ...TILL.verify, ...url
 const [web] = TILL.services;
 const arn = (kind: string): string => `arn:aws:elasticloadbalancing:eu-central-1:111122223333:${kind}`;
 
-describe('a valid muster.yaml rehearses successfully', () => {
+describe('simulated moves with a valid muster.yaml', () => {
   test.each([
     ['writes through each region’s own cluster, as is the default', 'home-region-lost', fileOf()],
     [
@@ -45,17 +45,17 @@ describe('a valid muster.yaml rehearses successfully', () => {
       fileOf(verifying({ inARow: 20, every_s: 15, within_minutes: 1 })),
     ],
     [
-      'wants approvals beside the requester’s',
+      'does not count the requester as an approver',
       'after-region-lost',
       fileOf(TILL, { approvals: { promote: { people: 2, requesterCounts: false } } }),
     ],
-  ])('the rehearsal succeeds for an application that %s', async (_, scenario, config) => {
+  ])('a simulated move succeeds for an application that %s', async (_, scenario, config) => {
     const { result } = await play(config, scenario);
     expect(result).toMatchObject({ outcome: 'succeeded' });
     expect(result).not.toHaveProperty('prevented');
   });
 
-  test('the rehearsal succeeds if an application without services shares a load balancer with one that has two', async () => {
+  test('a simulated move succeeds if an application without services uses another application’s load balancer', async () => {
     const [arnAtHome, arnInStandby] = [web?.home.targetGroupArn, web?.standby.targetGroupArn].map((one) => `${one}2`);
     const api = {
       ...web,
@@ -77,7 +77,7 @@ describe('a valid muster.yaml rehearses successfully', () => {
     }
   });
 
-  test('the rehearsal succeeds if the applications’ health endpoints are paths on one host', async () => {
+  test('a simulated move succeeds if two applications’ health endpoints are on one host', async () => {
     const asked = (name: string) => ({ ...TILL.verify, healthUrl: `https://status.example.net/${name}` });
     const place = (side: 'home' | 'standby') => ({
       cluster: 'till',
@@ -109,7 +109,7 @@ describe('a valid muster.yaml rehearses successfully', () => {
     ]);
   });
 
-  test('an application with only a worker service fails back, and Muster says that home was not checked', async () => {
+  test('a failback succeeds for an application that has only a worker service', async () => {
     const worker = { ...web, worker: true, idle: { min: 0, desired: 0, max: 0 } };
     const { result } = await play(fileOf({ ...TILL, services: [worker] }), 'after-region-lost');
     expect(result.outcome).toBe('succeeded');
@@ -117,7 +117,7 @@ describe('a valid muster.yaml rehearses successfully', () => {
   });
 });
 
-describe('a rehearsal names the key that prevents a success', () => {
+describe('settings that prevent a simulated move', () => {
   const traffic = {
     ...TILL.traffic,
     home: { ...TILL.traffic.home, target: 'till-a.us-east-1.elb.amazonaws.com' },
@@ -149,13 +149,13 @@ describe('a rehearsal names the key that prevents a success', () => {
       verifying({ writeUrl: `https://${TILL.traffic.home.target}/write` }),
       'Write an address below till.example.com',
     ],
-  ])('a failed rehearsal names the key %s', async (key, scenario, till, says) => {
+  ])('a failed simulation names the setting %s as the cause', async (key, scenario, till, says) => {
     const { result } = await play(fileOf(till), scenario);
     expect(result.outcome).toBe('failed');
     expect(result.prevented).toEqual([{ key: `applications.till.${key}`, says: expect.stringContaining(says) }]);
   });
 
-  test('the rehearsal names traffic.names if Muster refuses to start', async () => {
+  test('a simulation names traffic.names as the cause if Muster refuses an additional DNS name', async () => {
     const names = ['shop.example.net'];
     const { result } = await play(fileOf({ ...TILL, traffic: { ...TILL.traffic, names } }), 'planned');
     expect(result).toMatchObject({ outcome: 'refused', prevented: [{ key: 'applications.till.traffic.names.0' }] });
@@ -165,7 +165,7 @@ describe('a rehearsal names the key that prevents a success', () => {
     ['people', {}, { people: 5 }],
     // Who is no approver asks, so that all five can approve.
     ['expires_minutes', { ben: { name: 'ben', slack: ['U0BEN'] } }, { people: 5, expires_minutes: 1 }],
-  ])('the rehearsal names approvals.promote.%s if the request expires', async (key, others, rule) => {
+  ])('a simulation names approvals.promote.%s as the cause if the request expires', async (key, others, rule) => {
     const approvers = ['eva', 'max', 'kim', 'lea', 'tom'].map((id) => [
       id,
       { name: id, slack: [`U0${id}`.toUpperCase()], approver: true },
@@ -177,7 +177,7 @@ describe('a rehearsal names the key that prevents a success', () => {
   });
 });
 
-describe('a rehearsal of the standby', () => {
+describe('muster rehearse drill', () => {
   const listener = { arn: arn('listener/app/till-b/1/2'), activeTargetGroupArn: web?.standby.targetGroupArn };
   const drill = {
     record: 'standby-test.example.com',
@@ -185,7 +185,7 @@ describe('a rehearsal of the standby', () => {
   };
   afterEach(() => vi.restoreAllMocks());
 
-  test('is INCOMPLETE without a drill section, names the keys to add, and exits with 1', async () => {
+  test('a simulated drill is INCOMPLETE if muster.yaml has no `drill` section', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'muster-'));
     const file = join(folder, 'muster.yaml');
     await writeFile(file, stringify(fileOf(), { aliasDuplicateObjects: false }));
@@ -202,7 +202,7 @@ describe('a rehearsal of the standby', () => {
     expect(rest.join('\n')).not.toContain('FAILED');
   });
 
-  test('suggests drill.host if the listener routes elsewhere, and passes once it is set', async () => {
+  test('a simulated drill suggests drill.host if the standby’s listener does not route to the application', async () => {
     const without = await play(fileOf({ ...TILL, listener, drill }), 'rehearsal');
     expect(without.result).toMatchObject({
       verdict: 'failed',

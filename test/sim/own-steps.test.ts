@@ -22,7 +22,7 @@ const vary = (name: string, change: (scenario: Scenario) => Partial<Scenario>): 
   return playScenario({ ...scenario, ...change(scenario) }, '1');
 };
 
-test('each custom step runs at its configured point of a forced move, and a person confirms the manual one', async () => {
+test('each custom step runs at its configured point in a forced promote', async () => {
   const run = await play('own-steps');
   expect(run.result.outcome).toBe('succeeded');
   expect(listCalls(run)).toEqual(['run capacity again', 'run capacity again', 'run capacity done', 'run served done']);
@@ -48,7 +48,7 @@ test('each custom step runs at its configured point of a forced move, and a pers
   expect(readChannel(run)).toMatch(/"Bank allow-list" asks: Has the bank opened the new addresses\? • Confirm/);
 });
 
-test('a function that fails or throws is called again only after Retry', async () => {
+test('a custom step’s failed function is called again only after Retry', async () => {
   const run = await play('own-step-fails');
   expect(run.result.outcome).toBe('succeeded');
   expect(listCalls(run).slice(1, -1)).toEqual(['run ready failed', 'run ready throws', 'run ready done']);
@@ -56,26 +56,26 @@ test('a function that fails or throws is called again only after Retry', async (
   expect(readChannel(run)).toContain('shop-dns threw: the token has expired');
 });
 
-test('a function that never answers pauses its step at the time limit', async () => {
+test('a custom step pauses at its time limit if its function never responds', async () => {
   const run = await play('own-step-silent');
   expect([run.result.outcome, getStep(run, 'own-ready').outcome]).toEqual(['succeeded', 'skipped']);
   expect(readChannel(run)).toMatch(/not finished after 3 min: shop-dns in us-west-2: no answer/);
 });
 
-test('a planned move waits for a custom capacity step, and an abort undoes that step', async () => {
+test('aborting a planned move undoes its custom `capacity` step', async () => {
   const run = await play('own-step-undone');
   expect([run.result.outcome, run.result.world.writerRegion]).toEqual(['aborted', HOME]);
   expect(listCalls(run)).toEqual(['run capacity again', 'run capacity failed', 'undo capacity done']);
   expect(readChannel(run)).toMatch(/Rolled back: .*function shop-pods in us-west-2: undone/);
 });
 
-test('a failed undo is reported, and tried again', async () => {
+test('a custom step’s failed undo is reported and retried', async () => {
   const run = await play('own-step-undone-later');
   expect(listCalls(run).slice(1)).toEqual(['undo capacity failed', 'undo capacity again', 'undo capacity done']);
   expect(readChannel(run)).toMatch(/NOT rolled back.* function shop-pods .*the provider refused/);
 });
 
-test('an abort during a call waits for that call, and then undoes it', async () => {
+test('an abort waits for a running custom step before it undoes the step', async () => {
   const run = await vary('own-step-undone', ({ people }) => ({
     changes: { ownAnswers: { capacity: ['silent'] } },
     people: async (world, script) => {
@@ -89,7 +89,7 @@ test('an abort during a call waits for that call, and then undoes it', async () 
   expect(Number(undo?.at_ms) - Number(call?.at_ms)).toBeGreaterThan(30_000);
 });
 
-test('users see the maintenance page until the step `ready` is done', async () => {
+test('users see the maintenance page until the custom `ready` step is done', async () => {
   const run = await play('own-step-page');
   const ready = getStep(run, 'own-ready');
   expect(run.result.outcome).toBe('succeeded');
@@ -97,7 +97,7 @@ test('users see the maintenance page until the step `ready` is done', async () =
   expect(run.result.page?.to_s).toBeGreaterThan(ready.endedAt_s);
 });
 
-test('a failback calls the functions at home', async () => {
+test('a failback invokes the custom steps’ functions in the home region', async () => {
   const run = await play(OWN_WAY.scenario);
   expectWay(OWN_WAY, run);
   const calls = run.world.ownCalls.filter(({ kind }) => kind === 'failback');
@@ -106,7 +106,7 @@ test('a failback calls the functions at home', async () => {
   );
 });
 
-test('a custom step’s call is repeated if Muster crashed before recording the result, and a missing function pauses the step', async () => {
+test('a custom step’s function is called again if Muster crashed before recording the result', async () => {
   const run = await vary('own-step-fails', ({ disaster }) => ({
     changes: {},
     atOwnPause: 'skip',
@@ -125,7 +125,7 @@ test('a custom step’s call is repeated if Muster crashed before recording the 
   expect(readChannel(run)).toMatch(/Status page.* is paused: shop-status in us-west-2: .*not found/);
 });
 
-test('a custom function is told that the move is a live drill, and an unanswered question at `served` ends after 30 minutes', async () => {
+test('an unanswered manual step at `served` ends as unconfirmed after 30 minutes', async () => {
   const run = await vary('own-step-undone', () => ({
     config: withSteps({
       capacity: { title: 'Pods', function: 'pods', on: ['promote'], within_minutes: 1 },

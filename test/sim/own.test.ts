@@ -34,13 +34,13 @@ beforeAll(async () => {
   config = await readConfig(file);
 });
 
-describe('a team rehearses its own applications', () => {
+describe('muster rehearse with a custom muster.yaml', () => {
   test.each([
     ['home-region-lost', 'wiki', 'eu-central-1'],
     ['planned', 'news', 'eu-central-1'],
     ['after-region-lost', 'wiki', 'eu-west-1'],
     ['rehearsal', 'wiki', 'eu-west-1'],
-  ])('%s of %s ends with users in %s', async (name, application, region) => {
+  ])('the scenario `%s` leaves the users of %s in %s', async (name, application, region) => {
     expect(isExample(config)).toBe(false);
     const scenario = ownScenarios(config, application).find((one) => one.name === name);
     if (scenario === undefined) throw new Error(`there is no ${name}`);
@@ -52,7 +52,7 @@ describe('a team rehearses its own applications', () => {
     expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', region]);
   });
 
-  test('a rehearsal says which application it played, and --all plays each', async () => {
+  test('muster rehearse simulates only the first application unless --all is given', async () => {
     const said = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     await rehearseCommand(['drill', '--config', file]);
     expect(said.mock.lastCall?.[0]).toContain('Only wiki was played, not news.');
@@ -62,14 +62,14 @@ describe('a team rehearses its own applications', () => {
     said.mockRestore();
   });
 
-  test('the released name failover-pair-record plays pair-home-lost', async () => {
+  test('the scenario name `failover-pair-record` is an alias of `pair-home-lost`', async () => {
     const said = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     expect(await rehearseCommand(['promote', '--scenario', 'failover-pair-record', '--json'])).toBe(0);
     expect(JSON.parse(said.mock.lastCall?.[0]).scenario).toBe('pair-home-lost');
     said.mockRestore();
   });
 
-  test('--list shows the scenarios for the file of --config, and an unknown scenario or a missing file is refused', async () => {
+  test('rehearse --list shows the scenarios for the file given by --config', async () => {
     const [said, refused] = [vi.spyOn(console, 'log'), vi.spyOn(console, 'error')];
     for (const spy of [said, refused]) spy.mockImplementation(() => undefined);
     expect(await rehearseCommand(['--list', '--config', file])).toBe(0);
@@ -86,7 +86,7 @@ describe('a team rehearses its own applications', () => {
   });
 
   test.each(['other-team-approves', 'eks-forbidden'])(
-    'prints the command that plays %s on the example',
+    'muster rehearse suggests the example muster.yaml for the example-only scenario `%s`',
     async (name) => {
       const refused = vi.spyOn(console, 'error').mockImplementation(() => undefined);
       expect(await rehearseCommand(['--scenario', name, '--config', file])).toBe(2);

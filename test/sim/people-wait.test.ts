@@ -54,17 +54,20 @@ const BETWEEN_WAITS_S = 1;
 test.each([
   [planned, 0],
   [homeRegionLost, SILENCE_S],
-])('$name: people wait little longer than home’s own response time', async (scenario, silence_s) => {
-  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-  const { result, world } = await rehearsed({ scenario, seed: '1', config, artifacts });
-  const operation = world.operation(result.operation ?? '');
-  if (operation === undefined) throw new Error('there was no operation');
-  const { dialog_s, request_s, call_s } = peopleWait(world, operation);
-  expect(dialog_s).toBeGreaterThan(silence_s);
-  expect(dialog_s).toBeLessThan(GOALS.dialog_s);
-  expect(request_s).toBeGreaterThan(0);
-  expect(request_s).toBeLessThan(GOALS.request_s);
-  // A planned move scales out before it calls anything that nothing brings back.
-  expect(call_s).toBeGreaterThan(silence_s);
-  if (operation.plan.forced) expect(call_s).toBeLessThan(GOALS.call_s + BETWEEN_WAITS_S);
-});
+])(
+  'the promote dialog and the approval request appear within their latency targets: $name',
+  async (scenario, silence_s) => {
+    const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
+    const { result, world } = await rehearsed({ scenario, seed: '1', config, artifacts });
+    const operation = world.operation(result.operation ?? '');
+    if (operation === undefined) throw new Error('there was no operation');
+    const { dialog_s, request_s, call_s } = peopleWait(world, operation);
+    expect(dialog_s).toBeGreaterThan(silence_s);
+    expect(dialog_s).toBeLessThan(GOALS.dialog_s);
+    expect(request_s).toBeGreaterThan(0);
+    expect(request_s).toBeLessThan(GOALS.request_s);
+    // A planned move scales out before it calls anything that nothing brings back.
+    expect(call_s).toBeGreaterThan(silence_s);
+    if (operation.plan.forced) expect(call_s).toBeLessThan(GOALS.call_s + BETWEEN_WAITS_S);
+  },
+);

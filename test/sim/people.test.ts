@@ -51,7 +51,7 @@ const votes = (world: World, operation: Operation) =>
     event.type === 'vote' ? [event.data] : [],
   );
 
-test('without an answer, approvers are paged after 3 and 7 minutes, asked once more and paged at once; the pre-warm is undone an hour later', async () => {
+test('approvers are paged 3 and 7 minutes after an unanswered request', async () => {
   const one = await run(expired);
   expectNothingMoved(one);
   const [first, second, ...more] = one.operation.rounds;
@@ -92,20 +92,20 @@ test('one approver is not enough, even if the request is extended', { tags: 'the
   ]);
 });
 
-test('a requester’s own approval is refused with the reason', async () => {
+test('a requester cannot approve their own request', async () => {
   const one = await run(requesterApprovesSelf);
   expectNothingMoved(one);
   // In the dialog, before anything is a vote.
   expect(votes(one.world, one.operation)).toEqual([]);
 });
 
-test('two accounts of one person are one vote', async () => {
+test('approvals from two Slack accounts of one person count as one vote', async () => {
   const one = await run(twoAccountsOnePerson);
   expectNothingMoved(one);
   expect(votes(one.world, one.operation)).toMatchObject([{ identity: 'ana', slackUser: ANA, accepted: true }]);
 });
 
-test('a forged approval moves no database: the step is paused before the call, says so, and Abort ends it', async () => {
+test('a promote with a forged approval stops before the database failover', async () => {
   const config = await loadConfigOrExample();
   const artifacts = await loadArtifacts(config);
   const { result, world } = await rehearsed({ scenario: forgedVote, seed: 'people', config, artifacts });
@@ -120,7 +120,7 @@ test('a forged approval moves no database: the step is paused before the call, s
   expect(thread).toContain(`npx muster ledger verify ${operation?.id}`);
 });
 
-test('home that returns later is fenced, and the root message no longer warns about it', async () => {
+test('a home region that recovers after a promote is scaled to zero', async () => {
   const { result, world, operation } = await run(homeWakesUpLater);
   expect(result.outcome).toBe('succeeded');
   expect(result.world.fence).toBe('fenced');
@@ -137,7 +137,7 @@ test('home that returns later is fenced, and the root message no longer warns ab
   expect(JSON.stringify(root?.blocks)).not.toContain('Do not use us-east-1');
 });
 
-test('the health check is pinned as soon as Route 53 answers again, and not a single time before', async () => {
+test('the reconciler forces home’s health check unhealthy once Route 53 responds again', async () => {
   const { world, operation } = await run(homeWakesUpLater);
   const pins = world.calls.filter((call) => call.action === 'UpdateHealthCheck');
   expect(pins.map((call) => call.outcome).slice(0, -1)).toEqual(pins.slice(0, -1).map(() => 'NoAnswer'));
@@ -146,7 +146,7 @@ test('the health check is pinned as soon as Route 53 answers again, and not a si
   expect(operation.notes.filter(({ note }) => note.kind === 'health-check-pinned')).toHaveLength(1);
 });
 
-test('an execution that dies frees the lock, and the next promote adopts what is done', async () => {
+test('a promote that follows a stopped execution does not repeat the completed failover', async () => {
   const { result, world } = await run(executionDies);
   expect(result.outcome).toBe('failed');
   const [first, second] = world.stepFunctions.executions('us-west-2');

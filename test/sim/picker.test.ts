@@ -21,7 +21,7 @@ const open = (line: string, application?: string) =>
 const drafted = () => stage.world.operation(newestOperation(stage.world));
 
 test.each(['promote', 'failback', 'drill'])(
-  '/dr %s lists all applications, preselects none and records nothing',
+  '/dr %s without an application opens a picker with nothing preselected',
   async (name) => {
     const view = await open(`/dr ${name}`);
     expect(view.content).toMatchObject({
@@ -34,7 +34,7 @@ test.each(['promote', 'failback', 'drill'])(
   },
 );
 
-test('Continue leads to the plan of the picked application, and starts nothing', async () => {
+test('picking an application shows its plan without starting the operation', async () => {
   expect(hasField('region')(await open('/dr Promote', 'blog'))).toBe(true);
   expect(drafted()).toMatchObject({
     plan: { kind: 'promote', application: 'blog' },
@@ -42,14 +42,14 @@ test('Continue leads to the plan of the picked application, and starts nothing',
   });
 });
 
-test('a live drill keeps its live flag and its reason after the application is picked', async () => {
+test('`/dr drill live` keeps `live` and the typed reason after an application is picked', async () => {
   expect((await open('/dr drill live')).content['title']).toMatchObject({ text: 'Drill' });
   stage.world.slack.workspace.views.clear(ANA);
   const view = await open('/dr drill live for the audit', 'shop');
   expect(JSON.stringify(view.content)).toMatch(/LIVE DRILL promote.*"initial_value":"for the audit"/);
 });
 
-test('a refusal takes the place of the picker', async () => {
+test('the picker shows the refusal if the command does not apply to the picked application', async () => {
   expect(refusalIn(await open('/dr unfence', 'shop'))).toBe('not-fenced');
 });
 
@@ -63,7 +63,7 @@ test('the application picker is not offered on the command line or to unlisted p
   });
 });
 
-test('an application that the watch reports as down comes first', async () => {
+test('the picker lists an application that is down first', async () => {
   stage.world.lose('us-east-2');
   await stage.pass(240);
   const { content } = await open('/dr promote');

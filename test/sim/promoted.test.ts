@@ -13,7 +13,7 @@ const READY = `ready to promote to ${STANDBY}`;
 const withoutDatabase = (config: Config): Config =>
   changeShop(pairWithFlag.config?.(config) ?? config, (shop) => ({ ...shop, database: { kind: 'none' } }));
 
-test('after a promote without a database, every command knows that users are in the standby while home is still lost', async () => {
+test('commands recognise a promoted application without a database while home is still lost', async () => {
   const stage = await setStage('promoted', withoutDatabase);
   const { world, script } = stage;
   const said = async (line: string): Promise<string> => (await typed(stage, ANA, line)).ephemeral.join('\n');
@@ -33,7 +33,7 @@ test('after a promote without a database, every command knows that users are in 
   expect((await typed(stage, ANA, '/dr failback shop')).refusal).toBe('home-unreachable');
 });
 
-test('a planned promote that people undid by hand can be asked for again, as soon as home is lost', async () => {
+test('a promote can be requested again after an earlier one was reverted manually', async () => {
   const stage = await setStage('promoted-undone', withoutDatabase);
   const { world, script, config } = stage;
   const traffic = config.applications['shop']?.traffic;

@@ -7,7 +7,7 @@ test.each([
   ['standby-database-open', 'from everyone'],
   ['standby-port-closed', 'lacks inbound tcp 8443'],
   ['trail-only-at-home', 'lacks a trail that logs'],
-])('%s: the channel and the plan warn, and the promote succeeds', async (name, text) => {
+])('a security difference in the standby causes a warning without blocking the promote: %s', async (name, text) => {
   const { world, result } = await play(name);
   expect(JSON.stringify(result.channel[0])).toContain(text);
   const operation = world.operation(result.operation ?? '');

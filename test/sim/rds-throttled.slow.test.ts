@@ -10,7 +10,7 @@ const MOST_LATER_S = 60;
 const unthrottled: Scenario = { ...rdsThrottledHard, disaster: (world) => world.lose(HOME) };
 
 test.each(['1', '2', '3', '4', '5'])(
-  'an RDS that throttles three calls in four keeps users waiting a minute longer at most: seed %s',
+  'throttling three of four RDS calls adds at most a minute of downtime (seed %s)',
   async (seed) => {
     const served_s = async (scenario: Scenario): Promise<number> =>
       (await playScenario(scenario, seed)).result.rto_s ?? Number.POSITIVE_INFINITY;

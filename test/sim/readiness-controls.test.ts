@@ -3,7 +3,7 @@ import { STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { byControls } from '../../sandbox/rehearsal/scenarios/arc.ts';
 import { eventsOf, setStage } from './world.ts';
 
-test('the hourly check finds that no endpoint of the routing controls answers', async () => {
+test('readiness reports a finding if no ARC cluster endpoint responds', async () => {
   const { world, play } = await setStage('readiness-controls', byControls);
   const found = async (): Promise<readonly string[]> => {
     await play(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));

@@ -32,7 +32,7 @@ async function ask(typed: string): Promise<string> {
   return posted().at(-1)?.text ?? '';
 }
 
-test('when every check passes, no message is sent, and the next run records only that it ran', async () => {
+test('readiness posts no Slack message when every check passes', async () => {
   await look();
   await look();
   expect(written('shop').map(({ data }) => data)).toMatchObject([{ state: { findings: [] } }]);
@@ -50,7 +50,7 @@ test('the readiness run fails if it cannot post to the channel, so that the alar
   expect((await look()).functionError).toBeUndefined();
 });
 
-test('a disabled key is reported once, and `/dr readiness` names the fix', async () => {
+test('readiness posts only one message about a disabled KMS key', async () => {
   stage.world.services.kms.setState(STANDBY, KEY_ID, 'Disabled');
   const before = posted().length;
   stage.world.slack.faults.set('503');
@@ -67,14 +67,14 @@ test('a disabled key is reported once, and `/dr readiness` names the fix', async
 /** These build on each other: the faults of the first stay, so all are in one set of tests. */
 const THEME = { tags: 'theme' };
 
-test('a failure and a warning at once are both found', THEME, async () => {
+test('one readiness run reports both a failure and a warning', THEME, async () => {
   stage.world.services.kms.setState(STANDBY, KEY_ID, 'Disabled');
   stage.world.services.caches.seedCache('us-east-1', 'shop');
   await look();
   expect(found().map(({ verdict, checks }) => `${verdict} ${checks}`)).toEqual(['fail kms-keys', 'warn caches']);
 });
 
-test('with home lost, the readiness run keeps earlier findings and ends within a minute', THEME, async () => {
+test('readiness keeps its earlier findings while home is lost', THEME, async () => {
   stage.world.lose('us-east-1');
   const began_ms = stage.world.clock.now_ms();
   await look();

@@ -39,7 +39,7 @@ describe('an execution that is stopped by hand before anything moved', () => {
     return { operation, at };
   }
 
-  test('releases its lock within seconds, by its status-change event, and its pre-warm is undone', {
+  test('a manually stopped execution releases the application’s lock within seconds', {
     tags: 'theme',
   }, async () => {
     const stage = await setStage('released');
@@ -56,7 +56,7 @@ describe('an execution that is stopped by hand before anything moved', () => {
     expect(newestOperation(stage.world)).not.toBe(operation);
   });
 
-  test('releases its lock within two minutes if the status-change event is lost', async () => {
+  test('a stopped execution releases its lock within two minutes if the EventBridge event is lost', async () => {
     const stage = await setStage('lost-event');
     // Best effort: "may not be delivered" (Step Functions Developer Guide, EventBridge).
     stage.world.environment.fix('eventbridge.delivery', Number.POSITIVE_INFINITY);
@@ -68,7 +68,7 @@ describe('an execution that is stopped by hand before anything moved', () => {
   });
 });
 
-test('a request whose execution never started is started by the reconciler, under the same name', async () => {
+test('the reconciler starts a request’s execution if StartExecution had failed', async () => {
   const stage = await setStage('revived');
   const { world } = stage;
   world.lose(HOME);
@@ -93,7 +93,7 @@ test('a request whose execution never started is started by the reconciler, unde
 });
 
 describe('an event that Lambda could not deliver', () => {
-  test('is reported in the channel: the person, the request, and whether anything was started', async () => {
+  test('a slash command whose function crashed is reported in the channel', async () => {
     const stage = await setStage('undelivered');
     const { world } = stage;
     world.lambda.killNext(STANDBY, 'muster-command', { afterCalls: 1 });
@@ -102,7 +102,7 @@ describe('an event that Lambda could not deliver', () => {
     expect(channel(stage)).toEqual([expect.stringMatching(/<@U0BO>.*\/dr status shop/)]);
   });
 
-  test('is also reported for a button click, after the approve function has tried twice', async () => {
+  test('a button click is reported in the channel if the approve function crashes twice', async () => {
     const stage = await setStage('undelivered-click');
     const { world } = stage;
     const pending = await askedFor(stage);
@@ -121,7 +121,7 @@ describe('an event that Lambda could not deliver', () => {
     expect(world.operation(operation)?.rounds[0]?.decision?.by).toEqual(['ana', 'bo']);
   });
 
-  test('is not reported if Slack did not sign it', async () => {
+  test('an undelivered event with an invalid Slack signature is not reported in the channel', async () => {
     const stage = await setStage('forged');
     const signed = { body: 'command=%2Fdr&text=promote+shop&user_id=U0ANA', timestamp: '1', signature: 'v0=00' };
     stage.world.lambda.invokeAsync(STANDBY, 'muster-command', { kind: 'command', signed });
@@ -131,7 +131,7 @@ describe('an event that Lambda could not deliver', () => {
   });
 });
 
-test('a root message that could not be posted for hours appears when Slack recovers', async () => {
+test('an operation’s Slack message is brought up to date after a two-hour Slack outage', async () => {
   const stage = await setStage('slack-away');
   const { world } = stage;
   world.lose(HOME);
@@ -145,11 +145,11 @@ test('a root message that could not be posted for hours appears when Slack recov
   await stage.until(() => channel(stage)[0]?.startsWith('DONE') === true, 300);
 });
 
-describe('the Slack group that narrows the approvers', () => {
+describe('slack.approverGroup', () => {
   const narrowed = (seed: string): Promise<Stage> =>
     setStage(seed, (config) => ({ ...config, slack: { ...config.slack, approverGroup: 'S0ONCALL' } }));
 
-  test('only approvers who are in the group can approve', async () => {
+  test('only approvers who are in slack.approverGroup can approve', async () => {
     const stage = await narrowed('group');
     stage.world.lose(HOME);
     const pending = await askedFor(stage);
@@ -160,7 +160,7 @@ describe('the Slack group that narrows the approvers', () => {
     await stage.until(() => stage.world.operation(pending.operation)?.rounds[0]?.decision?.outcome === 'approved', 60);
   });
 
-  test('if the group cannot be looked up, Muster refuses the request and every vote, and says why', async () => {
+  test('no approval counts if slack.approverGroup cannot be looked up', async () => {
     const stage = await narrowed('group-unpaid');
     Object.assign(stage.world.slack.workspace.spec, { plan: 'free' });
     stage.world.lose(HOME);
@@ -172,7 +172,7 @@ describe('the Slack group that narrows the approvers', () => {
   });
 });
 
-test('a page that SNS refuses is reported in the thread, and tried again once a minute', async () => {
+test('paging on-call is retried once a minute while SNS fails', async () => {
   const stage = await setStage('page-fails');
   const { world } = stage;
   world.lose(HOME);

@@ -25,14 +25,14 @@ const sent = (): readonly Message[] => world.slack.workspace.messages.in(config.
 const about = (name: string): number =>
   sent().filter(({ blocks }) => JSON.stringify(blocks).includes(`*${name}*`)).length;
 
-test('two runs at the same time send one message, and the next run sends none', { tags: 'theme' }, async () => {
+test('two concurrent runs of the reminder function send each reminder once', { tags: 'theme' }, async () => {
   await play(() => Promise.all([1, 2].map(() => world.lambda.invoke(STANDBY, 'muster-reminders', {}))));
   expect([about('shop'), about('blog')]).toEqual([1, 1]);
   expect(await run()).toBeUndefined();
   expect([about('shop'), about('blog')]).toEqual([1, 1]);
 });
 
-test('an unreadable application fails the run and gets its reminder later, without delaying the others', async () => {
+test('a read failure for one application does not delay the reminders of others', async () => {
   world.rules.push((at) =>
     JSON.stringify(at.input).includes('drill#us-west-2#blog')
       ? { kind: 'error', code: 'ValidationException', message: 'no', status: 400, latency_ms: 5 }
@@ -45,7 +45,7 @@ test('an unreadable application fails the run and gets its reminder later, witho
   expect([about('shop'), about('blog')]).toEqual([1, 1]);
 });
 
-test('the next run resends a reminder that Slack rejected, but not one whose response was lost', async () => {
+test('a reminder is resent only if Slack definitely rejected it', async () => {
   world.slack.faults.set('503');
   expect(await run()).toBeDefined();
   world.slack.faults.set(undefined);
@@ -56,7 +56,7 @@ test('the next run resends a reminder that Slack rejected, but not one whose res
   expect([about('shop'), about('blog')]).toEqual([1, 1]);
 });
 
-test('a snooze counts once, is in the thread, and its button then shows the present state', async () => {
+test('snoozing a reminder is recorded once although Slack repeats the submission', async () => {
   await run();
   const ana = world.person('U0ANA');
   const press = (label: string) => play(() => ana.click(label, { in: offers(SNOOZE) }));
@@ -86,7 +86,7 @@ test('no reminder is sent during the quiet hours of muster.yaml', async () => {
   expect(quiet.world.slack.workspace.messages.in(config.slack.channel)).toEqual([]);
 });
 
-test('a person who is not listed gets no dialog', async () => {
+test('a reminder’s button opens no dialog for an unlisted user', async () => {
   await run();
   const stranger = world.person('U0BEN');
   await play(() => stranger.click('modal:reminder-pass', { in: offers(SNOOZE) }));

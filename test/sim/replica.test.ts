@@ -42,25 +42,31 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-test.each(REPLICA_SCENARIOS.map(({ name }) => name))('%s moves the writer and the users', async (name) => {
-  const run = await play(name);
-  const { outcome, world, rpo_s, trueLoss_s } = run.result;
-  expect([outcome, world.writerRegion, world.trafficRegion]).toEqual(['succeeded', 'us-west-2', 'us-west-2']);
-  expect(rpo_s).toBeGreaterThanOrEqual(trueLoss_s ?? Number.NaN);
-  expect(listCalls(run, 'PromoteReadReplica').filter((call) => call.outcome === 'ok')).toHaveLength(1);
-  MORE[name]?.(run);
-});
+test.each(REPLICA_SCENARIOS.map(({ name }) => name))(
+  'a read replica promote moves the writer and the users to the standby: %s',
+  async (name) => {
+    const run = await play(name);
+    const { outcome, world, rpo_s, trueLoss_s } = run.result;
+    expect([outcome, world.writerRegion, world.trafficRegion]).toEqual(['succeeded', 'us-west-2', 'us-west-2']);
+    expect(rpo_s).toBeGreaterThanOrEqual(trueLoss_s ?? Number.NaN);
+    expect(listCalls(run, 'PromoteReadReplica').filter((call) => call.outcome === 'ok')).toHaveLength(1);
+    MORE[name]?.(run);
+  },
+);
 
-test.each(REPLICA_WAYS)('$scenario deletes only what a snapshot keeps, and says how to get a standby', async (way) => {
-  const run = await play(way.scenario);
-  expectWay(way, run);
-  expect(run.result.home?.rows?.lost).toBe(0);
-  const [snapshot] = listCalls(run, 'CreateDBSnapshot');
-  for (const { region, t_s } of listCalls(run, 'DeleteDBInstance')) {
-    expect([region, t_s > (snapshot?.t_s ?? Number.NaN)]).toEqual(['us-east-1', true]);
-  }
-  expect(readChannel(run)).toMatch(/the stale database.*\/dr reprotect shop.*there is no standby/);
-});
+test.each(REPLICA_WAYS)(
+  'a read replica failback takes a snapshot before it deletes an instance: $scenario',
+  async (way) => {
+    const run = await play(way.scenario);
+    expectWay(way, run);
+    expect(run.result.home?.rows?.lost).toBe(0);
+    const [snapshot] = listCalls(run, 'CreateDBSnapshot');
+    for (const { region, t_s } of listCalls(run, 'DeleteDBInstance')) {
+      expect([region, t_s > (snapshot?.t_s ?? Number.NaN)]).toEqual(['us-east-1', true]);
+    }
+    expect(readChannel(run)).toMatch(/the stale database.*\/dr reprotect shop.*there is no standby/);
+  },
+);
 
 test('the messages and status of a read replica’s promote and failback use no Aurora terms', async () => {
   const comesHome = REPLICA_WAYS_HOME[0] as Scenario;

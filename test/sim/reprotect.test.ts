@@ -25,7 +25,7 @@ const readChannel = ({ channel }: RehearsalResult): string => channel.map(({ tex
 test.each([
   ['after-failback', HOME, STANDBY],
   ['stay-away', STANDBY, HOME],
-])('%s rebuilds the replica, moves no user and loses no row', async (name, writer, follower) => {
+])('a reprotect rebuilds the replica without moving users or losing rows: %s', async (name, writer, follower) => {
   const result = await play('reprotect', name);
   expect(getPlaces(result)).toEqual({ outcome: 'succeeded', writer, follower, users: writer });
   expect(listRebuildCalls(result, follower)).toEqual([
@@ -41,7 +41,7 @@ test.each([
   expect(readChannel(result)).toContain(`shop is protected again: ${follower} follows ${writer}`);
 });
 
-test('after a detach, home’s Aurora cluster becomes a secondary again', async () => {
+test('a reprotect after a detach makes home’s Aurora cluster a secondary again', async () => {
   const result = await play('reprotect', 'after-detach');
   expect(getPlaces(result)).toEqual({ outcome: 'succeeded', writer: STANDBY, follower: HOME, users: STANDBY });
   const beats = result.calls.filter(({ action, region }) => action === 'PutMetricData' && region === HOME);
@@ -54,7 +54,7 @@ test('after a detach, home’s Aurora cluster becomes a secondary again', async 
 test.each([
   ['deletion-declined', 'declined'],
   ['writer-lost', 'aborted'],
-])('%s keeps the stale standby', async (name, outcome) => {
+])('a reprotect that ends early does not delete the stale standby: %s', async (name, outcome) => {
   const result = await play('reprotect', name);
   expect(getPlaces(result)).toMatchObject({ outcome, follower: null });
   expect(listRebuildCalls(result, STANDBY)).toEqual(['CreateDBSnapshot']);
@@ -62,15 +62,18 @@ test.each([
   expect(readChannel(result)).not.toContain('delete-db-instance');
 });
 
-test('a reprotect is refused while all is well', async () => {
+test('a reprotect is refused if the standby is already replicating', async () => {
   expect(await play('reprotect', 'nothing-to-do')).toMatchObject({
     outcome: 'refused',
     refusal: expect.stringContaining('follows the writer already'),
   });
 });
 
-test.each(['during-reprotect', 'out-again'])('%s: a promote moves to the new standby', async (name) => {
-  const result = await play('promote', name);
-  expect(getPlaces(result)).toMatchObject({ outcome: 'succeeded', writer: STANDBY, users: STANDBY });
-  expect(readChannel(result).includes('The reprotect was ended for')).toBe(name === 'during-reprotect');
-});
+test.each(['during-reprotect', 'out-again'])(
+  'a promote can move to the standby that a reprotect rebuilt: %s',
+  async (name) => {
+    const result = await play('promote', name);
+    expect(getPlaces(result)).toMatchObject({ outcome: 'succeeded', writer: STANDBY, users: STANDBY });
+    expect(readChannel(result).includes('The reprotect was ended for')).toBe(name === 'during-reprotect');
+  },
+);

@@ -54,7 +54,7 @@ const happened = ({ outcome, steps, calls, world, ledger, measured }: RehearsalR
 
 /** A promote that hangs and one that is aborted, a way home and a drill: each with some trouble. */
 const PLAYED = ['failover-hangs', 'abort-before-no-return', 'snapshot-fails', 'clean-up-fails'];
-test.each(PLAYED)('%s behaves the same when every stored sentence is reworded', async (name) => {
+test.each(PLAYED)('%s behaves the same when every text in the ledger is reworded', async (name) => {
   const scenario = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS].find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');

@@ -50,9 +50,9 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('record sets that teams already have', () => {
+describe('existing Route 53 record sets', () => {
   playRows(ROUTING_RUNS, MORE);
-  test('an abort while users see the maintenance page routes them home', async () => {
+  test('aborting a promote routes users from the maintenance page back to home', async () => {
     const people: Scenario['people'] = async (world, script) => {
       await promoteByTwo(world, script, { reason: 'us-east-1 does not answer' });
       const steps = () => runningOperation(world)?.steps;
@@ -81,13 +81,13 @@ describe('record sets that teams already have', () => {
     ]);
     expect(result.page).not.toBeNull();
   });
-  test('latency records lead users to both regions again after a failback', async () => {
+  test('latency records route users to both regions again after a failback', async () => {
     const { result } = await playScenario(wayHome('latency-way-home', 'latency', ''), '1');
     expect(result.outcome).toBe('succeeded');
     expect(result.records.after).toEqual(result.records.before);
     expect(Object.values(result.led).map((answers) => answers.at(-1)?.region)).toEqual(['us-east-1', 'us-west-2']);
   });
-  test('a failback gives PRIMARY its health check back, beside a static page', async () => {
+  test('a failback restores the PRIMARY record’s health check when SECONDARY is a static page', async () => {
     const { result, app } = await playScenario(wayHome('static-page-way-home', 'failover-page', ''), '1');
     expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', app.home]);
     expect(result.records.after).toEqual(result.records.before);

@@ -70,7 +70,7 @@ const finishedSteps = (blocks: string): number => (blocks.match(/[✓–?] [A-Z]
 playRows(MUSTER_RUNS, MORE);
 
 test.each(['step-lambda-dies', 'abort-before-no-return'])(
-  'the same seed gives the same run to the last byte: %s',
+  'the same seed gives a byte-identical simulation result: %s',
   async (scenario) => {
     const [one, two] = [await play(scenario, '7'), await play(scenario, '7')];
     expect(JSON.stringify(two.result)).toBe(JSON.stringify(one.result));

@@ -95,4 +95,4 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('when AWS breaks', () => playRows(AWS_RUNS, MORE));
+describe('promotes during AWS failures', () => playRows(AWS_RUNS, MORE));

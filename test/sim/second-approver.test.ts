@@ -37,8 +37,8 @@ async function race(region: string): Promise<string> {
   return slower[0] ?? '';
 }
 
-describe('one application; each test goes on where the one before ended', () => {
-  test('submitting an older dialog with a different method casts no vote, and shows the requested plan to confirm', async () => {
+describe('a second approver of one application (sequential tests)', () => {
+  test('submitting a different promote plan shows the pending request instead of approving it', async () => {
     stage = await setStage('second-approver');
     for (const user of [ANA, BO, CHEN]) await ask(user, '/dr promote shop');
     await stage.play(() => stage.world.person(BO).fill('method', 'Failover by force'));
@@ -50,14 +50,14 @@ describe('one application; each test goes on where the one before ended', () => 
     expect([countVotes(), listRequested(stage.world).length]).toEqual([0, 1]);
   });
 
-  test('the requester and a person who is no approver read who can approve, with a link', async () => {
+  test('/dr promote links to the pending request if the user cannot approve it', async () => {
     expect(await ask(ANA, '/dr promote shop')).toMatch(
       /You have requested.*Yours is counted.*Bo Larsen.*Open its message/s,
     );
     expect(await ask(DEE, '/dr promote shop')).toMatch(/not one of its approvers.*Open its message/s);
   });
 
-  test('a terminal names the command that approves, and its answers approve nothing', async () => {
+  test('muster promote suggests muster approve if a promote is already requested', async () => {
     const { status, err } = await stage.play(() =>
       atTerminal(stage.world, 'bo').type('promote shop', { answers: answersFor(STANDBY) }),
     );
@@ -65,11 +65,11 @@ describe('one application; each test goes on where the one before ended', () => 
     expect([status, countVotes()]).toEqual([1, 0]);
   });
 
-  test('a live drill does not lead to the approval of a real move', async () => {
+  test('a live drill is refused while a real promote awaits approval', async () => {
     expect(await ask(BO, '/dr drill shop live')).toContain('Not possible');
   });
 
-  test('the button of the status and the command open the confirmation, which starts the move', async () => {
+  test('a second approver can confirm a pending promote by typing /dr promote', async () => {
     await ask(BO, '/dr status shop');
     await stage.play(() => stage.world.person(BO).click('modal:open-request'));
     await stage.pass(5);
@@ -79,14 +79,14 @@ describe('one application; each test goes on where the one before ended', () => 
     expect(await ask(BO, '/dr promote shop')).toMatch(/It is under way.*Open its message/s);
   });
 
-  test('a dialog from before a move that has finished starts no second one', async () => {
+  test('submitting an old dialog after the promote has finished starts no second promote', async () => {
     await stage.until(() => isQuiet(stage.world));
     await submit(stage, CHEN, FIELDS);
     expect(readDialog(CHEN)).toContain('It has ended: DONE');
     expect(listRequested(stage.world)).toHaveLength(1);
   });
 
-  test('of two simultaneous failback requests one is confirmed, and the command also opens its final approval', async () => {
+  test('the slower of two simultaneous failback requesters is asked to approve the other’s request', async () => {
     await stage.pass(240);
     for (const user of [ANA, BO]) await ask(user, '/dr failback shop');
     const slower = await race(HOME);
@@ -99,7 +99,7 @@ describe('one application; each test goes on where the one before ended', () => 
   });
 });
 
-describe('a group', () => {
+describe('a second approver of a group', () => {
   test('the group’s dialog offers to approve a member that was requested separately', async () => {
     stage = await setStage('second-approver/group', withGroup([['shop', 'blog', 'wiki', 'docs']]));
     await ask(CHEN, '/dr promote shop');
@@ -112,7 +112,7 @@ describe('a group', () => {
     await stage.until(() => isQuiet(stage.world));
   });
 
-  test('two simultaneous requests do not split the group, and every entry point opens the same confirmation', async () => {
+  test('two simultaneous promote requests for a group create one group request', async () => {
     for (const user of [ANA, BO]) await ask(user, '/dr promote all');
     const votesBefore = countVotes();
     const slower = await race(STANDBY);

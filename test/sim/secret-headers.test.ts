@@ -12,7 +12,7 @@ import { PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { WITH_HEADERS } from './broken-standby/closed.ts';
 import { rehearsed } from './rehearsed.ts';
 
-test('only permitted functions read the secret, from the standby region of the application’s account', async () => {
+test('only permitted functions read the verify.headers secret during a cross-account promote', async () => {
   const found = PROMOTE_SCENARIOS.find(({ name }) => name === 'another-account');
   if (found === undefined) throw new Error('there is no scenario another-account');
   const scenario = withClosedBalancers(
@@ -35,7 +35,7 @@ test('only permitted functions read the secret, from the standby region of the a
 });
 
 test.each(CLOSURES)(
-  'a failback behind a CDN (%s) reads the secret and target health only from permitted functions',
+  'only permitted functions read the headers secret and target health during a failback (%s)',
   async (closed) => {
     const file = await loadConfigOrExample('examples/configs/cloudfront.yaml');
     const found = ownScenarios(file, 'pay').find(({ name }) => name === 'after-region-lost');

@@ -53,7 +53,7 @@ async function store(stage: Stage, name: string, value: string): Promise<void> {
   await stage.pass(6 * 60);
 }
 
-test('the status says when Slack last delivered a command, which no self-test can tell', async () => {
+test('the status shows when Slack last delivered a command', async () => {
   const stage = await setStage('self-test/last-command');
   const terminal = new TerminalUser(stage.world, stage.config.people['ana']?.aws?.[0] ?? '');
   const commandAt = async () =>
@@ -67,7 +67,7 @@ test('the status says when Slack last delivered a command, which no self-test ca
   expect(at_ms - typed_ms).toBeLessThan(30_000);
 });
 
-describe('on an ordinary day', () => {
+describe('the self-test of a healthy deployment', () => {
   let stage: Stage;
   let invoke: MockInstance<World['lambda']['invoke']>;
   beforeAll(async () => {
@@ -101,7 +101,7 @@ describe('on an ordinary day', () => {
     expect(execution?.status).toBe('SUCCEEDED');
   });
 
-  test('the self-test calls no application resource and nothing at home', () => {
+  test('the self-test touches neither application resources nor the home region', () => {
     const application = ['rds', 'ecs', 's3', 'route-53', 'application-auto-scaling'];
     const mine = stage.world.calls.filter((call) => call.caller.name.startsWith('muster-') && !isTrialCall(call));
     expect(mine.filter(({ service, caller }) => application.includes(service) && !BESIDE.test(caller.name))).toEqual(
@@ -118,7 +118,7 @@ describe('on an ordinary day', () => {
     expect(JSON.stringify(message?.blocks)).not.toContain('"button"');
   });
 
-  test('people cannot abort a self-test', async () => {
+  test('/dr abort has no effect on a self-test', async () => {
     const id = tests(stage.world)[0]?.id ?? '';
     const told = await expectUnchanged(stage, () => typed(stage, ANA, `/dr abort ${id}`));
     expect(told.all).toContain(id);
@@ -131,7 +131,7 @@ describe('on an ordinary day', () => {
   });
 });
 
-describe('after a part has failed', () => {
+describe('the self-test under faults', () => {
   let stage: Stage;
   beforeAll(async () => {
     stage = await setStage('self-test-dead');
@@ -146,7 +146,7 @@ describe('after a part has failed', () => {
     expect(counted(stage.world).why).toMatch(/receiver/);
   });
 
-  test('the self-test fails with a revoked bot token, and the status reports the failure afterwards', async () => {
+  test('the self-test fails if the Slack bot token is revoked', async () => {
     await store(stage, 'muster/slack-bot-token', 'xoxb-revoked');
     await run(stage);
     expect(counted(stage.world)).toMatchObject({ SelfTestPassed: 0 });
@@ -181,7 +181,7 @@ describe('after a part has failed', () => {
   });
 });
 
-describe('the self-test key is accepted for self-tests only', () => {
+describe('the self-test’s signing key', () => {
   let stage: Stage;
   let key: string;
   beforeAll(async () => {
@@ -220,7 +220,7 @@ describe('the self-test key is accepted for self-tests only', () => {
   };
 
   test.each(['promote shop', 'status', 'abort promote-shop-20261120-0300-0000', 'self-test now', 'help'])(
-    '/dr %s signed with the self-test key changes nothing, as the self-test’s actor or as Ana',
+    '/dr %s is rejected if it is signed with the self-test key',
     async (text) => {
       for (const request of [asActor(text), commandRequest(stage.world, ANA, text)]) {
         await expectUnchanged(stage, () => post(stage, withKey(request)));
@@ -236,7 +236,7 @@ describe('the self-test key is accepted for self-tests only', () => {
     expect(tests(stage.world)).toEqual([]);
   });
 
-  test('the self-test key cannot approve a real promote, at the receiver or behind it', async () => {
+  test('the self-test key cannot approve a real promote', async () => {
     const pending = await askedFor(stage);
     const { rounds } = stage.world.operation(pending.operation) ?? { rounds: [] };
     const ids = { operation: pending.operation, kind: 'approve', round: 1, nonce: rounds[0]?.nonce };

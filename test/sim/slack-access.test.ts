@@ -31,22 +31,28 @@ describe('a listed person who became a guest', () => {
     turnIntoGuest(stage, CHEN);
   }, 600_000);
 
-  test.each(['status', 'status shpo', 'history', 'promote', 'abort'])('is refused /dr %s', async (line) => {
-    const told = await typed(stage, CHEN, `/dr ${line}`);
-    stage.world.slack.workspace.views.clear(CHEN);
-    expect(told.all).toMatch(refusalOf('guest-or-bot'));
-    expect(told.all).not.toContain('shop');
-  });
+  test.each(['status', 'status shpo', 'history', 'promote', 'abort'])(
+    '/dr %s is refused for a listed user who became a Slack guest',
+    async (line) => {
+      const told = await typed(stage, CHEN, `/dr ${line}`);
+      stage.world.slack.workspace.views.clear(CHEN);
+      expect(told.all).toMatch(refusalOf('guest-or-bot'));
+      expect(told.all).not.toContain('shop');
+    },
+  );
 
-  test.each(['approve', 'modal:decline'])('gets a refusal from the button %s', async (action) => {
-    expect((await click(pending, CHEN, action)).refusal).toBe('guest-or-bot');
-    stage.world.slack.workspace.views.clear(CHEN);
-  });
+  test.each(['approve', 'modal:decline'])(
+    'the `%s` button is refused for a listed user who became a Slack guest',
+    async (action) => {
+      expect((await click(pending, CHEN, action)).refusal).toBe('guest-or-bot');
+      stage.world.slack.workspace.views.clear(CHEN);
+    },
+  );
 
   test.each([
     [ANA, true],
     [CHEN, false],
-  ])('in the Home tab and a direct message, %s sees applications: %s', async (user, sees) => {
+  ])('only full Slack members see applications in the Home tab and direct messages (%s: %s)', async (user, sees) => {
     const person = stage.world.person(user);
     const home = await stage.play(() => person.openHome());
     const before = new Set(listMessages(stage).map(({ ts }) => ts));
@@ -56,18 +62,18 @@ describe('a listed person who became a guest', () => {
     expect([home.text.includes('shop'), answer?.text.includes('shop')]).toEqual([sees, sees]);
   });
 
-  test('stays refused when Slack rate-limits the next look-up', async () => {
+  test('a guest stays refused when Slack rate-limits the next user lookup', async () => {
     await typed(stage, CHEN, '/dr history');
     stage.world.slack.faults.onCall('users.info', 1, 'ratelimited');
     expect((await typed(stage, CHEN, '/dr history')).all).toMatch(refusalOf('guest-or-bot'));
   });
 
-  test('a member is not treated as a guest, and gets the status, if Slack’s look-up times out', async () => {
+  test('a member still gets the status if Slack’s user lookup times out', async () => {
     for (const nth of [1, 2]) stage.world.slack.faults.onCall('users.info', nth, 'hang');
     expect((await typed(stage, BO, '/dr status shop')).all).toContain(HOME);
   });
 
-  test('gets no request by direct message while the channel is archived', async () => {
+  test('an approver who became a guest gets no approval request by direct message', async () => {
     const other = await setStage('slack-access-direct');
     turnIntoGuest(other, CHEN);
     await other.play(() => askForPromote(other.script, other.world.person(ANA), { reason: 'home is lost' }));
@@ -97,7 +103,7 @@ describe('a promote of an application with its own approvers', () => {
     pending = await askedFor(stage);
   }, 600_000);
 
-  test('is shown, approved and redrawn 15 s after both Slack secrets were rotated', async () => {
+  test('a pending promote can be approved 15 s after both Slack secrets were rotated', async () => {
     // `approve` then has the old secrets too.
     await click(pending, CHEN, 'approve');
     stage.world.slack.workspace.views.clear(CHEN);
@@ -111,14 +117,14 @@ describe('a promote of an application with its own approvers', () => {
     expect(pending.request().text).not.toBe(before);
   });
 
-  test('leaves follow-ups that only the application’s approvers can dismiss', async () => {
+  test('only an application’s own approvers can dismiss its to-do items', async () => {
     await stage.until(() => stage.world.operation(pending.operation)?.ended !== undefined, 1800);
     expect((await typed(stage, CHEN, '/dr dismiss shop code')).all).toMatch(refusalOf('not-own-approver'));
     expect((await typed(stage, ANA, '/dr dismiss shop code')).all).toContain('is off the list');
   });
 });
 
-test('an approver outside slack.approverGroup dismisses nothing', async () => {
+test('an approver outside slack.approverGroup cannot dismiss a to-do item', async () => {
   const stage = await setStage('slack-access-group', (config) => ({
     ...config,
     slack: { ...config.slack, approverGroup: 'S0ONCALL' },

@@ -34,7 +34,7 @@ const findUser = (isWanted: (user: { isBot?: boolean; isRestricted?: boolean; id
   stage.world.slack.workspace.spec.users.find(isWanted)?.id ?? '';
 const findGuest = (): string => findUser(({ isRestricted }) => isRestricted);
 
-test('the Home tab has a row for each application, and asks no region', async () => {
+test('the Home tab lists each application using only data from DynamoDB', async () => {
   const { world } = stage;
   const before = world.calls.length;
   const text = await openHome(DEE);
@@ -45,7 +45,7 @@ test('the Home tab has a row for each application, and asks no region', async ()
   ]);
 });
 
-test('an unlisted person sees no application name in the Home tab, and gets no status for a mention', async () => {
+test('an unlisted user learns nothing about applications from the Home tab or a mention', async () => {
   expect(await openHome(findGuest())).toMatch(/^(?!.*(shop|identity|Ana)).*Only the people in/s);
   const [answer, ...others] = await say(findGuest(), '@muster status shop');
   expect([answer?.ephemeralFor, others]).toEqual([findGuest(), []]);
@@ -62,7 +62,7 @@ test.each([
   expect(read(answer)).not.toContain('identity');
 });
 
-test('a mention gets the status in private, in its thread, and once if Slack repeats it', async () => {
+test('mentioning Muster gets one private status reply in the same thread', async () => {
   const { world, config } = stage;
   await say(BO, 'good morning');
   const threadTs = world.slack.workspace.messages.in(config.slack.channel).at(-1)?.ts;
@@ -74,13 +74,13 @@ test('a mention gets the status in private, in its thread, and once if Slack rep
   expect(await listAnswers(() => world.network.send(repeated, { name: 'slack', region: undefined }))).toEqual([]);
 });
 
-test('a direct message gets one reply, although the app also receives its own reply as an event', async () => {
+test('a direct message to Muster gets exactly one reply', async () => {
   const answers = await listAnswers(() => stage.world.person(ANA).write('help'), 30);
   expect(answers.map(({ channel }) => channel)).toEqual([stage.world.slack.workspace.directChannel(ANA).id]);
   expect(read(answers[0])).toContain('/dr promote');
 });
 
-test('a message starts nothing, and a bot gets no answer', async () => {
+test('a `lock` command in a mention is not executed', async () => {
   const [answer] = await expectUnchanged(stage, () => say(ANA, '@muster lock shop for tonight'));
   expect(read(answer)).toMatch(/Nothing was done.*`\/dr lock shop`/);
   const bot = findUser(({ id, isBot }) => isBot && id !== stage.world.slack.workspace.spec.botUserId);
@@ -88,7 +88,7 @@ test('a message starts nothing, and a bot gets no answer', async () => {
   expect(await say(bot, '@muster status')).toEqual([]);
 });
 
-test('an event sent with a form’s content type is refused', async () => {
+test('the Slack receiver rejects an event with a form content type', async () => {
   await say(ANA, '@muster help');
   const event = stage.world.client.lastRequest;
   if (event === undefined) throw new Error('Slack has sent nothing');
@@ -96,7 +96,7 @@ test('an event sent with a form’s content type is refused', async () => {
   expect((await post(stage, { ...event, headers })).status).toBe(400);
 });
 
-test('the buttons under a status show its details, and share it with the channel', async () => {
+test('a status message’s buttons show the details and post the status to the channel', async () => {
   const ana = stage.world.person(ANA);
   await typed(stage, ANA, '/dr status shop');
   await stage.play(() => ana.click('Details'));
@@ -107,7 +107,7 @@ test('the buttons under a status show its details, and share it with the channel
   expect(read(shared)).toMatch(/^\*shop serves users from us-east-1.*\[Details\]\nShared by Ana Souza/s);
 });
 
-test('in an outage two people move the group from the Home tab, where only those who are asked see the question', async () => {
+test('a group promote can be requested and approved from the Home tab', async () => {
   const { world, script } = stage;
   const [ana, bo] = [world.person(ANA), world.person(BO)];
   world.lose(HOME);
@@ -134,7 +134,7 @@ test('in an outage two people move the group from the Home tab, where only those
   expect(text).toMatch(/^(?!.*Waiting for you).*shop serves users from us-west-2.*there is no standby/s);
 }, 600_000);
 
-test('after the group’s move, the status is one message that begins with the state of the users', async () => {
+test('after a promote, /dr status begins with the region that serves users', async () => {
   const ana = stage.world.person(ANA);
   const answers = await listAnswers(() => ana.type('/dr status shop'), 60);
   expect(answers.map((answer) => read(answer).split('\n').slice(1))).toEqual([
@@ -149,12 +149,12 @@ test('after the group’s move, the status is one message that begins with the s
   expect(details.map(read)).toEqual([expect.not.stringMatching(/resynchronises|did not say|checking again/)]);
 });
 
-test('the report of the group has each member’s downtime and loss', async () => {
+test('a group’s report shows each application’s downtime and data loss', async () => {
   const { all } = await typed(stage, ANA, '/dr report all');
   expect(all).toMatch(/2 succeeded.*Longest downtime.*identity:.*Downtime.*Writes lost.*shop:.*Writes lost/s);
 });
 
-test('the failback of the group lists its members by wave, and each button opens its plan', async () => {
+test('/dr failback for a group lists its applications by wave', async () => {
   const { world } = stage;
   const ana = world.person(ANA);
   world.wake(HOME);
@@ -171,7 +171,7 @@ test('the failback of the group lists its members by wave, and each button opens
   await stage.play(() => world.client.close(plan, true));
 }, 600_000);
 
-test('an app with the older manifest gets no event, and its commands work', async () => {
+test('slash commands work for a Slack app without event subscriptions', async () => {
   const { workspace } = stage.world.slack;
   const scopes = workspace.spec.scopes.filter((scope) => !/^(app_mentions|im):/.test(scope));
   workspace.spec = { ...workspace.spec, scopes, botEvents: [], hasHomeTab: false };

@@ -27,7 +27,7 @@ beforeAll(async () => {
 
 const named = (texts: readonly string[]): readonly string[] => texts.filter((text) => DEFAULT.test(text));
 
-test('no text of a move names /dr if muster.yaml names another slash command', {
+test('with a custom slash command, no message about a move mentions /dr', {
   tags: 'theme',
   timeout: 600_000,
 }, async () => {

@@ -36,7 +36,7 @@ test.each(['aurora', 'replica', 'serverless'])('the example %s completes a promo
   expect(await play(name, 'after-region-lost')).toMatchObject(AT_HOME),
 );
 
-test('a replica without services fails back after a person’s confirmation, and loses no row', async () => {
+test('a read replica application without services fails back once someone confirms that writes have stopped', async () => {
   const run = await play('replica', 'after-region-lost', (app, file) => {
     delete app.services;
     // As the refusal below advises.
@@ -51,7 +51,7 @@ test('a replica without services fails back after a person’s confirmation, and
   ).toBeNull();
 });
 
-test('a planned move of a replica without services stops the workers, and then asks', async () => {
+test('a planned move without services disables the workers before it promotes the read replica', async () => {
   const run = await play('replica', 'planned', (app) => {
     delete app.services;
     app.workers = [{ kind: 'eventbridge-rule', name: 'nightly', home: { name: 'a' }, standby: { name: 'a' } }];
@@ -64,13 +64,13 @@ test('a planned move of a replica without services stops the workers, and then a
   expect(run.steps.find(({ id }) => id === 'fence')?.detail).toMatch(/^confirmed by/);
 });
 
-test('a failback is refused before any change if too few people could approve its deletion', async () => {
+test('a failback is refused if too few approvers exist to approve deleting the stale database', async () => {
   const run = await play('replica', 'after-region-lost', (_, file) => delete file.people.zoe);
   expect(run).toMatchObject({ outcome: 'refused', prevented: [{ key: 'approvals.delete.requesterCounts' }] });
   expect(run.actions).not.toContain('CreateDBSnapshot');
 });
 
-test('a group moves its read replica and its headless Aurora by one approval', async () => {
+test('one group request promotes both a read replica and a headless Aurora cluster', async () => {
   const run = await play('aurora', 'all', (app, file) => {
     app.database.addInstance = { class: 'db.r6g.large' };
     file.applications.app = { ...readExample('replica').applications.app, services: [] };
@@ -80,7 +80,7 @@ test('a group moves its read replica and its headless Aurora by one approval', a
   expect(run.actions).toEqual(expect.arrayContaining(['PromoteReadReplica', 'CreateDBInstance']));
 });
 
-test('API Gateway moves behind a failover pair, with a health endpoint without TLS', async () => {
+test('a promote succeeds for an API Gateway application with failover records and an HTTP health endpoint', async () => {
   const run = await play('serverless', 'home-region-lost', (app) => {
     app.traffic.routing = 'failover';
     app.verify = { healthUrl: 'http://api.example.com/health' };
@@ -88,7 +88,7 @@ test('API Gateway moves behind a failover pair, with a health endpoint without T
   expect(run.outcome).toBe('succeeded');
 });
 
-test('--html writes the report, and the terminal folds the steps that are not needed', async () => {
+test('rehearse --html writes a report that is labelled SIMULATED', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-report-'));
   const [log] = (['log', 'error'] as const).map((name) => vi.spyOn(console, name).mockImplementation(() => undefined));
   onTestFinished(() => {
@@ -103,7 +103,7 @@ test('--html writes the report, and the terminal folds the steps that are not ne
   expect(await rehearseCommand(args)).toBe(2);
 });
 
-test('--html writes the report of a take-out, which Slack does not get as a file', async () => {
+test('rehearse take-out --html writes a report that names the region out of rotation', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-report-'));
   for (const name of ['log', 'error'] as const) vi.spyOn(console, name).mockImplementation(() => undefined);
   onTestFinished(() => {

@@ -55,7 +55,7 @@ const MORE: Record<string, (run: Run) => void> = {
   },
 };
 
-test.each(INSTANCE_RUNS)('$scenario: $outcome, and no instance is modified', async (row) => {
+test.each(INSTANCE_RUNS)('$scenario ends as $outcome without modifying an existing database instance', async (row) => {
   const run = await play(row.scenario);
   expectRun(row, run);
   MORE[row.scenario]?.(run);
@@ -64,7 +64,7 @@ test.each(INSTANCE_RUNS)('$scenario: $outcome, and no instance is modified', asy
   );
 });
 
-test('the report of a failback prints the command that deletes the instance', async () => {
+test('a failback’s report has the command to delete the database instance that Muster added', async () => {
   const run = await play(INSTANCE_WAY.scenario);
   expectWay(INSTANCE_WAY, run);
   const command = `aws rds delete-db-instance --region us-west-2 --db-instance-identifier ${ID}`;
@@ -73,10 +73,10 @@ test('the report of a failback prints the command that deletes the instance', as
   expect(listCalls(run, 'DeleteDBInstance')).toEqual([]);
 });
 
-describe('while the instance starts', () => {
+describe('a promote to a headless Aurora cluster', () => {
   const headless = { name: 'headless-unlisted', says: '', application: 'shop', changes: HEADLESS };
 
-  test('without a pre-warm, the step creates the instance while a healthy home keeps its users and workers', async () => {
+  test('home keeps serving users while a planned promote creates the standby’s database instance', async () => {
     const scenario: Scenario = {
       ...headless,
       config: (config) =>
@@ -100,7 +100,7 @@ describe('while the instance starts', () => {
     expect(Date.parse(fence?.acts[0]?.at ?? '') - created_ms).toBeGreaterThan(240_000);
   });
 
-  test('if the lost home recovers, Muster asks people again instead of forcing the failover', async () => {
+  test('Muster asks for a new approval if home recovers while the standby’s instance starts', async () => {
     const scenario: Scenario = {
       ...headless,
       config: withAddInstance,

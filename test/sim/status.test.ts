@@ -26,7 +26,7 @@ async function ask(words = 'status shop details'): Promise<{ readonly took_s: nu
 const readNewest = (): string =>
   JSON.stringify(stage.world.slack.workspace.messages.in(stage.world.config.slack.channel).at(-1));
 
-test('/dr plan shows the same plan hash as a promote, and writes nothing to the ledger', async () => {
+test('/dr plan shows the same plan hash as /dr promote', async () => {
   const { world } = stage;
   const before = world.ledger().size;
   const { took_s, text } = await ask('plan shop');
@@ -40,7 +40,7 @@ test('/dr plan shows the same plan hash as a promote, and writes nothing to the 
   expect(text).toContain(`Plan \`${draft.data.choices[0]?.planHash.slice(0, 12)}\``);
 });
 
-test('the status also reads DNS, the health check, home’s scheduled actions and the record within its time limit', async () => {
+test('the detailed status includes DNS and health check results within its time limit', async () => {
   const { took_s, text } = await ask();
   expect(took_s).toBeLessThan(WITHIN_S);
   expect(text).toMatch(/\*DNS:\* 1\.1\.1\.1.*: [\d., ]+, TTL \d+ s; 4 name servers: [\d., ]+, TTL 60 s/);
@@ -65,7 +65,7 @@ test.each([
   expect(text).toMatch(says);
 });
 
-test('a person’s lock is shown with its owner and reason', async () => {
+test('the status shows who locked the application and why', async () => {
   await stage.play(() => stage.world.person(ANA).type('/dr lock shop deploy freeze'));
   await stage.pass(10);
   expect((await ask()).text).toMatch(/Ana Souza.*deploy freeze/);
@@ -82,7 +82,7 @@ test('if the standby’s RDS hangs, the status still arrives in time, with the r
   expect(text).toMatch(/Replication:\*.*1\.\d s/);
 });
 
-test('the status waits 1.2 s for a lost home, and gives a verdict only after the second check', async () => {
+test('the status reports home as unresponsive only after a second check', async () => {
   stage.world.lose('us-east-1');
   const { took_s, text } = await ask();
   expect(took_s).toBeLessThan(WITHIN_S);
@@ -92,19 +92,19 @@ test('the status waits 1.2 s for a lost home, and gives a verdict only after the
   expect(readNewest()).toContain('us-east-1 does not answer');
 });
 
-test('the status of all applications gives no verdict after a single timeout', async () => {
+test('the status of all applications does not call home unresponsive after one timeout', async () => {
   expect((await ask('status')).text).toMatch(/^(?!.*does not answer).*\*shop .*no answer yet/);
   await stage.pass(30);
   expect(readNewest()).toMatch(/Checked again.*\*shop .*us-east-1 does not answer/);
 });
 
-test('/dr plan shows a forced move only after the second check', async () => {
+test('/dr plan proposes a forced failover only after home fails a second check', async () => {
   expect((await ask('plan shop')).text).toMatch(/^(?!.*Failover).*no answer yet/);
   await stage.pass(30);
   expect(readNewest()).toContain('rds:FailoverGlobalCluster');
 });
 
-test('an unhealthy home is checked again after the answer, and a second message has the result', async () => {
+test('the status is corrected if home responds to the second check', async () => {
   const { text } = await ask();
   expect(text).toContain('no answer yet');
   stage.world.wake('us-east-1');

@@ -14,7 +14,7 @@ const store = (run: Run, kind: string) => storesOf(run).find((one) => one.kind =
 /** A bound may exceed the truth by the age of the data point and the time until people asked. */
 const WITHIN_S = 420;
 
-test(`in ${RUNS} losses of home, the bucket’s data loss stays within the reported bound, and the table’s is not measured`, async () => {
+test(`a bucket’s true data loss stays within the reported bound in ${RUNS} simulated outages`, async () => {
   const found: number[] = [];
   for (const seed of SEEDS) {
     const run = await play('stores-only', seed);
@@ -32,7 +32,7 @@ test(`in ${RUNS} losses of home, the bucket’s data loss stays within the repor
 });
 
 test.each(STORE_WAYS.map(({ scenario }) => scenario))(
-  `${Math.ceil(RUNS / 2)} times %s: home has every item and object`,
+  `home has every DynamoDB item and S3 object after each of ${Math.ceil(RUNS / 2)} runs of %s`,
   async (name) => {
     const way = STORE_WAYS.find(({ scenario }) => scenario === name);
     if (way === undefined) throw new Error(`${name} has no row`);
@@ -48,11 +48,11 @@ test.each(STORE_WAYS.map(({ scenario }) => scenario))(
 );
 
 describe('a lost home', () => {
-  test('loses nothing of a strongly consistent table', async () => {
+  test('a strongly consistent table loses no data when home is lost', async () => {
     const run = await play('strongly-consistent-table');
     expect([run.result.rpo_s, store(run, 'dynamodb-table')?.missing]).toEqual([0, 0]);
   });
-  test('leaves the loss of a bucket without metrics unknown, and Muster names the setting', async () => {
+  test('the data loss of a bucket without replication metrics is reported as not measured', async () => {
     const run = await play('replication-metrics-off');
     expect([run.result.rpo_s, store(run, 's3-bucket')?.loss]).toEqual([null, 'not-measured']);
     expect(store(run, 's3-bucket')?.how).toContain('Metrics: { Status: Enabled }');
@@ -63,7 +63,7 @@ describe('data loss that only home could measure', () => {
   const texts = ({ world }: Run): string =>
     JSON.stringify(world.slack.workspace.messages.in(world.config.slack.channel).map(({ revisions }) => revisions));
 
-  test('failed S3 replication raises an alert with the repair job, and makes a forced promote’s loss unknown', async () => {
+  test('failed S3 replication makes a forced promote’s data loss unknown', async () => {
     const run = await play('copies-failed');
     expect([run.result.rpo_s, store(run, 's3-bucket')?.loss]).toEqual([null, 'not-measured']);
     expect(texts(run)).toMatch(/failed copies of bucket shop-photos-use1.*--description muster\/shop-photos-use1/);
@@ -79,7 +79,7 @@ describe('data loss that only home could measure', () => {
 
 describe('a table that only one region may write to', () => {
   test.each(['one-region-table', 'one-region-comes-home'])(
-    '%s: the two regions make no conflicting writes',
+    'the regions make no conflicting writes to a single-writer table during a move: %s',
     async (name) => {
       const { result } = await play(name);
       expect([result.outcome, result.violations]).toEqual(['succeeded', []]);
@@ -87,7 +87,7 @@ describe('a table that only one region may write to', () => {
       expect(result.steps.find(({ id }) => id === 'stop-writes')?.outcome).toBe('done');
     },
   );
-  test('an abort restarts home if it was already stopped', async () => {
+  test('an abort restarts home’s services if they were stopped for a single-writer table', async () => {
     const { result, world } = await play('one-region-aborted');
     expect(world.services.ecs.runningTasks('us-east-1', 'shop', 'web').length).toBeGreaterThanOrEqual(6);
     expect([result.outcome, result.violations]).toEqual(['aborted', []]);

@@ -26,7 +26,7 @@ const IN_STANDBY = {
   world: { writerRegion: STANDBY, trafficRegion: STANDBY, userRegions: [STANDBY] },
 };
 
-test('with both dials open, Muster opens the standby’s, closes home’s, and sends no endpoints', async () => {
+test('a promote sets the standby’s traffic dial to 100 before it sets home’s to 0', async () => {
   const run = await play('accelerator-both-open');
   expect(run.result).toMatchObject(IN_STANDBY);
   expect(listDialCalls(run).map(({ region, input }) => ({ region, ...input }))).toEqual(
@@ -45,7 +45,7 @@ test('with both dials open, Muster opens the standby’s, closes home’s, and s
   expect(findLastMove([promote])?.switchBefore).toBe(`dial 100 in ${HOME}, dial 100 in ${STANDBY}`);
 });
 
-test('a move names the target group that makes the standby unhealthy, and goes on once it is gone', async () => {
+test('a promote waits for a target group that makes the standby’s accelerator endpoint unhealthy', async () => {
   const { result, world, app } = await play('accelerator-unhealthy');
   const waits = (world.ledger().get(world.streams.op(result.operation ?? '')) ?? []).flatMap(({ event }) =>
     event.type === 'step-looked' && event.data.says.includes('target group reports') ? event.data.step : [],
@@ -54,7 +54,9 @@ test('a move names the target group that makes the standby unhealthy, and goes o
   expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', app.standby]);
 });
 
-test('users whom the accelerator has moved by itself stay when home wakes', { tags: 'theme' }, async () => {
+test('a promote keeps users in the standby after Global Accelerator has failed over by itself', {
+  tags: 'theme',
+}, async () => {
   const run = await play('accelerator-ignores-dial');
   expect(run.result).toMatchObject(IN_STANDBY);
   for (const answers of Object.values(run.result.led)) {
@@ -64,7 +66,7 @@ test('users whom the accelerator has moved by itself stay when home wakes', { ta
   expect([getStep(run, 'switch-traffic').outcome, listDialCalls(run).length]).toEqual(['done', 2]);
 });
 
-test('a DNS switch that points to neither region is not overwritten, and users move only after it has settled', async () => {
+test('a promote pauses instead of overwriting a DNS switch that points to neither region', async () => {
   const run = await play('name-changed-by-hand');
   expect(run.result).toMatchObject({ ...IN_STANDBY, world: { switches: [{ name: 'db', leadsTo: [STANDBY] }] } });
   const events = eventsOf(run.world, run.world.streams.op(run.result.operation ?? ''));
@@ -80,7 +82,7 @@ test('a DNS switch that points to neither region is not overwritten, and users m
   });
 });
 
-test('a DNS switch waits for the Route 53 API beyond the step’s time limit, and Muster reports the wait', async () => {
+test('a DNS switch keeps waiting for the Route 53 API beyond the step’s time limit', async () => {
   const run = await play('name-api-lost');
   expect(run.result).toMatchObject(IN_STANDBY);
   expect(getStep(run, 'set-switches').endedAt_s).toBeGreaterThan(20 * 60);
@@ -89,7 +91,7 @@ test('a DNS switch waits for the Route 53 API beyond the step’s time limit, an
   expect(JSON.stringify(run.result.channel)).toContain('waits for Route 53’s API');
 });
 
-test('a team’s functions move a switch, and then the users', async () => {
+test('a promote invokes the custom switch function before the custom traffic function', async () => {
   const run = await play('switch-functions');
   expect(run.result).toMatchObject({ ...IN_STANDBY, world: { switches: [{ name: 'uploads', leadsTo: [STANDBY] }] } });
   const sets = run.world.calls.filter(({ input }) => /-set$/.test(`${input['FunctionName']}`));
@@ -103,7 +105,7 @@ test('a team’s functions move a switch, and then the users', async () => {
   );
 });
 
-test('without a database, the switches move after the capacity, and an abort sets them back', async () => {
+test('aborting a promote without a database points its switches back to home', async () => {
   const run = await play('switches-undone');
   const switches = ['db', 'uploads'].map((name) => ({ name, leadsTo: [HOME] }));
   expect(run.result).toMatchObject({ outcome: 'aborted', world: { trafficRegion: HOME, switches } });
@@ -113,7 +115,7 @@ test('without a database, the switches move after the capacity, and an abort set
   expect(changes[0]?.t_s).toBeGreaterThan(getStep(run, 'scale-out').endedAt_s);
 });
 
-test('readiness and the status say where switches lead, and what their drivers find', async () => {
+test('readiness and the status report a switch that points to the wrong region', async () => {
   const stage = await setStage('readiness-switches', (config) =>
     withFunctionSwitch(withDatabaseName(byAccelerator(config))),
   );
@@ -150,32 +152,29 @@ test('readiness and the status say where switches lead, and what their drivers f
   ]);
 });
 
-test.runIf(hasCli)(
-  'the scripts move a DNS switch, a function switch and the traffic function, and move them home again',
-  async () => {
-    const { config, world, shop, type } = await openTerminal({
-      config: (one) => withFunctionSwitch(withDatabaseName(byTrafficFunction(one))),
-    });
-    const call = (script: string, line: string): Promise<string> => {
-      const [functions] = (renderRunbook(config, 'shop').find(({ name }) => name === script)?.text ?? '').split(
-        '# ---- Main steps',
-      );
-      return type(`set +e\n${functions}\nsleep() { :; }\n${line}\nexit 0`);
-    };
-    const listRegions = () =>
-      [
-        ...listSwitchLines(world, shop).map(({ leadsTo }) => leadsTo),
-        world.switchStandIns.getLeadsTo('shop', 'traffic'),
-      ].join();
-    expect(await call('promote-dr.sh', 'set_switches_after_writer; route_to_standby')).toContain('waits 90 s');
-    expect(listRegions()).toBe([STANDBY, STANDBY, STANDBY].join());
-    await call('force-home.sh', 'set_switches_after_writer');
-    expect(listRegions()).toBe([HOME, HOME, STANDBY].join());
-  },
-);
+test.runIf(hasCli)('the runbook scripts move DNS and function switches to the standby and back', async () => {
+  const { config, world, shop, type } = await openTerminal({
+    config: (one) => withFunctionSwitch(withDatabaseName(byTrafficFunction(one))),
+  });
+  const call = (script: string, line: string): Promise<string> => {
+    const [functions] = (renderRunbook(config, 'shop').find(({ name }) => name === script)?.text ?? '').split(
+      '# ---- Main steps',
+    );
+    return type(`set +e\n${functions}\nsleep() { :; }\n${line}\nexit 0`);
+  };
+  const listRegions = () =>
+    [
+      ...listSwitchLines(world, shop).map(({ leadsTo }) => leadsTo),
+      world.switchStandIns.getLeadsTo('shop', 'traffic'),
+    ].join();
+  expect(await call('promote-dr.sh', 'set_switches_after_writer; route_to_standby')).toContain('waits 90 s');
+  expect(listRegions()).toBe([STANDBY, STANDBY, STANDBY].join());
+  await call('force-home.sh', 'set_switches_after_writer');
+  expect(listRegions()).toBe([HOME, HOME, STANDBY].join());
+});
 
 test.runIf(hasCli)(
-  'the script holds a replica’s new region at 0 tasks until the database name has moved, and does so only once',
+  'promote-dr.sh keeps the standby at zero tasks until the database’s DNS name has moved',
   async () => {
     const { config, world, type } = await openTerminal({
       config: (one) =>

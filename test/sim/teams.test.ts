@@ -12,7 +12,7 @@ const listShownTexts = ({ world }: Run): readonly string[] =>
     .filter(({ ephemeralFor }) => ephemeralFor === undefined)
     .flatMap(({ revisions }) => revisions.map(({ text }) => text));
 
-test('other-team-approves: the request expires, nothing moves, and only the shop’s team is mentioned', async () => {
+test('a request expires if only another team’s approvers try to approve it', async () => {
   const run = await play('other-team-approves');
   expect(run.result).toMatchObject({ outcome: 'expired', world: { writerRegion: 'us-east-1' } });
   const shown = listShownTexts(run).join('\n');
@@ -20,7 +20,7 @@ test('other-team-approves: the request expires, nothing moves, and only the shop
   expect(shown).not.toContain('<@U0BO>');
 });
 
-test('group-of-two-teams: each team approves its own applications, and the message says who is still needed', async () => {
+test('each team approves its own applications in a group promote', async () => {
   const run = await play('group-of-two-teams');
   const ends = ['identity', 'shop', 'blog'].map((name) => {
     const operation = findOperation(run.world, name);
@@ -39,7 +39,7 @@ test('group-of-two-teams: each team approves its own applications, and the messa
   ]);
 });
 
-test('a group’s confirmation shows only the person’s applications, and names who must approve the rest', async () => {
+test('a group’s confirmation dialog shows only the applications that the user may approve', async () => {
   const scenario = TEAM_SCENARIOS.find(({ group }) => group !== undefined);
   if (scenario === undefined) throw new Error('no scenario has a group of teams');
   let dialog = '';

@@ -8,7 +8,7 @@ import { type Stage, setStage } from './world.ts';
 const ANSWERS = { 'Number [1]': '1', 'Why?': 'it is time', 'Type yes': 'yes' };
 
 /** One world, in this order: a forced promote, its failback, and a planned promote. */
-describe('requests, plans, reports and the history agree with what happens', () => {
+describe('consistency of plans, reports and history', () => {
   let stage: Stage;
   let [ana, bo] = [] as unknown as [TerminalUser, TerminalUser];
   beforeAll(async () => {
@@ -37,14 +37,14 @@ describe('requests, plans, reports and the history agree with what happens', () 
     return { planned: [...new Set(planned)], ran: ran.map(({ step }) => getStepTitle(step)) };
   };
 
-  test('a forced plan lists the steps that run, and no other', async () => {
+  test('a forced promote’s plan lists exactly the steps that run', async () => {
     stage.world.lose('us-east-1');
     await stage.pass(60);
     const { planned, ran } = await promote();
     expect(planned.toSorted()).toEqual(ran.toSorted());
   });
 
-  test('the report is a summary that attributes Aurora’s time to AWS, and links to the files', async () => {
+  test('the report summary splits the elapsed time among people, AWS and Muster', async () => {
     const { out } = await type(ana, 'report shop');
     expect(out.split('\n').length).toBeLessThanOrEqual(12);
     expect(out).toMatch(/People .+, AWS \d+ min.*, Muster \d+ s\./);
@@ -65,7 +65,7 @@ describe('requests, plans, reports and the history agree with what happens', () 
     expect(err).not.toContain('last approval');
   });
 
-  test('the second request is a new message with buttons, and shows its decision afterwards', async () => {
+  test('a failback’s second approval request is posted as a new message with buttons', async () => {
     await stage.until(() => newest()?.rounds.length === 2);
     await stage.pass(20);
     const question = () =>
@@ -80,7 +80,7 @@ describe('requests, plans, reports and the history agree with what happens', () 
     expect(channel().filter((one) => offers('approve')(one) || one.text.includes('APPROVAL NEEDED'))).toEqual([]);
   });
 
-  test('the history has the figures of the end messages, with their bounds', async () => {
+  test('the history shows the same downtime and data loss as each operation’s final message', async () => {
     const { out } = await type(ana, 'history shop');
     const ends = channel().filter(({ thread_ts, text }) => thread_ts === undefined && text.startsWith('DONE'));
     expect(ends).toHaveLength(2);

@@ -78,9 +78,9 @@ const listMoving = ({ changes }: SwitchState) => changes.filter(({ isBestEffort 
 /** No switch driver moves users early. */
 const DRIVERS = ['accelerator', 'function'];
 
-describe.each(TRAFFIC_VARIANTS)('the strategy %s', (strategy, variant) => {
+describe.each(TRAFFIC_VARIANTS)('the traffic strategy `%s`', (strategy, variant) => {
   const canMoveEarly = !DRIVERS.includes(strategy);
-  test('moves users with only planned and granted calls, is idempotent, and moves them back', async () => {
+  test('the traffic client moves users away and back using only the granted IAM actions', async () => {
     const { app, away, calls, getMove, observeAway, observeBack, apply, locateUsers, listGranted, readSets, play } =
       await setUp(variant);
     const [sets, users] = [await readSets(), await locateUsers()];
@@ -114,7 +114,7 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (strategy, variant) => {
     expect([await locateUsers(), await readSets()]).toEqual([users, sets]);
   });
 
-  test('reports a refusal and leaves users where they are; adopts the same move by an earlier operation', async () => {
+  test('the traffic client reports a denied call and leaves users where they are', async () => {
     const { world, app, away, getMove, observeAway, apply, locateUsers, play } = await setUp(variant);
     const users = await locateUsers();
     const denied = { kind: 'error', latency_ms: 10, code: 'AccessDenied', message: 'no', status: 403 } as const;
@@ -133,19 +133,22 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (strategy, variant) => {
     expect([adopted.isSet, listMoving(adopted), await locateUsers()]).toEqual([true, [], [app.standby]]);
   });
 
-  test.runIf(canMoveEarly)('undoes an early move with the rollback’s permissions, and is idempotent', async () => {
-    const { app, away, calls, getMove, apply, locateUsers, listGranted, readSets, play } = await setUp(variant);
-    const before = [await locateUsers(), await readSets()];
-    calls.length = 0;
-    const early = await play(away.observeEarlySwitch(getMove(false)));
-    await apply(early);
-    expect((await play(away.observeEarlySwitch(getMove(false)))).changes).toEqual([]);
-    expect(listGranted('routeAway')).toEqual(expect.arrayContaining(listActions(calls)));
-    expect(await locateUsers()).toEqual([app.standby]);
-    calls.length = 0;
-    for (const { change } of [...early.changes, ...early.changes]) await play(away.routeHome(change));
-    expect(listGranted('routeHome')).toEqual(expect.arrayContaining(listActions(calls)));
-    expect([await locateUsers(), await readSets()]).toEqual(before);
-    expect(getTrafficRules(getTrafficRules(app.traffic).reverseSides()).reverseSides()).toEqual(app.traffic);
-  });
+  test.runIf(canMoveEarly)(
+    'the traffic client undoes an early traffic move using only the rollback’s permissions',
+    async () => {
+      const { app, away, calls, getMove, apply, locateUsers, listGranted, readSets, play } = await setUp(variant);
+      const before = [await locateUsers(), await readSets()];
+      calls.length = 0;
+      const early = await play(away.observeEarlySwitch(getMove(false)));
+      await apply(early);
+      expect((await play(away.observeEarlySwitch(getMove(false)))).changes).toEqual([]);
+      expect(listGranted('routeAway')).toEqual(expect.arrayContaining(listActions(calls)));
+      expect(await locateUsers()).toEqual([app.standby]);
+      calls.length = 0;
+      for (const { change } of [...early.changes, ...early.changes]) await play(away.routeHome(change));
+      expect(listGranted('routeHome')).toEqual(expect.arrayContaining(listActions(calls)));
+      expect([await locateUsers(), await readSets()]).toEqual(before);
+      expect(getTrafficRules(getTrafficRules(app.traffic).reverseSides()).reverseSides()).toEqual(app.traffic);
+    },
+  );
 });

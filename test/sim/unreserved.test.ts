@@ -31,7 +31,7 @@ function followLeases(world: World) {
   return seen;
 }
 
-test('without reserved concurrency, a promote succeeds although each minute’s functions are called three times', async () => {
+test('without reserved concurrency, leases keep duplicate scheduled invocations from overlapping', async () => {
   let leases: ReturnType<typeof followLeases> | undefined;
   const { result, world } = await playScenario(
     {
@@ -66,7 +66,7 @@ test('without reserved concurrency, a promote succeeds although each minute’s 
   );
 });
 
-test('the lease of a function that died ends with its timeout', async () => {
+test('a crashed reconciler’s lease expires, so that a later run can proceed', async () => {
   const { world, pass } = await setStage('1', unreserved);
   const reads = () =>
     world.calls.filter(({ caller, action }) => caller.name === 'muster-reconciler' && action !== 'PutItem').length;

@@ -55,15 +55,15 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
 };
 
-describe('a partial failure does not count as a lost home', () => {
+describe('partial failures of the home region', () => {
   playRows(VERDICT_RUNS, MORE, (run) => expect(overlaps(run)).toEqual([]));
 });
 
-test('apis-fail-in-part: Muster proposes a switchover at once if RDS responds to the first check', async () => {
+test('in a partial API outage, Muster proposes a switchover at once if RDS responds', async () => {
   expect(proposals(await play('apis-fail-in-part', '2'))[0]).toBe('switchover impaired 1');
 });
 
-test('apis-fail-in-part: later checks correct the proposal if RDS fails the first check', async () => {
+test('Muster changes its proposal from failover to switchover if RDS fails only the first check', async () => {
   const disaster: typeof apisFailInPart.disaster = (world) => {
     apisFailInPart.disaster?.(world);
     const isDrafted = (): boolean =>
@@ -74,7 +74,7 @@ test('apis-fail-in-part: later checks correct the proposal if RDS fails the firs
   expect(proposals(run).join()).toMatch(/^failover impaired 1(,switchover impaired \d){2,3}$/);
 });
 
-test('only-apis-dead: Muster proposes not to move, and accepting that starts nothing', async () => {
+test('Muster proposes not to move if only home’s AWS APIs are down', async () => {
   const run = await play('only-apis-dead');
   expect(run.result.outcome).toBe('declined');
   expect(proposals(run)).toEqual(['failover impaired 1', 'failover impaired 2']);
@@ -85,7 +85,7 @@ test('only-apis-dead: Muster proposes not to move, and accepting that starts not
   expect(run.result.channel).toEqual([]);
 });
 
-test('standby-fails: the gate pauses with the reason, and writer and users stay at home', async () => {
+test('a promote pauses before it moves anything if the standby returns 503', async () => {
   const run = await play('standby-fails');
   expect(run.result.outcome).toBe('aborted');
   expect(eventsIn(run).filter(({ type }) => type === 'step-paused')).toMatchObject([
@@ -94,7 +94,7 @@ test('standby-fails: the gate pauses with the reason, and writer and users stay 
   expect(run.result.world).toMatchObject({ writerRegion: 'us-east-1', trafficRegion: 'us-east-1' });
 });
 
-test('standby-short-of-capacity: people are asked and paged with the reason, and the skipped capacity follows', async () => {
+test('a promote pauses and pages on-call if the standby cannot get enough capacity', async () => {
   const run = await play('standby-short-of-capacity');
   const events = eventsIn(run);
   const { steps, notes = [] } = run.world.operation(run.result.operation ?? '') ?? {};
@@ -119,7 +119,7 @@ test('standby-short-of-capacity: people are asked and paged with the reason, and
   ]);
 });
 
-test('the watch posts once that the standby fails, and edits the message when it recovers', async () => {
+test('monitoring posts one alert about a failing standby and edits it on recovery', async () => {
   const { world, pass } = await setStage('verdict/standby', undefined, [], {
     start_ms: Date.UTC(2026, 10, 20, 3),
     isWatched: true,
@@ -150,7 +150,7 @@ test('after a planned move, the status shows home as the replica, with its lag',
   expect(said).toMatch(/\*us-east-1\* \(home\): replica [\d.]+ m?s behind,/);
 });
 
-describe('a dialog whose plan loses data', () => {
+describe('the dialog of a forced promote', () => {
   const RIGHT = { region: STANDBY, reason: 'us-east-1 does not answer' };
   const types = ({ world }: Stage) => eventsOf(world, world.streams.op(newestOperation(world))).map(({ type }) => type);
   const dialog = ({ world }: Stage) => world.slack.workspace.views.top(ANA);
@@ -165,7 +165,7 @@ describe('a dialog whose plan loses data', () => {
     return stage;
   }
 
-  test('proposes and starts nothing after the first check of home, but accepts the same submission after the second', async () => {
+  test('a forced promote cannot be submitted until a second check confirms that home is down', async () => {
     const stage = await open('fast');
     const waiting = JSON.stringify(dialog(stage)?.content);
     expect(waiting).toContain('us-east-1: no answer yet, checking again');
@@ -183,7 +183,7 @@ describe('a dialog whose plan loses data', () => {
     expect(types(stage).slice(0, 3)).toEqual(['operation-drafted', 'draft-seen-again', 'operation-requested']);
   });
 
-  test('is shown again with the typed input if a later check changed the plan, and starts nothing', async () => {
+  test('submitting an outdated promote dialog shows the new plan and keeps the typed reason', async () => {
     const stage = await open('replaced');
     const { world } = stage;
     const old = filled(world, ANA, RIGHT);

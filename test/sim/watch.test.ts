@@ -19,12 +19,12 @@ const shopOf = ({ applications: { shop } }: typeof options.config) => {
 /** A minute until the next run, another that Scheduler may be late, and the looks themselves. */
 const LATEST_S = 170;
 
-describe('the watch', () => {
+describe('outage detection', () => {
   test.each([
     ['region-lost', /shop is down\. us-east-1 has not served users/],
     ['front-door-503', /shop is down.*HTTP 503/],
     ['database-stopped', /shop is down.*database shop-use1: stopped/],
-  ])('reports the outage %s in the channel in time', async (name, says) => {
+  ])('monitoring reports the outage `%s` in Slack within three minutes', async (name, says) => {
     const loss = LOSSES.find((one) => one.name === name);
     if (loss === undefined) throw new Error(`there is no loss ${name}`);
     const detection = await playLoss({ ...options, seed: '1' }, loss);
@@ -33,7 +33,7 @@ describe('the watch', () => {
   });
 });
 
-test('a standby that stops replicating is reported within 15 minutes, in one message', async () => {
+test('monitoring reports a standby that stops replicating within 15 minutes', async () => {
   const config = {
     ...options.config,
     applications: {

@@ -32,7 +32,7 @@ const readAll = ({ world }: Run): string =>
     .map((message) => renderMessage(message))
     .join('\n');
 
-test('lowered-while-away: one override lowers the mode, and Muster warns that the fence is no longer enforced', async () => {
+test('deploying a lower `mode` while home is fenced requires an override', async () => {
   const run = await play('lowered-while-away');
   expect(run.world.updates.deployed).toEqual([
     { ok: false, why: expect.stringContaining('could not keep us-east-1 stopped') },
@@ -43,7 +43,7 @@ test('lowered-while-away: one override lowers the mode, and Muster warns that th
   expect(readAll(run)).not.toContain('keeps trying to stop');
 });
 
-test('with mode: observe, the self-test passes, and the reconciler leaves a home that wakes up alone', async () => {
+test('with `mode: observe`, the reconciler changes nothing in a recovered home region', async () => {
   let callCount = 0;
   const { world } = await playScenario(
     {
@@ -66,7 +66,7 @@ test('with mode: observe, the self-test passes, and the reconciler leaves a home
   );
 });
 
-test('a promote that was requested before the mode was lowered pauses, and its abort changes nothing either', async () => {
+test('a pending promote changes nothing once a deployment has lowered the application’s `mode`', async () => {
   let callCount = 0;
   const run = await playScenario(
     {
@@ -92,7 +92,7 @@ test('a promote that was requested before the mode was lowered pauses, and its a
   expect(readAll(run)).toMatch(/changes nothing more.*NOT rolled back.*Do a promote by hand/s);
 });
 
-test('deleted-by-people: the failback succeeds, and Muster deletes nothing', async () => {
+test('a failback deletes nothing if the stale database was already deleted manually', async () => {
   const run = await play('deleted-by-people');
   expectWay(DELETED_BY_PEOPLE_WAY, run);
   expect(run.result.calls.filter(({ service, action }) => service === 'rds' && action.startsWith('Delete'))).toEqual(
@@ -100,7 +100,7 @@ test('deleted-by-people: the failback succeeds, and Muster deletes nothing', asy
   );
 });
 
-test('a reprotect creates home’s read replica after people have deleted the stale instance', async () => {
+test('a reprotect creates home’s read replica after the stale instance was deleted manually', async () => {
   let refusal = '';
   const { result } = await playScenario(
     {
@@ -151,49 +151,57 @@ async function typeAll({ type, pass }: Terminal, commands: readonly string[] = [
   }
 }
 
-test.runIf(hasCli)('the printed commands delete a protected Aurora cluster, and keep its snapshot', async () => {
-  const terminal = await openTerminal({ config: (config) => config });
-  const { app, pass, type, world } = terminal;
-  const standbyArn = `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-usw2`;
-  await type(
-    `aws rds remove-from-global-cluster --region ${STANDBY} --global-cluster-identifier shop --db-cluster-identifier ${standbyArn}`,
-  );
-  await pass(600);
-  const { DBCluster } = JSON.parse(
-    await type(`aws rds modify-db-cluster --region ${HOME} --db-cluster-identifier shop-use1 --deletion-protection`),
-  );
-  const standbyCluster = known({
-    arn: DBCluster.DBClusterArn,
-    id: DBCluster.DbClusterResourceId,
-    status: 'available',
-    engineVersion: '',
-    memberOf: 'shop',
-    hasDeletionProtection: true as const,
-    instances: [1, 2].map((n) => ({ id: `shop-use1-${n}`, status: 'available', isWriter: n === 1 || undefined })),
-  });
-  const deletion = getDatabaseRules(app).planManualDeletion(database({ members: [] }), database({ standbyCluster }));
-  expect(deletion?.commands.join()).toMatch(/shop-use1-2 .*shop-use1-1 .*--no-delete-automated-backups/);
-  await typeAll(terminal, deletion?.commands);
-  expect(world.services.rds.rowsOf(HOME, 'shop-use1')).toBeUndefined();
-  expect(await type(`aws rds describe-db-cluster-snapshots --region ${HOME}`)).toContain('stale-cluster-');
-});
-
-test.runIf(hasCli)('the printed commands delete a protected instance, and no other of its name', async () => {
-  const terminal = await openTerminal({ config: (config) => changeShop(config, withReplica) });
-  const { app, pass, type } = terminal;
-  await type(`aws rds promote-read-replica --region ${STANDBY} --db-instance-identifier shop-usw2`);
-  await pass(900);
-  const { DBInstance } = JSON.parse(
-    await type(`aws rds modify-db-instance --region ${HOME} --db-instance-identifier shop-use1 --deletion-protection`),
-  );
-  const planDeletion = (instance: object) =>
-    getDatabaseRules(app).planManualDeletion(
-      database({ replica: { instance: DBInstance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
-      database({ replica: { instance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
+test.runIf(hasCli)(
+  'the printed AWS CLI commands snapshot and delete an Aurora cluster with deletion protection',
+  async () => {
+    const terminal = await openTerminal({ config: (config) => config });
+    const { app, pass, type, world } = terminal;
+    const standbyArn = `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-usw2`;
+    await type(
+      `aws rds remove-from-global-cluster --region ${STANDBY} --global-cluster-identifier shop --db-cluster-identifier ${standbyArn}`,
     );
-  const listCommands = (instance: object) => planDeletion(instance)?.commands;
-  await expect(typeAll(terminal, listCommands({ ...DBInstance, DbiResourceId: 'db-FORMER' }))).rejects.toThrow();
-  expect(planDeletion({ ...DBInstance, DBInstanceStatus: 'stopped' })?.blocker).toContain('is stopped');
-  await typeAll(terminal, listCommands(DBInstance));
-  expect(await type(`aws rds describe-db-snapshots --region ${HOME}`)).toContain('stale-db-');
-});
+    await pass(600);
+    const { DBCluster } = JSON.parse(
+      await type(`aws rds modify-db-cluster --region ${HOME} --db-cluster-identifier shop-use1 --deletion-protection`),
+    );
+    const standbyCluster = known({
+      arn: DBCluster.DBClusterArn,
+      id: DBCluster.DbClusterResourceId,
+      status: 'available',
+      engineVersion: '',
+      memberOf: 'shop',
+      hasDeletionProtection: true as const,
+      instances: [1, 2].map((n) => ({ id: `shop-use1-${n}`, status: 'available', isWriter: n === 1 || undefined })),
+    });
+    const deletion = getDatabaseRules(app).planManualDeletion(database({ members: [] }), database({ standbyCluster }));
+    expect(deletion?.commands.join()).toMatch(/shop-use1-2 .*shop-use1-1 .*--no-delete-automated-backups/);
+    await typeAll(terminal, deletion?.commands);
+    expect(world.services.rds.rowsOf(HOME, 'shop-use1')).toBeUndefined();
+    expect(await type(`aws rds describe-db-cluster-snapshots --region ${HOME}`)).toContain('stale-cluster-');
+  },
+);
+
+test.runIf(hasCli)(
+  'the printed AWS CLI commands delete a database instance only if its resource id matches',
+  async () => {
+    const terminal = await openTerminal({ config: (config) => changeShop(config, withReplica) });
+    const { app, pass, type } = terminal;
+    await type(`aws rds promote-read-replica --region ${STANDBY} --db-instance-identifier shop-usw2`);
+    await pass(900);
+    const { DBInstance } = JSON.parse(
+      await type(
+        `aws rds modify-db-instance --region ${HOME} --db-instance-identifier shop-use1 --deletion-protection`,
+      ),
+    );
+    const planDeletion = (instance: object) =>
+      getDatabaseRules(app).planManualDeletion(
+        database({ replica: { instance: DBInstance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
+        database({ replica: { instance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
+      );
+    const listCommands = (instance: object) => planDeletion(instance)?.commands;
+    await expect(typeAll(terminal, listCommands({ ...DBInstance, DbiResourceId: 'db-FORMER' }))).rejects.toThrow();
+    expect(planDeletion({ ...DBInstance, DBInstanceStatus: 'stopped' })?.blocker).toContain('is stopped');
+    await typeAll(terminal, listCommands(DBInstance));
+    expect(await type(`aws rds describe-db-snapshots --region ${HOME}`)).toContain('stale-db-');
+  },
+);

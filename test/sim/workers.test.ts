@@ -77,7 +77,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     run = await played(row.scenario);
   });
 
-  test('the move ends with the expected result, after the application’s alarms were checked', {
+  test('a promote with workers checks the application’s alarms and reaches its expected outcome', {
     tags: row === WORKER_RUNS[0] ? 'theme' : [],
   }, () => {
     expectRun(row, run);
@@ -85,7 +85,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     expect(calls(run, 'DescribeAlarms', 'ok')).toBeGreaterThan(0);
   });
 
-  test('every worker is on in the standby and off at home', async () => {
+  test('after a promote, every worker is enabled in the standby and disabled at home', async () => {
     expect(run.app.workers.map(({ kind }) => kind)).toEqual(Object.keys(READS));
     for (const worker of run.app.workers) {
       expect(await stateOf(run, worker, 'standby'), worker.name).toMatch(/^enabled$/i);
@@ -93,7 +93,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     }
   });
 
-  test('the standby’s crons run only after switch-workers has started', () => {
+  test('the standby’s scheduled jobs run only after the `switch-workers` step has started', () => {
     const startedAt_ms = ms(operationOf(run).steps.get('switch-workers')?.startedAt);
     for (const worker of crons(run)) {
       const at_ms = runs(run, worker, STANDBY);
@@ -102,7 +102,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     }
   });
 
-  test('no task is left that started before the promotion', () => {
+  test('a promote replaces every standby task that started before the database was promoted', () => {
     const promotedAt_ms = ms(operationOf(run).steps.get('promote-database')?.endedAt);
     for (const name of ['web', 'orders']) {
       const tasks = run.world.services.ecs.runningTasks(STANDBY, 'shop', name);
@@ -111,7 +111,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     }
   });
 
-  test('the standby’s listener forwards to the application, and users are served only after it opens', () => {
+  test('a promote points the standby’s listener to the application before it switches traffic', () => {
     const { world, app, result } = run;
     const asked = { port: 443, host: app.traffic.record, path: '/' };
     expect(world.services.elb.route(app.traffic.standby.target, asked)).toMatchObject({
@@ -127,7 +127,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
     }
   });
 
-  test('the standby’s cache takes writes, and did not before the writer had moved', () => {
+  test('the standby’s cache becomes primary only after the database is promoted', () => {
     expect(run.world.services.caches.primaryOf('ldgnf-shop')).toBe(STANDBY);
     expect(stepOf(run, 'promote-caches')).toMatchObject({ outcome: 'done' });
     const promoted_ms = ms(operationOf(run).steps.get('promote-database')?.endedAt);
@@ -147,13 +147,13 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
   });
 });
 
-describe('home is lost', () => {
+describe('workers in a forced promote', () => {
   let run: Run;
   beforeAll(async () => {
     run = await played('workers');
   });
 
-  test('home’s workers are reported as not disabled, and stay unchanged until home recovers', () => {
+  test('a forced promote reports the workers that it could not disable at home', () => {
     const {
       steps,
       ended,
@@ -170,7 +170,7 @@ describe('home is lost', () => {
     }
   });
 
-  test('the reconciler stops home’s crons when home recovers', () => {
+  test('the reconciler disables home’s scheduled jobs when home recovers', () => {
     for (const worker of crons(run)) {
       const at_ms = runs(run, worker, HOME);
       const stopped_ms = zero_ms(run) + Math.min(...turned(run, worker.kind, 'home')) * 1000;
@@ -182,7 +182,7 @@ describe('home is lost', () => {
   });
 });
 
-describe('home is healthy', () => {
+describe('workers in a planned promote', () => {
   let run: Run;
   beforeAll(async () => {
     run = await played('workers-planned');
@@ -202,7 +202,7 @@ describe('home is healthy', () => {
     }
   });
 
-  test('home’s worker service has no task left when the standby’s starts', () => {
+  test('a planned promote stops home’s worker service before it starts the standby’s', () => {
     expect(stepOf(run, 'fence')).toMatchObject({
       outcome: 'done',
     });
@@ -214,7 +214,7 @@ describe('home is healthy', () => {
     expect(run.world.services.ecs.runningTasks(HOME, 'shop', 'orders')).toEqual([]);
   });
 
-  test('tasks that CodeDeploy owns are stopped one by one, the others redeployed', () => {
+  test('a promote restarts the tasks of a CodeDeploy service one at a time', () => {
     expect(calls(run, 'StopTask', 'ok')).toBe(3);
     const { acts } = operationOf(run).steps.get('restart-tasks') ?? { acts: [] };
     const [stops, redeployed] = ['stop-task', 'replace-tasks'].map((kind) =>
@@ -229,13 +229,13 @@ describe('home is healthy', () => {
   });
 });
 
-describe('the application comes home', () => {
+describe('workers in a failback', () => {
   let run: Run;
   beforeAll(async () => {
     run = await played('workers-home');
   });
 
-  test('home’s worker service starts when none of the standby’s tasks is left, and runs at the end', () => {
+  test('a failback stops the standby’s worker service before it starts home’s', () => {
     const { steps } = operationOf(run);
     const isOrders = ({ change }: { readonly change?: Change }): boolean => change?.resource.name === 'orders';
     const startedAt = steps.get('switch-workers')?.acts.find(isOrders)?.at;
@@ -246,7 +246,7 @@ describe('the application comes home', () => {
     expect([HOME, STANDBY].map((region) => ecs.runningTasks(region, 'shop', 'orders').length)).toEqual([3, 0]);
   });
 
-  test('every worker is on at home and off in the standby', async () => {
+  test('after a failback, every worker is enabled at home and disabled in the standby', async () => {
     for (const worker of run.app.workers) {
       expect(await stateOf(run, worker, 'home'), worker.name).toMatch(/^enabled$/i);
       expect(await stateOf(run, worker, 'standby'), worker.name).toMatch(/^disabled$/i);
@@ -254,7 +254,7 @@ describe('the application comes home', () => {
   });
 });
 
-test('workers that the reconciler will stop at home are in the report’s notes, not in its to-do list', async () => {
+test('the report’s to-do list omits workers that the reconciler will stop', async () => {
   const { report } = operationOf(await played('workers')).ended ?? {};
   expect(report?.notes.join()).toMatch(/worker \w+ in us-east-1/);
   expect(report?.toDo.join()).not.toContain('worker');

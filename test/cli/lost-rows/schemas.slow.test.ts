@@ -16,7 +16,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     return run;
   }
 
-  test('reports each changed row’s state in production, and writes values only to a private file', async () => {
+  test('lost-rows reports each changed row’s current state in production', async () => {
     const run = await compare({
       base: `create table t(id int primary key, v text); insert into t select generate_series(1, 8), 'first'`,
       old: `update t set v = v; update t set v = 'private' where id < 5; delete from t where id in (5, 6, 7);
@@ -52,7 +52,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(run.stdout.replace(run.file, '') + run.stderr).not.toContain('private');
   });
 
-  test('follows foreign keys through cycles and unique columns, but not through an update', async () => {
+  test('lost-rows follows foreign keys to find rows whose parent’s key was reused', async () => {
     const { summary } = await compare({
       base: `create extension citext; create table z(id bigint primary key, mail citext unique, a int);
         create table a(id int primary key, mail citext references z(mail), up int references a);
@@ -74,7 +74,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     ]);
   });
 
-  test('leaves a row unchecked if its parent was not compared', async () => {
+  test('lost-rows marks a row `unchecked` if its parent table was not compared', async () => {
     const run = await compare(
       {
         base: 'create table p(id int primary key); create table c(id int primary key, p int references p)',
@@ -88,7 +88,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(run.stderr).toContain('it refers to public.p, which was not compared');
   });
 
-  test('leaves rows unchecked if production lacks their table, column, index or type', async () => {
+  test('lost-rows marks rows `unchecked` if production’s schema has changed incompatibly', async () => {
     const forEach = (sql: string): string => [...'abcd'].map((name) => sql.replace('?', name)).join(';');
     const run = await compare({
       base: forEach('create table ?(id text primary key, v int)'),
@@ -100,7 +100,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(run.stdout).not.toContain('hidden');
   });
 
-  test('counts equal rows of a table without a key', async () => {
+  test('lost-rows counts duplicate rows in a table without a primary key', async () => {
     const { rows, summary } = await compare({
       base: `create table t(v json); insert into t values ('1'), ('1'), ('1'), (null); create table bare()`,
       old: `truncate t; insert into t values ('1'), (null), (null), (null); insert into bare default values`,
@@ -111,7 +111,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(rows.filter(({ transaction }) => transaction !== null)).toEqual([]);
   });
 
-  test('finds values that moved between rows or columns, and a null that became empty', async () => {
+  test('lost-rows detects values that were swapped between rows or columns', async () => {
     const { rows } = await compare({
       base: `create table t(id int primary key, a text, b text); insert into t values (1, null, 'x'), (2, 'a', 'b'), (3, 'ab', 'c');
         create table swap(id int primary key, v int); insert into swap select g, g % 2 from generate_series(1, 40) g`,
@@ -120,7 +120,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(rows.map(({ change }) => change)).toEqual(Array(43).fill('update'));
   });
 
-  test("finds changes of an integer that PostgreSQL's own hash would miss", async () => {
+  test('lost-rows detects integer changes that PostgreSQL’s own hash would miss', async () => {
     const { summary } = await compare({
       base: 'create table t(id smallint primary key, v bigint); insert into t values (1, 0), (2, null)',
       old: 'update t set v = case id when 1 then 4294967297 else 0 end',
@@ -128,7 +128,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(summary).toEqual(['t 1 update missing', 't 2 update missing']);
   });
 
-  test('finds keys of every type by their index, whatever the settings of each database', async () => {
+  test('lost-rows looks up keys of every type in production without a sequential scan', async () => {
     const keys = Object.entries({
       mood: 'sad',
       felt: 'sad',
@@ -171,7 +171,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     await expect.poll(readScans, { timeout: 30_000 }).toBe(`0|${keys.length}`);
   });
 
-  test('treats a key that changed only its spelling as the same key', async () => {
+  test('lost-rows treats equal keys with different spellings, such as 1.0 and 1.00, as one key', async () => {
     const { summary } = await compare({
       base: `create extension citext; create table t(a citext, b numeric, c int, primary key (b, a) include (c)); insert into t values ('ann', 1.0)`,
       old: `update t set a = 'ANN', b = 1.00; insert into t values ('bob', 2)`,
@@ -180,7 +180,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(summary).toEqual(['t 1.00,ANN update missing', 't 2,bob insert key-reused']);
   });
 
-  test('handles table and column names that contain quotes, SQL or control characters', async () => {
+  test('lost-rows handles table and column names that contain quotes, SQL or control characters', async () => {
     const table = `"My.Schema"."a""; select '$1' \\ \x1b"`;
     const run = await compare(
       {
@@ -198,7 +198,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(run.stdout).not.toContain('\x1b');
   });
 
-  test('reads 1,600 columns, generated and dropped ones, large values and many rows', async () => {
+  test('lost-rows handles very wide tables, large values and thousands of rows', async () => {
     const { rows } = await compare({
       base: `create table a(id int primary key, gone int, twice int generated always as (id * 2) stored, ${Array.from({ length: 1597 }, (_, place) => `c${place} text`)});
         alter table a drop gone; create table b(id int primary key, v int); insert into b select generate_series(1, 12000)`,
@@ -212,7 +212,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     );
   });
 
-  test('counts a partition’s rows under its parent table, and an inheriting table’s rows under its own name', async () => {
+  test('lost-rows reports a partition’s rows under its parent table', async () => {
     const urls = await createSides(server, {
       base: `create table p(id int primary key, v int) partition by list (id); create table p1 partition of p for values in (1);
         create table p2(v int, id int not null); alter table p attach partition p2 default;
@@ -230,7 +230,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expectRefusal(await runLostRows(urls, '--table', 'public.p1'), 2, 'name its parent, public.p');
   });
 
-  test('names the tables that it skips, writes the rest, and exits with 1', async () => {
+  test('lost-rows lists the tables that it had to skip and exits with 1', async () => {
     const urls = await createSides(server, {
       base: `create role reader login password 'reader' in role pg_read_all_data; create unlogged table a(id int); create table b(id int);
         create table c(id int); alter table c enable row level security; create table d(id int primary key); create table e(id int primary key);
@@ -249,7 +249,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     );
   });
 
-  test('counts an update once against --max-rows, over all tables', async () => {
+  test('lost-rows applies --max-rows to the total of changed rows in all tables', async () => {
     const urls = await createSides(server, {
       base: 'create table a(id int primary key, v int); create table b(id int primary key); insert into a values (1), (2); insert into b values (1)',
       old: 'update a set v = 1; update b set id = 2',
@@ -259,7 +259,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expectRefusal(await runLostRows(urls, '--table', 'b'), 2, "did you mean 'public.b'");
   });
 
-  test('refuses databases without tables, and writes an empty list if no row differs', async () => {
+  test('lost-rows rejects databases that have no tables', async () => {
     expectRefusal(await runLostRows(await createSides(server, {})), 2, 'have no tables');
     expect(statSync((await compare({ base: 'create table t as select 1' })).file).size).toBe(0);
   });

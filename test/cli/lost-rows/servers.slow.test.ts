@@ -41,7 +41,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     return client;
   }
 
-  test('refuses one database under two URLs', async () => {
+  test('lost-rows rejects two URLs that point to the same database', async () => {
     expectRefusal(
       await runLostRows({ ...urls, live: `${urls.live}&dbname=old` }),
       2,
@@ -49,7 +49,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     );
   });
 
-  test('refuses a swapped base, a late one, and a stopped server', async () => {
+  test('lost-rows rejects a --base that is too recent or swapped with --old', async () => {
     const copy = await startCopy(await server.backUp());
     await copy.query('insert into t values (2)', 'old');
     const sides = { ...urls, old: copy.getUrl('old'), base: urls.old };
@@ -63,7 +63,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expectRefusal(await runLostRows(sides), 1, 'cannot connect to --old');
   });
 
-  test('warns if --old is a replica', async () => {
+  test('lost-rows warns if --old is a replica', async () => {
     const folder = await server.backUp();
     writeFileSync(join(folder, 'standby.signal'), '');
     const replica = await startCopy(folder);
@@ -74,7 +74,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     });
   });
 
-  test('takes the password from .pgpass or PGPASSWORD, and prints no wrong one', async () => {
+  test('lost-rows reads the password from .pgpass or PGPASSWORD', async () => {
     const { password } = new URL(urls.old);
     const bare = mapUrls(urls, (url) => url.replace(`:${password}`, ''));
     const file = join(createFolder(), 'pgpass');
@@ -88,7 +88,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(run.stderr).not.toContain('s3cret');
   });
 
-  test('verifies TLS unless sslmode says otherwise', async () => {
+  test('lost-rows verifies the TLS certificate unless `sslmode` says otherwise', async () => {
     const folder = await server.backUp();
     const request =
       'req -x509 -newkey rsa:2048 -nodes -subj /CN=db -addext subjectAltName=IP:127.0.0.1 -keyout server.key -out server.crt';
@@ -107,7 +107,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(await runWith(server, 'sslmode=prefer')).toMatchObject(FOUND);
   });
 
-  test('ends its queries on Ctrl-C, and leaves no file', async () => {
+  test('on Ctrl-C, lost-rows cancels its queries and leaves no file', async () => {
     await lockOldTable();
     const folder = createFolder();
     const asTerminal = '--import=data:text/javascript,process.stderr.isTTY=true';
@@ -128,7 +128,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     await awaitSessions('true', 0);
   });
 
-  test.each(['old', 'live'])('fails if a copy ends its connection, but reconnects to production: %s', async (side) => {
+  test.each(['old', 'live'])('lost-rows recovers from a dropped connection only for production: --%s', async (side) => {
     const lock = await lockOldTable();
     const running = runLostRows(urls);
     await awaitSessions("wait_event_type = 'Lock'", 1);

@@ -33,14 +33,14 @@ test('lost-rows names a missing option', async () => {
   expectRefusal(await runLostRows({ old: URL, live: URL }), 2, '--base is missing');
 });
 
-test('lost-rows leaves an existing file as it is', async () => {
+test('lost-rows does not overwrite an existing output file', async () => {
   const file = join(createFolder(), 'list');
   writeFileSync(file, 'mine');
   expectRefusal(await runLostRows(URLS, '--out', file), 2, `--out ${file} exists already`);
   expect(readFileSync(file, 'utf8')).toBe('mine');
 });
 
-test('a URL can have an IPv6 host, and special characters in its other parts', () => {
+test('parseAddress accepts a PostgreSQL URL with an IPv6 host and special characters', () => {
   expect(parseAddress('--old', 'postgres://a%40b:p#?:@%2F+@[::1]:6432/my%20shop')).toMatchObject({
     password: 'p#?:@/+',
     config: { user: 'a@b', host: '::1', port: 6432, database: 'my shop' },

@@ -55,7 +55,7 @@ const BREAKS = [
 const listProblems = async (id: ReadinessCheckId, setup: Break[2]) =>
   (await checkAccount(setup, getReadinessCheck(id).run)).filter((outcome) => outcome.verdict !== 'pass');
 
-test.each(BREAKS)('the check %s names the cause: %s', async (id, finds, setup) => {
+test.each(BREAKS)('the `%s` readiness check reports "%s"', async (id, finds, setup) => {
   const problems = await listProblems(id, setup);
   const texts = problems.map(({ verdict, what, key, fix }) => ({ verdict, text: `${what} [${key}] ${fix}` }));
   expect(texts).toContainEqual({ verdict: finds.slice(0, 4), text: expect.stringContaining(finds.slice(6)) });
@@ -91,7 +91,7 @@ test.each<[string, Setup['config']]>([
   ['a page in the standby and a fence at home', (config) => withListener(pageWhileMoving.config?.(config) ?? config)],
   ['no service', inShop(() => ({ services: [] }))],
   ['a shared load balancer', sharedLoadBalancer.config],
-])('two equal regions with other ids and ranges give no finding: %s', async (name, config) => {
+])('readiness finds nothing if the regions differ only in ids and address ranges: %s', async (name, config) => {
   const { findings, notChecked, passed } = await checkAccount(config && { config }, report);
   expect({ findings, notChecked }).toEqual({
     findings: [],
@@ -167,11 +167,11 @@ test.each<[ReadinessCheckId, string, Break[2]]>([
     'a quick health check and a strongly consistent table',
     { ...WITH_TABLE, changes: { stores: { areStrong: true } }, plant: changeHomeCheck({ FailureThreshold: 1 }) },
   ],
-])('the check %s accepts %s', async (id, _, setup) => {
+])('the `%s` readiness check accepts %s', async (id, _, setup) => {
   expect(await listProblems(id, setup)).toEqual([]);
 });
 
-test('a check that cannot run does not pass, and is named in the last line', async () => {
+test('readiness lists a check that cannot run under "Not checked"', async () => {
   const { passed, lines } = await checkAccount({ config: behindApiGateway('Z2OJLYMUO9EFXC') }, report);
   expect(passed).not.toContain('web-acls');
   expect(lines.at(-1)).toMatch(/^Not checked: .*the listeners, certificates and protection of .*its compute/);
@@ -187,7 +187,7 @@ test.each([
     'the check record-sets has no answer',
   ],
 ] as const)(
-  '%s calls of %s are reported in one line, and block an armed promote unless they only check protection',
+  'readiness summarises all `%s` read errors that match %s in one line',
   async (why, calls, text, expectedHold) => {
     const { lines, hold } = await checkAccount(arm(), (context) =>
       report({
@@ -210,7 +210,7 @@ test.each<[string, Setup]>([
     { ...arm(), plant: ({ kms }) => kms.setState(STANDBY, KEY_ID, 'Disabled') },
   ],
   ['is not measured (key: data)', WITH_TABLE],
-])('doctor reports exactly one finding on whether an armed application promotes by itself: %s', async (text, setup) => {
+])('doctor reports exactly one finding about automatic failover: %s', async (text, setup) => {
   const findings = await checkAccount(setup, (context) => runDoctorChecks('shop', context));
   expect(findings.map(({ what }) => what).filter((what) => what.includes('by itself'))).toEqual([
     expect.stringContaining(text),

@@ -37,7 +37,7 @@ function listVariants<T>(value: T, path: readonly string[] = []): readonly { pat
 /** A mere difference between muster.yaml and AWS does not count, because a deletion would not cause it. */
 const SAYS_MISSING = /^(fail|warn): .*(there is no|has no|does not exist|is missing)/;
 
-test.each(DELETIONS)('each missing resource of $name gives a finding', ({ setup, checks }) =>
+test.each(DELETIONS)('readiness reports each missing resource of $name', ({ setup, checks }) =>
   checkAccount(setup, async (context) => {
     for (const id of NAMED_PART_CHECK_IDS) expect.soft(await listFindings(id, context), id).toEqual([]);
     const triedKeys = new Set<string>();
@@ -63,7 +63,7 @@ function listTextKeys(schema: unknown, path: readonly string[] = []): readonly s
   ];
 }
 
-test('each key of muster.yaml that takes a text has a row or a reason in deletions.ts', () => {
+test('deletions.ts accounts for every string key in the muster.yaml schema', () => {
   const listed = [
     ...DELETIONS.flatMap(({ checks }) => Object.keys(checks)),
     ...KUBERNETES_KEYS,
@@ -83,18 +83,18 @@ test.each<[ReadinessCheckId, string, Setup, Partial<CheckContext>]>([
   ['listener', 'an open listener just after a failback', OPEN_LISTENER, { isScaleInPending: true }],
   ['global-cluster', 'any state after a promote', {}, { isIntendedInStandby: true, read: deny }],
   ['paging', 'a topic that Muster may not read', {}, { readMusterAccount: deny }],
-])('the check %s accepts %s', async (id, _, setup, facts) => {
+])('the `%s` readiness check accepts %s', async (id, _, setup, facts) => {
   expect(await checkAccount(setup, (context) => listFindings(id, { ...context, ...facts }))).toEqual([]);
 });
 
-test('a missing image blocks an armed promote, but a missing worker does not', () => {
+test('a missing image blocks automatic failover, but a missing worker does not', () => {
   const app = { ...shop(), armed: { veto_s: 60, maxLoss_s: 300 } };
   const explain = (id: ReadinessCheckId) =>
     explainStandingHold(app, [{ id: 'absent', verdict: 'fail', checks: [id], what: 'it is missing' }]);
   expect([explain('workers'), explain('images')]).toEqual([undefined, 'the check images fails']);
 });
 
-test('doctor does not skip a named listener that its caller may not read', async () => {
+test('doctor reports unknown if reading a configured listener is denied', async () => {
   const findings = await checkAccount({ config: withListener }, (context) =>
     runSingleCheck('shop', { ...context, read: deny }, fenceCheck),
   );

@@ -36,7 +36,7 @@ async function promoteByHand({ world }: Story): Promise<void> {
   });
 }
 
-test('with mode: observe, Muster alerts, refuses every operation, and follows a move by hand', async () => {
+test('with `mode: observe`, Muster reports an outage and refuses every operation', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop', 'observe']), async (story) => {
     await story.wait(61);
     expect(await story.look('readiness shop')).toContain('shop: ready');
@@ -75,7 +75,7 @@ test('with mode: observe, Muster alerts, refuses every operation, and follows a 
   expect(broken).toEqual([]);
 });
 
-test('with mixed modes, a drill passes, and the group moves only what Muster may move', async () => {
+test('a group promote includes only the applications that have `mode: move`', async () => {
   const broken = await tellStory(
     buildShape(['aurora', 'ecs', 'stop', 'drill'], ['no-db', 'ecs', 'stop'], ['no-db', 'ecs', 'stop', 'observe']),
     async (story) => {
@@ -95,7 +95,7 @@ test('with mixed modes, a drill passes, and the group moves only what Muster may
   expect(broken).toEqual([]);
 });
 
-test('with mode: observe, the plan shows the loss although the failover pair is missing', async () => {
+test('with `mode: observe`, /dr plan shows the data loss although a failover record is missing', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop', 'observe']), async (story) => {
     const { world } = story;
     const Changes = recordsOf(world, story.app, story.now_ms())

@@ -7,7 +7,7 @@ async function checkReadiness(story: Story): Promise<string> {
   return story.look('readiness shop');
 }
 
-test('when home wakes with external-dns and Argo CD, the alerts name both, and the fence keeps writes from the old database', async () => {
+test('alerts name external-dns and Argo CD when they revert a promote after home recovers', async () => {
   const broken = await tellStory(buildShape(['replica', 'eks', 'record']), async (story) => {
     await story.begin('tool:external-dns');
     await story.begin('tool:argo-cd-home');
@@ -30,7 +30,7 @@ test('when home wakes with external-dns and Argo CD, the alerts name both, and t
   expect(broken).toEqual([]);
 });
 
-test('Argo CD in the standby is named by a drill, by the scale-out and by an alert after the move', async () => {
+test('Muster names Argo CD as the cause when it reverts the standby’s replica count', async () => {
   const broken = await tellStory(buildShape(['no-db', 'eks', 'record']), async (story) => {
     const stopArgo = await story.begin('tool:argo-cd-standby');
     await story.ask('drill shop');
@@ -53,7 +53,7 @@ test('Argo CD in the standby is named by a drill, by the scale-out and by an ale
   expect(broken).toEqual([]);
 });
 
-test('external-dns in a home that still runs is named within 3 minutes of setting the record back', async () => {
+test('Muster pages on-call within 3 minutes when external-dns reverts the DNS record', async () => {
   const broken = await tellStory(buildShape(['no-db', 'ecs', 'record']), async (story) => {
     await story.begin('tool:external-dns');
     await checkReadiness(story);
@@ -66,7 +66,7 @@ test('external-dns in a home that still runs is named within 3 minutes of settin
   expect(broken).toEqual([]);
 });
 
-test('Muster pages if a count is lowered after the move, and the suggested promote restores it', async () => {
+test('Muster pages on-call if another tool lowers the task count after a promote', async () => {
   const broken = await tellStory(buildShape(['no-db', 'ecs', 'record']), async (story) => {
     await story.run('promote shop');
     const stop = await story.begin('tool:count-held-back');
@@ -78,7 +78,7 @@ test('Muster pages if a count is lowered after the move, and the suggested promo
   expect(broken).toEqual([]);
 });
 
-test('readiness finds the AWS Load Balancer Controller, and the priority that it has taken', async () => {
+test('readiness reports that the AWS Load Balancer Controller has taken the fence’s rule priority', async () => {
   const broken = await tellStory(buildShape(['no-db', 'eks', 'record', 'fence']), async (story) => {
     const { config, services } = story.app;
     expect(await checkReadiness(story)).not.toMatch(/manages|priority/);
@@ -96,7 +96,7 @@ test('readiness finds the AWS Load Balancer Controller, and the priority that it
   expect(broken).toEqual([]);
 });
 
-test('a record that is set back while resolvers still lead to the standby holds back DONE, and pages within 3 minutes', async () => {
+test('a promote does not finish if its DNS record is reverted after the traffic switch', async () => {
   const broken = await tellStory(buildShape(['no-db', 'ecs', 'record']), async (story) => {
     await story.ask('promote shop');
     await story.attendUntil(({ steps }) => steps.has('switch-traffic'));

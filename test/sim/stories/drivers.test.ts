@@ -21,7 +21,7 @@ test('the status and the plan advise against a move while the Global Accelerator
   expect(broken).toEqual([]);
 });
 
-test('a driver’s dropped idle connections do not make the status or the plan advise against a move', async () => {
+test('the status stays ready when a custom driver’s idle connections are dropped', async () => {
   const broken = await tellStory(buildShape(['no-db', 'fn', 'record', 'worker']), async (story) => {
     for (const minutes of [3, 2, 2]) {
       await story.wait(minutes);
@@ -32,7 +32,7 @@ test('a driver’s dropped idle connections do not make the status or the plan a
   expect(broken).toEqual([]);
 });
 
-test('a driver that throws after each idle time leaves a stopped home fenced', async () => {
+test('home still counts as fenced if its custom driver throws once after each idle period', async () => {
   const broken = await tellStory(buildShape(['replica', 'fn', 'record']), async (story) => {
     const { config } = story.app;
     const account = story.world.accounts.of(config);
@@ -46,7 +46,7 @@ test('a driver that throws after each idle time leaves a stopped home fenced', a
   expect(broken).toEqual([]);
 });
 
-test('the end of a move names a driver that keeps failing at home', async () => {
+test('a promote’s final message names a custom driver that keeps failing at home', async () => {
   const broken = await tellStory(buildShape(['replica', 'fn', 'record']), async (story) => {
     const { config } = story.app;
     await story.ask('promote shop');
@@ -63,7 +63,7 @@ test('the end of a move names a driver that keeps failing at home', async () => 
   expect(broken).toEqual([]);
 });
 
-test('people are asked to check home if only its Kubernetes API is silent', async () => {
+test('Muster asks for a manual check of home if its Kubernetes API does not respond', async () => {
   const broken = await tellStory(buildShape(['replica', 'eks', 'record', 'worker']), async (story) => {
     await story.begin('home-kubernetes-silent');
     await story.begin('home-answers-503');
@@ -95,7 +95,7 @@ test.each([['aurora'], ['replica', 'name'], ['no-db']] as const)(
   },
 );
 
-test('a second wave moves once the first has recovered from a skipped verify', async () => {
+test('a group’s second wave moves once the first recovers after its verification was skipped', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop'], ['aurora', 'ecs', 'stop']), async (story) => {
     const [, blog] = story.world.applications;
     story.setHomeServes(false);

@@ -12,7 +12,7 @@ function plantAnswer({ world: { config, slack } }: Story, text: string): void {
   messages.post({ ...author, channel: config.slack.channel, ephemeralFor: 'U0ANA', text, blocks: [] });
 }
 
-test('the rules find a false DONE, a false status, a missing page and the deletion of the newest data', async () => {
+test('the explorer’s invariants detect injected false messages and a missing on-call page', async () => {
   let planted_ms = 0;
   const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
     const { config } = story.app;
@@ -38,7 +38,7 @@ test('the rules find a false DONE, a false status, a missing page and the deleti
   });
 });
 
-test('simulated people who force an application home set its switches, and set the traffic dials once that API recovers', async () => {
+test('the simulated operators of force-home.sh set the traffic dials once the accelerator API recovers', async () => {
   const broken = await tellStory(buildShape(['aurora-cluster', 'ecs', 'accelerator', 'name']), async (story) => {
     const { world, app } = story;
     const readDials = () => readTrafficLeadsTo(app.config, app.services, world.switchStandIns);

@@ -25,7 +25,7 @@ async function expectJoin(story: Story, line: string): Promise<void> {
   expect(world.operation(id)?.ended?.outcome).toBe('succeeded');
 }
 
-test('a second approver joins a take-out and a put-back', async () => {
+test('a second approver can approve a take-out or put-back by typing the same command', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'both']), async (story) => {
     await expectJoin(story, 'take-out shop us-west-2');
     await expectJoin(story, 'put-back shop');
@@ -33,14 +33,17 @@ test('a second approver joins a take-out and a put-back', async () => {
   expect(broken).toEqual([]);
 });
 
-test.each(['unfence', 'reprotect'])('a second approver joins a promote, and the %s after it', async (kind) => {
-  const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
-    for (const command of ['promote', kind]) await expectJoin(story, `${command} shop`);
-  });
-  expect(broken).toEqual([]);
-});
+test.each(['unfence', 'reprotect'])(
+  'a second approver can approve a pending %s by typing the same command',
+  async (kind) => {
+    const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
+      for (const command of ['promote', kind]) await expectJoin(story, `${command} shop`);
+    });
+    expect(broken).toEqual([]);
+  },
+);
 
-test('the green button of an outdated Home tab opens the confirmation of the pending request', async () => {
+test('the promote button of an outdated Home tab opens the pending request’s confirmation', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
     const bo = story.world.person(BO.account);
     story.world.lose('us-east-2');

@@ -54,7 +54,7 @@ test.each(KINDS)(
   },
 );
 
-test('a cluster that wakes up and takes its users back causes one page about two writers', async () => {
+test('Muster pages once about two writers if a recovered EKS home serves users again', async () => {
   const broken = await tellStory(buildShape(['replica', 'eks', 'record']), async (story) => {
     await partDatabases(story);
     const since_ms = story.now_ms();
@@ -80,7 +80,7 @@ test('a cluster that wakes up and takes its users back causes one page about two
   expect(broken).toEqual([]);
 });
 
-test('a reverted database name causes a page about two writers, and a promote sets the name again', async () => {
+test('Muster pages about two writers if the database’s DNS name is reverted after a promote', async () => {
   const broken = await tellStory(buildShape(['replica', 'ecs', 'record', 'name']), async (story) => {
     await partDatabases(story);
     await story.begin('tool:switch-set-back');
@@ -92,7 +92,7 @@ test('a reverted database name causes a page about two writers, and a promote se
   expect(broken).toEqual([]);
 });
 
-test.each(KINDS)('approvers keep home’s database: %s', async (kind) => {
+test.each(KINDS)('approvers can choose to keep home’s database after both regions took writes: %s', async (kind) => {
   const broken = await tellStory(buildShape([kind, 'ecs', 'record']), async (story) => {
     await beginDispute(story);
     await expectSuccess(story, 'failback shop keep shop-a');
@@ -106,7 +106,7 @@ test.each(KINDS)('approvers keep home’s database: %s', async (kind) => {
   expect(broken).toEqual([]);
 });
 
-test('approvers keep the standby’s database in a terminal while home is lost', async () => {
+test('after both regions took writes, approvers can keep the standby’s database from the CLI', async () => {
   const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
     await beginDispute(story);
     story.setHomeServes(false);

@@ -5,41 +5,38 @@ import { tellStory } from './story.ts';
 test.each([
   ['aurora', 'declined'],
   ['replica', 'expired'],
-] as const)(
-  '%s: after a last approval is %s, home stays prepared and the next failback copies nothing',
-  async (database, outcome) => {
-    const broken = await tellStory(buildShape([database, 'ecs', 'record']), async (story) => {
-      story.world.lose('us-east-2');
-      await story.wait(2);
-      await story.run('promote shop');
-      story.world.wake('us-east-2');
-      await story.wait(3);
-      await story.ask('failback shop');
-      await story.attendUntil(({ steps }) => steps.has('scale-out'));
-      const prepared_ms = story.now_ms();
-      await story.wait(outcome === 'expired' ? 35 : 3);
-      await story.people.attend('decline', 5);
-      await story.wait(1);
-      const shown = story.readSlack(prepared_ms);
-      expect(shown).toContain('To move later, decline.');
-      expect(shown).toContain(`# ${outcome.toUpperCase()}`);
-      expect(shown).toContain('The database in us-east-2 stays in sync');
-      expect(shown).toContain('Type `/dr failback shop` when it suits you.');
-      expect(shown).not.toContain('Do this now');
-      if (outcome === 'expired')
-        expect(story.pages.filter((page) => page.includes('needs your approval by'))).toEqual([
-          expect.stringContaining('This failback can wait'),
-        ]);
-      expect(await story.look('status shop')).toMatch(/replica .* behind.*There is no hurry/s);
-      expect((await story.run('failback shop'))?.ended?.outcome).toBe('succeeded');
-      const actions = story.world.calls.filter(({ at_ms }) => at_ms > prepared_ms).map(({ action }) => action);
-      expect(actions.filter((action) => /^(Create|Delete)DB/.test(action))).toEqual([]);
-    });
-    expect(broken).toEqual([]);
-  },
-);
+] as const)('home’s %s database stays in sync after a failback’s final approval is %s', async (database, outcome) => {
+  const broken = await tellStory(buildShape([database, 'ecs', 'record']), async (story) => {
+    story.world.lose('us-east-2');
+    await story.wait(2);
+    await story.run('promote shop');
+    story.world.wake('us-east-2');
+    await story.wait(3);
+    await story.ask('failback shop');
+    await story.attendUntil(({ steps }) => steps.has('scale-out'));
+    const prepared_ms = story.now_ms();
+    await story.wait(outcome === 'expired' ? 35 : 3);
+    await story.people.attend('decline', 5);
+    await story.wait(1);
+    const shown = story.readSlack(prepared_ms);
+    expect(shown).toContain('To move later, decline.');
+    expect(shown).toContain(`# ${outcome.toUpperCase()}`);
+    expect(shown).toContain('The database in us-east-2 stays in sync');
+    expect(shown).toContain('Type `/dr failback shop` when it suits you.');
+    expect(shown).not.toContain('Do this now');
+    if (outcome === 'expired')
+      expect(story.pages.filter((page) => page.includes('needs your approval by'))).toEqual([
+        expect.stringContaining('This failback can wait'),
+      ]);
+    expect(await story.look('status shop')).toMatch(/replica .* behind.*There is no hurry/s);
+    expect((await story.run('failback shop'))?.ended?.outcome).toBe('succeeded');
+    const actions = story.world.calls.filter(({ at_ms }) => at_ms > prepared_ms).map(({ action }) => action);
+    expect(actions.filter((action) => /^(Create|Delete)DB/.test(action))).toEqual([]);
+  });
+  expect(broken).toEqual([]);
+});
 
-test('in a partial outage, the dialog and the request count the checks of both regions', async () => {
+test('in a partial outage, the promote dialog shows how many checks pass in each region', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
     await story.begin('home-fails-60-percent');
     await story.wait(3);
@@ -56,7 +53,7 @@ test('in a partial outage, the dialog and the request count the checks of both r
   expect(broken).toEqual([]);
 });
 
-test('status names the service that a finished promote lacks, and offers no second move', async () => {
+test('the status names a worker service that a finished promote did not start', async () => {
   const broken = await tellStory(buildShape(['aurora', 'eks', 'stop', 'worker']), async (story) => {
     await story.begin('home-kubernetes-silent');
     await story.begin('home-answers-503');
@@ -70,7 +67,7 @@ test('status names the service that a finished promote lacks, and offers no seco
   expect(broken).toEqual([]);
 });
 
-test('status offers no put-back of a standby that serves all users after a promote', async () => {
+test('the status does not suggest /dr put-back once a promote has moved all users', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'both']), async (story) => {
     await story.run('take-out shop us-west-2');
     await story.wait(2);

@@ -48,7 +48,7 @@ test('all status views reflect a standby that returns 503, an unresponsive ledge
   expect(broken).toEqual([]);
 });
 
-test('a cold standby is ready until a service is gone, which a drill and DONE then name', {
+test('a cold standby is reported as not ready once one of its services is deleted', {
   timeout: 300_000,
 }, async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'cold', 'worker']), async (story) => {

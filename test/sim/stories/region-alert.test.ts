@@ -3,7 +3,7 @@ import { confirms } from '../../../sandbox/rehearsal/seen.ts';
 import { buildShape } from './shape.ts';
 import { tellStory } from './story.ts';
 
-test('one alert shows a lost region, a request within 20 s, its decline, and the recovery', async () => {
+test('a regional outage’s alert is updated in place from the promote request to the recovery', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop'], ['aurora', 'ecs', 'stop']), async (story) => {
     const bo = story.world.person('U0BO');
     story.setHomeServes(false);

@@ -18,8 +18,8 @@ async function finish(story: Story): Promise<string | undefined> {
   return story.listOperations().at(-1)?.ended?.outcome;
 }
 
-describe('while a health check has moved all users, and their writes work', () => {
-  test('Muster proposes more capacity in place of a forced failover', async () => {
+describe('an outage in which a health check has already moved users', () => {
+  test('Muster proposes more capacity instead of a failover if the standby already serves all users', async () => {
     const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'both']), async (story) => {
       await story.begin('home-answers-503');
       await story.begin('home-rds-silent');
@@ -36,7 +36,7 @@ describe('while a health check has moved all users, and their writes work', () =
     expect(broken).toEqual([]);
   });
 
-  test('an armed Muster holds although only the database of home answers', async () => {
+  test('automatic failover does not start while home’s database still accepts users’ writes', async () => {
     const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'armed']), async (story) => {
       await story.wait(2);
       await story.begin('home-answers-503');
@@ -53,7 +53,7 @@ describe('while a health check has moved all users, and their writes work', () =
     expect(broken).toEqual([]);
   });
 
-  test('a failover that was requested before users moved pauses at the gate', async () => {
+  test('a forced failover pauses at preflight if the standby has meanwhile begun to serve users', async () => {
     const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'failover']), async (story) => {
       await story.begin('home-answers-503');
       await story.begin('home-rds-silent');
@@ -66,7 +66,7 @@ describe('while a health check has moved all users, and their writes work', () =
   });
 });
 
-test('a promote stays open while weighted records still include a lost us-east-1, whatever the resolvers return', async () => {
+test('a promote does not finish while weighted records still route users to a lost us-east-1', async () => {
   const config = buildShape(['no-db', 'ecs', 'record', 'both', 'weighted', 'table', 'home=us-east-1']);
   const broken = await tellStory(config, async (story) => {
     expect(await story.ask(`take-out shop ${STANDBY}`)).toContain('If us-east-1 is lost, no one can remove this pin');
@@ -87,7 +87,7 @@ test('a promote stays open while weighted records still include a lost us-east-1
   expect(broken).toEqual([]);
 });
 
-test('a failback to both regions pauses for a standby without write forwarding, before the move and after a Skip', async () => {
+test('an active-active failback pauses if the standby has no write forwarding', async () => {
   const broken = await tellStory(buildShape(['aurora-cluster', 'ecs', 'record', 'both', 'weighted']), async (story) => {
     const setForwarding = (EnableGlobalWriteForwarding: boolean): Promise<unknown> =>
       story.callByHand(STANDBY, story.app.services.rds.service, 'ModifyDBCluster', {
@@ -114,20 +114,17 @@ test('a failback to both regions pauses for a standby without write forwarding, 
 test.each([
   ['a planned move pauses while users are served', 'preflight', true, 'us-east-2 ok>us-east-2'],
   ['a forced move is not done', 'switch-traffic', false, 'us-east-2 no-answer'],
-] as const)(
-  'if an idle target group makes the standby unhealthy for the accelerator, %s',
-  async (_, step, homeServes, users) => {
-    const broken = await tellStory(buildShape(['aurora', 'ecs', 'accelerator']), async (story) => {
-      const end = await story.begin('standby-endpoint-unhealthy');
-      story.setHomeServes(homeServes);
-      await story.wait(2);
-      expect(await story.ask('promote shop')).toContain('Global Accelerator avoids us-west-2');
-      expect(await attendUntilPause(story, step)).toContain('the target group reports has no healthy target');
-      expect(story.readUsers()).toContain(users);
-      expect(story.readSlack()).not.toContain('serves users from us-west-2');
-      end();
-      expect([await finish(story), story.readUsers()]).toEqual(['succeeded', ['us-west-2 ok>us-west-2']]);
-    });
-    expect(broken).toEqual([]);
-  },
-);
+] as const)('if the standby’s accelerator endpoint is unhealthy, %s', async (_, step, homeServes, users) => {
+  const broken = await tellStory(buildShape(['aurora', 'ecs', 'accelerator']), async (story) => {
+    const end = await story.begin('standby-endpoint-unhealthy');
+    story.setHomeServes(homeServes);
+    await story.wait(2);
+    expect(await story.ask('promote shop')).toContain('Global Accelerator avoids us-west-2');
+    expect(await attendUntilPause(story, step)).toContain('the target group reports has no healthy target');
+    expect(story.readUsers()).toContain(users);
+    expect(story.readSlack()).not.toContain('serves users from us-west-2');
+    end();
+    expect([await finish(story), story.readUsers()]).toEqual(['succeeded', ['us-west-2 ok>us-west-2']]);
+  });
+  expect(broken).toEqual([]);
+});

@@ -16,7 +16,7 @@ async function pointNameAt(story: Story, side: 'home' | 'standby'): Promise<void
   story.note(`the name leads to ${side}`, 'hand');
 }
 
-test('Muster pages if writes fail while the RDS API is unresponsive, but not for the unresponsive API alone', async () => {
+test('while the RDS API is unresponsive, Muster pages only if test writes also fail', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
     await story.begin('home-rds-silent');
     await story.wait(3);
@@ -36,7 +36,7 @@ test('Muster pages if writes fail while the RDS API is unresponsive, but not for
   expect(broken).toEqual([]);
 });
 
-test('without verify.writeUrl, Muster says that it cannot check writes, pages no one and proposes no move', async () => {
+test('without verify.writeUrl, Muster reports that it cannot tell whether users can write', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop', 'no-write-url']), async (story) => {
     await story.begin('home-rds-silent');
     await story.wait(3);
@@ -63,7 +63,7 @@ test('Muster pages while the database’s DNS name still points to a lost home',
   expect(broken).toEqual([]);
 });
 
-test('a database name that is set back after a promote causes a page that names the switch', async () => {
+test('Muster pages on-call if the database’s DNS name is reverted after a promote', async () => {
   const broken = await tellStory(buildShape(['aurora-cluster', 'asg', 'stop', 'name']), async (story) => {
     await story.run('promote shop');
     await story.wait(1);
@@ -78,7 +78,7 @@ test('a database name that is set back after a promote causes a page that names 
   expect(broken).toEqual([]);
 });
 
-test('a lost home causes a page while the accelerator’s API fails', async () => {
+test('Muster pages about a lost home although the Global Accelerator API is failing', async () => {
   const config = buildShape(['replica', 'ecs', 'accelerator', 'home=eu-west-1', 'standby=eu-central-1']);
   const broken = await tellStory(config, async (story) => {
     const fault = { service: 'global-accelerator', region: 'us-west-2', how: '503' } as const;

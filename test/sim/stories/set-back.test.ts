@@ -3,7 +3,7 @@ import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { buildShape } from './shape.ts';
 import { tellStory } from './story.ts';
 
-test('the alert names a count that was set back to 0, and a second promote restores it', async () => {
+test('a second promote restores a service that another tool scaled to zero', async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
     const { app } = story;
     await story.run('promote shop');

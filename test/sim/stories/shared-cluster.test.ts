@@ -8,7 +8,7 @@ import { type Story, tellStory } from './story.ts';
 const getWeb = ({ app }: Story, side: 'home' | 'standby'): Workload =>
   getWorkload(app, app.config.services.find((one) => one.kind === 'eks') ?? expect.unreachable(), side);
 
-test('a drill, and a promote with its failback, leave a cold standby’s autoscaler as they found it', async () => {
+test('a cold standby’s Kubernetes autoscaler has its original bounds after a drill or a failback', async () => {
   const config = buildShape(['no-db', 'eks', 'record', 'cold']);
   const shop = config.applications['shop'] ?? expect.unreachable();
   const services = shop.services.map((one) => ({ ...one, active: { min: 3, desired: 8, max: 12 } }));
@@ -28,7 +28,7 @@ test('a drill, and a promote with its failback, leave a cold standby’s autosca
   expect(broken).toEqual([]);
 });
 
-test('a fence names a neighbour’s pod, does not wait for it, and leaves the autoscaler alone', async () => {
+test('fencing reports another Deployment’s pod without waiting for it to stop', async () => {
   const broken = await tellStory(buildShape(['replica', 'eks', 'record']), async (story) => {
     shareClusters(story.world);
     const web = getWeb(story, 'home');

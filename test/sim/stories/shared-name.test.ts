@@ -57,7 +57,7 @@ test.each([
   }),
 );
 
-test('another client pauses the move: Abort restores both regions, and after Skip the loss is not measured', () =>
+test('a planned read replica move pauses while another client is connected to the old database', () =>
   tell('replica ecs record failover name', async (story) => {
     const { config, services } = story.app;
     const before = readCounts(story);
@@ -87,7 +87,7 @@ test('another client pauses the move: Abort restores both regions, and after Ski
     expect(story.readSlack()).toContain('other clients may have written to the old database');
   }));
 
-test('a lost home that wakes before the name has settled gets no write from the new region', () =>
+test('the standby does not write to home’s database if home recovers during the DNS change', () =>
   tell('replica ecs record name worker', async (story) => {
     story.setHomeServes(false);
     await story.wait(3);
