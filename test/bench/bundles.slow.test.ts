@@ -40,7 +40,7 @@ test('the report gives each bundle’s file size, largest first', async () => {
   expect(sizes).toEqual(sizes.toSorted((a, b) => b - a));
 });
 
-test('the listed parts of a bundle add up to nearly all of it', () => {
+test('a bundle’s listed packages account for over 90 percent of its size', () => {
   for (const { bundle, bytes, packages } of bundles) {
     const inside = Object.values(packages).reduce((sum, each) => sum + each, 0);
     expect(inside / bytes, bundle).toBeGreaterThan(0.9);
@@ -78,7 +78,7 @@ describe('the bundle report as text', () => {
     rounds: 15,
   });
 
-  test('shows a bundle beside the empty module', () => {
+  test('the text report shows each bundle’s figures and an empty module as the baseline', () => {
     const lines = bundlesText(made(939_000)).split('\n');
     const words = (start: string): readonly string[] =>
       lines.find((one) => one.startsWith(start))?.split(/ {2,}/) ?? [];
@@ -88,7 +88,7 @@ describe('the bundle report as text', () => {
     expect(lines.at(-1)).toBe('None is larger than 1000 KB.');
   });
 
-  test('names a bundle that is larger than 1000 KB', () => {
+  test('the text report names bundles larger than 1000 KB', () => {
     expect(
       bundlesText(made(WORTH_A_LOOK_BYTES + 1))
         .split('\n')
@@ -96,7 +96,7 @@ describe('the bundle report as text', () => {
     ).toBe('Larger than 1000 KB, worth a look: step.');
   });
 
-  test('has a line for every row of the real report', () => {
+  test('the text report has a line for every built bundle', () => {
     const text = bundlesText(report);
     for (const { bundle } of report.rows) expect(text).toContain(`\n${bundle.padEnd(15)}`);
     // The largest part of the bundle, whichever package that is.

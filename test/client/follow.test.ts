@@ -64,7 +64,7 @@ async function watched(answers: readonly Answer[], json = false) {
 }
 
 describe('following an operation', () => {
-  test('prints each update once, polls from its last position, and exits with the operation’s outcome', async () => {
+  test('the client prints each update once and exits with the operation’s outcome', async () => {
     const steps = [news('1', ['one']), news('2', ['two']), news('2', []), news('3', ['three'], 'succeeded', 'moved')];
     expect(await watched(steps)).toMatchObject({
       status: 0,
@@ -75,7 +75,7 @@ describe('following an operation', () => {
     expect((await watched([news('1', ['one']), news('2', [], 'failed')])).status).toBe(1);
   });
 
-  test('resumes after a lost connection, and warns once', async () => {
+  test('the client warns once about a lost connection and resumes polling', async () => {
     const { status, out, err, asked } = await watched([
       news('1', ['one']),
       BROKEN,
@@ -88,13 +88,13 @@ describe('following an operation', () => {
     expect(new Set(asked.slice(1))).toEqual(new Set([`watch ${ID} 1`]));
   });
 
-  test('asks a person with an expired session to sign in again, and waits', async () => {
+  test('the client asks the user to sign in again when the session expires, and keeps polling', async () => {
     const { status, err } = await watched([news('1', []), EXPIRED, EXPIRED, news('2', [], 'succeeded')]);
     expect(status).toBe(0);
     expect(err).toEqual([expect.stringMatching(/expired.*sign in again, such as with `aws sso login`/)]);
   });
 
-  test('gives up after 30 minutes without a response, and at once if the request is refused', async () => {
+  test('the client gives up after 30 minutes without a response, or immediately on a 403', async () => {
     const gone = await watched([news('1', []), BROKEN]);
     expect(gone.status).toBe(1);
     expect(gone.took_min).toBeGreaterThan(30);
@@ -103,7 +103,7 @@ describe('following an operation', () => {
     expect([refused.status, refused.asked.length]).toEqual([1, 2]);
   });
 
-  test('prints a JSON line only when there is an update', async () => {
+  test('the client prints a JSON line only when there is an update', async () => {
     const { out } = await watched([news('1', ['one']), news('1', []), news('2', [], 'succeeded', 'moved')], true);
     expect(out.map((line) => (JSON.parse(line) as { upTo: string }).upTo)).toEqual(['1', '2']);
   });

@@ -20,13 +20,13 @@ const aws = (args: readonly string[], endpoint?: string) => {
 };
 
 describe('the tests’ wrapper of the AWS CLI', () => {
-  test('is the `aws` on every test’s PATH', () => {
+  test('`aws` on the tests’ PATH resolves to the wrapper script', () => {
     expect(spawnSync('bash', ['-c', 'command -v aws'], { encoding: 'utf8' }).stdout.trim()).toBe(
       join(ROOT, 'test/bin/aws'),
     );
   });
 
-  test('passes the sandbox as the last endpoint, and as the proxy of everything else', () => {
+  test('the `aws` wrapper sets the sandbox as both endpoint and proxy', () => {
     const port = 'http://127.0.0.1:4566';
     expect(aws(['rds', 'describe-global-clusters', '--region', 'us-east-1'], port)).toEqual({
       status: 0,
@@ -36,7 +36,7 @@ describe('the tests’ wrapper of the AWS CLI', () => {
   });
 
   test.each([undefined, '', 'http://127.0.0.1', 'http://127.0.0.1:4566.sandbox'])(
-    'calls nothing if AWS_ENDPOINT_URL is %s',
+    'the `aws` wrapper refuses to run when AWS_ENDPOINT_URL is %s',
     (endpoint) => {
       expect(aws(['rds', 'describe-global-clusters'], endpoint)).toEqual({
         status: 1,

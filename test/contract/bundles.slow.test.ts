@@ -36,7 +36,7 @@ test('the built bundles are those that core/operations/functions.ts names', asyn
   for (const { file, bytes } of bundles) expect((await stat(file)).size).toBe(bytes);
 });
 
-test('no bundle contains a line of the sandbox, the command line, the scripts or the tests', () => {
+test('no bundle contains code from the sandbox, the CLI, the scripts or the tests', () => {
   for (const { bundle, inputs } of bundles) {
     expect(inputs, bundle).toContain(`lambdas/functions/${bundle}.ts`);
     expect(inputs.filter((path) => /^(simulator|sandbox|cli|test|scripts|bench|infra)\//.test(path))).toEqual([]);
@@ -53,16 +53,16 @@ test('every bundle loads and has a handler that Lambda accepts', () => {
   }
 });
 
-describe('the receiver', () => {
-  test('has no AWS SDK client in it', () => {
+describe('the Slack receiver’s bundle', () => {
+  test('the Slack receiver’s bundle contains no AWS SDK client', () => {
     expect(receiver().inputs.filter((path) => path.includes('@aws-sdk/client-'))).toEqual([]);
   });
 
-  test('is small enough to start fast', () => {
+  test('the Slack receiver’s bundle stays under its size limit', () => {
     expect(receiver().bytes).toBeLessThan(RECEIVER_LIMIT_BYTES);
   });
 
-  test('carries stock Bolt, and nothing of its servers, sockets, OAuth and web client', () => {
+  test('the Slack receiver bundles Bolt without its servers, Socket Mode, OAuth and web client', () => {
     const { inputs } = receiver();
     expect(inputs).toContain('node_modules/@slack/bolt/dist/App.js');
     expect(inputs).toContain('node_modules/@slack/bolt/dist/receivers/AwsLambdaReceiver.js');
@@ -71,14 +71,14 @@ describe('the receiver', () => {
     expect(inputs.filter((path) => heavy.test(path))).toEqual([]);
   });
 
-  test('leaves the web client to the bundles that call Slack with it', () => {
+  test('the `notify` bundle includes Slack’s web client', () => {
     const client = 'node_modules/@slack/web-api/dist/WebClient.js';
     expect(bundles.filter(({ inputs }) => inputs.includes(client)).map(({ bundle }) => bundle)).toContain('notify');
   });
 });
 
 describe('credentials', () => {
-  test('come from the environment alone: no bundle carries another source', () => {
+  test('bundles include only the environment credential provider', () => {
     const sources = /credential-provider-(http|ini|process|sso|web-identity|login|imds)|token-providers/;
     for (const { bundle, inputs } of bundles) {
       expect(
@@ -100,7 +100,7 @@ describe('credentials', () => {
     expect(relay?.inputs).toContain('node_modules/@aws-sdk/credential-provider-env/dist-es/fromEnv.js');
   });
 
-  test('are reported as missing if the environment has none', async () => {
+  test('a function reports missing credentials when its environment has none', async () => {
     const relay = bundles.find(({ bundle }) => bundle === 'relay')?.file ?? '';
     const event = {
       Records: [{ Sns: { TopicArn: 'arn:aws:sns:us-east-1:111122223333:t', Subject: 's', Message: 'm' } }],
@@ -116,7 +116,7 @@ describe('credentials', () => {
   });
 });
 
-test('an unchanged bundle is not built again, and a damaged one is', async () => {
+test('the build skips an unchanged bundle and rebuilds a damaged one', async () => {
   const outdir = join(folder, 'again');
   const build = () => buildLambdas({ outdir, only: ['relay'] });
   const [first] = await build();
@@ -129,7 +129,7 @@ test('an unchanged bundle is not built again, and a damaged one is', async () =>
   expect((await stat(first.file)).size).toBe(first.bytes);
 });
 
-test('a reader gets the whole bundle while another process builds it', async () => {
+test('a bundle file is never partly written during a rebuild', async () => {
   const outdir = join(folder, 'shared');
   const build = () => buildLambdas({ outdir, only: ['step'] });
   const [first] = await build();
@@ -145,7 +145,7 @@ test('a reader gets the whole bundle while another process builds it', async () 
   expect([...seen]).toEqual([first.bytes]);
 });
 
-test('a bundle gets its configuration where it is deployed, and only if it uses one', async () => {
+test('the configuration is embedded only in bundles that use it', async () => {
   const text = await readFile(join(folder, 'step.cjs'), 'utf8');
   expect(text.startsWith(`"use strict";const MUSTER_CONFIG=${JSON.stringify(config)};`)).toBe(true);
   expect(await readFile(join(folder, 'slack.cjs'), 'utf8')).not.toContain('MUSTER_CONFIG');

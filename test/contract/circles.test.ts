@@ -31,7 +31,7 @@ describe('the detector of import cycles', () => {
     text: names.map((name) => `import type { X } from '${name}';\n`).join(''),
   });
 
-  test('finds cycles of two and of three files', () => {
+  test('the cycle detector finds cycles of two and three files', () => {
     const two = [source('core/a.ts', './b.ts'), source('core/b.ts', './a.ts')];
     expect(circles(graphOf(two, file))).toEqual(['core/a.ts -> core/b.ts -> core/a.ts']);
     const three = [
@@ -42,17 +42,17 @@ describe('the detector of import cycles', () => {
     expect(circles(graphOf(three, file))).toContain('core/a.ts -> core/b.ts -> core/c.ts -> core/a.ts');
   });
 
-  test('finds a cycle that is reached through files outside it', () => {
+  test('the cycle detector finds a cycle reached from a file outside it', () => {
     const files = [source('core/a.ts', './b.ts'), source('core/b.ts', './c.ts'), source('core/c.ts', './b.ts')];
     expect(circles(graphOf(files, file))).toEqual(['core/b.ts -> core/c.ts -> core/b.ts']);
   });
 
-  test('accepts two import paths to one file', () => {
+  test('the cycle detector accepts two import paths to one file', () => {
     const files = [source('core/a.ts', './b.ts', './c.ts'), source('core/b.ts', './c.ts'), source('core/c.ts')];
     expect(circles(graphOf(files, file))).toEqual([]);
   });
 
-  test('finds a cycle of folders even if no files form a cycle', () => {
+  test('the cycle detector finds a cycle between folders whose files form none', () => {
     const files = [source('simulator/aws/a.ts', '../lambda/b.ts'), source('simulator/lambda/c.ts', '../aws/d.ts')];
     expect(circles(graphOf(files, file))).toEqual([]);
     expect(circles(graphOf(files, subfolderOf('simulator')))).toEqual([

@@ -34,7 +34,7 @@ test('every command has its own handler in a file of the same name, and every ha
 describe.each(rows)('/dr $name', (row) => {
   const { name, usage, description } = row;
 
-  test('has a lower-case name, a usage line that begins with it, and a help text that continues a sentence', () => {
+  test('the command has a lower-case name, a matching usage line and a well-formed description', () => {
     expect(name).toMatch(/^[a-z][a-z-]*$/);
     expect(`${usage} `).toContain(`/dr ${name} `);
     expect(description).toMatch(/^[a-z].{5,}[^.]$/);
@@ -46,12 +46,12 @@ describe.each(rows)('/dr $name', (row) => {
     expect(formatHelp(parsed.value.command.topic).split('\n• ')[0]).toBe(`\`${usage}\`: ${description}.`);
   });
 
-  test('appears exactly once in the list of commands', () => {
+  test('the command is registered once and listed in the help', () => {
     expect(formatHelp(undefined)).toContain(name);
     expect(rows.filter((each) => each.name === name)).toEqual([row]);
   });
 
-  test('opens its dialog, and no other', () => {
+  test('the command opens a modal only if it starts an operation or needs confirmation', () => {
     expect([opensCommandModal(name), opensCommandModal(`  ${name.toUpperCase()} shop`)]).toEqual(
       row.operationKind === undefined && !(row.vote !== undefined && needsConfirmationModal(row.vote))
         ? [false, false]
@@ -64,7 +64,7 @@ describe.each(rows)('/dr $name', (row) => {
     expect(row.role).not.toBe('anyone');
   });
 
-  test('requires an approver and starts no operation if it is a vote', () => {
+  test('a voting command requires an approver and starts no operation', () => {
     if (row.vote !== undefined) expect([row.role, row.operationKind]).toEqual(['approver', undefined]);
   });
 });
@@ -109,7 +109,7 @@ test('no file outside the command table and its handlers branches on a command�
   expect(deciding(files)).toEqual([]);
 });
 
-test('the search for branches on a command’s name finds such files', () => {
+test('the check for branching on command names detects comparisons, cases and regular expressions', () => {
   for (const text of [
     "if (command.name === 'abort') return;",
     "if ('abort' !== command.name) return;",

@@ -36,17 +36,17 @@ const runbook = pages
   .map(read)
   .join('\n');
 
-test('the version that operations record is that of package.json', () => {
+test('VERSION matches the version in package.json', () => {
   expect(VERSION).toBe((JSON.parse(read('package.json')) as { version: string }).version);
 });
 
-test('the pages install the archive of this version, and the changelog describes it', () => {
+test('the install instructions and the changelog name the current version', () => {
   const archives = pages.flatMap((page) => read(page).match(/muster-[\d.]+\.tgz/g) ?? []);
   expect(new Set(archives)).toEqual(new Set([`muster-${VERSION}.tgz`]));
   expect(headingsOf(read('CHANGELOG.md'), '2')).toContain(VERSION);
 });
 
-test('the package has every page and picture, because messages name them', () => {
+test('the npm package includes every file under docs/', () => {
   expect(globSync('docs/**/*.*', { cwd: ROOT }).filter((file) => !PACKED.has(file))).toEqual([]);
 });
 
@@ -54,7 +54,7 @@ describe('docs/reference/steps.md', () => {
   const page = read('docs/reference/steps.md');
 
   const steps = [...new Set(APPLICATION_CHANGING_KINDS.flatMap((kind) => listSteps(kind)).map(({ id }) => id))];
-  test.each(steps)('%s: says what it does, how long it tries, and what to do by hand', (id) => {
+  test.each(steps)('the section on %s gives its purpose, time limit and manual procedure', (id) => {
     const [, text = ''] = page.split(`\n## ${id}\n`);
     const [, written = ''] = /^>.*\n\n([\s\S]*?)(?=\n## |$(?![\s\S]))/.exec(text) ?? [];
     expect(written).toMatch(/^[A-Z*]/);
@@ -64,23 +64,23 @@ describe('docs/reference/steps.md', () => {
 
   const sections = page.slice(page.indexOf('\n## ')).split(/^#{2,3} /m);
 
-  test('the causes and commands under each heading fit one screen: 36 lines and 350 words', () => {
+  test('each section of the step reference has at most 36 lines and 350 words', () => {
     const tooLong = sections.filter((text) => text.trim().split('\n').length > 36 || text.split(/[\s|]+/).length > 350);
     expect(tooLong.map((text) => text.split('\n')[0])).toEqual([]);
   });
 
-  test('each step that pauses at its time limit names the causes', () => {
+  test('the step reference lists causes for each step that pauses on timeout', () => {
     const pausing = sections.filter((text) => text.includes('then it asks'));
     expect(pausing.length).toBeGreaterThan(15);
     expect(pausing.filter((text) => !text.includes('**Paused:**'))).toEqual([]);
   });
 
-  test('each step with rules in Internals links to them', () => {
+  test('the step reference links to every section of step-rules.md', () => {
     const withRules = headingsOf(read('docs/internals/step-rules.md'), '2');
     expect(steps.filter((id) => page.includes(`step-rules.md#${id})`))).toEqual(withRules);
   });
 
-  test('bash turns each payload for a team’s function into a JSON event', () => {
+  test('each documented payload for a custom function expands to a JSON event in bash', () => {
     const payloads = page.match(/(?<=fileb:\/\/<\()[^)]+/g) ?? [];
     expect(payloads.length).toBeGreaterThan(5);
     for (const payload of payloads) {
@@ -89,7 +89,7 @@ describe('docs/reference/steps.md', () => {
     }
   });
 
-  test('a step without a section gets one', () => {
+  test('the docs generator adds a section for an undocumented step', () => {
     const [before = '', after = ''] = page.split('## verify\n');
     const without = before + after.slice(after.indexOf('\n## ') + 1);
     expect(without).not.toContain('## verify');
@@ -98,7 +98,7 @@ describe('docs/reference/steps.md', () => {
 });
 
 describe('the runbook', () => {
-  test('has the sections that an outage without Muster or Slack needs', () => {
+  test('the runbook has sections for outages of Slack and of Muster itself', () => {
     expect(headingsOf(runbook, '1,2')).toEqual(
       expect.arrayContaining([
         'Slack is down',
@@ -110,13 +110,13 @@ describe('the runbook', () => {
     );
   });
 
-  test('every aws command is one that AWS has, with its required options and no others', () => {
+  test('every `aws` command in the runbook exists and has valid options', () => {
     const commands = commandsOf(runbook);
     expect(commands.length).toBeGreaterThan(40);
     expect(commands.flatMap((command) => complaint(command) ?? [])).toEqual([]);
   });
 
-  test('every command for a region names it, because the default region differs between engineers', () => {
+  test('every regional `aws` command in the runbook passes --region', () => {
     const global = ['route53'];
     const silent = commandsOf(runbook).filter(
       ({ service, options }) => !global.includes(service) && !options.includes('region'),
@@ -124,14 +124,14 @@ describe('the runbook', () => {
     expect(silent.map(({ line }) => line)).toEqual([]);
   });
 
-  test('every function that it names is deployed', () => {
+  test('every Lambda function named in the runbook is deployed', () => {
     const named = [...runbook.matchAll(/(?:\/aws\/lambda\/|--function-name )muster-([a-z-]+)(?![a-z<-])/g)];
     expect(named.length).toBeGreaterThan(3);
     const known = MAIN_FUNCTIONS.map((spec) => spec.name);
     for (const [, name = ''] of named) if (name !== 'step-') expect(known).toContain(name);
   });
 
-  test('every variable in its commands is set on the page', () => {
+  test('the runbook sets every shell variable that it uses', () => {
     const blocks = [...runbook.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map((match) => match[1] ?? '').join('\n');
     const set = new Set([...blocks.matchAll(/\b([A-Z][A-Z_]+)=/g)].map((match) => match[1]));
     const used = [...blocks.matchAll(/\$([A-Z][A-Z_]+)/g)].map((match) => match[1]);
@@ -139,7 +139,7 @@ describe('the runbook', () => {
   });
 });
 
-test('every /dr command that a page names exists, or the sentence says that it does not', () => {
+test('every /dr command in the docs exists or is marked as not yet available', () => {
   const known: readonly string[] = COMMANDS.map((command) => command.name);
   const unknown = pages.flatMap((page) =>
     read(page)
@@ -159,7 +159,7 @@ describe.each(pages)('%s', (page) => {
   const fileOf = (target: string): string =>
     target.startsWith('#') ? page : posix.join(posix.dirname(page), target.split('#')[0] ?? '');
 
-  test('no relative link is dead, and every anchor is a heading', () => {
+  test('every relative link on the page points to an existing file and heading', () => {
     const dead = local.filter(({ target }) => {
       const file = fileOf(target);
       if (!existsSync(join(ROOT, file))) return true;
@@ -169,12 +169,12 @@ describe.each(pages)('%s', (page) => {
     expect(dead).toEqual([]);
   });
 
-  test('links only to packaged files if it is packaged itself', () => {
+  test('a packaged page links only to packaged files', () => {
     if (!PACKED.has(page)) return;
     expect(local.filter(({ target }) => !PACKED.has(fileOf(target)))).toEqual([]);
   });
 
-  test('every symbol that is named with a file, or links to one, is declared there', () => {
+  test('every symbol that the page cites is declared in the cited file', () => {
     const named = [...text.matchAll(/`([A-Za-z_]\w*)`(?:\s+in\s+`|\]\()([\w./-]+\.ts)[`)]/g)];
     const missing = named.flatMap(([, symbol, path = '']) => {
       const file = existsSync(join(ROOT, fileOf(path))) ? fileOf(path) : path;
@@ -184,7 +184,7 @@ describe.each(pages)('%s', (page) => {
     expect(missing).toEqual([]);
   });
 
-  test('every path of ours in backticks exists', () => {
+  test('every repository path on the page exists', () => {
     const named = [...text.matchAll(/`([^`\s]+)`/g)]
       .map((match) => match[1] ?? '')
       .filter((name) =>
@@ -208,17 +208,17 @@ describe('the script that verifies the ledger', () => {
   };
   const rows = chain(STREAM, 3);
 
-  test('calls AWS as the command line accepts it', () => {
+  test('the ledger verification script uses valid AWS CLI commands', () => {
     const commands = commandsOfScript(shell);
     expect(commands.map(({ service }) => service)).toEqual(['dynamodb', 'kms']);
     expect(commands.flatMap((command) => complaint(command) ?? [])).toEqual([]);
   });
 
-  test('says that a stream has no events', () => {
+  test('the verification script prints NO EVENTS for an empty stream', () => {
     expect(run([])).toBe('NO EVENTS\n');
   });
 
-  test('prints nothing for an intact stream, and writes the digests and MACs for KMS to verify', () => {
+  test('the verification script accepts an intact stream and writes its digests and MACs for KMS', () => {
     expect(run(rows)).toBe('');
     const [, mac = '', body = ''] = rows[1] ?? [];
     const digest = createHash('sha256').update(body, 'utf8').digest();
@@ -227,17 +227,17 @@ describe('the script that verifies the ledger', () => {
     expect(statSync(join(folder, 'mac.2')).size).toBe(32);
   });
 
-  test('finds an event that is missing in the middle', () => {
+  test('the verification script detects a gap in the events', () => {
     expect(run(rows.filter((_, index) => index !== 1))).toMatch(/GAP at 2/);
   });
 
-  test('finds a whole stream that was copied from another operation', () => {
+  test('the verification script detects a stream copied from another operation', () => {
     expect(run(chain('op#us-west-2#promote-shop-20261101-0000-0000', 2))).toMatch(
       /OF ANOTHER STREAM 1\nOF ANOTHER STREAM 2/,
     );
   });
 
-  test('finds an event that was put in the place of another', () => {
+  test('the verification script detects a replaced event', () => {
     const [first = [], second = [], third = []] = rows;
     const forged = [second[0] ?? '', Buffer.alloc(32, 9).toString('base64url'), second[2] ?? ''];
     expect(run([first, forged, third])).toMatch(/NOT CHAINED 3/);
@@ -262,13 +262,13 @@ function chain(stream: Stream, length: number): readonly (readonly [string, stri
 describe('the next action in a message', () => {
   const said = globSync('{core,lambdas}/**/*.ts', { cwd: ROOT }).map((path) => withoutComments(read(path)));
 
-  test('names the file of each manual section that it cites, so that links.test.ts can check it', () => {
+  test('a message that cites a section of the docs also names its file', () => {
     const named = said.flatMap((text) => [...text.matchAll(/.{0,50}section \\?"[^"$]+"/gi)].map(([found]) => found));
     expect(named.length).toBeGreaterThan(10);
     expect(named.filter((words) => !/docs\/[\w/-]+\.md, section/.test(words))).toEqual([]);
   });
 
-  test('never promises a way to vote that does not exist', () => {
+  test('no message suggests a voting method that does not exist', () => {
     expect(said.filter((text) => /command line \(|does not need Slack/.test(text))).toEqual([]);
   });
 });

@@ -66,7 +66,7 @@ test('every file is in a folder that the architecture names', () => {
 describe('core', () => {
   const core = all.filter((source) => within(source.path, 'core'));
 
-  test('imports no module of node, no SDK and no package with code but its validator and parser', () => {
+  test('core imports no external module except its validator and parser', () => {
     const broken = core.flatMap((source) =>
       imports(source)
         .filter((name) => !isLocal(name) && !CORE_PACKAGES.includes(name))
@@ -75,7 +75,7 @@ describe('core', () => {
     expect(broken).toEqual([]);
   });
 
-  test('has no clock, no randomness, no environment, no timer and no output of its own', () => {
+  test('core uses no global clock, randomness, environment, timer or I/O', () => {
     const impure =
       /\b(Date\.now|new Date\(\)|Math\.random|process\.|setTimeout|setInterval|setImmediate|performance\.|crypto\.|console\.|fetch\()/;
     const broken = core.flatMap((source) =>
@@ -91,7 +91,7 @@ describe('core', () => {
 describe('the import check', () => {
   const source = (path: string, text: string): Source => ({ path, text });
 
-  test('recognises every form of import', () => {
+  test('the import check recognises every form of import', () => {
     const text = [
       "import a from './a.ts';",
       "import type { B } from './b.ts';",
@@ -105,7 +105,7 @@ describe('the import check', () => {
     expect(imports(source('core/x.ts', text))).toHaveLength(7);
   });
 
-  test('refuses what the architecture forbids', () => {
+  test('the import check reports imports that the architecture forbids', () => {
     expect(forbidden(source('core/x.ts', "import { y } from '../lambdas/y.ts';"))).toEqual(['lambdas/y.ts']);
     expect(forbidden(source('cli/x.ts', "import { y } from '../lambdas/steps/y.ts';"))).toEqual(['lambdas/steps/y.ts']);
     expect(forbidden(source('cli/x.ts', "import { y } from '../lambdas/base/y.ts';"))).toEqual([]);

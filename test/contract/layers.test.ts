@@ -25,11 +25,11 @@ const ORDER = [
 const files = sources().filter(({ path }) => /^(core|lambdas)\//.test(path));
 const moduleOf = (path: string): string => path.split('/')[1] ?? '';
 
-test('core and lambdas have these modules and no loose files', () => {
+test('every file in core and lambdas belongs to a listed module', () => {
   expect([...new Set(files.map(({ path }) => moduleOf(path)))].filter((name) => !ORDER.includes(name))).toEqual([]);
 });
 
-test('a module imports only from modules above it', () => {
+test('no module imports from a module later in the layer order', () => {
   const wrong = files.flatMap((source) =>
     localImports(source)
       .filter((path) => ORDER.indexOf(moduleOf(path)) > ORDER.indexOf(moduleOf(source.path)))
@@ -50,7 +50,7 @@ const toKindFolder = (path: string): string | undefined =>
   /^(?:core|lambdas)\/((?:compute|data|traffic)\/[^/]+)\//.exec(path)?.[1];
 const KINDS = [...new Set(files.flatMap(({ path }) => toKindFolder(path) ?? []))];
 
-test('no kind imports another', () => {
+test('no kind of compute, data store or traffic routing imports another kind', () => {
   expect(KINDS).toEqual(expect.arrayContaining(['compute/ec2', 'data/rds-replica', 'traffic/arc']));
   const wrong = sources().flatMap((source) => {
     const own = findKind(source.path);
@@ -141,11 +141,11 @@ test.each([
   ["plan.kind === 'drill' || kinds.has('ec2')", 2],
   ["resource.kind === 'record' || status === 'stop'", 0],
   ['TRAFFIC_CHECKS[traffic.strategy]', 0],
-])('the layer check reads %s as %i comparisons of a kind', (code, count) => {
+])('in %s, the layer check counts %i comparisons with a resource kind', (code, count) => {
   expect(countComparisons(code)).toBe(count);
 });
 
-test('shared code calls a kind’s interface instead of branching on its name', () => {
+test('shared code does not branch on resource kinds outside the allowlist', () => {
   const counts = sources()
     .filter(({ path }) => /^(core|lambdas|infra|cli|client|statemachines)\//.test(path) && !findKind(path))
     .map(({ path, text }) => [path, countComparisons(text)] as const)

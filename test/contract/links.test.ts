@@ -44,7 +44,7 @@ const files = globSync(
 );
 
 describe('a link to docs/ in code, messages and errors', () => {
-  test('points to an existing page and section', () => {
+  test('every docs link in the code points to an existing page and section', () => {
     const found = files.flatMap((file) =>
       linksIn(readFileSync(join(ROOT, file), 'utf8')).map((link) => ({ file, wrong: fault(link) })),
     );
@@ -66,7 +66,7 @@ describe('a link to docs/ in code, messages and errors', () => {
       'docs/reference/security.md has no section "Gone"',
     ],
     ['nothing in a link that is right', 'docs/reference/ledger.md#the-ledger', undefined],
-  ])('the check finds %s', (_, text, wrong) => {
+  ])('the link check detects %s', (_, text, wrong) => {
     expect(linksIn(text).map(fault)).toEqual([wrong]);
   });
 });
@@ -77,7 +77,7 @@ const filesIn = (text: string): readonly string[] =>
     [...line.matchAll(/(?<![\w./<>*$-])(?:[\w-]+\/)*[\w-]+\.ts\b/g)].map(([name]) => name),
   );
 
-test('a file that a comment names stands beside it, or is named from the root', () => {
+test('every file path in a comment exists, relative to its folder or the repository root', () => {
   const code = files.filter((file) => file.endsWith('.ts') && !isTest(file));
   const named = code.flatMap((file) => filesIn(readFileSync(join(ROOT, file), 'utf8')).map((name) => ({ file, name })));
   expect(named.length).toBeGreaterThan(100);

@@ -11,7 +11,7 @@ import { type AslMachine, allStates, successors } from '../statemachines/asl.ts'
 const ROOT = new URL('../../', import.meta.url);
 const names = OPERATION_KINDS;
 
-test('every committed machine has a source', () => {
+test('every committed state machine definition has a source', () => {
   const committed = readdirSync(new URL('statemachines/', ROOT)).filter((file) => file.endsWith('.asl.json'));
   expect(committed.sort()).toEqual(names.map((name) => `${name}.asl.json`).sort());
 });
@@ -22,21 +22,21 @@ describe.each(names)('%s', (name) => {
   const states = allStates(machine);
   const tasks = states.filter(([, state]) => state.Type === 'Task');
 
-  test('the committed machines are compiled from the source (npm run machines)', () => {
+  test('the committed state machine matches its compiled source (npm run machines)', () => {
     expect(text).toBe(compileMachine(name));
   });
 
-  test('is valid in the Amazon States Language', () => {
+  test('the state machine is valid Amazon States Language', () => {
     const result = validate(JSON.parse(text));
     expect(result.isValid, result.errorsText('\n')).toBe(true);
   });
 
-  test('is accepted by the simulator, which does not validate it in a rehearsal', () => {
+  test('the simulator’s parser accepts the state machine', () => {
     const definition = text.replaceAll(`\${Prefix}`, 'muster');
     expect(parseDefinition(definition, 'us-west-2')).toEqual(JSON.parse(definition));
   });
 
-  test('every state says what it does', () => {
+  test('every state has a Comment', () => {
     for (const [state, { Comment }] of states) expect(Comment?.length, state).toBeGreaterThan(10);
   });
 
@@ -57,7 +57,7 @@ describe.each(names)('%s', (name) => {
     }
   });
 
-  test('the machine ends after a day at the latest, one that copies a database after three, and no wait is longer than an hour', () => {
+  test('the state machine times out within a day, or three days if it copies a database', () => {
     expect(machine.TimeoutSeconds).toBeLessThanOrEqual(name === 'failback' || name === 'reprotect' ? 259_200 : 86_400);
     for (const [, state] of states) expect(state.Seconds ?? 0).toBeLessThanOrEqual(3_600);
   });
@@ -76,12 +76,12 @@ describe.each(names)('%s', (name) => {
     }
   });
 
-  test('uses neither Assign nor JSONata, so that any interpreter runs it', () => {
+  test('the state machine uses neither Assign nor JSONata', () => {
     expect(text).not.toMatch(/"Assign"|"QueryLanguage"|\{%/);
   });
 });
 
-test.each(names)('the Tasks of %s are its steps', (name) => {
+test.each(names)('the %s state machine has one Task per step', (name) => {
   const machine = JSON.parse(readFileSync(machineFile(name), 'utf8')) as AslMachine;
   const tasks = allStates(machine).filter(([task, state]) => state.Type === 'Task' && !task.endsWith('-crashed'));
   const work = tasks.map(([task]) => task).filter((task) => !task.startsWith('warm-'));

@@ -21,7 +21,7 @@ describe('released anchors', () => {
   /** Every heading of the manual of 0.3.0, and of each earlier page that a release named in a message, an error or an alarm. */
   const released: Record<string, string> = JSON.parse(read('test/contract/released-anchors.json'));
 
-  test.each(Object.entries(released))('%s has a heading or a forwarding anchor for each', (page, anchors) => {
+  test.each(Object.entries(released))('%s still has every anchor from earlier releases', (page, anchors) => {
     const text = read(page);
     const forwarded = [...text.matchAll(/<a id="([^"]+)"><\/a>/g)].map(([, id]) => id);
     const present = new Set([...anchorsOf(text), ...forwarded]);
@@ -30,11 +30,14 @@ describe('released anchors', () => {
 });
 
 describe('generated pages', () => {
-  test.each(Object.entries(GENERATED_PAGES))('%s is what the code says (npm run docs)', async (page, render) => {
-    expect(read(page)).toBe(await render(read(page)));
-  });
+  test.each(Object.entries(GENERATED_PAGES))(
+    'the generated page %s is up to date (npm run docs)',
+    async (page, render) => {
+      expect(read(page)).toBe(await render(read(page)));
+    },
+  );
 
-  test('a generated section replaces its old text, and keeps what people wrote around it', () => {
+  test('replaceSection replaces one section and keeps the surrounding text', () => {
     const page = replaceSection('# A\n\n## B\nold\n### Old\n\n## C\nkept\n', 'B', renderTable(['x'], [['a|b']]));
     expect(page).toMatch(/^# A\n\n## B\n<!--.*-->\n\n\| x \|\n\|---\|\n\| a\\\|b \|\n\n## C\nkept\n$/);
     expect(() => replaceSection('# A\n', 'B', '')).toThrow('no section "B"');
@@ -62,11 +65,14 @@ describe('YAML examples', () => {
     blocksOf(read(page), 'yaml').map((yaml) => [page, yaml] as const),
   );
 
-  test.each(examples)('an example in %s loads', (_, yaml) => {
+  test.each(examples)('a YAML example in %s is valid configuration', (_, yaml) => {
     expect(findProblems(yaml)).toEqual([]);
   });
 
-  test.each(['version: 1', 'armd: {}', 'drills: { every_days: soon }'])('the check refuses %s', (yaml) => {
-    expect(findProblems(yaml)).not.toEqual([]);
-  });
+  test.each(['version: 1', 'armd: {}', 'drills: { every_days: soon }'])(
+    'the check of YAML examples rejects %s',
+    (yaml) => {
+      expect(findProblems(yaml)).not.toEqual([]);
+    },
+  );
 });

@@ -84,14 +84,14 @@ describe('the exported scripts', () => {
     expect(stdout).toBe('');
   });
 
-  test.each(scripts)('$path: every aws command is one that AWS has, and names its region', ({ text }) => {
+  test.each(scripts)('$path: every `aws` command is valid and passes --region', ({ text }) => {
     const commands = commandsOfScript(text);
     expect(commands.length).toBeGreaterThan(15);
     expect(commands.flatMap((command) => complaint(command) ?? [])).toEqual([]);
     expect(commands.filter(({ options }) => !options.includes('region')).map(({ line }) => line)).toEqual([]);
   });
 
-  test('delete nothing but the rule of the fence and the flag', () => {
+  test('the runbook scripts delete only listener rules and S3 objects', () => {
     const deleting = scripts.flatMap(({ text }) =>
       commandsOfScript(text).filter(({ operation }) => /^(delete|terminate)/.test(operation)),
     );
@@ -100,13 +100,13 @@ describe('the exported scripts', () => {
 });
 
 describe('the exported page', () => {
-  test.each(pages)('$path: every aws command is one that AWS has', ({ text }) => {
+  test.each(pages)('$path: every `aws` command is valid', ({ text }) => {
     const commands = commandsOf(text);
     expect(commands.length).toBeGreaterThan(8);
     expect(commands.flatMap((command) => complaint(command) ?? [])).toEqual([]);
   });
 
-  test('has the steps of the plan that have something to do, and no others', () => {
+  test('an exported runbook lists only the steps that apply to its application', () => {
     const steps = (name: string): string[] =>
       [...(pages.find(({ path }) => path.startsWith(name))?.text ?? '').matchAll(/^\*\*\d+\. (.+)\*\*$/gm)].map(
         (match) => match[1] ?? '',
@@ -123,7 +123,7 @@ describe('the exported page', () => {
 });
 
 describe('values of muster.yaml', () => {
-  test('reach bash unchanged, whatever characters they contain', () => {
+  test('shellQuote passes any string through bash unchanged', () => {
     const any = fc.array(
       fc.oneof(
         fc.string({ unit: 'binary' }),
@@ -143,7 +143,7 @@ describe('values of muster.yaml', () => {
     );
   });
 
-  test('appear in a script only in variable assignments', () => {
+  test('configuration values appear in runbook scripts only as quoted variable assignments', () => {
     const evil = "x'; echo BROKEN OUT; '$(echo BROKEN OUT)\n```\necho BROKEN OUT";
     if (full.database.kind !== 'aurora-global') throw new Error('it has a database');
     const app: ApplicationConfig = {

@@ -30,11 +30,11 @@ function every(node: Schema): Schema[] {
 }
 
 describe('muster.schema.json', () => {
-  test('is what core/base/config/schema.ts generates (npm run schema)', () => {
+  test('muster.schema.json is up to date (npm run schema)', () => {
     expect(committed).toBe(configSchema());
   });
 
-  test('asks for what muster.yaml must have, and for nothing that has a default', () => {
+  test('the JSON schema requires mandatory keys and leaves keys with defaults optional', () => {
     expect([...(schema.required ?? [])].sort()).toEqual(
       expect.arrayContaining(['applications', 'people', 'slack', 'version']),
     );
@@ -44,12 +44,12 @@ describe('muster.schema.json', () => {
     expect(application.required).not.toContain('prewarm');
   });
 
-  test('lets an editor mark every key that Muster does not know', () => {
+  test('the JSON schema forbids unknown keys in every object', () => {
     const open = every(schema).filter((node) => node.properties !== undefined && node.additionalProperties !== false);
     expect(open).toEqual([]);
   });
 
-  test('lets an editor explain every key', () => {
+  test('every key in the JSON schema has a description', () => {
     const keys = every(schema).flatMap((node) => Object.entries(node.properties ?? {}));
     expect(keys.length).toBeGreaterThan(150);
     expect(keys.filter(([, { description }]) => description === undefined)).toEqual([]);
@@ -59,13 +59,13 @@ describe('muster.schema.json', () => {
     expect(() => described({ properties: { version: {}, colour: {} } })).toThrow('has no text for colour');
   });
 
-  test('has patterns that need no flags', () => {
+  test('every pattern in the JSON schema is a valid Unicode regular expression', () => {
     const patterns = every(schema).flatMap((node) => node.pattern ?? []);
     expect(patterns.length).toBeGreaterThan(10);
     for (const pattern of patterns) expect(() => new RegExp(pattern, 'u'), pattern).not.toThrow();
   });
 
-  test('is named by muster.yaml, so that editors find it', () => {
+  test('muster.yaml points editors to the JSON schema', () => {
     const yaml = readFileSync(new URL('../../muster.yaml', import.meta.url), 'utf8');
     expect(yaml).toMatch(/^# yaml-language-server: \$schema=\.\/muster\.schema\.json\n/);
   });

@@ -36,7 +36,7 @@ test('npm test and npm run test:rest together run every test once', () => {
   ]);
 });
 
-test('only tests in test/sim have the tag theme, because a tagged test elsewhere would never run', () => {
+test('the tag `theme` is used only in test/sim', () => {
   const tagged = sources().filter(({ path, text }) => path.startsWith('test/') && /\btags:.*'theme'/.test(text));
   expect(tagged.length).toBeGreaterThan(10);
   expect(tagged.map(({ path }) => path).filter((path) => !path.startsWith('test/sim/'))).toEqual([]);

@@ -26,18 +26,18 @@ test('no file is a barrel that only re-exports other files', () => {
   expect(barrels.map(({ path }) => path)).toEqual([]);
 });
 
-test('nothing depends on where the repository lies or on whose machine', () => {
+test('no source file contains a machine-specific absolute path', () => {
   // Joined at run time, so that this file does not contain the paths that it searches for. The home of a Lambda sandbox
   // is AWS's.
   const homes = ['home', 'Users', 'work'].map((name) => `/${name}/`).join('|');
   expect(lines(new RegExp(`['"\`](file://)?(${homes})(?!sbx_user)`), all, false)).toEqual([]);
 });
 
-describe('time and randomness are injected, never read from globals', () => {
+describe('injected time and randomness', () => {
   const taken = /\b(Date\.now\(|new Date\(\)|Math\.random\(|setTimeout\(|setInterval\(|randomUUID\()/;
 
   test.each(['core/', 'lambdas/steps/', 'simulator/aws/', 'simulator/slack/', 'simulator/stepfunctions/'])(
-    'in %s',
+    'code in %s never reads time or randomness from globals',
     (folder) => {
       expect(
         lines(
@@ -53,12 +53,12 @@ describe('dependencies', () => {
   const manifest = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8')) as Record<string, Record<string, string>>;
   const versions = { ...manifest['dependencies'], ...manifest['devDependencies'] };
 
-  test('have exact versions', () => {
+  test('every dependency has an exact version', () => {
     for (const [name, version] of Object.entries(versions))
       expect(version, name).toMatch(/^(npm:[\w@/.-]+@)?\d+\.\d+\.\d+$/);
   });
 
-  test('have each its reason in docs/internals/dependencies.md, and the page names no other', () => {
+  test('docs/internals/dependencies.md lists exactly the dependencies in package.json', () => {
     const page = readFileSync(`${ROOT}docs/internals/dependencies.md`, 'utf8');
     const named = [...page.matchAll(/^\| `([^`]+)` \|/gm)].map((match) => match[1]);
     expect(named.sort()).toEqual(Object.keys(versions).sort());

@@ -22,7 +22,7 @@ test('the SDK declares a response type for each read call', () => {
 });
 
 // A field counts as read if any source names it. So this cannot tell which answer's `Status` is read.
-test('each field for status, health or errors is read, or unread-fields.md says why not', () => {
+test('every status, health or error field of AWS responses is read or listed in unread-fields.md', () => {
   const unread = READS.flatMap(({ service, answerFields }) =>
     answerFields
       .filter(({ name }) => SIGN_OF_TROUBLE.test(name) && !isInSource(name))
@@ -31,7 +31,7 @@ test('each field for status, health or errors is read, or unread-fields.md says 
   expect([...new Set(unread)].toSorted()).toEqual(listExplainedFields().toSorted());
 });
 
-test('the sources use a parameter that AWS marks as unsupported only in calls that support it', () => {
+test('the code uses no parameter that AWS marks as unsupported, apart from known exceptions', () => {
   const named = CALLS.filter((call) => !READS.includes(call)).flatMap((call) =>
     call.parameters
       .filter(

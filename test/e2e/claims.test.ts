@@ -10,7 +10,7 @@ const ordersOf = (story: string) =>
     region: { h: 'home', s: 'standby' }[mark],
   }));
 
-test('the downtime lies between the longest run of failed orders and all gaps together', () => {
+test('measureDowntime returns a lower and an upper bound from the failed orders', () => {
   expect(measureDowntime(ordersOf('h-hh-----ss').toReversed())).toEqual({ shortest_s: 3.9, longest_s: 8.2 });
   expect(measureDowntime(ordersOf('hhh'))).toEqual({ shortest_s: 0, longest_s: 0 });
 });
@@ -43,7 +43,7 @@ test.each([
   expect(checkLoss(text, ordersOf(missing))).toHaveLength(holds ? 0 : 1);
 });
 
-test('an order that home confirms after the standby has confirmed one shows two writers', () => {
+test('checkOneWriter reports an order that home confirms after the standby has taken over', () => {
   expect(checkOneWriter(ordersOf('hh--ss'), 'standby')).toEqual([]);
   expect(checkOneWriter(ordersOf('hh--shs'), 'standby')).toHaveLength(1);
 });

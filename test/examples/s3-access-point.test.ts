@@ -74,7 +74,7 @@ test('a driver outside the five control regions stops at the first one that resp
 
 test.each([
   ['at once', [], 'refused'],
-  ['after a silence, whose call may have had its effect', [STANDBY], 'failing'],
+  ['after an earlier call timed out', [STANDBY], 'failing'],
 ])('the driver tries no further region if AWS refuses %s', async (_, silentRegions: string[], kind) => {
   const calls = fakeAws({
     SubmitMultiRegionAccessPointRoutes: (_input: object, { region }: Call) =>
@@ -85,10 +85,10 @@ test.each([
 });
 
 test.each([
-  ['a set that comes too late', { ...SET, notAfter: '2020-01-01T00:00:00Z' }, {}, 'silent'],
-  ['a set at the function that observes', SET, { MAY_SET: '' }, 'refused'],
-  ['an access point by its name', OBSERVE, { ACCESS_POINT_ARN: 'uploads' }, 'refused'],
-  ['a newer event', { ...OBSERVE, version: 2 }, {}, 'refused'],
+  ['an expired `set` request', { ...SET, notAfter: '2020-01-01T00:00:00Z' }, {}, 'silent'],
+  ['a `set` request to the read-only function', SET, { MAY_SET: '' }, 'refused'],
+  ['an access point name instead of an ARN', OBSERVE, { ACCESS_POINT_ARN: 'uploads' }, 'refused'],
+  ['a newer event version', { ...OBSERVE, version: 2 }, {}, 'refused'],
 ])('the driver returns an error and makes no AWS call for %s', async (_, event, environment, kind) => {
   for (const [name, value] of Object.entries<string>(environment)) vi.stubEnv(name, value);
   const calls = fakeAws({});

@@ -38,13 +38,13 @@ test.each<[string, typeof greet]>([
   ['resets the connection', (socket) => socket.resetAndDestroy()],
   ['offers no TLS', (socket) => socket.end('N')],
   ['breaks off the handshake', (socket) => socket.write('S', () => socket.once('data', () => socket.end('no TLS')))],
-])('a write gives 503 if the database %s, and the process lives on', async (_, how) => {
+])('the shop returns 503 for a write and keeps running when the database %s', async (_, how) => {
   greet = how;
   expect(await ask('POST', '/muster/check-write')).toMatchObject({ status: 503, region: 'us-west-2' });
   expect(await ask('GET', '/')).toMatchObject({ status: 200, region: 'us-west-2' });
 });
 
-test('without a database, health and writes give 503 with the cause, and the process lives on', async () => {
+test('the shop returns 503 with the cause and keeps running when the database is down', async () => {
   database.close();
   const refused = { status: 503, region: 'us-west-2', text: expect.stringContaining('ECONNREFUSED') };
   expect(await ask('GET', '/healthz')).toEqual(refused);
@@ -58,7 +58,7 @@ test.each([
   ['POST', '/orders', 400],
   ['GET', '/muster/check-write', 404],
   ['GET', '//', 404],
-])('%s %s gives %i', async (method, path, status) => {
+])('the shop answers %s %s with status %i', async (method, path, status) => {
   expect(await ask(method, path)).toMatchObject({ status, region: 'us-west-2' });
 });
 

@@ -95,9 +95,11 @@ describe('run up', () => {
     [{ get_secret_value: '!AccessDeniedException' }, 'cannot be read in us-east-2'],
     [{ describe_availability_zones: '!AuthFailure' }, 'failed in us-east-2 (AuthFailure)'],
     [{ SHOP_STATE_DIR: join(log, 'state') }, 'cannot be written'],
-  ])('stops before the first resource with %j', (more, text, status) => expectRefusal(run('up', more), text, status));
+  ])('`run up` fails before creating anything with %j', (more, text, status) =>
+    expectRefusal(run('up', more), text, status),
+  );
 
-  test('creates home first and the record last, and passes the endpoint to every aws command', () => {
+  test('`run up` creates the home platform first and the DNS record last', () => {
     const more = { SHOP_DOMAIN: 'Shop.Example.com.', SHOP_ZONE_ID: '/hostedzone/Z0EXAMPLE' };
     const { status, terraform, aws } = run('up', { ...more, AWS_ENDPOINT_URL: 'http://127.0.0.1:1' });
     const parts = ['us-east-2/platform', 'us-west-2/platform', 'us-west-2/workloads', 'us-east-2/workloads'];
@@ -108,7 +110,7 @@ describe('run up', () => {
     expect(readFileSync(join(folder, 'out/us-west-2-platform.tfstate'), 'utf8')).toContain('managed');
   });
 
-  test('continues after a failure with the stored password, and only with the same settings', () => {
+  test('`run up` resumes after a failure with the stored password, and rejects changed settings', () => {
     const first = run('up', { FAILS: 'apply us-east-2/platform' });
     expect(first).toMatchObject({ status: 1, stderr: expect.stringContaining('repeat "run up"') });
     expect(first.password).toMatch(/^[0-9a-f]{48}$/);
@@ -118,7 +120,7 @@ describe('run up', () => {
     expect(run('up', { get_secret_value: 'stored' })).toMatchObject({ status: 0, password: 'stored' });
   });
 
-  test('leaves users with the writer, and leaves the pair of the strategy stop alone', () => {
+  test('`run up` after a promote keeps the active region and the existing failover records', () => {
     run('up');
     const promoted = { describe_global_clusters: formatMembers('us-west-2', 'us-east-2') };
     expect(run('up', { ...promoted, list_resource_record_sets: 'A\tPRIMARY\nA\tSECONDARY' }).status).toBe(0);
@@ -126,14 +128,15 @@ describe('run up', () => {
   });
 });
 
-test('run plan before run up plans the platforms', () => {
+test('`run plan` plans only the platform modules before the first `run up`', () => {
   expect(run('plan')).toMatchObject({ status: 0, terraform: ['plan us-east-2/platform', 'plan us-west-2/platform'] });
 });
 
 describe('run down', () => {
-  test('refuses a folder that run up has not used', () => expectRefusal(run('down'), 'has no state of the shop'));
+  test('`run down` rejects a folder without the shop’s state', () =>
+    expectRefusal(run('down'), 'has no state of the shop'));
 
-  test('removes nothing unless it has observed that the standby is no writer', () => {
+  test('`run down` destroys nothing until it confirms that the standby is not a writer', () => {
     run('up');
     const down = (describe_global_clusters: string) =>
       run('down', { describe_global_clusters, describe_db_clusters: 'shop-us-west-2-1' });
@@ -144,7 +147,7 @@ describe('run down', () => {
     expectRefusal(down('!Could not connect'), 'Could not connect');
   });
 
-  test('removes the standby first, and continues after a failure', () => {
+  test('`run down` destroys the standby first and resumes after a failure', () => {
     run('up');
     const describe_global_clusters = formatMembers('us-east-2', 'us-west-2');
     expect(run('down', { describe_global_clusters, FAILS: 'destroy us-west-2/platform' })).toMatchObject({
@@ -168,7 +171,7 @@ describe.each([
   const change = `${verb}_security_group_ingress`;
   const listChanges = ({ aws }: ReturnType<typeof run>) => aws.filter((call) => call.includes('-ingress'));
 
-  test('changes only the group in the shop’s state, and can be repeated', () => {
+  test('the command changes only the shop’s security group and is idempotent', () => {
     run('up');
     const result = run(command, groups);
     expect([result.status, result.terraform]).toEqual([0, []]);
@@ -178,7 +181,7 @@ describe.each([
     expect(run(command, { ...groups, [change]: `!An error occurred (${alreadySo})` }).status).toBe(0);
   });
 
-  test('changes nothing without the shop’s group, and claims no success that it has not seen', () => {
+  test('the command fails when the shop’s security group is missing or the change is unconfirmed', () => {
     expectRefusal(run(command, groups), 'has no state of the shop');
     run('up');
     const foreign = run(command, { ...groups, describe_security_groups: 'sg-other' });

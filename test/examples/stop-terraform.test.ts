@@ -4,7 +4,7 @@ import { ROOT } from '../contract/sources.ts';
 
 const source = readFileSync(`${ROOT}examples/stop.tf`, 'utf8');
 
-test('examples/stop.tf makes each PRIMARY after its check has data, and each SECONDARY after its PRIMARY', () => {
+test('examples/stop.tf waits for health check data, then creates PRIMARY before SECONDARY', () => {
   const records = source.matchAll(/^resource "aws_route53_record" "(\w+)" \{\n(?: {2}depends_on = \[(.*?)\])?/gm);
   expect(Object.fromEntries([...records].map(([, name, dependency]) => [name, dependency]))).toEqual({
     primary: 'terraform_data.check_has_data',

@@ -69,14 +69,14 @@ const OWN = /^(Logs|Ledger|Invoke|Secrets|Start|Executions|Wake|Page|Stream|Drop
 const rightsOf = (template: Template, name: string) =>
   template.grantsOf(`muster-${name}`).filter((one) => !OWN.test(one.Sid ?? ''));
 
-describe('the stack of another account', () => {
-  test('holds roles and nothing else', () => {
+describe('the cross-account access stack', () => {
+  test('the cross-account stack contains only IAM roles', () => {
     const types = Object.values(there().access.resources).map(({ Type }) => Type);
     expect(types.length).toBeGreaterThan(8);
     expect(new Set(types)).toEqual(new Set(['AWS::IAM::Role']));
   });
 
-  test('has a role for each function that works on its applications, and for no other', () => {
+  test('the cross-account stack has roles only for functions that access applications', () => {
     const working = MAIN_FUNCTIONS.map(({ name }) => name).filter((name) =>
       rightsOf(own.muster, name).some((one) => JSON.stringify(one).match(/shop|route53:|"\*"/)),
     );
@@ -84,7 +84,7 @@ describe('the stack of another account', () => {
     expect([...there().access.roleNames].sort()).toEqual(WORKING.map(roleOf).sort());
   });
 
-  test('every grant there is one that the function’s own role would have if the application lived here', () => {
+  test('a cross-account role grants no more than the function would have in a single account', () => {
     const text = (value: unknown): string =>
       JSON.stringify(value).replaceAll(ELSEWHERE.id, ACCOUNT).replace('Z0SHOPELSEWHERE', 'Z0SHOPEXAMPLE');
     for (const name of MAIN_FUNCTIONS.map((spec) => spec.name)) {
@@ -102,7 +102,7 @@ describe('the stack of another account', () => {
     }
   });
 
-  test('each role trusts one function, with the external id, and no other caller', () => {
+  test('each cross-account role trusts only its own function, with the external id', () => {
     const external = { 'sts:ExternalId': ELSEWHERE.externalId };
     for (const name of there().access.roleNames) {
       const { trust = [] } = there().access.role(name) ?? {};
@@ -116,7 +116,7 @@ describe('the stack of another account', () => {
     }
   });
 
-  test('has no cdk-nag findings, like every other stack', () => {
+  test('the cross-account stack has no cdk-nag findings', () => {
     const outdir = mkdtempSync(join(tmpdir(), 'muster-synth-'));
     try {
       const { app, otherAccounts } = createMusterApp(config, {
@@ -134,13 +134,13 @@ describe('the stack of another account', () => {
     }
   });
 
-  test('is not there when no application needs it', () => {
+  test('no cross-account stack is created when all applications are in Muster’s account', () => {
     expect(own.others.size).toBe(0);
   });
 });
 
-describe('in Muster’s own account', () => {
-  test('a function may assume its role there, and has no right to the application itself', () => {
+describe('Muster’s stack with an application in another account', () => {
+  test('a function can access another account’s application only by assuming its cross-account role', () => {
     for (const name of MAIN_FUNCTIONS.map((spec) => spec.name)) {
       const grants = moved.muster.grantsOf(`muster-${name}`);
       const assumes = grants.filter((one) => list(one.Action).includes('sts:AssumeRole'));
@@ -159,7 +159,7 @@ describe('in Muster’s own account', () => {
     }
   });
 
-  test('Muster subscribes to no database of another account: RDS would refuse that', () => {
+  test('Muster creates no RDS event subscription for another account’s database', () => {
     const sources = (templates: Templates): string[] =>
       [templates.muster, ...templates.homes].flatMap((template) =>
         template.ofType('AWS::RDS::EventSubscription').flatMap(({ Properties }) => Properties.SourceIds),
@@ -168,7 +168,7 @@ describe('in Muster’s own account', () => {
     expect(sources(moved).sort()).toEqual(['blog-use2', 'blog-usw2']);
   });
 
-  test('the flag, its endpoint and the records stand in the application’s account, with a topic there', () => {
+  test('the S3 flag bucket, DNS records and alarm topic are deployed in the application’s account', () => {
     expect(moved.stop).toBeUndefined();
     const stop = there().stop;
     expect(stop?.ofType('AWS::S3::Bucket')[0]?.Properties.BucketName).toBe('muster-flag-usw2');

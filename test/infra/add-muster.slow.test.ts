@@ -42,7 +42,7 @@ function recommendedBy(app: App): Record<string, unknown> {
   );
 }
 
-test('the stacks are those that `muster app` makes, whatever feature flags the team’s app has', () => {
+test('addMuster creates the same templates as `muster app`, regardless of CDK feature flags', () => {
   expect(Object.keys(recommended).length).toBeGreaterThan(50);
   const app = appWith('flags', recommended);
   const stacks = addMuster(app, options);
@@ -50,7 +50,7 @@ test('the stacks are those that `muster app` makes, whatever feature flags the t
   expect(templatesIn(app)).toEqual(alone);
 });
 
-test('tags are on Muster’s stacks alone', () => {
+test('addMuster tags only Muster’s own stacks', () => {
   const app = appWith('tags');
   const own = new Stack(app, 'Own');
   new CfnTopic(own, 'Topic');
@@ -60,12 +60,12 @@ test('tags are on Muster’s stacks alone', () => {
   expect(JSON.stringify(Muster)).toContain('{"Key":"muster-prefix","Value":"muster"}');
 });
 
-test('every problem of muster.yaml is in the error', () => {
+test('addMuster throws an error that lists the configuration’s problems', () => {
   const broken = resolvePackagePath('package.json');
   expect(() => addMuster(appWith('broken'), { config: broken })).toThrow(/applications/);
 });
 
-test('each flag of cdk deploy overrides its key of `deployment`, and reports that', () => {
+test('a CDK context value overrides its `deployment` setting and prints a notice', () => {
   const flags = [
     ['email', 'ops@example.com', 'alarmEmail', '"Endpoint":"ops@example.com"'],
     ['warm', 'yes', 'warmReceiver', '"AWS::Lambda::Alias"'],
@@ -86,7 +86,7 @@ test('each flag of cdk deploy overrides its key of `deployment`, and reports tha
   }
 });
 
-test('a flag with an invalid value fails the synth, and the error says what to write', () => {
+test('an invalid CDK context value fails synth with the expected format', () => {
   expect(() => addMuster(appWith('bad-email', { email: 'ops' }), options)).toThrow(
     "-c email=ops: write an e-mail address, such as 'ops@example.com'",
   );

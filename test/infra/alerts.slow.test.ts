@@ -41,7 +41,7 @@ test('alarms and webhooks add resources only if muster.yaml asks for them', () =
   ]);
 });
 
-test('the webhook may only read its secret and invoke the watch', () => {
+test('the webhook function may only read its secret and invoke the `watch` function', () => {
   const rights = asked.grantsOf('muster-webhook').filter(({ Sid }) => Sid !== 'Logs');
   expect(rights.map(({ Action, Resource }) => [Action, Resource])).toEqual([
     ['lambda:InvokeFunction', 'arn:aws:lambda:us-west-2:111122223333:function:muster-watch'],
@@ -53,7 +53,7 @@ test('the webhook may only read its secret and invoke the watch', () => {
   expect(webhook?.Properties.ReservedConcurrentExecutions).toBe(2);
 });
 
-test('only the alarms named in muster.yaml invoke the watch', () => {
+test('only the alarms named in muster.yaml invoke the `watch` function', () => {
   const patterns = asked.ofType('AWS::Events::Rule').map(({ Properties }) => Properties.EventPattern);
   expect(patterns).toContainEqual({
     source: ['aws.cloudwatch'],
@@ -62,7 +62,7 @@ test('only the alarms named in muster.yaml invoke the watch', () => {
   });
 });
 
-test('of Muster’s own alarms, only the one about a stuck operation wakes the team of the application', () => {
+test('`muster-stuck` is the only one of Muster’s alarms that pages the application’s team', () => {
   const waking = asked
     .ofType('AWS::CloudWatch::Alarm')
     .filter(({ Properties }) => JSON.stringify(Properties.AlarmActions).includes(PAGER));

@@ -29,13 +29,13 @@ beforeAll(async () => {
 });
 
 const everywhere = (type: string): readonly Resource[] => all.flatMap((template) => template.ofType(type));
-describe('the switch of the strategy stop', () => {
+describe('resources of the `stop` traffic strategy', () => {
   const stop = (): Template => {
     if (templates.stop === undefined) throw new Error('no application uses the strategy stop');
     return templates.stop;
   };
 
-  test('is an inverted check of the flag, and a pair of records that no load balancer’s health can move', () => {
+  test('the `stop` strategy creates failover records controlled only by an inverted health check', () => {
     const [check] = stop().ofType('AWS::Route53::HealthCheck');
     expect(check?.Properties.HealthCheckConfig).toMatchObject({
       Type: 'HTTPS',
@@ -54,7 +54,7 @@ describe('the switch of the strategy stop', () => {
     expect(records.map((one) => one.AliasTarget.EvaluateTargetHealth)).toEqual([false, false]);
   });
 
-  test('has the same pair for IPv6 where muster.yaml says so, behind the same check', async () => {
+  test('`ipv6: true` adds AAAA failover records that use the same health check', async () => {
     const [name, app] = Object.entries(config.applications).find(([, one]) => one.traffic.strategy === 'stop') ?? [];
     if (name === undefined || app === undefined) throw new Error('no application uses the strategy stop');
     const traffic = { ...app.traffic, ipv6: true };
@@ -72,7 +72,7 @@ describe('the switch of the strategy stop', () => {
     for (const id of Object.keys(before)) expect(Object.keys(both.stop?.resources ?? {})).toContain(id);
   });
 
-  test('has a pair for each name, all behind the same check', async () => {
+  test('each additional DNS name gets failover records that use the same health check', async () => {
     const [name, app] = Object.entries(config.applications).find(([, one]) => one.traffic.strategy === 'stop') ?? [];
     if (name === undefined || app === undefined) throw new Error('no application uses the strategy stop');
     const traffic = { ...app.traffic, names: ['www.shop.example.com'] };
@@ -88,7 +88,7 @@ describe('the switch of the strategy stop', () => {
     for (const id of Object.keys(stop().resources)) expect(Object.keys(both.stop?.resources ?? {})).toContain(id);
   });
 
-  test('has an endpoint with concurrency of its own that may see its flag and nothing else', () => {
+  test('the S3 flag’s endpoint has reserved concurrency and may read only its own flag', () => {
     const endpoint = stop()
       .ofType('AWS::Lambda::Function')
       .find(({ Properties }) => Properties.FunctionName === 'muster-flag-endpoint-shop');
@@ -111,7 +111,7 @@ describe('the switch of the strategy stop', () => {
     return made;
   };
 
-  test('uses its check only once that has data, and makes SECONDARY after PRIMARY', async () => {
+  test('the PRIMARY record waits for health check data, and SECONDARY waits for PRIMARY', async () => {
     const template = await withTraffic({ homeCheckId: 'own' });
     const needsOf = (pattern: RegExp) =>
       Object.entries(template.resources).find(([id]) => pattern.test(id))?.[1].DependsOn ?? [];
@@ -123,25 +123,25 @@ describe('the switch of the strategy stop', () => {
     }
   });
 
-  test('leaves the records to adopt-record if muster.yaml says so, and keeps a check that they may use', async () => {
+  test('`recordsInStack: false` creates a retained health check and no DNS records', async () => {
     const template = await withTraffic({ recordsInStack: false });
     expect(template.ofType('AWS::Route53::RecordSet')).toEqual([]);
     expect(template.ofType('AWS::Route53::HealthCheck')).toMatchObject([RETAINED]);
   });
 
-  test('keeps the checks that its records name when the application or the stack goes', async () => {
+  test('health checks are retained when the application or the stack is removed', async () => {
     const template = await withTraffic({ homeCheckId: 'own' });
     expect(template.ofType('AWS::Route53::HealthCheck')).toMatchObject([RETAINED, RETAINED]);
   });
 
-  test('keeps the flag when the stack goes', () => {
+  test('the S3 flag’s bucket is versioned and retained when the stack is deleted', () => {
     const [bucket] = stop().ofType('AWS::S3::Bucket');
     expect(bucket?.DeletionPolicy).toBe('RetainExceptOnCreate');
     expect(bucket?.Properties.VersioningConfiguration).toEqual({ Status: 'Enabled' });
   });
 });
 
-test('home’s stack has only the relay of Aurora’s events, the runbook bucket and the heartbeat', () => {
+test('the home stack contains only Aurora event forwarding, the runbook bucket and the heartbeat alarm', () => {
   expect(templates.homes.length).toBeGreaterThan(0);
   for (const home of templates.homes) {
     const types = Object.values(home.resources).map(({ Type }) => Type);
@@ -160,7 +160,7 @@ test('home’s stack has only the relay of Aurora’s events, the runbook bucket
   }
 });
 
-test('a home without Aurora, or with it in another account, has the bucket for the runbook and the heartbeat’s alarm', async () => {
+test('the home stack omits Aurora event forwarding when Muster’s account has no cluster there', async () => {
   const moved = inAnotherAccount(config);
   const { blog } = moved.applications;
   if (blog === undefined) throw new Error('muster.yaml has no application blog');
@@ -200,7 +200,7 @@ test('each home raises an alarm after five minutes without Muster’s heartbeat,
 });
 
 describe('alarms', () => {
-  test('each notifies the topic and names its section of the runbook', async () => {
+  test('every alarm has one action and links to its section of docs/operate.md', async () => {
     const runbook = await readFile(`${ROOT}docs/operate.md`, 'utf8');
     const headings = [...runbook.matchAll(/^#+ (.+)$/gm)].map((match) => toHeadingAnchor(match[1] ?? ''));
     const alarms = everywhere('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties);
@@ -212,14 +212,14 @@ describe('alarms', () => {
     }
   });
 
-  test('there is one of every kind', () => {
+  test('every documented kind of alarm is deployed', () => {
     const names = everywhere('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties.AlarmName as string);
     for (const kind of Object.keys(ALARM_DOC_HEADINGS)) {
       expect(names.filter((name) => name.startsWith(`muster-${kind}`)).length, kind).toBeGreaterThan(0);
     }
   });
 
-  test('a silent reconciler and a changed ledger raise one at once', () => {
+  test('alarms fire on missing reconciler metrics and on a single modified ledger event', () => {
     const named = (name: string) =>
       everywhere('AWS::CloudWatch::Alarm').find(({ Properties }) => Properties.AlarmName === name)?.Properties;
     expect(named('muster-reconciler')).toMatchObject({
@@ -240,7 +240,7 @@ describe('checks at synth', () => {
     }
   };
 
-  test('every acknowledged finding has its reason', () => {
+  test('every acknowledged cdk-nag finding has a reason', () => {
     withoutFile((outdir) => {
       const { app } = createMusterApp(config, { outdir, context: { 'aws:cdk:disable-asset-staging': true } });
       const reasons = app.node
@@ -254,7 +254,7 @@ describe('checks at synth', () => {
     });
   });
 
-  test('a finding without an acknowledgement stops the synthesis', () => {
+  test('cdk-nag reports a finding that is not acknowledged', () => {
     withoutFile((outdir) => {
       const { app, muster: stack } = createMusterApp(config, {
         outdir,
@@ -267,13 +267,13 @@ describe('checks at synth', () => {
     });
   });
 
-  test('a home that is the standby never gets as far as a deployment', () => {
+  test('createDeploymentTarget picks the standby region and throws when there is none', () => {
     expect(() => createDeploymentTarget({ ...config, applications: {} }, 'muster')).toThrow('no standby region');
     expect(createDeploymentTarget(config, 'muster').region).toBe('us-west-2');
   });
 });
 
-test('Aurora’s events at home reach Muster from a region that accounts must enable, under the name that SNS has there', async () => {
+test('an opt-in home region gets a Lambda permission for its regional SNS principal', async () => {
   const { blog } = config.applications;
   if (blog === undefined) throw new Error('muster.yaml has no blog');
   const applications = { ...config.applications, blog: { ...blog, home: 'ap-east-1' } };

@@ -19,7 +19,7 @@ afterAll(() => rmSync(outdir, { recursive: true }));
 const stack = () => new Stack(new App({ outdir }), 'Functions');
 const folders = () => readdirSync(join(outdir, 'functions')).toSorted();
 
-test('a function’s code is one whole file, and two synths of the same configuration share it', () => {
+test('two synths of the same configuration share one single-file function asset', () => {
   writeFunctionAsset(stack(), 'notify', config);
   const [first, ...more] = folders();
   expect(more).toEqual([]);
@@ -33,7 +33,7 @@ test('a function’s code is one whole file, and two synths of the same configur
   expect(folders()).toHaveLength(2);
 });
 
-test('a bundle that is not built is named, with the command that builds it', () => {
+test('the error for a missing bundle names it and suggests `npm run build`', () => {
   expect(() => writeFunctionAsset(stack(), 'unknown', config)).toThrow(
     'the bundle unknown is not built: run `npm run build` first',
   );

@@ -56,14 +56,14 @@ function expectRoleRules(templates: readonly { readonly Resources: Record<string
   expect(JSON.stringify(templates).match(/:role\/muster[\w-]*/g)).toBeNull();
 }
 
-test('every role of a package has the boundary and the path, also where it is trusted or assumed', () => {
+test('every packaged role uses the configured permissions boundary and role path', () => {
   expect(new Set(stacks.map(({ name }) => name))).toEqual(
     new Set(['muster', 'muster-stop', 'muster-home', 'muster-eks', 'muster-access']),
   );
   expectRoleRules(stacks.map(({ template }) => JSON.parse(readFileSync(join(folder, template), 'utf8'))));
 });
 
-test('code in another account names no person and no other application', () => {
+test('code deployed to another account contains no Slack user ids or other applications', () => {
   const archives = stacks.flatMap(({ account, code }) => (account === null ? [] : code));
   const code = archives.map((file) => unzip(readFileSync(join(folder, file)))).join('');
   expect(['shop', 'U0CHEN', 'blog-usw2', ELSEWHERE.externalId].filter((text) => code.includes(text))).toEqual(['shop']);
@@ -73,7 +73,7 @@ test('cfn-lint finds no error with a boundary, a path, API Gateway and a second 
   expect(listLintErrors(context, folder, stacks)).toEqual([]);
 }, 300_000);
 
-test('in a CDK app with a boundary of its own, only Muster’s roles follow muster.yaml', () => {
+test('the permissions boundary in muster.yaml overrides the CDK app’s only for Muster’s roles', () => {
   const config = join(folder, 'muster.yaml');
   writeFileSync(config, JSON.stringify(withRules(withIsolation('shop')(example))));
   const context = {
@@ -90,7 +90,7 @@ test('in a CDK app with a boundary of its own, only Muster’s roles follow must
   ]);
 }, 300_000);
 
-test('under a company’s rules, a promote and a failback in a second account succeed within the deployed policies', async () => {
+test('IAM allows a cross-account promote and failback when a boundary and role path are configured', async () => {
   const wayHome = WAY_HOME_SCENARIOS[0] ?? expect.unreachable();
   const { world, config } = await playScenario(
     { ...wayHome, config: (base) => withRules(inAnotherAccount(base)) },

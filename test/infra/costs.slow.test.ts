@@ -28,7 +28,7 @@ const MUSTER = 'Muster itself';
 const STOP = 'One application with `stop`';
 
 describe('docs/internals/cost-model.md', () => {
-  test('has the rows that the templates make, word for word', () => {
+  test('cost-model.md contains the cost rows computed from the templates', () => {
     expect(bill.muster.length).toBeGreaterThan(5);
     expect(bill.stop.length).toBeGreaterThan(2);
     const missing = [...bill.muster, ...bill.stop].filter((row) => !idle.includes(row));
@@ -38,12 +38,12 @@ describe('docs/internals/cost-model.md', () => {
     ).toEqual([]);
   });
 
-  test('has no duplicate rows after it is regenerated', () => {
+  test('cost-model.md has no duplicate rows', () => {
     const names = idle.map((row) => row.split('|')[1]?.trim());
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
   });
 
-  test('has the sums that costs.md and the README quote', async () => {
+  test('costs.md and the README quote the totals from cost-model.md', async () => {
     const ends = sumOf([MUSTER, STOP].map((what) => rowsUpTo(what).sum)).split(' to ');
     const [low, high] = ends.map((end) => Math.round(Number(end)));
     const summary = await readFile(`${ROOT}docs/reference/costs.md`, 'utf8');
@@ -52,7 +52,7 @@ describe('docs/internals/cost-model.md', () => {
     expect(await readFile(`${ROOT}README.md`, 'utf8')).toContain(`${low} to ${high} USD a month`);
   });
 
-  test.each([MUSTER, STOP])('the sum of %s is that of the rows above it', (what) => {
+  test.each([MUSTER, STOP])('the total "%s" equals the sum of the rows above it', (what) => {
     const { above, sum } = rowsUpTo(what);
     const right = `| **${what}** | | | **${sumOf(above)}** |`;
     expect(above.length).toBeGreaterThan(2);

@@ -32,23 +32,26 @@ const listAllowed = (action: string, resource: string): readonly string[] =>
     (name) => evaluate(templates.muster.grantsOf(`muster-${name}`), { action, resource, context: {} }).allowed,
   );
 
-test.each(['us-east-1', 'us-west-2'])('in %s a role may use a driver only as it may use ECS', (region) => {
-  const ofEcs = (action: string) => listAllowed(action, `arn:aws:ecs:${region}:${ACCOUNT}:service/shop/web`);
-  const ofLambda = (name: string, action = 'lambda:InvokeFunction') =>
-    listAllowed(action, `arn:aws:lambda:${region}:${ACCOUNT}:function:${name}`);
-  for (const [observe, set] of [
-    ['muster-eks-observe-main', 'muster-eks-set-main'],
-    ['shop-look', 'shop-set'],
-  ] as const) {
-    expect(ofLambda(set)).toEqual(ofEcs('ecs:UpdateService'));
-    expect(ofEcs('ecs:DescribeServices')).toEqual(expect.arrayContaining([...ofLambda(observe)]));
-    expect(ofLambda(observe)).toEqual(expect.arrayContaining(['command', 'watch', 'readiness', 'reconciler']));
-    expect(ofLambda(set, 'lambda:GetFunctionConcurrency')).toEqual(['readiness']);
-  }
-  expect(ofLambda('shop-set-other')).toEqual([]);
-});
+test.each(['us-east-1', 'us-west-2'])(
+  'in %s, a role’s access to capacity driver functions mirrors its access to ECS',
+  (region) => {
+    const ofEcs = (action: string) => listAllowed(action, `arn:aws:ecs:${region}:${ACCOUNT}:service/shop/web`);
+    const ofLambda = (name: string, action = 'lambda:InvokeFunction') =>
+      listAllowed(action, `arn:aws:lambda:${region}:${ACCOUNT}:function:${name}`);
+    for (const [observe, set] of [
+      ['muster-eks-observe-main', 'muster-eks-set-main'],
+      ['shop-look', 'shop-set'],
+    ] as const) {
+      expect(ofLambda(set)).toEqual(ofEcs('ecs:UpdateService'));
+      expect(ofEcs('ecs:DescribeServices')).toEqual(expect.arrayContaining([...ofLambda(observe)]));
+      expect(ofLambda(observe)).toEqual(expect.arrayContaining(['command', 'watch', 'readiness', 'reconciler']));
+      expect(ofLambda(set, 'lambda:GetFunctionConcurrency')).toEqual(['readiness']);
+    }
+    expect(ofLambda('shop-set-other')).toEqual([]);
+  },
+);
 
-test('each region has the driver’s stack, and only a private cluster gets a network and a schedule', () => {
+test('the EKS driver gets a VPC configuration and a schedule only for a private cluster', () => {
   const summaries = templates.eks.map((template) => ({
     roles: template.roleNames,
     actions: template.grantsOf('muster-eks-set-main').flatMap(({ Action }) => Action).length,

@@ -34,8 +34,8 @@ beforeAll(async () => {
   made = synth(config);
 }, 120_000);
 
-describe('the check of a deployment', () => {
-  test('runs before every other resource of the stack, except its own dependencies', () => {
+describe('the DeployCheck custom resource', () => {
+  test('every resource depends on DeployCheck, except DeployCheck’s own dependencies', () => {
     const [id = ''] = made.check ?? [];
     expect(id).toMatch(/^DeployCheck[0-9a-f]{16}$/);
     const free = made.resources.filter(([, { DependsOn = [] }]) => ![DependsOn].flat().includes(id));
@@ -54,21 +54,21 @@ describe('the check of a deployment', () => {
     expect(made.check?.[1].Properties).toEqual({ ServiceToken: expect.anything(), ServiceTimeout: '120' });
   });
 
-  test('changes with the template, and only then', () => {
+  test('DeployCheck’s logical id changes only when the template changes', () => {
     expect(synth(config).check?.[0]).toBe(made.check?.[0]);
     const { bo, ...people } = config.people;
     expect(bo).toBeDefined();
     expect(synth({ ...config, people }).check?.[0]).not.toBe(made.check?.[0]);
   }, 120_000);
 
-  test('changes when any function’s bundle changes', () => {
+  test('every function’s code key is a hash, so that new code reruns DeployCheck', () => {
     const functions = made.resources.filter(([, { Type }]) => Type === 'AWS::Lambda::Function');
     for (const [, { Properties }] of functions) {
       expect(Properties?.['Code']).toMatchObject({ S3Key: expect.stringMatching(/^[0-9a-f]{64}\.zip$/) });
     }
   });
 
-  test('gets the name of a forced operation, and the output warns the engineer who deploys', () => {
+  test('`deployDuringOperation` passes the operation’s id to DeployCheck and prints a warning', () => {
     const forced = synth(config, { deployDuringOperation: 'promote-shop-20261120-2314-7f3a' });
     expect(forced.check?.[1].Properties).toMatchObject({ DeployDuringOperation: 'promote-shop-20261120-2314-7f3a' });
     // The same template otherwise, so it is the same check.
@@ -77,7 +77,7 @@ describe('the check of a deployment', () => {
     expect(made.said.join()).not.toContain('DEPLOYMENT');
   }, 120_000);
 
-  test('can be switched off, and the output reports that', () => {
+  test('`deployDuringOperation=unchecked` removes DeployCheck and prints a warning', () => {
     const unchecked = synth(config, { deployDuringOperation: 'unchecked' });
     expect(unchecked.check).toBeUndefined();
     expect(unchecked.said.join()).toContain('THIS DEPLOYMENT IS NOT CHECKED');

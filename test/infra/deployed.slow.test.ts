@@ -61,12 +61,12 @@ function pageOf(template: Template | undefined): readonly string[] {
   return [...groups].map(([key, names]) => key.replace('\n', `: ${names.join(', ')}\n`)).sort();
 }
 
-test('the guards of the deployment are those that were reviewed', async () => {
+test('the templates’ security settings match the reviewed snapshot', async () => {
   const page = stacks.flatMap(([name, template]) => [`# ${name}`, ...pageOf(template), '']).join('\n');
   await expect(page).toMatchFileSnapshot('deployed.txt');
 });
 
-test('no alarm, dashboard or description names a slash command, which muster.yaml can change', () => {
+test('no template hard-codes the slash command /dr', () => {
   for (const [name, template] of stacks)
     expect(JSON.stringify(template?.resources), name).not.toMatch(/(?<![\w/.-])\/dr(?![\w/-])/);
 });
@@ -88,7 +88,7 @@ test.each<[string, string, (properties: Resource['Properties']) => object]>([
     ({ InvokedViaFunctionUrl: _, ...rest }) => rest,
   ],
   ['another service may assume a role', 'AWS::IAM::Role', (one) => ({ ...one, AssumeRolePolicyDocument: {} })],
-])('the reviewed list of guards changes when %s', (_, type, change) => {
+])('the snapshot of security settings changes when %s', (_, type, change) => {
   const [, muster] = stacks[0] ?? [];
   const found = muster?.ofType(type) ?? [];
   const shown = found.filter((one) => said(one).text !== said({ ...one, Properties: change(one.Properties) }).text);
@@ -121,7 +121,7 @@ test.each([
   ['CT.STEPFUNCTIONS.PR.1', 'StepFunctions::StateMachine', 'LoggingConfiguration'],
   ['CT.STEPFUNCTIONS.PR.2', 'StepFunctions::StateMachine', 'TracingConfiguration'],
   ['CT.RDS.PR.12', 'RDS::EventSubscription', 'maintenance'],
-])('the security page names %s exactly if a %s lacks %s', (control, type, demanded) => {
+])('the security page lists the control %s if and only if a %s lacks %s', (control, type, demanded) => {
   const isNamed = new RegExp(`${control}\\b`).test(readSecurityPage());
   expect(isNamed).toBe(listProperties(type).some((text) => !text.includes(demanded)));
 });

@@ -99,7 +99,7 @@ async function invoke(name: string, event: APIGatewayProxyEventV2): Promise<unkn
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 }
 
-test('with api-gateway no function is public, and each entrance has a throttled API of its own', () => {
+test('`api-gateway` replaces each public function URL with its own throttled API', () => {
   expect(listOfType('Lambda::Url').map(({ AuthType }) => AuthType)).toEqual(['AWS_IAM']);
   expect(
     listOfType('Lambda::Permission').filter(({ Principal, SourceArn }) => Principal === '*' || !SourceArn),
@@ -112,25 +112,28 @@ test('with api-gateway no function is public, and each entrance has a throttled 
   expect(JSON.stringify(resources)).not.toContain('UrlRequestCount');
 });
 
-test('a flag’s route has the id of the released function URL, so that CloudFormation refuses a new entrance', () => {
+test('the S3 flag’s API route reuses the function URL’s logical id, so CloudFormation rejects switching', () => {
   expect(resources['StopshopFlagUrlE149ED5E']?.Type).toBe('AWS::ApiGatewayV2::Route');
 });
 
-test.each([1, 44, 100])('the limit for %i flags is far above their checkers, and below the lowest quota', (count) => {
-  const { requests_perS, burstCount } = computeFlagLimit(Array(count).fill(10));
-  expect(requests_perS).toBeGreaterThan(10 * 1.6 * count);
-  expect(requests_perS).toBeLessThan(2_500);
-  expect(burstCount).toBeLessThan(1_250);
-});
+test.each([1, 44, 100])(
+  'the API throttle for %i S3 flags is far above health check traffic and below AWS’s quota',
+  (count) => {
+    const { requests_perS, burstCount } = computeFlagLimit(Array(count).fill(10));
+    expect(requests_perS).toBeGreaterThan(10 * 1.6 * count);
+    expect(requests_perS).toBeLessThan(2_500);
+    expect(burstCount).toBeLessThan(1_250);
+  },
+);
 
-test('in a region without function URLs, the command line gets a route that demands IAM', () => {
+test('the CLI gets an IAM-authorised API route in a region without function URLs', () => {
   const zurich = pack(JSON.parse(JSON.stringify(config).replaceAll('us-west-2', 'eu-central-2')), 'zurich');
   expect(listOfType('Lambda::Url', zurich)).toEqual([]);
   expect(zurich['ApiRoute']?.Properties.AuthorizationType).toBe('AWS_IAM');
   expect(JSON.stringify(listOfType('IAM::ManagedPolicy', zurich))).toContain('execute-api:Invoke');
 });
 
-test('the packaged flag answers API Gateway at the path of its health check', async () => {
+test('the packaged S3 flag endpoint handles API Gateway events at its health check path', async () => {
   const [{ HealthCheckConfig }] = listOfType('Route53::HealthCheck');
   const routeKey = 'GET /shop/{key+}';
   expect(listOfType('ApiGatewayV2::Route').map(({ RouteKey }) => RouteKey)).toContain(routeKey);
@@ -142,7 +145,7 @@ test('the packaged flag answers API Gateway at the path of its health check', as
   expect(await ask('/shop/other')).toMatchObject({ statusCode: 404, body: 'not asked for the flag' });
 });
 
-test('the packaged receiver answers API Gateway, and demands Slack’s signature', async () => {
+test('the packaged Slack receiver handles API Gateway events and verifies their signatures', async () => {
   const body = JSON.stringify({ type: 'url_verification', challenge: 'a-challenge' });
   const timestamp = String(Math.floor(Date.now() / 1_000));
   const post = (secret: string) =>
@@ -164,7 +167,7 @@ test.each([
   ['echo home is active', 'the flag’s endpoint answers'],
   ['echo Not Found', 'WARNING: https://flags.test/shop/key answers without'],
   ['false', 'not checked'],
-])('the script of a promote judges the flag’s endpoint by its body: %s', async (curl, says) => {
+])('the promote script checks the response body of the S3 flag’s endpoint: %s', async (curl, says) => {
   const script = renderRunbook(config, 'shop').find(({ name }) => name === PROMOTE_SCRIPT_NAME)?.text ?? '';
   const standIns = `has_command() { :; }; clear_denial() { :; }; log() { echo "$1"; }; with_short_timeout() { printf 'flags.test\t/shop/key'; }; curl() { ${curl}; }`;
   const { stdout } = await run('bash', [

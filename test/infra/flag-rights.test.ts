@@ -4,7 +4,7 @@ import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { getCrossAccountGrants } from '../../infra/grants.ts';
 import { ELSEWHERE } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 
-test('commands may see a flag only where it alone shows whether people have moved the application', async () => {
+test('the command function may read the S3 flag only when nothing else shows the active region', async () => {
   const config = await loadConfigOrExample();
   const { shop } = config.applications;
   if (shop?.traffic.strategy !== 'stop') throw new Error('shop has a flag');

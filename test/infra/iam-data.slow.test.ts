@@ -105,7 +105,7 @@ const allFaults = async (statements: readonly Statement[]): Promise<readonly str
   return [...new Set(found.flat())].sort();
 };
 
-test('AWS knows every action, resource and condition that is granted', async () => {
+test('every granted action, resource type and condition key exists in IAM', async () => {
   expect(granted.length).toBeGreaterThan(200);
   expect(await allFaults(granted)).toEqual([]);
 });

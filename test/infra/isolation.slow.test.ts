@@ -24,7 +24,7 @@ test('the stack has no FIS resources unless isolation is configured', () => {
   expect(JSON.stringify(plain.resources)).not.toMatch(/\bfis\b|::FIS::/);
 });
 
-test('the template cuts the subnets off from home, and each alarm stops it', () => {
+test('the FIS template disconnects the subnets from home and uses the alarms as stop conditions', () => {
   const [template, ...others] = isolated.ofType('AWS::FIS::ExperimentTemplate');
   const { Actions, Targets, StopConditions } = template?.Properties ?? {};
   expect(others).toEqual([]);
@@ -42,7 +42,7 @@ test('the template cuts the subnets off from home, and each alarm stops it', () 
   ]);
 });
 
-test('only the step may call FIS, and it knows its template', () => {
+test('only the `isolate` step may call FIS, and it receives the template id', () => {
   const listFisActions = (statements: readonly Statement[]) =>
     statements.flatMap(({ Action }) => list(Action)).filter((action) => action.startsWith('fis:'));
   const actions = ['fis:GetExperiment', 'fis:StartExperiment', 'fis:StopExperiment'];
@@ -68,7 +68,7 @@ test.each([
   ['ec2:CreateRoute', arn('ec2', 'route-table/rtb-1'), {}, false],
   ['ec2:DeleteRouteTable', arn('ec2', 'route-table/rtb-1'), {}, false],
   ['ec2:CreateTags', arn('ec2', 'route-table/rtb-1'), { 'aws:RequestTag/managedByFIS': 'true' }, false],
-])('the FIS role is allowed %s on %s with %j: %s', (action, resource, context, allowed) => {
+])('the FIS role’s policy evaluates %s on %s with %j to allowed: %s', (action, resource, context, allowed) => {
   const statements = findFisRole()?.Properties.Policies[0].PolicyDocument.Statement;
   expect(evaluate(statements, { action, resource, context }).allowed).toBe(allowed);
 });

@@ -28,7 +28,7 @@ test.each([
   expect(joinGrants(grants)).toEqual(grants);
 });
 
-test('each role of 36 applications has the same rights after joining, and each Sid once', async () => {
+test('merging IAM statements preserves each role’s permissions and keeps Sids unique', async () => {
   const roles = listRoleGrants(withGroup([['shop', ...listNames(0, 35)]])(await loadConfigOrExample()));
   expect(roles.flatMap(joinGrants).map(({ sid }) => sid)).toContain('SeeServicesAndSetServices');
   for (const grants of roles) {

@@ -30,7 +30,7 @@ test('a function is created only after every policy of its role', () => {
   }
 });
 
-test('six subnets are cut off in targets of at most five', () => {
+test('six subnets are split into FIS targets of at most five', () => {
   const { Actions, Targets } = template.ofType('AWS::FIS::ExperimentTemplate')[0]?.Properties ?? {};
   const cutOff = Object.values<{ Targets: { Subnets: string } }>(Actions).map((action) =>
     Targets[action.Targets.Subnets].ResourceArns.map((arn: string) => arn.split('/')[1]),

@@ -13,14 +13,14 @@ import {
   shortenTemplateIfTooLong,
 } from '../../infra/limits.ts';
 
-describe('synth refuses templates that CloudFormation would refuse', () => {
+describe('CloudFormation template limits', () => {
   const template = (count: number, size = 1): string =>
     JSON.stringify({ Resources: Object.fromEntries(Array.from({ length: count }, (_, n) => [n, 'x'.repeat(size)])) });
   test.each([
     [500, 1, undefined],
     [501, 1, /the stack muster has 501 resources, and CloudFormation takes 500: set deployment.resourcePrefix/],
     [10, 100_000, /is 1000\d+ bytes long, and CloudFormation takes 1000000/],
-  ])('the limits are checked for %i resources of %i bytes', (count, size, words) => {
+  ])('a template with %i resources of %i bytes is checked against CloudFormation’s limits', (count, size, words) => {
     const said = findTemplateLimitProblem('muster', template(count, size));
     if (words === undefined) expect(said).toBeUndefined();
     else expect(said).toMatch(words);
@@ -30,7 +30,7 @@ describe('synth refuses templates that CloudFormation would refuse', () => {
 test.each([
   [501, 1, 'has 501 resources, and CloudFormation takes 500'],
   [1, 1_000_000, 'bytes long, and CloudFormation takes 1000000'],
-])('%i resources of %i bytes are wrong usage, with the limit and the next action', async (count, size, limit) => {
+])('packaging %i resources of %i bytes exits with 2 and names the limit and the fix', async (count, size, limit) => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   onTestFinished(() => printed.mockRestore());
   const app = new App({ context: NO_RESOURCE_LIMIT_CONTEXT, stackTraces: false, treeMetadata: false });
@@ -46,7 +46,7 @@ test.each([
 });
 
 /** IAM user guide, "IAM and AWS STS quotas". */
-describe('a role for many applications stays within IAM’s policy size limits', () => {
+describe('IAM policy size limits', () => {
   const grants = (applications: number): readonly Grant[] =>
     ['SeeServices', 'SetServices', 'SeeScaling'].map((sid) => ({
       sid,
@@ -72,7 +72,7 @@ describe('a role for many applications stays within IAM’s policy size limits',
     );
   });
 
-  test.each([1, 16, 40, 100])('%i applications', (applications) => {
+  test.each([1, 16, 40, 100])('a role for %i applications stays within IAM’s policy size limits', (applications) => {
     const stack = new Stack(new App(), 'Stack');
     createRole(stack, 'Role', new ServicePrincipal('lambda.amazonaws.com'), grants(applications));
     const template = Template.fromStack(stack);
@@ -92,7 +92,7 @@ describe('a role for many applications stays within IAM’s policy size limits',
   });
 });
 
-test('only a template that is too long gets the shorter form of its ARNs', () => {
+test('ARNs are shortened to Fn::Sub only when the template is too large', () => {
   const join = (last: unknown) => ({ 'Fn::Join': ['', ['arn:', { Ref: 'AWS::Partition' }, ':s3:::', last]] });
   const kept = [join({ Ref: 'Bucket' }), join('$' + '{aws:username}'), { 'Fn::Join': [',', ['a', 'b']] }, null];
   const values = [join('flags'), ...kept];
@@ -103,7 +103,7 @@ test('only a template that is too long gets the shorter form of its ARNs', () =>
   ]);
 });
 
-test('the refusal of the stack Stop does not promise that a prefix helps', () => {
+test('the size error for `muster-stop` says that resourcePrefix does not help', () => {
   const Resources = Object.fromEntries(Array.from({ length: 501 }, (_, nth) => [nth, {}]));
   expect(findTemplateLimitProblem('muster-stop', JSON.stringify({ Resources }))).toMatch(
     /resourcePrefix does not shrink this stack.*strategy record/,

@@ -2,7 +2,7 @@ import { App, Stack } from 'aws-cdk-lib';
 import { expect, test } from 'vitest';
 import { LOWERING_ORDER_NOTE, orderAfterDeployCheck } from '../../infra/lowering-order.ts';
 
-test('a stack of Muster’s account waits for the deploy check, and one of another account gets a note', () => {
+test('same-account stacks depend on the main stack, and cross-account stacks get a note on deployment order', () => {
   const app = new App();
   const muster = new Stack(app, 'Muster', { env: { region: 'us-west-2' } });
   const eks = new Stack(app, 'Eks', { env: { region: 'us-east-1' } });

@@ -46,7 +46,7 @@ test.each<[Stage, Stage]>([
   ['move without deletion', 'move without deletion'],
   ['move', 'move without deletion'],
   ['move', 'move'],
-])('the roles of %s allow every call that Muster makes in %s', (roles, calls) => {
+])('the roles of mode `%s` allow every call that Muster makes in mode `%s`', (roles, calls) => {
   expect(listDenied(getPlayed(calls).needed, roles)).toEqual([]);
 });
 
@@ -55,11 +55,11 @@ test.each<[Stage, Stage, string[]]>([
   ['observe', 'move', ['step-promote-database rds:FailoverGlobalCluster', 'step-prewarm ecs:UpdateService']],
   ['drill', 'move', ['step-promote-database rds:FailoverGlobalCluster', 'step-switch-traffic s3:PutObject']],
   ['drill', 'move without deletion', ['step-recreate-home rds:CreateDBCluster', 'reconciler ecs:UpdateService']],
-])('the roles of %s deny the changes that Muster makes in %s', (roles, calls, denied) => {
+])('the roles of mode `%s` deny the changes that Muster makes in mode `%s`', (roles, calls, denied) => {
   expect(listDenied(getPlayed(calls).needed, roles)).toEqual(expect.arrayContaining(denied));
 });
 
-test('after the mode is lowered while away, the roles of observe allow every call, also when home returns', async () => {
+test('no call is denied when a failed-over application is switched to `observe` mode', async () => {
   const scenario: Scenario = {
     ...loweredWhileAway,
     isWatched: true,

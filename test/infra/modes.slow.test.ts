@@ -130,16 +130,16 @@ function isDrillChange({ action, resource, context }: Right): boolean {
   return /:(UpdateService|RegisterScalableTarget|UpdateAutoScalingGroup|(Suspend|Resume)Processes)$/.test(action);
 }
 
-test('with observe, no role of any stack may change an application', () => {
+test('in `observe` mode, no role may change an application', () => {
   expect(new Set(move.changes.map(({ action }) => action)).size).toBeGreaterThan(50);
   expect(format(observe.changes)).toEqual([]);
 });
 
-test('with drill, roles may change only the standby’s capacity and the test record, and run smoke tests', () => {
+test('in `drill` mode, roles may only scale the standby, change the test record and run smoke tests', () => {
   expect(format(drill.changes.filter((right) => !isDrillChange(right)))).toEqual([]);
 });
 
-test('with drill, the drill’s steps and the reconciler keep the changes of a drill', () => {
+test('in `drill` mode, the drill’s steps and the reconciler keep the write permissions they need', () => {
   const needed = move.changes.filter(
     (right) => isDrillChange(right) && /^(step(TestRecord|SmokeTests|ScaleTest|CleanUp)|reconciler)/i.test(right.role),
   );
@@ -147,7 +147,7 @@ test('with drill, the drill’s steps and the reconciler keep the changes of a d
   expect(format(needed.filter((right) => !isAllowed(drill, right)))).toEqual([]);
 });
 
-test('with observe, the functions that watch, check and plan keep their reads', () => {
+test('in `observe` mode, the monitoring and planning functions keep their read permissions', () => {
   const isPartOfChange = (role: string, action: string): boolean =>
     /^reconciler/i.test(role) && /:(DescribeUserPoolClient|DescribeKey|GetRoutingControlState)$/.test(action);
   const needed = move.reads.filter(
@@ -157,7 +157,7 @@ test('with observe, the functions that watch, check and plan keep their reads', 
   expect(format(needed.filter((right) => !isAllowed(observe, right)))).toEqual([]);
 });
 
-test('below move, readiness and drills may not invoke the step that moves users', () => {
+test('readiness checks and drills may invoke the `switch-traffic` step only in `move` mode', () => {
   const countInvokers = ({ roles }: Deployment): number =>
     [...roles].filter(
       ([role, statements]) =>
@@ -166,7 +166,7 @@ test('below move, readiness and drills may not invoke the step that moves users'
   expect([observe, drill, move].map(countInvokers)).toEqual([0, 0, 2]);
 });
 
-test('under one resourcePrefix, no pattern covers a change that a mode or mayDelete withholds', () => {
+test('resourcePrefix wildcards grant nothing that an application’s `mode` or `mayDelete` forbids', () => {
   const withheld = [
     ...listChangesTo(1),
     ...listChangesTo(6),
@@ -185,7 +185,7 @@ test('under one resourcePrefix, no pattern covers a change that a mode or mayDel
   expect(format(byAnyRole.filter((right) => isAllowed(mixed, right)))).toEqual([]);
 });
 
-test('under one resourcePrefix, no Deny takes a right from an application with move', () => {
+test('with resourcePrefix, Deny statements do not block an application in `move` mode', () => {
   const needed = [
     ...[4, 5, 7].flatMap(listChangesTo),
     ...listChangesTo(3).filter(({ role }) => !role.startsWith('StepDelete')),

@@ -44,8 +44,8 @@ const said = (): string => world.lambda.logs.map((line) => JSON.stringify(line))
 
 const ASKED = { rawPath: `/${FLAG.key}` };
 
-describe('the flag’s endpoint', () => {
-  test('makes no S3 call for a request with the wrong path', async () => {
+describe('the S3 flag’s endpoint', () => {
+  test('the S3 flag’s endpoint returns 404 for a wrong path without calling S3', async () => {
     world.services.s3.seedObject(FLAG.bucket, FLAG.key, 'promote-shop-20261120-2314-7f3a');
     let asked = 0;
     world.rules.push(() => {
@@ -58,17 +58,20 @@ describe('the flag’s endpoint', () => {
     expect(asked).toBe(0);
   });
 
-  test('answers 404 while the flag is absent and 200 while it stands', async () => {
+  test('the S3 flag’s endpoint returns 200 when the object exists and 404 otherwise', async () => {
     expect(await invoke('flag', ASKED)).toMatchObject({ error: false, value: { statusCode: 404 } });
     world.services.s3.seedObject(FLAG.bucket, FLAG.key, 'promote-shop-20261120-2314-7f3a');
     expect(await invoke('flag', ASKED)).toMatchObject({ error: false, value: { statusCode: 200 } });
   });
 
   test.each([
-    ['may not look', { kind: 'error', code: 'AccessDenied', message: 'Access Denied', status: 403, latency_ms: 20 }],
-    ['is told to slow down', { kind: 'error', code: 'SlowDown', message: 'Slow', status: 503, latency_ms: 20 }],
+    [
+      'is denied access',
+      { kind: 'error', code: 'AccessDenied', message: 'Access Denied', status: 403, latency_ms: 20 },
+    ],
+    ['is throttled', { kind: 'error', code: 'SlowDown', message: 'Slow', status: 503, latency_ms: 20 }],
     ['gets no answer', { kind: 'hang', latency_ms: 0 }],
-  ] as const)('answers 503 in time when it %s: home keeps its users', async (_, fault) => {
+  ] as const)('the S3 flag’s endpoint returns 503 within 2.5 s when it %s', async (_, fault) => {
     world.services.s3.seedObject(FLAG.bucket, FLAG.key, 'promote-shop-20261120-2314-7f3a');
     world.rules.push((at) => (at.service === 's3' ? fault : undefined));
     const before_ms = clock.now_ms();
@@ -78,7 +81,7 @@ describe('the flag’s endpoint', () => {
   });
 });
 
-describe('the archive', () => {
+describe('the archive function', () => {
   const record = (eventName: 'INSERT' | 'MODIFY' | 'REMOVE', seq: string, id: string) => ({
     eventID: id,
     eventName,
@@ -93,7 +96,7 @@ describe('the archive', () => {
     return body === undefined ? undefined : JSON.parse(Buffer.from(body).toString('utf8'));
   };
 
-  test('keeps every event as it was written, and a second delivery changes nothing', async () => {
+  test('the archive stores each ledger event unchanged and ignores a second delivery', async () => {
     const event = { Records: [record('INSERT', '1', 'a'), record('INSERT', '12', 'b')] };
     expect((await invoke('muster-archive', event)).error).toBe(false);
     expect((await invoke('muster-archive', event)).error).toBe(false);
@@ -109,7 +112,7 @@ describe('the archive', () => {
     expect(said()).not.toContain('LedgerChanged');
   });
 
-  test('brings the runbook and its scripts to both regions every day', async () => {
+  test('the daily archive run uploads the runbook and its scripts to both regions', async () => {
     expect((await invoke('muster-archive')).error).toBe(false);
     for (const region of ['us-west-2', 'us-east-1']) {
       const bucket = `muster-runbooks-111122223333-${region}`;
@@ -124,7 +127,7 @@ describe('the archive', () => {
     }
   });
 
-  test('skips another region’s new events, but archives changes to them', async () => {
+  test('the archive skips another region’s new events but stores modifications to them', async () => {
     const elsewhere = (eventName: 'INSERT' | 'MODIFY', seq: string) => {
       const { dynamodb, ...rest } = record(eventName, seq, 'x');
       return { ...rest, dynamodb: { ...dynamodb, Keys: { stream: { S: 'op#us-east-1#promote-a' }, seq: { N: seq } } } };
@@ -134,7 +137,7 @@ describe('the archive', () => {
     expect(said()).toMatch(/LedgerChanged\\?\\?":1/);
   });
 
-  test('keeps the changed item beside the original, and writes the metric of the alarm', async () => {
+  test('the archive stores modified and removed events and emits the LedgerChanged metric', async () => {
     await invoke('muster-archive', { Records: [record('MODIFY', '3', 'c'), record('REMOVE', '4', 'd')] });
     expect(stored('op/us-west-2/promote-shop-20261120-2314-7f3a/000003-modify-c.json')).toMatchObject({
       new: { body: { S: 'event 3' } },
@@ -145,7 +148,7 @@ describe('the archive', () => {
     expect(said()).toContain('Prefix');
   });
 
-  describe('detects events that went missing without a DynamoDB stream record', () => {
+  describe('ledger changes without a DynamoDB stream record', () => {
     const ID = 'promote-shop-20261120-2314-7f3a';
     /** Writes as `put` of the ledger does, but with a made-up MAC, which these tests do not verify. */
     const write = async (stream: string, seq: number, type: string, data: object): Promise<void> => {
@@ -164,7 +167,7 @@ describe('the archive', () => {
     };
     const decided = { round: 1, decision: 'approved', by: [], votes: { seq: 1, mac: 'mac 1' } };
 
-    test('the end of a stream, once a day', async () => {
+    test('the daily archive run detects events missing from the end of a ledger stream', async () => {
       await write(`op#us-west-2#${ID}`, 1, 'step-noted', {});
       await write('app#us-west-2#shop', 1, 'operation-started', {});
       await invoke('muster-archive', {});
@@ -177,7 +180,7 @@ describe('the archive', () => {
       expect(said()).not.toContain('app#us-west-2#shop: events');
     });
 
-    test('the end of the votes, when the operation is over', async () => {
+    test('the archive detects deleted votes when the operation ends', async () => {
       await write(`vote#us-west-2#${ID}`, 1, 'vote', {});
       await write(`op#us-west-2#${ID}`, 1, 'approval-decided', decided);
       await write(`op#us-west-2#${ID}`, 2, 'operation-ended', {});
@@ -192,13 +195,13 @@ describe('the archive', () => {
       expect(said()).toContain(`vote#us-west-2#${ID}: events after 1 are in the archive and not in the table`);
     });
 
-    test('the votes that a decision speaks of', async () => {
+    test('the archive detects a missing vote that an approval decision refers to', async () => {
       await write(`op#us-west-2#${ID}`, 1, 'approval-decided', decided);
       expect(said()).toContain(`vote#us-west-2#${ID}: event 1, the newest when round 1 was decided, is missing`);
       expect(said()).toMatch(/LedgerChanged\\?\\?":1/);
     });
 
-    test('a different event with a used sequence number, which is archived beside the first', async () => {
+    test('the archive reports a reused sequence number and keeps both events', async () => {
       await invoke('muster-archive', { Records: [record('INSERT', '1', 'a')] });
       const other = record('INSERT', '1', 'b');
       const NewImage = { body: { S: 'another event 1' }, mac: { S: 'mac' } };
@@ -211,7 +214,7 @@ describe('the archive', () => {
     });
   });
 
-  test('fails when the bucket does not take an event, so that the stream sends it again', async () => {
+  test('the archive function fails when S3 rejects a write, so that the stream retries', async () => {
     world.rules.push((at) =>
       at.service === 's3'
         ? { kind: 'error', code: 'AccessDenied', message: 'Access Denied', status: 403, latency_ms: 20 }

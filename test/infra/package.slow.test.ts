@@ -40,7 +40,7 @@ const templateOf = ({ template }: PackagedStack) => JSON.parse(readFileSync(join
 
 describe('the folder of a package', () => {
   test.each(['main.tf', 'stacks.json', 'templates/page.html', 'code/app.js'])(
-    'is refused, and stays as it is, if it has a team’s own %s',
+    '`muster package` refuses to overwrite a folder that contains the user’s own %s',
     async (file) => {
       const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
       onTestFinished(() => printed.mockRestore());
@@ -54,7 +54,7 @@ describe('the folder of a package', () => {
     },
   );
 
-  test('may be new, hold an earlier package, or hold other files', () => {
+  test('the output folder may be new, or contain an earlier package or unrelated files', () => {
     const own = mkdtempSync(join(folder, 'own-'));
     writeFileSync(join(own, 'muster.yaml'), 'ours');
     expect([join(own, 'new'), out, own].flatMap(listConflictingPaths)).toEqual([]);
@@ -62,7 +62,7 @@ describe('the folder of a package', () => {
 });
 
 describe('a package', () => {
-  test('has every stack of the deployment, each with its region', () => {
+  test('a package lists every stack with its region', () => {
     expect(stacks.map(({ name, region, account }) => [name, region, account])).toEqual([
       ['muster', 'us-west-2', null],
       ['muster-stop', 'us-west-2', null],
@@ -71,14 +71,14 @@ describe('a package', () => {
     ]);
   });
 
-  test('needs nothing of CDK: no bootstrapped bucket, no version to look up', () => {
+  test('packaged templates do not depend on CDK bootstrapping', () => {
     for (const stack of stacks) {
       expect(JSON.stringify(templateOf(stack))).not.toMatch(/cdk-bootstrap|hnb659fds/);
       expect(Object.keys(templateOf(stack).Parameters ?? {})).toEqual(stack.bucketParameters);
     }
   });
 
-  test('has the code of every function, as it was built for this configuration', () => {
+  test('a package contains every function’s code as built for the configuration', () => {
     const packed = new Set<string>();
     for (const stack of stacks) {
       const functions = Object.values<{ Type: string; Properties: { Code: { S3Key: string } } }>(
@@ -92,7 +92,7 @@ describe('a package', () => {
   });
 
   test.each(OPERATION_KINDS)(
-    'has the definition of the state machine %s, which its template reads from the bucket',
+    'a package contains the %s state machine’s definition at the key that its template uses',
     (kind) => {
       const [muster] = stacks as [PackagedStack];
       const machine = Object.values<{
@@ -107,7 +107,7 @@ describe('a package', () => {
     },
   );
 
-  test('can be opened by others', ({ skip }) => {
+  test('a packaged code archive passes `unzip -t`', ({ skip }) => {
     const archive = stacks.flatMap(({ code }) => code).find((file) => file.endsWith('.zip')) ?? '';
     const told = spawnSync('unzip', ['-t', join(out, archive)], { encoding: 'utf8' });
     if (told.error !== undefined) skip('there is no unzip on this machine');

@@ -28,20 +28,20 @@ test('an explicit deny wins over every allow', () => {
   expect(evaluate([votes, deny], put('vote#1'))).toEqual({ allowed: false, why: 'explicit deny' });
 });
 
-describe('a right to one partition of the ledger', () => {
-  test('does not cover another partition', () => {
+describe('a permission for one ledger partition', () => {
+  test('a permission for one partition does not cover another partition', () => {
     expect(allowed([votes], put('vote#promote-shop'))).toBe(true);
     expect(allowed([votes], put('op#promote-shop'))).toBe(false);
     expect(allowed([votes], put('xvote#promote-shop'))).toBe(false);
   });
 
-  test('does not cover a request without a key, which ForAllValues alone would allow', () => {
+  test('a Null condition stops ForAllValues from allowing a request without a partition key', () => {
     expect(allowed([votes], put())).toBe(false);
     const { Null: _, ...condition } = votes.Condition ?? {};
     expect(allowed([{ ...votes, Condition: condition }], put())).toBe(true);
   });
 
-  test('does not cover a request for two partitions', () => {
+  test('a permission for one partition does not cover a request for two', () => {
     const both: Asked = { ...put(), context: { 'dynamodb:LeadingKeys': ['vote#1', 'op#1'] } };
     expect(allowed([votes], both)).toBe(false);
   });

@@ -190,14 +190,14 @@ const ofLambda = (name: string): readonly Asked[] =>
     ? [{ action: 'kms:Decrypt', resource: STAND_INS.dataKeyArn, context: {} }]
     : [];
 
-describe('AWS would allow every call', () => {
-  test.each(SCENARIOS.map(({ name }) => name))('of the scenario %s', (name) => {
+describe('required permissions', () => {
+  test.each(SCENARIOS.map(({ name }) => name))('the deployed policies allow every call in the scenario %s', (name) => {
     expect(recordingOf(name).needed.length).toBeGreaterThan(10);
     expect(judgeRun(name)).toEqual([]);
   });
 });
 
-describe('no unneeded right is granted', () => {
+describe('least privilege', () => {
   const functions = MAIN_FUNCTIONS.map(({ name }) => name);
   const rolesNow = (name: string): readonly Held[] => {
     held ??= heldRoles();
@@ -205,7 +205,7 @@ describe('no unneeded right is granted', () => {
   };
   let held: ReturnType<typeof heldRoles> | undefined;
 
-  test.each(functions)('to %s', (name) => {
+  test.each(functions)('the function %s has no unneeded permission', (name) => {
     expect(rolesNow(name).length).toBeGreaterThan(0);
     expect(faultsOf(name, rolesNow(name))).toEqual([]);
   });
@@ -221,7 +221,7 @@ describe('no unneeded right is granted', () => {
   /** The stream's key is the table's. */
   const SAME_KEY = TABLE_STREAM_READERS.map((name) => `${name} LedgerKey loses kms:Decrypt`);
 
-  test.each(functions)('and every mutation of a statement of %s is detected', (name) => {
+  test.each(functions)('the least-privilege check detects mutations of each IAM statement of %s', (name) => {
     const roles = rolesNow(name);
     const tried = new Set<string>();
     const passed = roles.flatMap(({ statements }) =>
@@ -256,7 +256,7 @@ describe('no unneeded right is granted', () => {
   });
 });
 
-describe('AWS would refuse', () => {
+describe('forbidden calls', () => {
   const ledger = `arn:aws:dynamodb:us-west-2:${ACCOUNT}:table/muster-ledger`;
   const database = (side: string): string =>
     `arn:aws:rds:us-${side}:${ACCOUNT}:cluster:shop-${side === 'west-2' ? 'usw2' : 'use1'}`;
@@ -322,7 +322,7 @@ describe('AWS would refuse', () => {
       'secretsmanager:GetSecretValue',
       `arn:aws:secretsmanager:us-west-2:${ACCOUNT}:secret:shop-AbCdEf`,
     ],
-  ])('%s %s', (name, _, action, resource, context = {}) => {
+  ])('IAM does not allow the function %s %s', (name, _, action, resource, context = {}) => {
     const found = templatesOf(recordingOf('home-region-lost'));
     const asked = { action, resource: filledIn(resource, knownOf(found.muster)), context };
     expect(evaluate(rolesOf(found)(name), asked)).toMatchObject({ allowed: false });
@@ -336,7 +336,7 @@ describe('AWS would refuse', () => {
         (one) => conditioned(one, 'ArnEquals', { 'aws:PrincipalArn': 'arn:aws:iam::1:role/x' }),
       ],
       ['another account', (one) => ({ ...one, Principal: { AWS: 'arn:aws:iam::999988887777:root' } })],
-    ])('that trusts %s', (_, change) => {
+    ])('AssumeRole is denied when the cross-account role trusts %s', (_, change) => {
       const changed = ({ roles, trusted }: Judges): Judges => ({
         roles,
         trusted: (account, role) => trusted(account, role).map(change),

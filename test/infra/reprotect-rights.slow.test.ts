@@ -30,7 +30,7 @@ const listAllowed = (template: Template, action: string, context: Asked['context
     (name) => evaluate(template.grantsOf(`muster-${name}`), { action, resource: STANDBY_ARN, context }).allowed,
   );
 
-test('the roles allow every call of a reprotect of the standby', () => {
+test('the roles allow every call that `reprotect` makes to rebuild the standby', () => {
   const known = knownOf(withKey);
   const needed = recording.needed.map((asked) => ({ ...asked, resource: filledIn(asked.resource, known) }));
   expect(needed).toContainEqual(expect.objectContaining({ action: 'rds:DeleteDBInstance', resource: STANDBY_ARN }));
@@ -41,13 +41,16 @@ test('the roles allow every call of a reprotect of the standby', () => {
   expect(denied).toEqual([]);
 });
 
-test.each(['rds:DeleteDBInstance', 'rds:ModifyDBInstance'])('%s on the standby needs the key and the tag', (action) => {
-  expect(listAllowed(withKey, action, TAGGED)).toEqual(['step-delete-stale']);
-  expect(listAllowed(withKey, action)).toEqual([]);
-  expect(listAllowed(withoutKey, action, TAGGED)).toEqual([]);
-});
+test.each(['rds:DeleteDBInstance', 'rds:ModifyDBInstance'])(
+  '%s on the standby requires both the muster.yaml opt-in and the resource tag',
+  (action) => {
+    expect(listAllowed(withKey, action, TAGGED)).toEqual(['step-delete-stale']);
+    expect(listAllowed(withKey, action)).toEqual([]);
+    expect(listAllowed(withoutKey, action, TAGGED)).toEqual([]);
+  },
+);
 
-test('only the step that moves the writer may tag the standby as stale', () => {
+test('only the `promote-database` step may tag the standby as stale', () => {
   const listTaggers = (key: string) => listAllowed(withKey, 'rds:AddTagsToResource', { 'aws:TagKeys': [key] });
   expect(listTaggers(SUCCESSOR_TAG)).toEqual(['step-promote-database']);
   expect(listTaggers(SUCCESSOR_TAG.toUpperCase())).toEqual([]);

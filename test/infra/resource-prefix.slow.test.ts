@@ -47,7 +47,7 @@ describe('the roles of a fleet with both kinds of database', () => {
   const exactRoles = listRoleGrants(buildFleet(3, { changeApplication, deployment: {} })).map(listRights);
   const wideRoles = listRoleGrants(buildFleet(3, { changeApplication })).map(listRights);
 
-  test('lose no right through the prefix', () => {
+  test('setting resourcePrefix removes no permission from any role', () => {
     expect(wideRoles.flat().length).toBeLessThan(exactRoles.flat().length);
     expect(
       exactRoles.flatMap((rights, nth) => rights.filter((right) => !wideRoles[nth]?.some((wide) => like(wide, right)))),
@@ -55,7 +55,7 @@ describe('the roles of a fleet with both kinds of database', () => {
   });
 
   test.each([/^\S+:(Delete|Remove|Modify)/, /^rds:(Failover|Switchover|Promote)/, /^route53:Change/])(
-    'keep %s exact',
+    'resourcePrefix does not widen actions that match %s',
     (action) => {
       const select = (roles: typeof exactRoles) => roles.flat().filter((right) => action.test(right));
       expect(select(exactRoles)).not.toEqual([]);
@@ -67,19 +67,19 @@ describe('the roles of a fleet with both kinds of database', () => {
 test.each([
   [10, false],
   [11, true],
-])('with %i read replicas, the right to list instances is %s', (count, mayList) => {
+])('with %i read replicas, the ListReplicas statement is present: %s', (count, mayList) => {
   const grants = listRoleGrants(buildFleet(count, { changeApplication: useReadReplica })).flat();
   expect(grants.some(({ sid }) => sid === 'ListReplicas')).toBe(mayList);
 });
 
 test.each(['', ' ', '*', 'prod-*', 'pr?d', 'a$' + '{aws:username}', 'prod/', 'prod:', 'a b', true, { a: 1 }])(
-  'the prefix %j is an error',
+  'the resourcePrefix %j is rejected',
   (resourcePrefix) => {
     expect(() => buildFleet(1, { deployment: { resourcePrefix } })).toThrow(/resourcePrefix.*without a wildcard/s);
   },
 );
 
-test('only a prefix that matches no name gives a warning', () => {
+test('a resourcePrefix that matches no resource name produces a warning', () => {
   const listWarnings = (resourcePrefix: string) =>
     findConfigWarnings(buildFleet(1, { deployment: { resourcePrefix } }));
   expect(listWarnings('prod-')).toEqual([]);

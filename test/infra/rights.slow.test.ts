@@ -24,7 +24,7 @@ beforeAll(async () => {
 const statements = (): readonly Statement[] => statementsOf(all);
 const actions = (): readonly string[] => statements().flatMap((one) => list(one.Action));
 
-describe('rights', () => {
+describe('IAM permissions', () => {
   test('the receiver may only forward requests, read its secrets and write its log', () => {
     const granted = muster.grantsOf('muster-slack').map((one) => [one.Action, one.Resource]);
     expect(granted).toEqual([
@@ -74,7 +74,7 @@ describe('rights', () => {
     expect(key?.Properties.MultiRegion).toBe(true);
   });
 
-  test('only approve writes votes, and beside them it may only abort', () => {
+  test('only the `approve` function may write votes to the ledger', () => {
     const writers = MAIN_FUNCTIONS.flatMap(({ name }) =>
       muster
         .grantsOf(`muster-${name}`)
@@ -108,7 +108,7 @@ describe('rights', () => {
     ]);
   });
 
-  test('only one role can delete clusters, those of each application’s home; no role can delete a record, and four can delete the flag, which routes users back', () => {
+  test('delete permissions are limited to the expected roles and resources', () => {
     const deletes = (name: string): readonly string[] =>
       muster.grantsOf(`muster-${name}`).flatMap((one) => list(one.Action).filter((action) => /delete/i.test(action)));
     const found = MAIN_FUNCTIONS.flatMap(({ name }) => deletes(name).map((action) => `${name} ${action}`));
@@ -140,7 +140,7 @@ describe('rights', () => {
     ]);
   });
 
-  test('a function with an action also has the other rights that AWS checks of its caller', () => {
+  test('a function that is granted an action also gets its dependent actions', () => {
     const lacking = MAIN_FUNCTIONS.flatMap(({ name }) => {
       const granted = muster.grantsOf(`muster-${name}`).flatMap((one) => list(one.Action));
       return DEPENDENT_ACTIONS.filter(({ action }) => granted.includes(action)).flatMap(
@@ -160,7 +160,7 @@ describe('rights', () => {
     expect(actions().filter((action) => action.includes('*'))).toEqual([]);
   });
 
-  test('a function without a line in infra/grants.ts is refused', () => {
+  test('getFunctionGrants throws for a function that infra/grants.ts does not list', () => {
     const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
     const secretArns = { signing: '', botToken: '', selfTest: '' };

@@ -27,7 +27,7 @@ const listSecretsOf = (functionName: string, file: Config): readonly string[] =>
     ),
   );
 
-test('only functions that ask the application may read its headers', () => {
+test('only functions that call the application may read the secret with its HTTP headers', () => {
   const names = ['slack', 'api', 'approve', 'notify', 'archive', 'step-scale-out', 'watch', 'step-verify'];
   expect(names.filter((name) => listSecretsOf(name, withSecret('shop/headers')).length > 0)).toEqual([
     'watch',
@@ -44,7 +44,7 @@ test.each([
   expect(listSecretsOf('watch', withSecret(secret))).toEqual([`us-west-2 ${granted}-??????`]);
 });
 
-test('the secret of another account is granted to the role there, whose right readiness checks', () => {
+test('another account’s secret is granted to the cross-account role and covered by the readiness check', () => {
   const account = { id: '222233334444', externalId: 'shop-7f3a' };
   const file = withSecret('shop/headers', { account });
   expect(listSecretsOf('watch', file)).toEqual([]);

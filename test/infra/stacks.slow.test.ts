@@ -26,7 +26,7 @@ beforeAll(async () => {
 const everywhere = (type: string): readonly Resource[] => all.flatMap((template) => template.ofType(type));
 const statements = (): readonly Statement[] => statementsOf(all);
 describe('functions', () => {
-  test('there is one for each line of core/operations/functions.ts, with its limits', () => {
+  test('every function in core/operations/functions.ts is deployed with its timeout, memory and concurrency', () => {
     const functions = muster.ofType('AWS::Lambda::Function').map(({ Properties }) => Properties);
     expect(functions.map((one) => one.FunctionName).sort()).toEqual(
       MAIN_FUNCTIONS.map(({ name }) => `muster-${name}`).sort(),
@@ -38,14 +38,14 @@ describe('functions', () => {
     }
   });
 
-  test('every one is arm64 on Node 24 and has a role and a log group of its own', () => {
+  test('every function runs Node 24 on arm64 with its own role and log group', () => {
     const functions = everywhere('AWS::Lambda::Function').map(({ Properties }) => Properties);
     for (const one of functions) expect(one).toMatchObject({ Runtime: 'nodejs24.x', Architectures: ['arm64'] });
     expect(new Set(functions.map((one) => JSON.stringify(one.Role))).size).toBe(functions.length);
     expect(new Set(functions.map((one) => JSON.stringify(one.LoggingConfig.LogGroup))).size).toBe(functions.length);
   });
 
-  test('with a few applications, only the reads of readiness outgrow a role’s inline policy', () => {
+  test('with few applications, only the `readiness` role overflows into a managed policy', () => {
     expect(everywhere('AWS::IAM::Role').filter((role) => role.Properties.ManagedPolicyArns !== undefined)).toEqual([]);
     expect(everywhere('AWS::IAM::Policy')).toEqual([]);
     // The other is that of the people who use the command line; the roles are theirs.
@@ -71,7 +71,7 @@ describe('functions', () => {
     for (const { Properties } of groups) expect(Properties.RetentionInDays).toBe(90);
   });
 
-  test('get the variables that the sandbox gives them', async () => {
+  test('functions have the same environment variable names when deployed as in the sandbox', async () => {
     const world = createWorld({
       config,
       seed: 'environment',
@@ -101,7 +101,7 @@ describe('functions', () => {
 });
 
 describe('the ledger', () => {
-  test('is protected, recoverable, encrypted with its own key and streamed whole', () => {
+  test('the ledger table has deletion protection, point-in-time recovery, KMS encryption and a stream', () => {
     const [table] = muster.ofType('AWS::DynamoDB::Table');
     expect(table?.Properties).toMatchObject({
       TableName: 'muster-ledger',
@@ -113,7 +113,7 @@ describe('the ledger', () => {
     });
   });
 
-  test('is not protected before the first deployment has succeeded, since a failed one must be removable', async () => {
+  test('`protected: false` turns off the table’s deletion protection and the stack’s termination protection', async () => {
     const unprotected = await synthesize({ ...config, deployment: { ...config.deployment, protected: false } });
     expect(unprotected.muster.ofType('AWS::DynamoDB::Table')[0]?.Properties.DeletionProtectionEnabled).toBe(false);
     const isProtected = (isWanted: boolean): boolean | undefined =>
@@ -122,7 +122,7 @@ describe('the ledger', () => {
     expect([isProtected(false), isProtected(true)]).toEqual([false, true]);
   });
 
-  test('stays with its keys and its archive when the stack goes', () => {
+  test('the ledger table, KMS keys and buckets are retained when the stack is deleted', () => {
     const kept = ['AWS::DynamoDB::Table', 'AWS::KMS::Key', 'AWS::S3::Bucket'].flatMap((type) => muster.ofType(type));
     expect(kept).toHaveLength(5);
     for (const one of kept) {
@@ -131,7 +131,7 @@ describe('the ledger', () => {
     }
   });
 
-  test('is archived under Object Lock', () => {
+  test('the ledger’s archive bucket uses Object Lock', () => {
     const [bucket] = muster.ofType('AWS::S3::Bucket');
     expect(bucket?.Properties.ObjectLockConfiguration).toEqual({
       ObjectLockEnabled: 'Enabled',
@@ -139,7 +139,7 @@ describe('the ledger', () => {
     });
   });
 
-  test('has two stream consumers, both with limited retries', () => {
+  test('the ledger’s stream has two consumers, both with limited retries', () => {
     const mappings = muster.ofType('AWS::Lambda::EventSourceMapping').map(({ Properties }) => Properties);
     expect(mappings.map((one) => one.FunctionName).sort()).toEqual(['muster-archive', 'muster-notify']);
     for (const one of mappings) {
@@ -151,7 +151,7 @@ describe('the ledger', () => {
 });
 
 describe('the triggers of functions', () => {
-  test('asynchronous events are tried as often as core/operations/functions.ts says, and then stored or reported', () => {
+  test('asynchronous functions get their configured retries and a failure destination', () => {
     const configs = muster.ofType('AWS::Lambda::EventInvokeConfig').map(({ Properties }) => Properties);
     const toFunctions = muster
       .ofType('AWS::Lambda::EventInvokeConfig')
@@ -183,20 +183,20 @@ describe('the triggers of functions', () => {
     ).toEqual(called);
   });
 
-  test('the state machine of promote keeps its logical id: a new one of the same name would be refused', () => {
+  test('the promote state machine keeps its logical id, so that upgrades do not replace it', () => {
     const ids = Object.entries(muster.resources).flatMap(([id, { Type, Properties }]) =>
       Type === 'AWS::StepFunctions::StateMachine' && Properties.StateMachineName === 'muster-promote' ? [id] : [],
     );
     expect(ids).toEqual([expect.stringMatching(/^PromoteMachine/)]);
   });
 
-  test('the log of the state machine never holds a task token', () => {
+  test('the state machine’s log excludes execution data, which contains task tokens', () => {
     const [machine] = muster.ofType('AWS::StepFunctions::StateMachine');
     expect(machine?.Properties.LoggingConfiguration).toMatchObject({ Level: 'ALL', IncludeExecutionData: false });
     expect(machine?.Properties.DefinitionSubstitutions).toEqual({ Prefix: 'muster' });
   });
 
-  test('schedules and rules stand where core/operations/functions.ts has them', () => {
+  test('schedules and EventBridge rules match core/operations/functions.ts', () => {
     const scheduled = MAIN_FUNCTIONS.flatMap(({ name, schedule }) =>
       schedule === undefined ? [] : [[name, schedule]],
     );
@@ -212,7 +212,7 @@ describe('the triggers of functions', () => {
     expect(rules).toEqual(watched);
   });
 
-  test('the receiver’s URL is public, and the function cannot be invoked without it', () => {
+  test('public functions can be invoked anonymously only through their function URLs', () => {
     const open = everywhere('AWS::Lambda::Permission').filter(({ Properties }) => Properties.Principal === '*');
     const rights = open.map(({ Properties }) => [
       Properties.Action,

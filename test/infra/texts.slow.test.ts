@@ -61,12 +61,12 @@ test('AWS accepts every tag, name and description', () => {
   expect(resources.flatMap(findRefused)).toEqual([]);
 });
 
-test('a question mark in a tag is noticed', () => {
+test('the character check rejects a question mark in a tag', () => {
   const Properties = { HealthCheckTags: [{ Key: 'Name', Value: 'is home to be served?' }] };
   expect(findRefused({ Type: 'AWS::Route53::HealthCheck', Properties })).toHaveLength(1);
 });
 
-test('with reserveConcurrency: false no function reserves any, and those that run one at a time have a lease', () => {
+test('`reserveConcurrency: false` removes reserved concurrency and gives single-instance functions a DynamoDB lease', () => {
   const functions = resources
     .filter(({ Type }) => Type === 'AWS::Lambda::Function')
     .map(({ Properties }) => Properties);

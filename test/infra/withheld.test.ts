@@ -27,7 +27,7 @@ test.each([
     'a read replica and mayDelete: false',
     { database: { kind: 'rds-replica', home: 'Shop-EU-1', standby: 'west', maxLoss_s: 60, mayDelete: false } },
   ],
-])('the pattern for a cluster’s instances spares a neighbour with %s', (_, neighbour) => {
+])('the wildcard for deleting instances excludes a similarly named application with %s', (_, neighbour) => {
   const config = buildWith(aurora('shop'), neighbour);
   expect(['db:shop-1', 'db:shop-eu-1'].map((name) => mayAnyRole(config, 'rds:DeleteDBInstance', name))).toEqual([
     true,
@@ -35,14 +35,14 @@ test.each([
   ]);
 });
 
-test('a right keeps its exact names if a Deny would also cover an application with move', () => {
+test('a grant keeps exact names when a Deny would also block an application in `move` mode', () => {
   const config = buildWith({ ...aurora('prod-a'), mode: 'observe' }, aurora('prod-a-eu'), {}, {}, {}, {});
   const mayTag = (name: string): boolean =>
     mayAnyRole(config, 'rds:AddTagsToResource', `cluster-snapshot:muster-stale-${name}-1`);
   expect(['prod-a', 'prod-a-eu'].map(mayTag)).toEqual([false, true]);
 });
 
-test('the pattern for tasks spares an observed application that has no restartTasks', () => {
+test('the ecs:StopTask wildcard excludes an `observe` application without restartTasks', () => {
   const config = buildWith({ mode: 'observe' }, ...Array.from({ length: 3 }, () => ({ restartTasks: true })));
   expect([1, 2].map((nth) => mayAnyRole(config, 'ecs:StopTask', `task/prod-billing-00${nth}/1`))).toEqual([
     false,
@@ -50,13 +50,13 @@ test('the pattern for tasks spares an observed application that has no restartTa
   ]);
 });
 
-test('a file that spells out the defaults has the rights of one without the keys', () => {
+test('setting `mode` and `mayDelete` to their defaults does not change permissions', () => {
   expect(listRoleGrants(buildWith({ ...aurora('shop', { mayDelete: true }), mode: 'move' }))).toEqual(
     listRoleGrants(buildWith(aurora('shop'))),
   );
 });
 
-test('IAM’s simulation is asked only about applications with move', () => {
+test('the IAM policy simulation covers only applications in `move` mode', () => {
   const names = listPromoteRights(buildWith({ mode: 'drill' }, {})).flatMap(({ appNamesByArn }) =>
     Object.values(appNamesByArn).flat(),
   );

@@ -52,16 +52,19 @@ test.each(Object.entries(expected.configs))(
 );
 
 describe('a ledger of events of version 2', () => {
-  test('still gives the released history', async () => {
+  test('a version 2 ledger produces the same history as in the released version', async () => {
     const found = await dataOf(queryHistory(context, { command: 'history', application: 'shop', page: 1 } as never));
     expect(found).toMatchObject({ operations: Object.values(expected.history).map(still) });
   });
 
-  test.each(Object.entries(expected.reports))('still gives the released report of %s', async (operation, was) => {
-    expect(await dataOf(queryReport(context, { command: 'report', operation } as never))).toEqual(still(was));
-  });
+  test.each(Object.entries(expected.reports))(
+    'a version 2 ledger produces the same report for %s as in the released version',
+    async (operation, was) => {
+      expect(await dataOf(queryReport(context, { command: 'report', operation } as never))).toEqual(still(was));
+    },
+  );
 
-  test('passes verification, and is exported as it was stored', () => {
+  test('a version 2 ledger passes verification and is exported as stored', () => {
     for (const [stream, all] of groupBy(records, ({ event }) => event.stream)) {
       expect(describeChainFault(all), stream).toBeUndefined();
     }
@@ -72,7 +75,7 @@ describe('a ledger of events of version 2', () => {
     }
   });
 
-  test('has no act or remark that is read as the kind unknown', () => {
+  test('no action or note in a version 2 ledger is parsed as `unknown`', () => {
     const words = records.flatMap(({ event: { data } }) => [
       ...('act' in data ? [data.act.kind] : []),
       ...('note' in data ? [data.note.kind] : []),

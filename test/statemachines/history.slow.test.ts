@@ -39,7 +39,7 @@ const DAYS: readonly Day[] = [
 ];
 
 test.each(DAYS)(
-  'an execution runs 24 hours within the history limit: $held, $how, Retry $retry, long approval $isAskedLong',
+  'a 24-hour execution stays within the history limit: $held, $how, Retry $retry, long approval $isAskedLong',
   async (day) => {
     const { report, pressed, lasted_s, rounds } = await play(day);
     expect({ status: report.status, lasted_s }).toEqual({ status: 'TIMED_OUT', lasted_s: DAY_S });
@@ -62,7 +62,7 @@ const DAYS_HOME: readonly Day[] = [
   { ...BOTH_LONG, held: READY_AT_HOME, how: 'is-throttled', retry: { after_s: 600, times: 60 } },
 ];
 
-test.each(DAYS_HOME)('a failback runs three days within the history limit: $held, $how, Retry $retry', async (day) => {
+test.each(DAYS_HOME)('a three-day failback stays within the history limit: $held, $how, Retry $retry', async (day) => {
   const { report, pressed, lasted_s } = await play(day);
   expect({ status: report.status, lasted_s }).toEqual({ status: 'TIMED_OUT', lasted_s: 3 * DAY_S });
   expect(report.events.length).toBeLessThan(MOST_EVENTS);

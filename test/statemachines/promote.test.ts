@@ -89,12 +89,9 @@ describe('the answer of a step', () => {
     },
   );
 
-  test.each(IN_BRANCHES)(
-    '%s: `stop` and `ask` end the branch without an error, so that the next step reads the ledger',
-    (id) => {
-      for (const status of ['stop', 'ask', 'done']) expect(leadsTo(id, answer(status))).toBe(endOf(id, status));
-    },
-  );
+  test.each(IN_BRANCHES)('%s: `stop` and `ask` end the parallel branch without an error', (id) => {
+    for (const status of ['stop', 'ask', 'done']) expect(leadsTo(id, answer(status))).toBe(endOf(id, status));
+  });
 
   const nonsense = [null, {}, 'done', { status: 'finished' }, { status: 7 }, { status: null }, { status: 'again' }];
   const waits = [0, -1, 3601, 'soon', null].map((wait_s) => ({ status: 'again', wait_s }));
@@ -111,17 +108,14 @@ describe('the answer of a step', () => {
 });
 
 describe('a step that fails after all retries', () => {
-  test.each([...WORK, 'promote-and-scale'])(
-    '%s: the error goes to the function `crashed`, which returns people’s decision',
-    (id) => {
-      expect(state(id).Catch).toEqual([{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: `${id}-crashed` }]);
-      expect(state(`${id}-crashed`).Parameters?.Payload).toMatchObject({ 'error.$': '$.error' });
-      expect(state(`${id}-crashed`).Parameters?.FunctionName).toBe('$' + '{Prefix}-crashed');
-      expect(state(`${id}-crashed`).Next).toBe(`${id}-crashed-next`);
-    },
-  );
+  test.each([...WORK, 'promote-and-scale'])('%s: an unhandled error is passed to the function `crashed`', (id) => {
+    expect(state(id).Catch).toEqual([{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: `${id}-crashed` }]);
+    expect(state(`${id}-crashed`).Parameters?.Payload).toMatchObject({ 'error.$': '$.error' });
+    expect(state(`${id}-crashed`).Parameters?.FunctionName).toBe('$' + '{Prefix}-crashed');
+    expect(state(`${id}-crashed`).Next).toBe(`${id}-crashed-next`);
+  });
 
-  test.each(WORK)('%s: a skip, a retry and an abort continue as the step itself would', (id) => {
+  test.each(WORK)('%s: skip, retry and abort after a crash follow the step’s normal transitions', (id) => {
     for (const status of ['done', 'stop']) expect(afterCrash(id, answer(status))).toBe(leadsTo(id, answer(status)));
     expect(afterCrash(id, answer('again'))).toBe(`${id}-wait`);
     const next = id === 'read-approval' ? 'request-approval' : id;
@@ -149,7 +143,7 @@ describe('a step that fails after all retries', () => {
 describe('the approval', () => {
   const request = state('request-approval');
 
-  test('sleeps on a task token for at most 30 s', () => {
+  test('the approval request waits on a task token for at most 30 s', () => {
     expect(request.Resource).toBe('arn:aws:states:::lambda:invoke.waitForTaskToken');
     expect(request.TimeoutSeconds).toBe(30);
     expect(request.Parameters?.Payload).toEqual({
@@ -159,7 +153,7 @@ describe('the approval', () => {
     });
   });
 
-  test('reads the ledger after every wake-up, and waits first if the request failed', () => {
+  test('`read-approval` always follows the approval request, after a delay if the request failed', () => {
     expect(request.Next).toBe('read-approval');
     expect(request.Catch?.map((catcher) => [catcher.ErrorEquals, catcher.Next])).toEqual([
       [['States.Timeout'], 'read-approval'],
@@ -168,14 +162,14 @@ describe('the approval', () => {
     expect(state('request-approval-failed')).toMatchObject({ Type: 'Wait', Seconds: 30, Next: 'read-approval' });
   });
 
-  test('retries once with a new task token after a timeout, and with backoff after other errors', () => {
+  test('the approval request retries once after a timeout, and with backoff after other errors', () => {
     expect(request.Retry).toEqual([
       { ErrorEquals: ['States.Timeout'], IntervalSeconds: 1, BackoffRate: 1, MaxAttempts: 1 },
       { ErrorEquals: ['States.ALL'], IntervalSeconds: 3, BackoffRate: 3, MaxAttempts: 4 },
     ]);
   });
 
-  test('waits on a new task token if the request is undecided or must be repeated', () => {
+  test('an undecided or repeated approval loops back to `request-approval`', () => {
     expect(leadsTo('read-approval', answer('again'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('ask'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('done'))).toBe('request-approval-branch-ended');
@@ -184,7 +178,7 @@ describe('the approval', () => {
   });
 });
 
-test('a step’s task gets the operation, the step’s name, and a timeout ten seconds longer than its function’s', () => {
+test('each step’s Task passes the operation and times out ten seconds after its function', () => {
   for (const id of WORK) {
     const spec = MAIN_FUNCTIONS.find((each) => each.name === `step-${id}`);
     expect(state(id).Parameters).toEqual({
@@ -195,7 +189,7 @@ test('a step’s task gets the operation, the step’s name, and a timeout ten s
   }
 });
 
-test('a step retries Lambda service errors 5 times, timeouts once, a pending function 15 times, and States.ALL last', () => {
+test('a step has separate retry limits for Lambda service errors, timeouts and pending functions', () => {
   const retry = state('verify').Retry ?? [];
   expect(retry.map((retrier) => retrier.MaxAttempts)).toEqual([5, 1, 15, 2]);
   expect(retry[0]?.ErrorEquals).toContain('Lambda.TooManyRequestsException');

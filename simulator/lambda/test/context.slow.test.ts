@@ -7,7 +7,7 @@ import type { Context } from '../context.ts';
 import { handler } from './function-world.ts';
 import { createWorld, REGION } from './world.ts';
 
-describe('environments of the same code', () => {
+describe('execution environments that share a bundle', () => {
   const source = handler(
     `calls += 1; globalThis.left = (globalThis.left ?? 0) + 1; process.on('gone', () => undefined);
      const start = Date.now(); await new Promise((resolve) => setTimeout(resolve, event.wait_ms));
@@ -17,7 +17,7 @@ describe('environments of the same code', () => {
     'let calls = 0;',
   );
 
-  it('share nothing that they change, though they run at once and share their built-in objects', async () => {
+  it('concurrent execution environments of one bundle share no mutable state', async () => {
     const world = createWorld();
     for (const name of ['one', 'other']) world.define(name, source, { environment: { NAME: name } });
     const invoked = ['one', 'one', 'other'].map((name, index) =>
@@ -32,7 +32,7 @@ describe('environments of the same code', () => {
     expect(new Set(answers.map(({ random }) => random)).size).toBe(3);
   });
 
-  it('never see the host’s time or randomness, not even by code that is made of a text', async () => {
+  it('code created with `new Function` cannot read the host’s time or randomness', async () => {
     const world = createWorld();
     world.define('f', handler('return new Function(event.code)()'));
     for (const code of [
@@ -45,7 +45,7 @@ describe('environments of the same code', () => {
     expect((await world.call('f', { code: 'return [1, 2].map((one) => one + 1)' })).value).toEqual([2, 3]);
   });
 
-  it('answer the same for a seed, whatever ran there before, and have the time of their own world', async () => {
+  it('a function returns the same result for a seed, regardless of earlier runs', async () => {
     const answers: unknown[] = [];
     for (const seed of ['a', 'b', 'a']) {
       const world = createWorld(undefined, seed);
@@ -110,25 +110,28 @@ const STANDARD = [
 ];
 
 describe('Muster’s bundles', () => {
-  it.each(['direct', 'wire'] as const)('leave the built-in objects as they found them (%s)', async (way) => {
-    const untouched = builtIns(bundleOf({ source: '', handler: 'index.handler' }).compile().context);
-    expect(Object.keys(untouched).length).toBeGreaterThan(500);
-    const scenario = PROMOTE_SCENARIOS.find(({ name }) => name === 'home-region-lost');
-    if (scenario === undefined) throw new Error('the scenario is gone');
-    const { world } = await rehearsed({
-      scenario,
-      seed: '1',
-      ...(await loadScenarioDeployment(await loadConfigOrExample(), scenario, way)),
-    });
-    const used = new Set(world.lambda.logs.map(({ functionName }) => functionName));
-    expect(used.size).toBeGreaterThan(15);
-    for (const name of used) {
-      const { bundle } = world.lambda.find(world.deployment.region, name) ?? {};
-      expect(bundle && builtIns(bundle.compile().context), name).toEqual(untouched);
-    }
-  });
+  it.each(['direct', 'wire'] as const)(
+    'Muster’s bundles do not modify JavaScript’s built-in objects (%s)',
+    async (way) => {
+      const untouched = builtIns(bundleOf({ source: '', handler: 'index.handler' }).compile().context);
+      expect(Object.keys(untouched).length).toBeGreaterThan(500);
+      const scenario = PROMOTE_SCENARIOS.find(({ name }) => name === 'home-region-lost');
+      if (scenario === undefined) throw new Error('the scenario is gone');
+      const { world } = await rehearsed({
+        scenario,
+        seed: '1',
+        ...(await loadScenarioDeployment(await loadConfigOrExample(), scenario, way)),
+      });
+      const used = new Set(world.lambda.logs.map(({ functionName }) => functionName));
+      expect(used.size).toBeGreaterThan(15);
+      for (const name of used) {
+        const { bundle } = world.lambda.find(world.deployment.region, name) ?? {};
+        expect(bundle && builtIns(bundle.compile().context), name).toEqual(untouched);
+      }
+    },
+  );
 
-  it('would be told apart if they did not', async () => {
+  it('the check of built-in objects detects a modified Array.prototype', async () => {
     const world = createWorld();
     const source = handler('Array.prototype.last = function () { return this[this.length - 1]; }; return [1].last();');
     world.define('f', source);

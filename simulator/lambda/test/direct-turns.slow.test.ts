@@ -124,6 +124,6 @@ async function measured(call: Call, direct: boolean): Promise<unknown> {
   return results;
 }
 
-test.each(CALLS)('a request leaves after as many turns as with the SDK: %s %s %s', async (...call) => {
+test.each(CALLS)('an in-process call is sent after as many async turns as an SDK call: %s %s %s', async (...call) => {
   expect(await measured(call, true)).toEqual(await measured(call, false));
 });

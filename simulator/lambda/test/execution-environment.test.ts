@@ -13,7 +13,7 @@ async function result(body: string, top = '', world = createWorld()): Promise<un
 }
 
 describe('time in an environment', () => {
-  it('is the world’s, on every clock that Node has', async () => {
+  it('every Node clock inside a function shows simulated time', async () => {
     const body = `
       const start = { date: Date.now(), performance: performance.now(), hr: process.hrtime.bigint() };
       await new Promise((resolve) => setTimeout(resolve, 90_000));
@@ -42,7 +42,7 @@ describe('time in an environment', () => {
     expect(spent_ms).toBeLessThan(2000);
   });
 
-  it('drives node:timers, node:timers/promises, promisify, AbortSignal.timeout and intervals', async () => {
+  it('Node’s timers and AbortSignal.timeout run on simulated time', async () => {
     const body = `
       const order = []; const start = Date.now(); const mark = (name) => order.push(name + '@' + (Date.now() - start));
       const { setTimeout: sleep, setInterval: every } = require('node:timers/promises');
@@ -71,7 +71,7 @@ describe('time in an environment', () => {
 });
 
 describe('the context of an environment', () => {
-  it('bridges instanceof between the bundle’s classes and Node’s', async () => {
+  it('instanceof works between the bundle’s classes and Node’s', async () => {
     const body = `
       const { once, EventEmitter } = require('node:events'); const e = new EventEmitter();
       class Mine extends Error {}
@@ -83,7 +83,7 @@ describe('the context of an environment', () => {
     expect(await result(body)).toEqual([true, true, false, true, false, ...Array(8).fill(true)]);
   });
 
-  it('draws every random number from the seed', async () => {
+  it('every random number inside a function derives from the seed', async () => {
     const body = `
       const crypto = require('node:crypto');
       return [Math.random(), crypto.randomUUID(), globalThis.crypto.randomUUID(), crypto.randomBytes(4).toString('hex'), crypto.randomInt(1000),
@@ -99,7 +99,7 @@ describe('the context of an environment', () => {
     expect(new Set((first as unknown[]).map(String)).size).toBe(9);
   });
 
-  it('computes hashes, signatures and subtle digests as Node does, with time paused', async () => {
+  it('crypto.subtle.digest returns the correct hash without advancing simulated time', async () => {
     const body = `
       const before = Date.now(); let fired = false; setTimeout(() => { fired = true }, 1);
       const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode('muster'));
@@ -107,7 +107,7 @@ describe('the context of an environment', () => {
     expect(await result(body)).toEqual([true, 0, false]);
   });
 
-  it('shows nothing of the host: files, environment, machine', async () => {
+  it('a function cannot see the host’s files, environment variables or machine details', async () => {
     const top = `const fs = require('node:fs'); const os = require('os');`;
     const body = `
       const order = []; const code = (error) => error.code;
@@ -141,7 +141,7 @@ describe('the context of an environment', () => {
     `new CompressionStream('gzip')`,
     `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)`,
     `require('process').getBuiltinModule('fs')`,
-  ])('refuses %s', async (code) => {
+  ])('a function fails when it runs %s', async (code) => {
     const world = createWorld();
     world.define('f', handler(`${code}; return 'reached'`));
     const { error, value } = await world.call('f');
@@ -149,7 +149,7 @@ describe('the context of an environment', () => {
     expect(value).toMatchObject({ errorMessage: expect.stringMatching(/not simulated|is not a function/) });
   });
 
-  it('has the builtin module behind a dynamic import', async () => {
+  it('a function can import a built-in module dynamically', async () => {
     expect(
       await result(
         `const { isIP, default: net } = await import("node:net"); return [isIP('::1'), net.isIP('1.2.3.4')]`,
@@ -157,7 +157,7 @@ describe('the context of an environment', () => {
     ).toEqual([6, 4]);
   });
 
-  it('keeps what a function logs, with its request id and the time of the world', async () => {
+  it('a function’s logs are captured with the request id and simulated time', async () => {
     const world = createWorld();
     world.define(
       'f',
@@ -180,7 +180,7 @@ describe('the context of an environment', () => {
 describe('the network of an environment', () => {
   const slow = { send: async () => json({ ok: true }) };
 
-  it('answers fetch with the bundle’s own objects, sends bodies and headers, and names the caller', async () => {
+  it('fetch passes its body, headers and caller to the simulated network', async () => {
     const world = createWorld(slow);
     const body = `
       const form = new FormData(); form.set('file', new File(['x'.repeat(300_000)], 'a.txt'));
@@ -203,7 +203,7 @@ describe('the network of an environment', () => {
     });
   });
 
-  it('draws a multipart boundary from the seed', async () => {
+  it('fetch uses the same multipart boundary for the same seed', async () => {
     const bodyOf = async (): Promise<string> => {
       const world = createWorld(slow);
       await result(
@@ -217,7 +217,7 @@ describe('the network of an environment', () => {
     expect(await bodyOf()).toContain('name="a"');
   });
 
-  it('gives up an unanswered fetch when its signal says so, and tells the network', async () => {
+  it('an abort signal cancels a hanging fetch and its network request', async () => {
     const world = createWorld({ send: () => never });
     const body = `const start = Date.now(); return fetch('https://x.test', { signal: AbortSignal.timeout(3000) }).catch((error) => [error.name, Date.now() - start])`;
     const spent_ms = await real_ms(async () => expect(await result(body, '', world)).toEqual(['TimeoutError', 3000]));
@@ -225,7 +225,7 @@ describe('the network of an environment', () => {
     expect(spent_ms).toBeLessThan(1000);
   });
 
-  it('ends an unanswered fetch after undici’s 300 s', async () => {
+  it('a hanging fetch fails after undici’s 300 s timeout', async () => {
     const world = createWorld({ send: () => never });
     world.define(
       'f',
@@ -237,7 +237,7 @@ describe('the network of an environment', () => {
     expect((await world.call('f')).value).toEqual(['fetch failed', 'UND_ERR_HEADERS_TIMEOUT', 300_000]);
   });
 
-  it('follows redirects without handing credentials to another origin', async () => {
+  it('fetch drops the Authorization header on a cross-origin redirect', async () => {
     const world = createWorld({
       send: async ({ url }) =>
         url.pathname === '/a'
@@ -250,7 +250,7 @@ describe('the network of an environment', () => {
     expect(world.sent[1]?.request.headers['authorization']).toBeUndefined();
   });
 
-  it('speaks http.request: events in Node’s order, a real stream as response', async () => {
+  it('https.request emits events in Node’s order and streams the response', async () => {
     const world = createWorld({
       send: async (_, { clock }) => {
         await clock.sleep(40);
@@ -286,7 +286,7 @@ describe('the network of an environment', () => {
     ]).toEqual(['PUT', 'https://x.test/p?q=1', 'abcd', 'a']);
   });
 
-  it('ends an unanswered request as Node does: timeout, destroy, abort, refused connection', async () => {
+  it('an HTTP request fails with Node’s errors on timeout, destroy, abort and refused connection', async () => {
     const { NetworkFailure } = await import('../../wire.ts');
     const world = createWorld({
       send: ({ url }) =>
@@ -311,7 +311,7 @@ describe('the network of an environment', () => {
     expect(world.sent.filter(({ request }) => request.signal?.aborted).length).toBe(3);
   });
 
-  it('asks the world’s DNS, with c-ares’ timeouts', async () => {
+  it('DNS lookups use the simulated network and time out as in Node', async () => {
     const { NetworkFailure } = await import('../../wire.ts');
     const world = createWorld({
       send: () => never,
@@ -347,7 +347,7 @@ describe('the network of an environment', () => {
 });
 
 describe('an environment on the wall clock', () => {
-  it('works the same, at the speed of the wall clock', async () => {
+  it('a function’s timers and fetch also work on the wall clock', async () => {
     const network = {
       send: async () => json({ ok: true }),
       call: () => never,

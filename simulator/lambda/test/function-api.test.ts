@@ -17,8 +17,8 @@ async function api(world: World, operation: string, input: object): Promise<Reco
   return (await world.until((async () => run(input, call))())) as Record<string, unknown>;
 }
 
-describe('the API', () => {
-  it('invokes synchronously, asynchronously and dry, by name and by ARN', async () => {
+describe('the Lambda API', () => {
+  it('Invoke supports synchronous, asynchronous and dry-run calls by name or ARN', async () => {
     const world = createWorld();
     world.define('f', handler('if (event.fail) throw new Error("no"); console.log("ran"); return event'));
     const Payload = Buffer.from('{"a":1}');
@@ -46,7 +46,7 @@ describe('the API', () => {
     ['RequestTooLargeException', { FunctionName: 'f', Payload: Buffer.alloc(6_291_457, '1') }],
     ['RequestTooLargeException', { FunctionName: 'f', Payload: Buffer.alloc(1_048_577, '1'), InvocationType: 'Event' }],
     ['NotImplemented', { FunctionName: 'f', LogType: 'Tail' }],
-  ])('answers %s', async (code, input) => {
+  ])('an invalid Invoke request fails with %s', async (code, input) => {
     const world = createWorld();
     world.define('f', handler('return 1'));
     const error = await api(world, 'Invoke', input).catch((reason: unknown) => reason);
@@ -54,7 +54,7 @@ describe('the API', () => {
     expect((error as AwsError).code).toBe(code);
   });
 
-  it('shows functions, their concurrency and their policy', async () => {
+  it('the Lambda API returns functions, their reserved concurrency and their policies', async () => {
     const world = createWorld();
     world.define('a', handler('return 1'), { reservedConcurrency: 5, policy: { Version: '2012-10-17' } });
     world.define('b', handler('return 1'));
@@ -88,7 +88,7 @@ describe('a function URL', () => {
     return world.until(answer);
   };
 
-  it('hands over a payload of format 2.0, forms as base64 and JSON as text', async () => {
+  it('a function URL sends payload format 2.0, with forms as base64 and JSON as text', async () => {
     const world = createWorld();
     world.define('f', handler('return event'));
     const form = JSON.parse(
@@ -121,14 +121,14 @@ describe('a function URL', () => {
     ['return { statusCode: 200 }', 200, ''],
     ['return { statusCode: "yes" }', 502, '{"Message":"Internal Server Error"}'],
     ['throw new Error("no")', 502, '{"Message":"Internal Server Error"}'],
-  ])('answers %s', async (body, status, text) => {
+  ])('a function URL builds the HTTP response for the handler `%s`', async (body, status, text) => {
     const world = createWorld();
     world.define('f', handler(body));
     const answer = await post(world, 'text/plain', 'x');
     expect([answer.status, Buffer.from(answer.body).toString()]).toEqual([status, text]);
   });
 
-  it('throttles with 429, refuses what is too large, knows no other host', async () => {
+  it('a function URL returns 429 when throttled and 413 for an oversized body', async () => {
     const world = createWorld();
     world.define('f', handler('return 1'), { reservedConcurrency: 0 });
     expect((await post(world, 'text/plain', 'x')).status).toBe(429);

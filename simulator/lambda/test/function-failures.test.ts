@@ -9,7 +9,7 @@ describe('failures', () => {
       'throw new RangeError("too far")',
       { errorType: 'RangeError', errorMessage: 'too far', trace: expect.any(Array) },
     ],
-    ['something that is no error', 'throw "words"', { errorType: 'string', errorMessage: 'words', trace: [] }],
+    ['a thrown string', 'throw "words"', { errorType: 'string', errorMessage: 'words', trace: [] }],
     [
       'process.exit',
       'process.exit(3)',
@@ -61,7 +61,7 @@ describe('failures', () => {
         errorMessage: expect.stringMatching(/^RequestId: \S+ Error: Task timed out after 3\.00 seconds$/),
       },
     ],
-  ])('%s is answered as Lambda answers it', async (_, body, expected) => {
+  ])('an invocation returns Lambda’s error payload for %s', async (_, body, expected) => {
     const world = createWorld();
     world.define('f', handler(body, WAIT), { timeout_s: 3 });
     const { error, value } = await world.call('f');
@@ -126,25 +126,28 @@ describe('a function that is killed', () => {
   const logged = (world: World) =>
     world.lambda.logs.filter(({ level }) => level === 'INFO').map(({ message }) => message);
 
-  it.each([0, 1, 2, 3])('dies after %i requests have had their effect, and never runs again', async (afterCalls) => {
-    const world = createWorld({ send: async (_, { clock }) => clock.sleep(100).then(() => json({})) });
-    world.define('f', source);
-    world.lambda.killNext(REGION, 'f', { afterCalls });
-    const { error, value } = await world.call('f');
-    expect(error).toBe(true);
-    expect(value).toMatchObject({
-      errorType: 'Runtime.ExitError',
-      errorMessage: expect.stringContaining('signal: killed'),
-    });
-    await world.run();
-    expect(world.sent.length).toBe(afterCalls);
-    expect(logged(world)).toEqual(
-      ['before 1', 'after 1', 'before 2', 'after 2', 'before 3'].slice(0, Math.max(1, 2 * afterCalls - 1)),
-    );
-    expect((await world.call('f')).value).toBe('done');
-  });
+  it.each([0, 1, 2, 3])(
+    'a function killed after %i requests runs no further code in that invocation',
+    async (afterCalls) => {
+      const world = createWorld({ send: async (_, { clock }) => clock.sleep(100).then(() => json({})) });
+      world.define('f', source);
+      world.lambda.killNext(REGION, 'f', { afterCalls });
+      const { error, value } = await world.call('f');
+      expect(error).toBe(true);
+      expect(value).toMatchObject({
+        errorType: 'Runtime.ExitError',
+        errorMessage: expect.stringContaining('signal: killed'),
+      });
+      await world.run();
+      expect(world.sent.length).toBe(afterCalls);
+      expect(logged(world)).toEqual(
+        ['before 1', 'after 1', 'before 2', 'after 2', 'before 3'].slice(0, Math.max(1, 2 * afterCalls - 1)),
+      );
+      expect((await world.call('f')).value).toBe('done');
+    },
+  );
 
-  it('loses its requests under way', async () => {
+  it('killing a function aborts its in-flight requests', async () => {
     const world = createWorld({ send: async (_, { clock }) => clock.sleep(10_000).then(() => json({})) });
     world.define('f', source);
     world.lambda.killNext(REGION, 'f', { after_ms: 500 });
@@ -154,7 +157,7 @@ describe('a function that is killed', () => {
     expect(logged(world)).toEqual(['before 1']);
   });
 
-  it('in a lost region stops where it is, and never answers', async () => {
+  it('an invocation stops without a response when its region goes down', async () => {
     const world = createWorld({ send: async (_, { clock }) => clock.sleep(1000).then(() => json({})) });
     world.define('f', source);
     let answered = false;
@@ -171,8 +174,8 @@ describe('a function that is killed', () => {
   });
 });
 
-describe('an error of the simulated world itself', () => {
-  it('is never taken for an error of the function that asked', async () => {
+describe('simulator bugs', () => {
+  it('a simulator bug surfaces as an unhandled rejection instead of a function error', async () => {
     const reasons: unknown[] = [];
     const listeners = process.listeners('unhandledRejection');
     process.removeAllListeners('unhandledRejection');

@@ -4,7 +4,7 @@ import { handler, WAIT } from './function-world.ts';
 import { createWorld, json, REGION, START_MS, type World } from './world.ts';
 
 describe('environments', () => {
-  it('start cold in 200 to 500 ms, stay warm, keep their state and end after long idleness', async () => {
+  it('an execution environment keeps its state between invocations until it has been idle too long', async () => {
     const world = createWorld();
     world.define('f', handler('count += 1; return [count, born]', 'let count = 0; const born = Date.now();'));
     const first = (await world.call('f')).value as number[];
@@ -18,7 +18,7 @@ describe('environments', () => {
     expect(world.lambda.find(REGION, 'f')?.environmentsStarted).toBe(2);
   });
 
-  it('serve one invocation each, and are frozen in between', async () => {
+  it('an execution environment’s timers are frozen between invocations', async () => {
     const world = createWorld();
     const top = `${WAIT} let id; let ticks = [];`;
     const body = `if (event.start) { setTimeout(() => ticks.push(Date.now()), 1000); setTimeout(() => ticks.push('second'), 2000); return Date.now(); }
@@ -31,7 +31,7 @@ describe('environments', () => {
     expect(value).toEqual({ ticks: [thawed_ms, 'second'], now: thawed_ms + 10 });
   });
 
-  it('gives an answer that came while frozen to the next invocation', async () => {
+  it('a response that arrives while the environment is frozen is delivered in the next invocation', async () => {
     const world = createWorld({ send: async (_, { clock }) => clock.sleep(5000).then(() => json({ late: true })) });
     const body = `if (event.start) { fetch('https://x.test').then((r) => r.json()).then((value) => { answer = [value, Date.now()] }); await wait(1); return Date.now(); }
       const before = answer; await wait(10); return [before, answer]`;
@@ -43,7 +43,7 @@ describe('environments', () => {
     expect(before === null || before === undefined || Array.isArray(before)).toBe(true);
   });
 
-  it('run in parallel without sharing anything', async () => {
+  it('concurrent invocations run in separate execution environments', async () => {
     const world = createWorld();
     world.define('f', handler('mine.push(event.n); await wait(1000); return mine', `${WAIT} const mine = [];`));
     const answers = await world.until(Promise.all([1, 2, 3].map((n) => world.lambda.invoke(REGION, 'f', { n }))));
@@ -51,7 +51,7 @@ describe('environments', () => {
     expect(world.lambda.find(REGION, 'f')?.environmentsStarted).toBe(3);
   });
 
-  it('are replaced when a new version is deployed', async () => {
+  it('deploying a new version replaces the execution environments', async () => {
     const world = createWorld();
     world.define('f', handler('return 1'));
     expect((await world.call('f')).value).toBe(1);
@@ -59,7 +59,7 @@ describe('environments', () => {
     expect((await world.call('f')).value).toBe('two');
   });
 
-  it('know what Lambda tells them', async () => {
+  it('a handler receives Lambda’s context object and environment variables', async () => {
     const world = createWorld();
     const body = `const before = context.getRemainingTimeInMillis(); await wait(1500);
       return { ...context, left: [before, context.getRemainingTimeInMillis()], env: process.env, keys: Object.keys(context).length }`;
@@ -78,7 +78,7 @@ describe('environments', () => {
 });
 
 describe('concurrency', () => {
-  it('beyond the reserved number is throttled', async () => {
+  it('invocations beyond the reserved concurrency are throttled', async () => {
     const world = createWorld();
     world.define('f', handler('await wait(1000); return 1', WAIT), { reservedConcurrency: 2 });
     const three = [1, 2, 3].map(() => world.lambda.invoke(REGION, 'f', {}));
@@ -95,7 +95,7 @@ describe('concurrency', () => {
 });
 
 describe('a region that comes back', () => {
-  it('has its concurrency again, and the events that it had accepted', async () => {
+  it('a function regains its concurrency and processes queued events after a regional outage', async () => {
     const world = createWorld({ send: async (_, { clock }) => clock.sleep(1000).then(() => json({})) });
     const source = handler('await fetch("https://x.test"); console.log(event.n); return 1');
     world.define('f', source, { reservedConcurrency: 1, maximumAge_s: 3600 });
@@ -119,7 +119,7 @@ describe('asynchronous invocation', () => {
       .filter(({ level }) => level === 'INFO')
       .map(({ message }) => Number(message.split(' ')[1]) - START_MS);
 
-  it('retries after one and after two minutes with the same request id, then tells the failure destination', async () => {
+  it('a failed asynchronous invocation is retried twice, then sent to the failure destination', async () => {
     const world = createWorld();
     const records: FailureRecord[] = [];
     world.define('f', failing, { retries: 2, onFailure: (record) => records.push(record) });
@@ -138,7 +138,7 @@ describe('asynchronous invocation', () => {
     expect(world.lambda.find(REGION, 'f')?.queue.pending).toBe(0);
   });
 
-  it('drops an event that became too old, and can notify another function', async () => {
+  it('an event past its maximum age goes to the failure destination without a retry', async () => {
     const world = createWorld();
     world.define('told', handler('console.warn(event.requestContext.condition); return 1'));
     world.define('f', failing, { retries: 2, maximumAge_s: 60, onFailure: 'told' });
@@ -150,7 +150,7 @@ describe('asynchronous invocation', () => {
     ]);
   });
 
-  it('is delivered twice when a fault asks for it, and waits while throttled', async () => {
+  it('a duplicated event runs twice with the same request id, waiting while throttled', async () => {
     const world = createWorld();
     world.define('f', handler('console.log(context.awsRequestId); await wait(2000)', WAIT), { reservedConcurrency: 1 });
     world.lambda.duplicateNext(REGION, 'f', 100);

@@ -60,7 +60,7 @@ describe('the real AWS SDK and the real Slack client in an environment', () => {
     return world;
   }
 
-  it('call the region’s endpoint and Slack, signed with the function’s credentials and the world’s time', async () => {
+  it('the real SDK and Slack client send authenticated requests from a simulated function', async () => {
     const world = worldWith(slowWorld);
     const { error, value } = await world.call('f', { action: 'both' });
     expect([error, value]).toMatchObject([
@@ -78,7 +78,7 @@ describe('the real AWS SDK and the real Slack client in an environment', () => {
     expect(slack?.request.headers['authorization']).toBe('Bearer xoxb-1');
   });
 
-  it('a hanging endpoint ends at the SDK’s request timeout of 3 s, in no real time', async () => {
+  it('the SDK’s 3 s request timeout elapses in simulated time', async () => {
     const world = worldWith({ send: () => never });
     await world.call('f', { action: 'none' });
     let value: unknown;
@@ -90,7 +90,7 @@ describe('the real AWS SDK and the real Slack client in an environment', () => {
     expect(world.sent[0]?.request.signal?.aborted).toBe(true);
   });
 
-  it('an abort signal and Slack’s own time limit end on the world’s clock', async () => {
+  it('abort signals and the Slack client’s timeout run on simulated time', async () => {
     const world = worldWith({ send: () => never });
     expect((await world.call('f', { action: 'abort' })).value).toEqual({
       result: { name: 'AbortError', isError: true },
@@ -115,7 +115,7 @@ describe('the real AWS SDK and the real Slack client in an environment', () => {
     expect(Buffer.from(world.sent[0]?.request.body ?? []).toString()).toContain('"B":"AQ=="');
   });
 
-  it('300 cold calls at once never time out by accident', async () => {
+  it('300 concurrent cold starts cause no spurious SDK timeouts', async () => {
     const world = createWorld(slowWorld);
     const small = bundled(`
       import { DescribeGlobalClustersCommand, RDSClient } from '@aws-sdk/client-rds';
@@ -155,7 +155,7 @@ describe('the real AWS SDK and the real Slack client in an environment', () => {
     expect(await transcript('two')).not.toEqual(first);
   });
 
-  it('leaves no real timer, socket or file behind', async () => {
+  it('a simulated function leaves no real timer, socket or file open', async () => {
     const world = worldWith({ send: () => never });
     // vitest's own timer, set when a test starts, would be gone by the end: it fires 100 ms later, before this one.
     await new Promise((resolve) => setTimeout(resolve, 150));
@@ -167,7 +167,7 @@ describe('the real AWS SDK and the real Slack client in an environment', () => {
     expect(world.clock.now_ms()).toBeGreaterThan(START_MS);
   });
 
-  it('a bundle loads in some tens of milliseconds and a warm invocation takes a few', async () => {
+  it('a cold invocation takes under 2 s of real time, and a warm one under 200 ms', async () => {
     const world = worldWith(slowWorld);
     await world.call('f', { action: 'both' });
     const warm_ms = await real_ms(async () => {
@@ -184,7 +184,7 @@ describe('the real AWS SDK and the real Slack client in an environment', () => {
 });
 
 describe('stock Bolt', () => {
-  it('loads, verifies a signature by the world’s clock and answers through a function URL', async () => {
+  it('unmodified Bolt verifies signatures against simulated time behind a function URL', async () => {
     const { createHmac } = await import('node:crypto');
     const world = createWorld();
     const source = bundled(`

@@ -51,7 +51,7 @@ const batches = (world: World): number[][] =>
     .map(({ message }) => (JSON.parse(message) as { numbers: string[] }).numbers.map(Number));
 
 describe('a stream mapping', () => {
-  it('gives the function DynamoDB’s events', async () => {
+  it('a stream mapping delivers records in DynamoDB’s event format', async () => {
     const { world, mapping } = setUp();
     world.define('notify', 'exports.handler = async (event) => console.log(JSON.stringify(event))');
     mapping.push({
@@ -80,7 +80,7 @@ describe('a stream mapping', () => {
     ]);
   });
 
-  it('keeps the order of a partition key, one batch at a time, batches by size', async () => {
+  it('a stream mapping delivers one partition key’s records in order, one batch at a time', async () => {
     const { world, mapping } = setUp({ batchSize: 3 });
     for (let n = 1; n <= 8; n += 1) mapping.push(change(world, n));
     await world.run();
@@ -93,7 +93,7 @@ describe('a stream mapping', () => {
     expect(world.lambda.find(REGION, 'notify')?.environmentsStarted).toBe(1);
   });
 
-  it('gathers for the batching window', async () => {
+  it('a stream mapping collects records for the length of the batching window', async () => {
     const { world, mapping } = setUp({ batchingWindow_s: 5 });
     mapping.push(change(world, 1));
     await world.until(world.clock.sleep(4000));
@@ -102,7 +102,7 @@ describe('a stream mapping', () => {
     expect(batches(world)).toEqual([[1, 2]]);
   });
 
-  it('reads several shards at once', async () => {
+  it('a stream mapping reads several shards concurrently', async () => {
     const { world, mapping } = setUp();
     for (let n = 1; n <= 12; n += 1) mapping.push(change(world, n, `op#${n}`));
     await world.run();
@@ -114,7 +114,7 @@ describe('a stream mapping', () => {
     expect(world.lambda.find(REGION, 'notify')?.environmentsStarted).toBeGreaterThan(1);
   });
 
-  it('tries a failing batch again within its bound, reports it when given up, and goes on', async () => {
+  it('a stream mapping discards a failing batch after the last retry and continues', async () => {
     const { world, mapping, discarded } = setUp();
     mapping.push(change(world, 1, 'op#1', bad));
     await world.until(world.clock.sleep(600));
@@ -130,7 +130,7 @@ describe('a stream mapping', () => {
     ]);
   });
 
-  it('splits a failing batch when told to', async () => {
+  it('bisectBatchOnFunctionError splits a failing batch down to the bad record', async () => {
     const { world, mapping, discarded } = setUp({ bisectBatchOnFunctionError: true, maximumRetryAttempts: 0 });
     for (const n of [1, 2, 3, 4]) mapping.push(change(world, n, 'op#1', n === 3 ? bad : {}));
     await world.run();
@@ -140,7 +140,7 @@ describe('a stream mapping', () => {
     ]);
   });
 
-  it('goes on from the first record that a partial response names', async () => {
+  it('a partial batch response retries from the first failed record', async () => {
     const { world, mapping } = setUp({ reportBatchItemFailures: true, maximumRetryAttempts: 1 });
     for (const n of [1, 2, 3])
       mapping.push(change(world, n, 'op#1', n === 2 ? { ...bad, partial: { BOOL: true } } : {}));
@@ -151,7 +151,7 @@ describe('a stream mapping', () => {
     ]);
   });
 
-  it('skips records that became too old', async () => {
+  it('a stream mapping discards records past their maximum age', async () => {
     const { world, mapping, discarded } = setUp({ maximumRetryAttempts: -1, maximumRecordAge_s: 60 });
     mapping.push(change(world, 1, 'op#1', bad));
     await world.run();
@@ -159,7 +159,7 @@ describe('a stream mapping', () => {
     expect(discarded).toMatchObject([{ condition: 'RecordAgeExceeded' }]);
   });
 
-  it('waits while disabled, while throttled and while the region is lost, and loses nothing', async () => {
+  it('a stream mapping loses no records while disabled, throttled or in a regional outage', async () => {
     const { world, mapping } = setUp();
     mapping.update({ Enabled: false });
     expect(mapping.configuration().State).toBe('Disabling');
@@ -179,7 +179,7 @@ describe('a stream mapping', () => {
     expect(batches(world)).toEqual([[1]]);
   });
 
-  it('is seen and changed through the API', async () => {
+  it('the Lambda API lists and updates event source mappings', async () => {
     const { world, mapping } = setUp();
     const { operations } = world.lambda.service;
     const call = { region: REGION, accountId: '123456789012' };

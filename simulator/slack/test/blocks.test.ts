@@ -12,7 +12,7 @@ const many = <T>(count: number, make: (index: number) => T): T[] =>
 const option = (index: number): Json => ({ text: plain(`o${index}`), value: `v${index}` });
 const input = (element: Json, more: Json = {}): Json => ({ type: 'input', label: plain('L'), element, ...more });
 const text = { type: 'plain_text_input', action_id: 'words' };
-describe('blocks that Slack takes', () => {
+describe('valid blocks', () => {
   it.each<[string, unknown]>([
     ['a section at its limit', [section(long(3000))]],
     ['ten fields of 2,000', [{ type: 'section', fields: many(10, () => mrkdwn(long(2000))) }]],
@@ -32,12 +32,12 @@ describe('blocks that Slack takes', () => {
         ),
       ],
     ],
-  ])('%s', (_, blocks) => {
+  ])('block validation accepts %s', (_, blocks) => {
     expect(of(blocks)).toEqual([]);
   });
 });
 
-describe('blocks that Slack refuses', () => {
+describe('invalid blocks', () => {
   it.each<[string, unknown, string]>([
     [
       'a section of 3,001',
@@ -169,7 +169,7 @@ describe('blocks that Slack refuses', () => {
       [{ type: 'carousel', elements: [] }],
       'NotImplemented: the sandbox does not simulate the block type carousel [json-pointer:/blocks/0/type]',
     ],
-  ])('%s', (_, blocks, complaint) => {
+  ])('block validation rejects %s', (_, blocks, complaint) => {
     expect(of(blocks)).toContain(complaint);
   });
 });
@@ -183,7 +183,7 @@ describe('dialogs', () => {
     ...changes,
   });
 
-  it('take inputs, titles of 24 and a hundred blocks', () => {
+  it('modal validation accepts inputs, a 24-character title and 100 blocks', () => {
     expect(complaintsOfView(modal({ title: plain(long(24)), private_metadata: long(3000) }), 'modal')).toEqual([]);
     expect(complaintsOfView(modal({ blocks: many(100, () => ({ type: 'divider' })) }), 'modal')).toEqual([]);
   });
@@ -205,7 +205,7 @@ describe('dialogs', () => {
       'no more than 100 items allowed [json-pointer:/view/blocks]',
     ],
     ['a property of its own', { colour: 'red' }, 'invalid additional property: colour [json-pointer:/view]'],
-  ])('refuse %s', (_, changes, complaint) => {
+  ])('modal validation rejects %s', (_, changes, complaint) => {
     expect(complaintsOfView(modal(changes), 'modal')).toContain(complaint);
   });
 });

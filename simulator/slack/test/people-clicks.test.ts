@@ -15,7 +15,7 @@ afterEach(() => {
 const { request, vote } = messagesIn(() => world);
 
 describe('clicks', () => {
-  it('arrive with the message, the action, a trigger and a response URL', async () => {
+  it('a click’s payload contains the message, the action, a trigger id and a response URL', async () => {
     const payloads: Json[] = [];
     world.app = (r) => {
       payloads.push(received(r));
@@ -49,7 +49,7 @@ describe('clicks', () => {
     ]);
   });
 
-  it('show the person what came of it: the redrawn message, in words with names', async () => {
+  it('a click returns the updated message with mentions shown as names', async () => {
     const message = vote();
     world.app = async () => {
       world.clock.after(700, () =>
@@ -63,7 +63,7 @@ describe('clicks', () => {
     });
   });
 
-  it('end in a warning triangle when the app fails or is late', async () => {
+  it('a click shows an error when the app fails or responds too late', async () => {
     vote();
     world.app = () => Promise.resolve(answer(500, ''));
     expect(await world.during(world.person('U0BEN').click('Approve'))).toMatchObject({
@@ -77,7 +77,7 @@ describe('clicks', () => {
     });
   });
 
-  it('are impossible where the button is not on the screen', async () => {
+  it('a simulated user times out waiting for a button that was removed', async () => {
     const message = vote();
     world.slack.workspace.messages.revise(message, 'Declined', [section('Declined')], 'notify');
     const started_ms = world.clock.now_ms();
@@ -87,7 +87,7 @@ describe('clicks', () => {
     expect(world.clock.now_ms() - started_ms).toBe(600_000);
   });
 
-  it('do not happen when the button disappears during the reaction time', async () => {
+  it('no click is sent when the button disappears during the user’s reaction time', async () => {
     const message = vote();
     const clicks: string[] = [];
     world.app = (r) => {
@@ -101,7 +101,7 @@ describe('clicks', () => {
     expect(clicks).toEqual([]);
   });
 
-  it('are not offered to people outside of the channel', async () => {
+  it('a user outside the channel cannot click its buttons', async () => {
     request([actions(button('Approve', 'approve'))]);
     world.slack.workspace.spec = {
       ...world.slack.workspace.spec,
@@ -113,7 +113,7 @@ describe('clicks', () => {
     await expect(world.during(world.person('U0CHEN').click('Approve', { timeout_s: 10 }))).rejects.toThrow('(nothing)');
   });
 
-  it('wait for the button to appear, and take the newest', async () => {
+  it('a simulated user waits for a button and clicks the newest match', async () => {
     const values: unknown[] = [];
     world.app = (r) => {
       values.push((received(r)['actions'] as Json[])[0]?.['value']);
@@ -127,7 +127,7 @@ describe('clicks', () => {
     expect(values).toEqual(['newer']);
   });
 
-  it('in an ephemeral message carry no message', async () => {
+  it('a click in an ephemeral message omits the message from its payload', async () => {
     const payloads: Json[] = [];
     world.app = (r) => {
       payloads.push(received(r));

@@ -15,7 +15,7 @@ afterEach(() => {
 const { vote } = messagesIn(() => world);
 
 describe('slash commands', () => {
-  it('arrive as the documented form', async () => {
+  it('a slash command reaches the app with Slack’s documented form fields', async () => {
     const forms: Json[] = [];
     world.app = (r) => {
       forms.push(received(r));
@@ -41,7 +41,7 @@ describe('slash commands', () => {
     ]);
   });
 
-  it('show the text of the answer to the one who typed', async () => {
+  it('a plain-text response to a command is visible only to its sender', async () => {
     world.app = () => Promise.resolve(answer(200, 'Ready to promote'));
     expect(await world.during(world.person('U0ANA').type('/dr status'))).toMatchObject({
       kind: 'ephemeral',
@@ -50,7 +50,7 @@ describe('slash commands', () => {
     expect(world.person('U0BEN').messages()).toEqual([]);
   });
 
-  it('show JSON answers to everyone when they say so', async () => {
+  it('an `in_channel` response to a command is visible to other users', async () => {
     world.app = () => Promise.resolve(answer(200, { response_type: 'in_channel', text: 'hello all' }));
     await world.during(world.client.command('U0ANA', 'C0DR', '/dr help'));
     expect(
@@ -61,7 +61,7 @@ describe('slash commands', () => {
     ).toEqual(['hello all']);
   });
 
-  it('time out after three seconds of the virtual clock, whatever comes later', async () => {
+  it('a slash command times out after three seconds and ignores a late response', async () => {
     world.app = async () => {
       await world.clock.sleep(3_001);
       return answer(200, 'too late');
@@ -76,7 +76,7 @@ describe('slash commands', () => {
     expect(world.person('U0ANA').messages()).toEqual([]);
   });
 
-  it('tell the app by the signal that Slack no longer waits', async () => {
+  it('a slash command’s request is aborted when it times out', async () => {
     const signals: (AbortSignal | undefined)[] = [];
     world.app = (r) => {
       signals.push(r.signal);
@@ -89,7 +89,7 @@ describe('slash commands', () => {
   it.each([
     [500, 'dispatch_failed'],
     [401, 'dispatch_failed'],
-  ])('answered with status %d fail visibly', async (status, code) => {
+  ])('a slash command shows an error when the app returns status %d', async (status, code) => {
     world.app = () => Promise.resolve(answer(status, ''));
     expect(await world.during(world.client.command('U0ANA', 'C0DR', '/dr status'))).toMatchObject({
       kind: 'failed',
@@ -97,7 +97,7 @@ describe('slash commands', () => {
     });
   });
 
-  it('that are unknown, or typed in a thread, never reach the app', async () => {
+  it('an unknown command or one typed in a thread never reaches the app', async () => {
     world.app = never;
     expect(await world.during(world.client.command('U0ANA', 'C0DR', '/rd status'))).toMatchObject({
       notice: { text: '/rd is not a valid command.' },
@@ -107,7 +107,7 @@ describe('slash commands', () => {
     });
   });
 
-  it('cannot be sent while Slack is down', async () => {
+  it('a slash command fails while Slack is down', async () => {
     const now = world.clock.now_ms();
     world.slack.faults.down(now, now + 60_000, '503');
     expect(await world.during(world.client.command('U0ANA', 'C0DR', '/dr'))).toMatchObject({
@@ -121,7 +121,7 @@ describe('triggers and response URLs', () => {
   const open = (trigger_id: string) =>
     world.during(errorOf(world.web().views.open({ trigger_id, view: dialog as never })));
 
-  it('a trigger opens one dialog within three seconds', async () => {
+  it('a trigger id works once and expires after three seconds', async () => {
     const id = trigger();
     expect(await open(id)).toBe('no error');
     expect(await open(id)).toBe('exchanged_trigger_id');
@@ -131,7 +131,7 @@ describe('triggers and response URLs', () => {
     expect(await open('1.2.3')).toBe('invalid_trigger_id');
   });
 
-  it('a refused view does not cost the trigger', async () => {
+  it('a rejected view does not consume its trigger id', async () => {
     const id = trigger();
     const wrong = { ...dialog, title: plain('x'.repeat(25)) };
     expect(await world.during(errorOf(world.web().views.open({ trigger_id: id, view: wrong as never })))).toBe(

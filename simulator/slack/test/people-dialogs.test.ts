@@ -40,7 +40,7 @@ describe('dialogs with a real Bolt app', () => {
     });
   });
 
-  it('open, refuse at the field, and close', async () => {
+  it('a Bolt modal shows field errors for invalid input and closes on valid input', async () => {
     const ana = world.person('U0ANA');
     const play = async () => {
       const opened = await ana.type('/dr promote shop');
@@ -79,13 +79,13 @@ describe('dialogs with a real Bolt app', () => {
     expect(ana.screen()).toContain('asked as @ana');
   });
 
-  it("answer a click through Bolt's respond", async () => {
+  it('Bolt’s respond answers a click with an ephemeral message', async () => {
     vote();
     const seen = await world.during(world.person('U0BEN').click('Approve'));
     expect(seen).toMatchObject({ kind: 'ephemeral', text: '(only visible to you)\nthank you, @ben' });
   });
 
-  it('refuse a choice that is not offered and a field that is not there', async () => {
+  it('a simulated user cannot pick a missing option or fill a missing field', async () => {
     const ana = world.person('U0ANA');
     await world.during(ana.type('/dr promote shop'));
     await expect(world.during(ana.fill('Kind', 'detach'))).rejects.toThrow("ana could not choose 'detach' for 'Kind'");
@@ -101,11 +101,11 @@ describe('answers to a submission', () => {
   };
   const next = { ...dialog, title: plain('Next'), blocks: [section('next')] };
 
-  it('empty: closes the dialog', async () => {
+  it('an empty response to a submission closes the modal', async () => {
     expect(await play(answer(200, ''))).toMatchObject({ kind: 'closed' });
   });
 
-  it('update: replaces it; push: lays another on top; clear: closes all', async () => {
+  it('the response actions `update`, `push` and `clear` replace, stack and close modals', async () => {
     expect((await play(answer(200, { response_action: 'update', view: next }))).text).toContain('== Next ==');
     expect(world.slack.workspace.views.stack('U0ANA')).toHaveLength(1);
     expect((await play(answer(200, { response_action: 'push', view: next }))).text).toContain('== Next ==');
@@ -122,7 +122,7 @@ describe('answers to a submission', () => {
       'a view that Slack refuses',
       answer(200, { response_action: 'update', view: { ...next, title: plain('x'.repeat(25)) } }),
     ],
-  ])('%s: trouble connecting, and the dialog stays', async (_, response) => {
+  ])('a modal stays open with a connection error when the app responds with %s', async (_, response) => {
     expect(await play(response)).toMatchObject({ kind: 'error', text: 'We had some trouble connecting. Try again?' });
     expect(world.slack.workspace.views.top('U0ANA')).toBeDefined();
   });
@@ -131,7 +131,7 @@ describe('answers to a submission', () => {
 describe('views', () => {
   const update = (args: Json) => world.during(errorOf(world.web().views.update({ view: dialog, ...args } as never)));
 
-  it('are updated while a person types, without losing what was typed', async () => {
+  it('views.update keeps what the user has typed', async () => {
     const view = world.slack.workspace.views.open('U0ANA', dialog);
     const ana = world.person('U0ANA');
     await world.during(ana.fill('Target region', 'eu-west-1'));
@@ -140,14 +140,14 @@ describe('views', () => {
     expect(await update({ view_id: view.id, hash: view.hash })).toBe('hash_conflict');
   });
 
-  it('are gone once closed', async () => {
+  it('views.update returns not_found for a closed modal', async () => {
     const view = world.slack.workspace.views.open('U0ANA', { ...dialog, external_id: 'op-1' });
     expect(await update({ external_id: 'op-1' })).toBe('no error');
     await world.during(world.person('U0ANA').dismiss());
     expect(await update({ view_id: view.id })).toBe('not_found');
   });
 
-  it('tell the app that they were closed only when asked to', async () => {
+  it('view_closed is sent only when notify_on_close is set', async () => {
     const payloads: Json[] = [];
     world.app = (r) => {
       payloads.push(received(r));
@@ -160,7 +160,7 @@ describe('views', () => {
     expect(payloads).toMatchObject([{ type: 'view_closed', is_cleared: false, view: { callback_id: 'promote' } }]);
   });
 
-  it('may be three deep', async () => {
+  it('views.push allows at most three stacked modals', async () => {
     const push = () =>
       world.during(
         errorOf(
@@ -171,7 +171,7 @@ describe('views', () => {
     expect([await push(), await push(), await push()]).toEqual(['no error', 'no error', 'push_limit_reached']);
   });
 
-  it('are published to the Home tab', async () => {
+  it('views.publish sets a user’s Home tab', async () => {
     const view = { type: 'home', blocks: [section('Ready')] } as never;
     await world.during(world.web().views.publish({ user_id: 'U0ANA', view }));
     expect(world.slack.workspace.views.home('U0ANA')?.content['blocks']).toMatchObject([{ type: 'section' }]);
@@ -181,7 +181,7 @@ describe('views', () => {
   });
 });
 
-it('a choice outside of an input block tells the app at once', async () => {
+it('a selection outside an input block is sent to the app immediately', async () => {
   const payloads: Json[] = [];
   world.app = (r) => {
     payloads.push(received(r));

@@ -13,7 +13,7 @@ afterEach(() => {
 
 const { request, vote } = messagesIn(() => world);
 
-it('a world with the same seed plays the same', async () => {
+it('the Slack simulation is deterministic for a seed', async () => {
   const play = async () => {
     world = new World();
     world.app = () => Promise.resolve(answer(200, 'ok'));
@@ -29,7 +29,7 @@ it('a world with the same seed plays the same', async () => {
   expect(await play()).toEqual(await play());
 });
 
-it('a person who waits is woken at the very instant, and leaves no timer behind', async () => {
+it('waitForMessage resolves as soon as the message is posted and leaves no timer behind', async () => {
   const waiting = world.person('U0ANA').waitForMessage('Approved');
   const due_ms = world.clock.now_ms() + 90_000;
   world.clock.after(90_000, () => request([section('Approved')]));

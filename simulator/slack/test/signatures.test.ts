@@ -29,12 +29,12 @@ afterEach(() => {
 const secret = '8f742231b10e8888abcd99yyyzzz85a5';
 const status = async (request: WireRequest): Promise<number> => (await world.app(request)).status;
 
-describe("Bolt's receiver, about what the simulated Slack sends", () => {
-  it('accepts the signature', () => {
+describe('Bolt’s verification of simulated Slack requests', () => {
+  it('Bolt accepts the simulated Slack’s signature', () => {
     expect(served).toEqual(['U0ANA']);
   });
 
-  it('accepts a replay within five minutes, and refuses it afterwards', async () => {
+  it('Bolt accepts a replayed request only within five minutes', async () => {
     await world.pass(299_000);
     expect(await status(forged.replayed(genuine))).toBe(200);
     await world.pass(2_000);
@@ -47,16 +47,16 @@ describe("Bolt's receiver, about what the simulated Slack sends", () => {
     ['signed with another secret', forged.wrongSecret],
     ['altered after signing', (r) => forged.altered(r, (body) => body.replace('U0ANA', 'U0BEN'))],
     ['six minutes old', (r) => forged.dated(r, -360, secret)],
-  ])('refuses a request that is %s', async (_, change) => {
+  ])('Bolt rejects a request that is %s', async (_, change) => {
     expect(await status(change(genuine))).toBe(401);
     expect(served).toEqual(['U0ANA']);
   });
 
-  it('accepts one from the future, which is a weakness of Bolt', async () => {
+  it('Bolt accepts a request dated an hour ahead (a known weakness)', async () => {
     expect(await status(forged.dated(genuine, 3_600, secret))).toBe(200);
   });
 
-  it('throws on malformed JSON and on content types it does not know, and answers any ssl_check unsigned', async () => {
+  it('Bolt throws on malformed JSON or unknown content types, and accepts an unsigned ssl_check', async () => {
     await expect(status(forged.malformed(genuine, secret))).rejects.toThrow();
     await expect(status(forged.withCharset(genuine))).rejects.toThrow();
     await expect(status(forged.asBinary(genuine))).rejects.toThrow();
@@ -64,11 +64,11 @@ describe("Bolt's receiver, about what the simulated Slack sends", () => {
     expect(served).toHaveLength(1);
   });
 
-  it('verifies bare UTF-8 in a form', async () => {
+  it('Bolt verifies a form that contains unescaped UTF-8', async () => {
     expect(await status(forged.rawUtf8(genuine, secret))).toBe(200);
   });
 
-  it('gets a body as large as asked for', () => {
+  it('the request helpers can build oversized and empty bodies', () => {
     expect(forged.oversized(genuine, 1_000_000, secret).body.length).toBeGreaterThan(1_000_000);
     expect(forged.bodyless(genuine, secret).body.length).toBe(0);
   });

@@ -13,7 +13,7 @@ const post = (more: object = {}): Promise<{ ts?: string }> =>
 const shown = () => world.slack.workspace.messages.in(CHANNEL);
 
 describe('messages through the real client', () => {
-  it('are posted with the blocks that came as JSON in a form', async () => {
+  it('chat.postMessage parses blocks sent as JSON in a form', async () => {
     const { ts } = await post({ blocks: [section('*Promote shop?*'), actions(button('Approve', 'approve'))] });
     expect(shown()).toMatchObject([
       { ts, text: 'hello', blocks: [{ type: 'section' }, { type: 'actions', block_id: 'decide' }] },
@@ -21,7 +21,7 @@ describe('messages through the real client', () => {
     expect(shown()[0]?.blocks[0]?.['block_id']).toMatch(/^[0-9a-f]{5}$/);
   });
 
-  it('have unique, increasing timestamps of the virtual clock', async () => {
+  it('messages get unique, increasing timestamps from the virtual clock', async () => {
     const posts = await world.during(
       Promise.all([1, 2, 3].map((n) => world.web().chat.postMessage({ channel: CHANNEL, text: `${n}` }))),
     );
@@ -31,7 +31,7 @@ describe('messages through the real client', () => {
     expect(Math.abs(Number(stamps[0]) * 1000 - START_MS)).toBeLessThan(1000);
   });
 
-  it('keep every revision with its instant', async () => {
+  it('a message keeps every revision with its time', async () => {
     const { ts = '' } = await post();
     await world.pass(5_000);
     await world.during(world.web().chat.update({ channel: CHANNEL, ts, text: 'changed' }));
@@ -41,13 +41,13 @@ describe('messages through the real client', () => {
     expect(message?.revisions[1]?.by).toBe('muster-notify');
   });
 
-  it('lose their blocks when an update brings only text', async () => {
+  it('chat.update with only text removes the message’s blocks', async () => {
     const { ts = '' } = await post({ blocks: [section('a')] });
     await world.during(world.web().chat.update({ channel: CHANNEL, ts, text: 'only text' }));
     expect(shown()[0]?.blocks).toEqual([]);
   });
 
-  it('can be answered in a thread, deleted, linked and pinned', async () => {
+  it('messages support thread replies, deletion, permalinks and pins', async () => {
     const { ts = '' } = await post();
     const reply = await post({ thread_ts: ts });
     expect(shown()[1]).toMatchObject({ ts: reply.ts, thread_ts: ts });
@@ -63,7 +63,7 @@ describe('messages through the real client', () => {
     expect(world.slack.workspace.messages.ever(CHANNEL)).toHaveLength(2);
   });
 
-  it('to one person are seen by that person and cannot be updated', async () => {
+  it('an ephemeral message is visible only to its recipient and cannot be updated', async () => {
     const sent = await world.during(world.web().chat.postEphemeral({ channel: CHANNEL, user: 'U0ANA', text: 'psst' }));
     expect(world.slack.workspace.visibleTo('U0ANA').map((m) => m.text)).toEqual(['psst']);
     expect(world.slack.workspace.visibleTo('U0BEN')).toEqual([]);
@@ -73,13 +73,13 @@ describe('messages through the real client', () => {
     );
   });
 
-  it('reach a person in the direct conversation', async () => {
+  it('posting to a user id sends a direct message', async () => {
     await post({ channel: 'U0ANA' });
     expect(world.slack.workspace.visibleTo('U0ANA').map((m) => m.channel)).toEqual(['D0ANA']);
   });
 });
 
-describe('refusals', () => {
+describe('Web API errors', () => {
   const messages: [string, object, string][] = [
     ['an unknown channel', { channel: 'C0NOWHERE' }, 'channel_not_found'],
     ['a private channel without the bot', { channel: 'G0SECRET' }, 'channel_not_found'],
@@ -90,12 +90,12 @@ describe('refusals', () => {
     ['blocks that are no JSON', { blocks: '[{' }, 'invalid_blocks_format'],
     ['attachments, which are not simulated', { attachments: [{ text: 'a', fallback: 'a' }] }, 'not_implemented'],
   ];
-  it.each(messages)('chat.postMessage with %s', async (_, args, code) => {
+  it.each(messages)('chat.postMessage rejects a request with %s', async (_, args, code) => {
     expect(await errorOf(post(args))).toBe(code);
     expect(shown()).toEqual([]);
   });
 
-  it('tell what is wrong with blocks, and where', async () => {
+  it('invalid_blocks includes the reason and a JSON pointer', async () => {
     const failure = await post({ blocks: [section('x'.repeat(3001))] }).catch((error: unknown) => error);
     expect(failure).toMatchObject({
       code: ErrorCode.PlatformError,
@@ -111,7 +111,7 @@ describe('refusals', () => {
     });
   });
 
-  it('without a token, with a wrong one, and without the scope', async () => {
+  it('the Web API rejects a missing token, a wrong token and a missing scope', async () => {
     expect(await world.during(errorOf(world.web('').auth.test()))).toBe('not_authed');
     expect(await world.during(errorOf(world.web('xoxb-wrong').auth.test()))).toBe('invalid_auth');
     world.slack.workspace.spec = { ...world.slack.workspace.spec, scopes: ['commands'] };
@@ -119,7 +119,7 @@ describe('refusals', () => {
     expect(failure).toMatchObject({ data: { error: 'missing_scope', needed: 'chat:write', provided: 'commands' } });
   });
 
-  it('of updates to what is not there, or is not ours, or is too long', async () => {
+  it('chat.update rejects an unknown message, another user’s message and overlong text', async () => {
     const update = (ts: string, text = 'x') =>
       world.during(errorOf(world.web().chat.update({ channel: CHANNEL, ts, text })));
     expect(await update('1.000001')).toBe('message_not_found');
@@ -136,7 +136,7 @@ describe('refusals', () => {
     expect(await update(own.ts ?? '', 'x'.repeat(4001))).toBe('msg_too_long');
   });
 
-  it('of methods that the sandbox does not know', async () => {
+  it('a Slack method that is not simulated returns HTTP 501', async () => {
     const failure = await world.during(
       world
         .web()
@@ -147,8 +147,8 @@ describe('refusals', () => {
   });
 });
 
-describe('people and conversations', () => {
-  it('show who is deleted, a guest, a bot or a stranger', async () => {
+describe('users and conversations', () => {
+  it('users.info identifies deleted users, guests, bots and external users', async () => {
     const user = async (id: string) => (await world.during(world.web().users.info({ user: id }))).user;
     expect(await user('U0ANA')).toMatchObject({
       name: 'ana',
@@ -164,13 +164,13 @@ describe('people and conversations', () => {
     expect(await world.during(errorOf(world.web().users.info({ user: 'U0NOBODY' })))).toBe('user_not_found');
   });
 
-  it('hide e-mail addresses from a token without users:read.email', async () => {
+  it('users.info omits the e-mail address without the scope users:read.email', async () => {
     world.slack.workspace.spec = { ...world.slack.workspace.spec, scopes: ['users:read'] };
     const { user } = await world.during(world.web().users.info({ user: 'U0ANA' }));
     expect(user?.profile?.email).toBeUndefined();
   });
 
-  it('come in pages', async () => {
+  it('users.list paginates its results', async () => {
     const all: (string | undefined)[] = [];
     const read = async (): Promise<void> => {
       for await (const page of world.web().paginate('users.list', { limit: 4 })) {
@@ -181,14 +181,14 @@ describe('people and conversations', () => {
     expect(all).toEqual(world.slack.workspace.spec.users.map((u) => u.id));
   });
 
-  it('have groups only on a paid plan', async () => {
+  it('user groups require a paid plan', async () => {
     const listed = await world.during(world.web().usergroups.users.list({ usergroup: 'S0ONCALL' }));
     expect(listed.users).toEqual(['U0ANA', 'U0BEN']);
     world.slack.workspace.spec = { ...world.slack.workspace.spec, plan: 'free' };
     expect(await world.during(errorOf(world.web().usergroups.list()))).toBe('plan_upgrade_required');
   });
 
-  it('let the app read only the conversations its scopes cover', async () => {
+  it('the app can read only the conversations that its scopes cover', async () => {
     const { channel } = await world.during(world.web().conversations.info({ channel: CHANNEL }));
     expect(channel).toMatchObject({ id: CHANNEL, name: 'dr', is_member: true });
     const { channels } = await world.during(
@@ -201,7 +201,7 @@ describe('people and conversations', () => {
     expect((await world.during(world.web().conversations.open({ users: 'U0BEN' }))).channel?.id).toBe('D0BEN');
   });
 
-  it('show history and threads to a token that may read them', async () => {
+  it('a token with channels:history can read history and thread replies', async () => {
     const { spec } = world.slack.workspace;
     world.slack.workspace.spec = { ...spec, scopes: [...spec.scopes, 'channels:history'] };
     const { ts = '' } = await post();
@@ -214,7 +214,7 @@ describe('people and conversations', () => {
 });
 
 describe('files', () => {
-  it('are uploaded by the client in three steps and shared a little later', async () => {
+  it('a file sent with files.uploadV2 appears in the channel after a short delay', async () => {
     await world.during(
       world.web().files.uploadV2({
         channel_id: CHANNEL,
@@ -229,7 +229,7 @@ describe('files', () => {
     expect(Buffer.from(shown()[0]?.files[0]?.content ?? []).toString()).toBe('# größer');
   });
 
-  it('cannot be completed before the bytes came', async () => {
+  it('files.completeUploadExternal fails before the content is uploaded', async () => {
     const { file_id = '' } = await world.during(
       world.web().files.getUploadURLExternal({ filename: 'a.txt', length: 3 }),
     );
@@ -240,7 +240,7 @@ describe('files', () => {
 });
 
 describe('rate limits', () => {
-  it('tolerate a short burst of posts to a channel, then one a second', async () => {
+  it('chat.postMessage allows a burst of five posts, then one per second', async () => {
     const burst = await world.during(
       Promise.all(
         Array.from({ length: 8 }, () => errorOf(world.web().chat.postMessage({ channel: CHANNEL, text: 'x' }))),
@@ -251,7 +251,7 @@ describe('rate limits', () => {
     expect(await errorOf(post())).toBe('no error');
   });
 
-  it('stop the fifty-first update in a minute and say how long to wait', async () => {
+  it('the 51st chat.update in a minute is rate-limited with Retry-After', async () => {
     const { ts = '' } = await post();
     const update = () => world.during(world.web().chat.update({ channel: CHANNEL, ts, text: 'x' }));
     for (let count = 0; count < 50; count += 1) await update();
@@ -277,7 +277,7 @@ describe('faults', () => {
       Promise.race([work.then((r) => String(r.status)), world.clock.sleep(wait_ms).then(() => 'no answer')]),
     );
 
-  it('hang: Slack does not answer, and the call has no effect', async () => {
+  it('the fault `hang` leaves a Slack call without response or effect', async () => {
     world.slack.faults.down(START_MS, START_MS + 60_000, 'hang');
     expect(await orNothing(call('a'), 50_000)).toBe('no answer');
     expect(shown()).toEqual([]);
@@ -285,19 +285,19 @@ describe('faults', () => {
     expect(await orNothing(call('b'), 50_000)).toBe('200');
   });
 
-  it('503: an error page', async () => {
+  it('the fault `503` fails a Slack call without posting the message', async () => {
     world.slack.faults.down(START_MS, START_MS + 60_000, '503');
     expect(await orNothing(call('a'), 50_000)).toBe('503');
     expect(shown()).toEqual([]);
   });
 
-  it('slow: it happens, seconds later', async () => {
+  it('the fault `slow` delays a Slack call by several seconds', async () => {
     world.slack.faults.down(START_MS, START_MS + 60_000, 'slow');
     expect(await orNothing(call('a'), 50_000)).toBe('200');
     expect(world.clock.now_ms() - START_MS).toBeGreaterThan(5_000);
   });
 
-  it('effect-then-hang of one call: posted, and the answer is lost', async () => {
+  it('the fault `effect-then-hang` posts the message but drops the response', async () => {
     world.slack.faults.onCall('chat.postMessage', 2, 'effect-then-hang');
     expect(await orNothing(call('a'), 1_000)).toBe('200');
     expect(await orNothing(call('b'), 9_000)).toBe('no answer');
@@ -307,7 +307,7 @@ describe('faults', () => {
   });
 });
 
-it('a JSON body that is not JSON is refused as such', async () => {
+it('a malformed JSON body returns invalid_json', async () => {
   const response = await world.during(
     fetchOf(world.slack, { name: 'test', region: undefined })('https://slack.com/api/chat.postMessage', {
       method: 'POST',

@@ -6,7 +6,7 @@ const wait = only({ Type: 'Wait', Seconds: 60, End: true });
 const text = JSON.stringify;
 
 describe('StartExecution', () => {
-  it('same name and same input while it runs is the same execution', () => {
+  it('StartExecution returns the running execution for the same name and input', () => {
     const made = world();
     const stateMachineArn = made.create(wait);
     const request = { stateMachineArn, name: 'op', input: '{"a":1}' };
@@ -15,7 +15,7 @@ describe('StartExecution', () => {
     expect(made.sfn.executions(REGION)).toHaveLength(1);
   });
 
-  it('same name and another input is ExecutionAlreadyExists', () => {
+  it('reusing an execution name with different input fails with ExecutionAlreadyExists', () => {
     const made = world();
     const stateMachineArn = made.create(wait);
     made.call('StartExecution', { stateMachineArn, name: 'op', input: '{"a":1}' });
@@ -24,7 +24,7 @@ describe('StartExecution', () => {
     expect(again).toThrow(`Execution Already Exists: 'arn:aws:states:${REGION}:${ACCOUNT}:execution:machine:op'`);
   });
 
-  it('the name of a closed execution is ExecutionAlreadyExists, same input or not', async () => {
+  it('reusing a finished execution’s name fails with ExecutionAlreadyExists', async () => {
     const made = world();
     const stateMachineArn = made.create(pass);
     const request = { stateMachineArn, name: 'op', input: '{}' };
@@ -32,7 +32,7 @@ describe('StartExecution', () => {
     expect(codeOf(() => made.call('StartExecution', request))).toBe('ExecutionAlreadyExists');
   });
 
-  it('a name is unique within its machine and its region only', () => {
+  it('an execution name can be reused in another state machine or region', () => {
     const made = world();
     const arns = [made.create(wait, 'one'), made.create(wait, 'two')];
     for (const stateMachineArn of arns) made.call('StartExecution', { stateMachineArn, name: 'op' });
@@ -42,7 +42,7 @@ describe('StartExecution', () => {
     expect(made.sfn.executions('eu-west-1')).toHaveLength(1);
   });
 
-  it('without a name it draws one, without input it is {}', () => {
+  it('StartExecution defaults to a random name and the input {}', () => {
     const made = world();
     const stateMachineArn = made.create(wait);
     made.call('StartExecution', { stateMachineArn });
@@ -60,13 +60,13 @@ describe('StartExecution', () => {
     [{ stateMachineArn: 'nonsense' }, 'InvalidArn'],
     [{ stateMachineArn: `arn:aws:states:${REGION}:${ACCOUNT}:execution:machine:op` }, 'InvalidArn'],
     [{ stateMachineArn: `arn:aws:states:${REGION}:${ACCOUNT}:stateMachine:other` }, 'StateMachineDoesNotExist'],
-  ])('%j is %s', (fields, code) => {
+  ])('StartExecution with %j fails with %s', (fields, code) => {
     const made = world();
     const stateMachineArn = made.create(wait);
     expect(codeOf(() => made.call('StartExecution', { stateMachineArn, ...fields }))).toBe(code);
   });
 
-  it('a machine of another region does not exist here', () => {
+  it('StartExecution does not find a state machine of another region', () => {
     const made = world();
     const stateMachineArn = made.create(wait);
     expect(codeOf(() => made.call('StartExecution', { stateMachineArn }, 'eu-west-1'))).toBe(
@@ -76,7 +76,7 @@ describe('StartExecution', () => {
 });
 
 describe('reads', () => {
-  it('DescribeExecution sees the end a little after it happened', async () => {
+  it('DescribeExecution reports completion after a short delay', async () => {
     const made = world();
     const arn = made.start(pass, { a: 1 });
     const { stopped_ms } = await made.settle(arn);
@@ -99,7 +99,7 @@ describe('reads', () => {
     });
   });
 
-  it('a failed execution says why and could be redriven', async () => {
+  it('DescribeExecution returns a failed execution’s error, cause and redrive status', async () => {
     const made = world();
     const arn = made.start(only({ Type: 'Fail', Error: 'E', Cause: 'C' }));
     await made.settle(arn);
@@ -133,7 +133,7 @@ describe('reads', () => {
     );
   });
 
-  it('GetExecutionHistory pages forth and back, and can leave the data out', async () => {
+  it('GetExecutionHistory paginates in both directions and can omit execution data', async () => {
     const made = world();
     const executionArn = made.start(pass, { secret: 1 });
     await made.settle(executionArn);
@@ -168,7 +168,7 @@ describe('state machines', () => {
   const create = (made: ReturnType<typeof world>, fields: object = {}) =>
     made.call('CreateStateMachine', { name: 'm', definition: text(pass), roleArn: ROLE, ...fields });
 
-  it('creating the same again is the same machine, another definition is refused', () => {
+  it('CreateStateMachine is idempotent and rejects a different definition for the same name', () => {
     const made = world();
     const first = create(made);
     expect(create(made, { roleArn: `${ROLE}-other` })).toEqual(first);
@@ -183,7 +183,7 @@ describe('state machines', () => {
     expect(made.call('ListStateMachines', {}).stateMachines).toMatchObject([{ name: 'm', type: 'STANDARD' }]);
   });
 
-  it('an update reaches new executions only', async () => {
+  it('UpdateStateMachine affects only new executions', async () => {
     const made = world();
     const { stateMachineArn } = create(made, { definition: text(wait) });
     const { executionArn } = made.call('StartExecution', { stateMachineArn, name: 'old' });
@@ -196,7 +196,7 @@ describe('state machines', () => {
     expect(fresh.events[1]?.type).toBe('PassStateEntered');
   });
 
-  it('an operation that is not simulated says so', () => {
+  it('CreateStateMachine rejects unsupported options with NotImplemented', () => {
     const made = world();
     for (const fields of [{ type: 'EXPRESS' }, { publish: true }, { tracingConfiguration: { enabled: true } }]) {
       expect(codeOf(() => create(made, fields))).toBe('NotImplemented');
@@ -221,7 +221,7 @@ describe('the errors', () => {
     'TaskDoesNotExist',
     'TaskTimedOut',
     'ValidationException',
-  ])('%s is a class of the SDK, so that its schema knows how it is sent', (code) => {
+  ])('the error %s exists as a class in the SDK', (code) => {
     expect(world().sfn.service.schemas[code]).toBeTypeOf('function');
   });
 });

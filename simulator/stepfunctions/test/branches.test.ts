@@ -14,7 +14,7 @@ const task = (name: string) => ({
 const waiting = (Seconds: number) => ({ Type: 'Wait', Seconds, End: true });
 
 describe('Parallel', () => {
-  it('gives every branch the input and answers their outputs in order, whatever ends first', async () => {
+  it('Parallel returns outputs in branch order, whichever branch finishes first', async () => {
     const definition = only({
       Type: 'Parallel',
       Branches: [
@@ -34,7 +34,7 @@ describe('Parallel', () => {
     expect(took_ms).toBeLessThan(61_000);
   });
 
-  it('writes the history that AWS writes: branches follow their start, the exit follows the last branch', async () => {
+  it('Parallel writes the same history events as AWS', async () => {
     const definition = only({
       Type: 'Parallel',
       Branches: [machine('A', waiting(1)), machine('B', waiting(2))],
@@ -55,7 +55,7 @@ describe('Parallel', () => {
     ]);
   });
 
-  it('one branch that fails stops the others: nothing of them runs on', async () => {
+  it('a failing branch stops the other branches', async () => {
     const made = world(({ functionName }) => (functionName === 'bad' ? failed('Boom', 'why') : ok(null)));
     const definition = only({
       Type: 'Parallel',
@@ -80,7 +80,7 @@ describe('Parallel', () => {
     expect(made.invocations.map((invocation) => invocation.functionName)).toEqual(['bad']);
   });
 
-  it('a task whose branch was stopped loses its token', async () => {
+  it('a task token becomes invalid when its branch is stopped', async () => {
     const made = world(({ functionName }) => (functionName === 'ask' ? ok(null) : failed('Boom')));
     const ask = {
       Type: 'Task',
@@ -108,7 +108,7 @@ describe('Parallel', () => {
     expect(codeOf(() => made.call('SendTaskSuccess', { taskToken, output: '{}' }))).toBe('TaskTimedOut');
   });
 
-  it('retries as a whole, with every branch again', async () => {
+  it('retrying a Parallel state restarts its branches', async () => {
     let left = 1;
     const made = world(({ functionName }) => (functionName === 'flaky' && left-- > 0 ? failed('Boom') : ok(null)));
     const definition = only({
@@ -125,7 +125,7 @@ describe('Parallel', () => {
     expect(made.invocations.filter((invocation) => invocation.functionName === 'flaky')).toHaveLength(2);
   });
 
-  it('a Fail state in a branch can be caught outside, with its own names', async () => {
+  it('Parallel can catch a branch’s Fail state by its error name', async () => {
     const fail = machine('F', { Type: 'Fail', Error: 'Named', Cause: 'said' });
     const definition = {
       StartAt: 'P',
@@ -144,7 +144,7 @@ describe('Parallel', () => {
     ]);
   });
 
-  it('States.Runtime in a branch ends the execution past every Catch', async () => {
+  it('States.Runtime in a branch fails the execution despite a Catch', async () => {
     const bad = machine('Bad', { Type: 'Pass', InputPath: '$.no', End: true });
     const definition = {
       StartAt: 'P',
@@ -175,7 +175,7 @@ describe('Parallel', () => {
 describe('Map', () => {
   const double = machine('Double', { Type: 'Pass', Parameters: { 'it.$': '$' }, End: true });
 
-  it('runs the processor over every item and keeps their order', async () => {
+  it('Map processes every item and preserves their order', async () => {
     const definition = only({
       Type: 'Map',
       ItemsPath: '$.items',
@@ -189,7 +189,7 @@ describe('Map', () => {
     });
   });
 
-  it('an empty array is done at once', async () => {
+  it('Map succeeds immediately on an empty array', async () => {
     const report = await execute(only({ Type: 'Map', ItemProcessor: double, End: true }), []);
     expect(report.output).toBe('[]');
     expect(types(report.events)).toEqual([
@@ -202,7 +202,7 @@ describe('Map', () => {
     ]);
   });
 
-  it('ItemSelector sees the whole input, the item and its index; so does the iteration', async () => {
+  it('Map exposes the state’s input, the item and its index to each iteration', async () => {
     const ItemProcessor = machine('I', {
       Type: 'Pass',
       Parameters: { 'in.$': '$', 'index.$': '$$.Map.Item.Index' },
@@ -216,7 +216,7 @@ describe('Map', () => {
     ]);
   });
 
-  it('MaxConcurrency 1 runs one after the other, with the history of AWS', async () => {
+  it('Map with MaxConcurrency 1 runs iterations sequentially', async () => {
     const definition = only({ Type: 'Map', MaxConcurrency: 1, ItemProcessor: machine('W', waiting(10)), End: true });
     const report = await execute(definition, [1, 2]);
     expect(types(report.events)).toEqual([
@@ -238,7 +238,7 @@ describe('Map', () => {
     expect(report.events[6]?.mapIterationSucceededEventDetails).toEqual({ name: 'S', index: 0 });
   });
 
-  it('at most 40 iterations run at once, as inline Map has it', async () => {
+  it('an inline Map runs at most 40 iterations at once', async () => {
     const definition = only({ Type: 'Map', ItemProcessor: machine('W', waiting(10)), ResultPath: null, End: true });
     const report = await execute(
       definition,
@@ -247,7 +247,7 @@ describe('Map', () => {
     expect((report.stopped_ms ?? 0) - report.started_ms).toBeGreaterThan(20_000);
   });
 
-  it('one iteration that fails fails the state and stops the others', async () => {
+  it('a failing iteration fails the Map state and stops the other iterations', async () => {
     const made = world(({ payload }) => (payload === 2 ? failed('Boom') : new Promise(() => undefined)));
     const definition = only({ Type: 'Map', ItemProcessor: machine('T', task('f')), End: true });
     const report = await made.settle(made.start(definition, [1, 2]));
@@ -262,7 +262,7 @@ describe('Map', () => {
     ]);
   });
 
-  it('a value that is no array ends the execution', async () => {
+  it('Map fails with States.Runtime when its input is not an array', async () => {
     const report = await execute(only({ Type: 'Map', ItemProcessor: double, End: true }), { a: 1 });
     expect(report).toMatchObject({ error: 'States.Runtime' });
     expect(report.cause).toContain('Reference path "$" must point to array.');

@@ -26,7 +26,7 @@ describe('comparisons', () => {
     ['NumericLessThanEquals', 2, 2, true],
     ['NumericGreaterThanEquals', 2, 1, false],
     ['IsPresent', true, null, true],
-  ])('%s %j of %j is %s', async (operator, operand, value, expected) => {
+  ])('the comparison %s %j applied to %j returns %s', async (operator, operand, value, expected) => {
     expect(matches({ Variable: '$.v', [operator]: operand }, { v: value })).toBe(expected);
   });
 
@@ -34,7 +34,7 @@ describe('comparisons', () => {
     expect(matches({ Variable: '$$.Execution.Name', StringEquals: 'run' }, {})).toBe(true);
   });
 
-  it('IsPresent false is true for what is missing', async () => {
+  it('`IsPresent: false` matches a missing field but not null', async () => {
     expect(matches({ Variable: '$.v', IsPresent: false }, {})).toBe(true);
     expect(matches({ Variable: '$.v', IsPresent: false }, { v: null })).toBe(false);
   });
@@ -44,22 +44,22 @@ describe('rules', () => {
   const a = { Variable: '$.a', NumericLessThanEquals: 1 };
   const b = { Variable: '$.b', NumericLessThanEquals: 1 };
 
-  it('And and Not combine', async () => {
+  it('Choice rules can nest And and Not', async () => {
     expect(matches({ And: [a, { Not: b }] }, { a: 1, b: 2 })).toBe(true);
     expect(matches({ And: [a, b] }, { a: 1, b: 2 })).toBe(false);
     expect(matches({ Not: { And: [a, b] } }, { a: 1, b: 2 })).toBe(true);
   });
 
-  it('And guards: a test for presence keeps a missing variable from being compared', async () => {
+  it('And short-circuits before comparing a missing variable', async () => {
     expect(matches({ And: [{ Variable: '$.a', IsPresent: true }, a] }, {})).toBe(false);
   });
 
-  it('the execution goes where the rule says', async () => {
+  it('Choice follows the matching rule, or Default when none matches', async () => {
     expect((await execute(machine(a), { a: 1 })).output).toBe('"yes"');
     expect((await execute(machine(a), { a: 2 })).output).toBe('"no"');
   });
 
-  it('a missing variable ends the execution', async () => {
+  it('Choice fails with States.Runtime on a missing variable', async () => {
     const report = await execute(machine(a));
     expect(report).toMatchObject({ status: 'FAILED', error: 'States.Runtime' });
     expect(report.cause).toContain(
@@ -67,7 +67,7 @@ describe('rules', () => {
     );
   });
 
-  it('no match and no Default is States.NoChoiceMatched', async () => {
+  it('Choice fails with States.NoChoiceMatched without a match or a Default', async () => {
     expect(await execute(machine(a, ''), { a: 2 })).toMatchObject({
       status: 'FAILED',
       error: 'States.NoChoiceMatched',

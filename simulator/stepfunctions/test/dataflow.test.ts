@@ -19,11 +19,11 @@ describe('paths', () => {
     ['$.missing[*]', []],
     ['$.a.*', [[1, { c: 2 }, 3], 'x']],
     ['$', input],
-  ])('%s is found', async (path, value) => {
+  ])('the JSONPath %s selects the expected value', async (path, value) => {
     expect(await at(path)).toEqual({ v: value });
   });
 
-  it('a missing path ends the execution with States.Runtime in the words of AWS', async () => {
+  it('a missing path fails the execution with States.Runtime and AWS’s message', async () => {
     const report = await execute(pass({ Parameters: { 'v.$': '$.a.zz' } }), { a: {} });
     expect(report).toMatchObject({
       status: 'FAILED',
@@ -55,13 +55,13 @@ describe('input and output', () => {
     });
   });
 
-  it('null paths discard: InputPath and OutputPath give {}, ResultPath keeps the input', async () => {
+  it('a null InputPath or OutputPath gives {}, and a null ResultPath keeps the input', async () => {
     expect(await outputOf(pass({ InputPath: null }), { a: 1 })).toEqual({});
     expect(await outputOf(pass({ OutputPath: null }), { a: 1 })).toEqual({});
     expect(await outputOf(pass({ Result: 5, ResultPath: null }), { a: 1 })).toEqual({ a: 1 });
   });
 
-  it('a falsy Result is a result', async () => {
+  it('a Pass state outputs a falsy Result unchanged', async () => {
     expect(await outputOf(pass({ Result: null }), { a: 1 })).toBeNull();
     expect(await outputOf(pass({ Result: 0 }), { a: 1 })).toBe(0);
   });
@@ -71,11 +71,11 @@ describe('input and output', () => {
     expect(report).toMatchObject({ status: 'FAILED', error: 'States.ResultPathMatchFailure' });
   });
 
-  it('a Result is literal: its names ending in .$ are left alone', async () => {
+  it('keys ending in .$ are not evaluated inside Result', async () => {
     expect(await outputOf(pass({ Result: { 'x.$': '$.a' } }))).toEqual({ 'x.$': '$.a' });
   });
 
-  it('the members of __proto__ are data', async () => {
+  it('a __proto__ key in the input is treated as ordinary data', async () => {
     const report = await execute(pass({ Parameters: { 'x.$': '$' } }), JSON.parse('{"__proto__": {"a": 1}}'));
     expect(report.output).toBe('{"x":{"__proto__":{"a":1}}}');
   });
@@ -99,7 +99,7 @@ describe('input and output', () => {
 });
 
 describe('the context object', () => {
-  it('names the execution, the state and the machine', async () => {
+  it('the context object describes the execution, the state and the state machine', async () => {
     const { output } = await execute(pass({ Parameters: { 'c.$': '$$' } }), { in: 1 });
     const arn = `arn:aws:states:${REGION}:${ACCOUNT}`;
     expect(JSON.parse(output ?? '')).toEqual({
@@ -118,7 +118,7 @@ describe('the context object', () => {
     });
   });
 
-  it('is the branch’s own inside Parallel', async () => {
+  it('each Parallel branch sees its own state name in the context object', async () => {
     const branch = (name: string) => ({
       StartAt: name,
       States: {
@@ -131,7 +131,7 @@ describe('the context object', () => {
     ]);
   });
 
-  it('is not there for what does not exist: a token outside a waitForTaskToken state', async () => {
+  it('reading the task token outside a waitForTaskToken state fails with States.Runtime', async () => {
     const report = await execute(pass({ Parameters: { 'token.$': '$$.Task.Token' } }));
     expect(report.error).toBe('States.Runtime');
     expect(report.cause).toContain("The JSONPath '$$.Task.Token' specified for the field 'token.$'");
@@ -149,7 +149,7 @@ describe('limits', () => {
     });
   });
 
-  it('the limit counts bytes of UTF-8, not characters', async () => {
+  it('the payload size limit counts UTF-8 bytes instead of characters', async () => {
     const lambda = () => ok('é'.repeat(140_000));
     const report = await execute(
       only({ Type: 'Task', Resource: INVOKE, Parameters: { FunctionName: 'f' }, End: true }),
@@ -163,7 +163,7 @@ describe('limits', () => {
     });
   });
 
-  it('States.ALL catches States.DataLimitExceeded, as its own name does', async () => {
+  it('States.DataLimitExceeded can be caught by name or by States.ALL', async () => {
     const task = (name: string) => ({
       StartAt: 'S',
       States: {
@@ -182,7 +182,7 @@ describe('limits', () => {
     expect((await execute(task('States.DataLimitExceeded'), {}, lambda)).status).toBe('SUCCEEDED');
   });
 
-  it('event 25,000 ends an endless execution', async () => {
+  it('an endless execution fails at 25,000 history events', async () => {
     const loop = {
       StartAt: 'A',
       States: {

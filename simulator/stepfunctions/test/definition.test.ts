@@ -124,17 +124,17 @@ describe('definitions that are refused', () => {
       },
       'Z',
     ],
-  ])('%s', (_what, definition, sentence) => {
+  ])('an invalid definition is rejected: %s', (_what, definition, sentence) => {
     expect(refusal(definition)).toContain(sentence);
   });
 });
 
 describe('definitions that are accepted', () => {
-  it('a payload may hold words of the language as data', () => {
+  it('a payload may use States Language keywords as keys', () => {
     expect(refusal(pass({ Result: { QueryLanguage: 'JSONata', Assign: 1 } }))).toBe('accepted');
   });
 
-  it('the definition is kept as it was written', () => {
+  it('parseDefinition returns a valid definition unchanged', () => {
     const definition = { Comment: 'c', ...pass({ Comment: 'x' }) };
     expect(parseDefinition(JSON.stringify(definition), REGION)).toEqual(definition);
   });

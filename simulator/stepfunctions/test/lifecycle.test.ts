@@ -7,13 +7,13 @@ const took_ms = (report: { started_ms: number; stopped_ms: number | undefined })
   (report.stopped_ms ?? 0) - report.started_ms;
 
 describe('Wait', () => {
-  it('takes its seconds and a little for the transition', async () => {
+  it('a Wait state lasts its Seconds plus a short transition time', async () => {
     const report = await execute(wait(300));
     expect(took_ms(report)).toBeGreaterThan(300_000);
     expect(took_ms(report)).toBeLessThan(300_500);
   });
 
-  it('SecondsPath and TimestampPath read the input, Timestamp is fixed', async () => {
+  it('a Wait state supports SecondsPath, TimestampPath and Timestamp', async () => {
     expect(took_ms(await execute(only({ Type: 'Wait', SecondsPath: '$.s', End: true }), { s: 7 }))).toBeGreaterThan(
       7_000,
     );
@@ -40,7 +40,7 @@ describe('Wait', () => {
       'The TimestampPath parameter does not reference a valid ISO-8601 extended offset date-time format string: $.v == 2016-12-05T21:29:29',
     ],
     ['TimestampPath', '2126-12-05T21:29:29Z', 'Wait state delay is too long.'],
-  ])('%s %j ends the execution', async (field, v, sentence) => {
+  ])('a Wait state fails when %s resolves to %j', async (field, v, sentence) => {
     const report = await execute(only({ Type: 'Wait', [field]: '$.v', End: true }), { v });
     expect(report).toMatchObject({ status: 'FAILED', error: 'States.Runtime' });
     expect(report.cause).toBe(
@@ -50,7 +50,7 @@ describe('Wait', () => {
 });
 
 describe('Fail and Succeed', () => {
-  it('Fail names its error and cause, from paths too', async () => {
+  it('a Fail state takes its error and cause from literals or paths', async () => {
     expect(await execute(only({ Type: 'Fail', Error: 'E', Cause: 'C' }))).toMatchObject({
       status: 'FAILED',
       error: 'E',
@@ -69,7 +69,7 @@ describe('Fail and Succeed', () => {
 });
 
 describe('the end of an execution', () => {
-  it('machine-level TimeoutSeconds ends it on the second, with the error in the history only', async () => {
+  it('a top-level TimeoutSeconds times out the execution and records the error only in the history', async () => {
     const report = await execute({ ...wait(25), TimeoutSeconds: 3 });
     expect(report).toMatchObject({ status: 'TIMED_OUT', error: undefined, cause: undefined });
     expect(took_ms(report)).toBe(3_000);
@@ -79,7 +79,7 @@ describe('the end of an execution', () => {
     });
   });
 
-  it('a year is the most that an execution may last', async () => {
+  it('an execution times out after one year', async () => {
     const loop = {
       StartAt: 'A',
       States: { A: { Type: 'Wait', Seconds: 90_000_000, Next: 'A' }, B: { Type: 'Succeed' } },
@@ -91,7 +91,7 @@ describe('the end of an execution', () => {
     expect(took_ms(report)).toBe(365 * 86_400_000);
   });
 
-  it('StopExecution aborts with the given error and cause, and no state runs on', async () => {
+  it('StopExecution aborts with the given error and cause, and runs no further state', async () => {
     const made = world();
     const definition = {
       StartAt: 'W',
@@ -115,7 +115,7 @@ describe('the end of an execution', () => {
 });
 
 describe('a region that is lost', () => {
-  it('pauses its executions, and they go on when it serves again', async () => {
+  it('an execution pauses during a regional outage and resumes afterwards', async () => {
     const made = world(() => ok(null));
     const definition = {
       StartAt: 'W',
@@ -135,7 +135,7 @@ describe('a region that is lost', () => {
     expect(made.invocations[0]?.at_ms).toBeLessThan(START_MS + 3_602_000);
   });
 
-  it('does not even time out while it is lost', async () => {
+  it('an execution does not time out until its region recovers', async () => {
     const made = world();
     const arn = made.start({ ...wait(100), TimeoutSeconds: 30 });
     await made.at(1_000);
@@ -148,7 +148,7 @@ describe('a region that is lost', () => {
 });
 
 describe('status-change events', () => {
-  it('have the shape of EventBridge, at the start and at the end', async () => {
+  it('an execution emits EventBridge status events when it starts and ends', async () => {
     const made = world();
     const arn = made.start(pass, { in: 1 });
     await made.settle(arn);
@@ -186,8 +186,8 @@ describe('status-change events', () => {
   });
 });
 
-describe('a seed', () => {
-  it('replays an execution to the millisecond', async () => {
+describe('determinism', () => {
+  it('the same seed reproduces an execution’s history to the millisecond', async () => {
     const run = async (seed: string) => {
       const made = world(() => ok(null), seed);
       const branch = (name: string) => ({

@@ -32,7 +32,7 @@ const caughtBy = (names: readonly string[], fields: object = {}) => ({
 });
 
 describe('lambda:invoke', () => {
-  it('answers the payload with the metadata of the call', async () => {
+  it('lambda:invoke returns the payload with the call’s metadata', async () => {
     const output = await outputOf(only(invoke()), { a: 1 }, ({ payload }) => ok({ got: payload }));
     expect(output).toMatchObject({
       ExecutedVersion: '$LATEST',
@@ -42,20 +42,20 @@ describe('lambda:invoke', () => {
     });
   });
 
-  it('finds the function by name and by ARN in its own region', async () => {
+  it('lambda:invoke accepts the ARN of a function in its own region', async () => {
     const made = world();
     const arn = `arn:aws:lambda:${REGION}:${ACCOUNT}:function:muster-command`;
     await made.settle(made.start(only(invoke({ Parameters: { FunctionName: arn, Payload: {} } }))));
     expect(made.invocations).toMatchObject([{ region: REGION, functionName: 'muster-command', payload: {} }]);
   });
 
-  it('a function of another region that only the run knows cannot be reached', async () => {
+  it('lambda:invoke fails when the input names a function in another region', async () => {
     const state = invoke({ Parameters: { 'FunctionName.$': '$.f' } });
     const f = `arn:aws:lambda:us-east-1:${ACCOUNT}:function:muster-command`;
     expect(await execute(only(state), { f })).toMatchObject({ error: 'Lambda.ResourceNotFoundException' });
   });
 
-  it('a plain function ARN gets the input and answers the bare payload', async () => {
+  it('a Task with a function ARN as its Resource returns the bare payload', async () => {
     const Resource = `arn:aws:lambda:${REGION}:${ACCOUNT}:function:muster-command`;
     const report = await execute(only({ Type: 'Task', Resource, End: true }), { a: 1 }, ({ payload }) => ok([payload]));
     expect(report.output).toBe('[{"a":1}]');
@@ -70,7 +70,7 @@ describe('lambda:invoke', () => {
     ]);
   });
 
-  it('an object that the function keeps cannot change the execution later', async () => {
+  it('mutating a function’s result afterwards does not change the execution’s output', async () => {
     const kept = { n: 1 };
     const made = world(() => ok(kept));
     const arn = made.start(only({ ...invoke({ ResultSelector: { 'n.$': '$.Payload.n' } }) }));
@@ -88,21 +88,24 @@ describe('errors of a function', () => {
     ['Runtime.ExitError', 'Runtime.ExitError'],
     ['', 'Lambda.Unknown'],
     ['TooManyRequestsException', 'TooManyRequestsException'],
-  ])('%j is reported as %s', async (error, name) => {
+  ])('the function error %j is reported as %s', async (error, name) => {
     const report = await execute(only(invoke()), {}, () => failed(error, 'why'));
     expect(report).toMatchObject({ status: 'FAILED', error: name, cause: 'why' });
   });
 
-  it.each(['TooManyRequestsException', 'ServiceException'])('the API’s own %s is told from it', async (error) => {
-    const report = await execute(only(invoke()), {}, () => refused(error, 'why'));
-    expect(report).toMatchObject({ status: 'FAILED', error: `Lambda.${error}`, cause: 'why' });
-  });
+  it.each(['TooManyRequestsException', 'ServiceException'])(
+    'the Lambda API error %s is reported with the prefix `Lambda.`',
+    async (error) => {
+      const report = await execute(only(invoke()), {}, () => refused(error, 'why'));
+      expect(report).toMatchObject({ status: 'FAILED', error: `Lambda.${error}`, cause: 'why' });
+    },
+  );
 
   it.each([
     ['{"a":[1]}', { a: [1] }],
     ['"b"', 'b'],
     ['no JSON', 'no JSON'],
-  ])('a payload that is the text %j reaches the function as %j', async (Payload, sent) => {
+  ])('the string payload %j reaches the function as %j', async (Payload, sent) => {
     const made = world(() => ok(null));
     await made.settle(made.start(only(invoke({ Parameters: { FunctionName: 'f', Payload } }))));
     expect(made.invocations[0]?.payload).toEqual(sent);
@@ -119,7 +122,7 @@ describe('errors of a function', () => {
     expect(await execute(slow, {}, () => new Promise(() => undefined))).toMatchObject({ error: 'States.Timeout' });
   });
 
-  it('the first catcher that matches counts, and names are case-sensitive', async () => {
+  it('Catch uses the first catcher whose error name matches case-sensitively', async () => {
     const definition = {
       StartAt: 'S',
       States: {
@@ -148,7 +151,7 @@ describe('errors of a function', () => {
     expect(made.invocations).toHaveLength(1);
   });
 
-  it('an error of the simulator is not taken for a failure of the function', async () => {
+  it('a simulator bug surfaces as an unhandled rejection instead of failing the task', async () => {
     const broken: Lambda = () => Promise.reject(new TypeError('the world is broken'));
     const made = world(broken);
     const seen: unknown[] = [];
@@ -173,7 +176,7 @@ describe('Retry', () => {
     return { report, gaps: times.slice(1).map((time, i) => (time - (times[i] ?? 0)) / 1_000) };
   };
 
-  it('waits 1, 2 and 4 seconds by default, then fails', async () => {
+  it('Retry waits 1, 2 and 4 seconds by default, then fails', async () => {
     const { report, gaps } = await gaps_s({ ErrorEquals: ['States.ALL'] }, () => failed('Boom'));
     expect(report).toMatchObject({ status: 'FAILED', error: 'Boom' });
     expect(gaps).toHaveLength(3);
@@ -183,13 +186,13 @@ describe('Retry', () => {
     }
   });
 
-  it('MaxDelaySeconds caps what backoff makes of the interval', async () => {
+  it('MaxDelaySeconds caps the backoff delay', async () => {
     const retry = { ErrorEquals: ['Boom'], IntervalSeconds: 3, BackoffRate: 3, MaxAttempts: 4, MaxDelaySeconds: 10 };
     const { gaps } = await gaps_s(retry, () => failed('Boom'));
     expect(gaps.map(Math.floor)).toEqual([3, 9, 10, 10]);
   });
 
-  it('full jitter draws between nothing and the interval', async () => {
+  it('full jitter picks a delay between zero and the interval', async () => {
     const retry = {
       ErrorEquals: ['Boom'],
       IntervalSeconds: 100,
@@ -243,7 +246,7 @@ describe('Retry', () => {
 });
 
 describe('TimeoutSeconds', () => {
-  it('ends a task that takes longer, counted from its start', async () => {
+  it('a task that exceeds TimeoutSeconds fails with States.Timeout', async () => {
     const report = await execute(only(invoke({ TimeoutSeconds: 5 })), {}, () => new Promise(() => undefined));
     expect(report).toMatchObject({ status: 'FAILED', error: 'States.Timeout', cause: undefined });
     const [started, timedOut] = ['TaskStarted', 'TaskTimedOut'].map((type) =>
@@ -262,7 +265,7 @@ describe('TimeoutSeconds', () => {
     ).toBe(5);
   });
 
-  it('an answer after the time limit changes nothing', async () => {
+  it('a function’s response after the task’s timeout is ignored', async () => {
     const made = world(async () => {
       await made.clock.sleep(6_000);
       return ok('late');
@@ -275,7 +278,7 @@ describe('TimeoutSeconds', () => {
     expect(made.report(arn).events).toHaveLength(count);
   });
 
-  it('TimeoutSecondsPath reads the limit from the input and refuses what is no positive integer', async () => {
+  it('TimeoutSecondsPath reads the timeout from the input and requires a positive integer', async () => {
     const state = only(invoke({ TimeoutSecondsPath: '$.t' }));
     const report = await execute(state, { t: 7 }, () => new Promise(() => undefined));
     expect(report.error).toBe('States.Timeout');

@@ -17,7 +17,7 @@ async function tokenOf(made: World, definition: object): Promise<{ arn: string; 
 }
 
 describe('waitForTaskToken', () => {
-  it('waits until the token comes back, and its output is the result itself', async () => {
+  it('a callback task waits for SendTaskSuccess and returns its output', async () => {
     const made = world();
     const { arn, token } = await tokenOf(made, only(wait()));
     await made.at(3_600_000);
@@ -48,14 +48,14 @@ describe('waitForTaskToken', () => {
     expect(await made.settle(arn)).toMatchObject({ status: 'FAILED', error: 'Declined', cause: 'by ana' });
   });
 
-  it('a function that fails fails the task, whatever its token', async () => {
+  it('a callback task fails when its function fails', async () => {
     const made = world(() => failed('Boom', 'x'));
     const { arn, token } = await tokenOf(made, only(wait()));
     expect(await made.settle(arn)).toMatchObject({ status: 'FAILED', error: 'Boom' });
     expect(codeOf(() => made.call('SendTaskSuccess', { taskToken: token, output: '{}' }))).toBe('TaskTimedOut');
   });
 
-  it('a function may answer its own token before it returns', async () => {
+  it('a function can call SendTaskSuccess with its own token before it returns', async () => {
     const made: World = world(({ payload }) => {
       made.call('SendTaskSuccess', { taskToken: payload.token, output: '1' });
       return ok(null);
@@ -65,8 +65,8 @@ describe('waitForTaskToken', () => {
   });
 });
 
-describe('a token', () => {
-  it('is taken once', async () => {
+describe('task tokens', () => {
+  it('a task token can be used only once', async () => {
     const made = world();
     const { arn, token } = await tokenOf(made, only(wait()));
     made.call('SendTaskSuccess', { taskToken: token, output: '"first"' });
@@ -76,7 +76,7 @@ describe('a token', () => {
     expect((await made.settle(arn)).output).toBe('"first"');
   });
 
-  it('is lost when the task times out, and a retry has another', async () => {
+  it('a task token expires when the task times out, and the retry gets a new one', async () => {
     const made = world();
     const definition = only(wait({ TimeoutSeconds: 30, Retry: [{ ErrorEquals: ['States.Timeout'], MaxAttempts: 1 }] }));
     const { arn, token } = await tokenOf(made, definition);
@@ -88,14 +88,14 @@ describe('a token', () => {
     expect((await made.settle(arn)).status).toBe('SUCCEEDED');
   });
 
-  it('is lost when the execution is stopped', async () => {
+  it('a task token expires when the execution is stopped', async () => {
     const made = world();
     const { arn, token } = await tokenOf(made, only(wait()));
     made.call('StopExecution', { executionArn: arn });
     expect(codeOf(() => made.call('SendTaskSuccess', { taskToken: token, output: '{}' }))).toBe('TaskTimedOut');
   });
 
-  it('of another region does not exist, and nonsense is InvalidToken', async () => {
+  it('SendTaskSuccess rejects a malformed token and a token from another region', async () => {
     const made = world();
     const { token } = await tokenOf(made, only(wait()));
     const send = (taskToken: string, region?: string) => () =>
@@ -104,7 +104,7 @@ describe('a token', () => {
     expect(codeOf(send('nonsense'))).toBe('InvalidToken');
   });
 
-  it('survives an output that is not JSON: InvalidOutput, and the task still waits', async () => {
+  it('a task token stays valid after SendTaskSuccess rejects an invalid output', async () => {
     const made = world();
     const { arn, token } = await tokenOf(made, only(wait()));
     expect(codeOf(() => made.call('SendTaskSuccess', { taskToken: token, output: '{' }))).toBe('InvalidOutput');
@@ -116,7 +116,7 @@ describe('a token', () => {
 });
 
 describe('heartbeats', () => {
-  it('keep a task alive that would time out without them', async () => {
+  it('each heartbeat restarts a task’s heartbeat timeout', async () => {
     const made = world();
     const { arn, token } = await tokenOf(made, only(wait({ HeartbeatSeconds: 10, TimeoutSeconds: 600 })));
     for (const second of [8, 16, 24]) {
@@ -131,7 +131,7 @@ describe('heartbeats', () => {
     expect((report.stopped_ms ?? 0) - report.started_ms).toBeLessThan(34_500);
   });
 
-  it('a missed one can be caught by its own name', async () => {
+  it('a missed heartbeat can be caught as States.HeartbeatTimeout', async () => {
     const made = world();
     const definition = {
       StartAt: 'S',
@@ -147,7 +147,7 @@ describe('heartbeats', () => {
     });
   });
 
-  it('do not move the end of TimeoutSeconds', async () => {
+  it('heartbeats do not extend TimeoutSeconds', async () => {
     const made = world();
     const { arn, token } = await tokenOf(made, only(wait({ HeartbeatSeconds: 10, TimeoutSeconds: 15 })));
     await made.at(9_000);

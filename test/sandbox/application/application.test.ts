@@ -27,7 +27,7 @@ test('a write succeeds from either region if the application can reach a writer'
   }
 });
 
-test('a write is refused with the reason', () => {
+test('the simulated application says why it rejected a write', () => {
   const world = stopWorld();
   const reason = () => JSON.parse(ask(world, 'us-west-2', 'POST', '/muster/check-write')?.text ?? '').reason;
   world.state.writer = 'us-west-2';
@@ -55,7 +55,7 @@ test('a maintenance page on the load balancer keeps users out, even if all tasks
   expect(world.application.write('us-east-1')).toMatchObject({ served: true });
 });
 
-test('the true downtime lasts until the database, the flag, the health check and the resolver have all moved', async () => {
+test('measured downtime ends only when both the database and DNS have moved to the standby', async () => {
   const world = stopWorld();
   const { clock, application, route53, state } = world;
   const user = { application, host: 'shop.example.com', resolve: route53.resolverAnswer };

@@ -26,21 +26,21 @@ describe.runIf(executable !== undefined)('the page of an audit in a browser', ()
   });
   afterAll(() => browser.close());
 
-  test.each([390, 1440])('is accessible at %i px, and a long name does not widen it', async (width) => {
+  test.each([390, 1440])('the audit page is accessible at %i px and does not overflow on long names', async (width) => {
     const page = await open(width);
     await page.evaluate(`for (const details of document.querySelectorAll('details')) details.open = true`);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
     expect(await listViolations(page)).toEqual([]);
   });
 
-  test('escapes markup in a name, and loads no external resource', async () => {
+  test('the audit page escapes markup in names and loads no external resource', async () => {
     const page = await open(1440);
     expect(await page.locator('h2 bdi').first().innerText()).toBe(MARKUP_NAME);
     expect(await page.locator('script, [src], [href]:not([href^="#"])').count()).toBe(0);
     expect(await page.locator('style').textContent()).not.toMatch(/url\(|@import/);
   });
 
-  test('includes collapsed sections when printed', async () => {
+  test('the audit page expands collapsed sections when printed', async () => {
     const page = await open(700);
     expect(await page.locator('main').innerText()).not.toContain('assumed for shop');
     await page.emulateMedia({ media: 'print' });

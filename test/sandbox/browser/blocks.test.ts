@@ -22,7 +22,7 @@ test.each([
   expect(mrkdwn(text, reader).text).not.toMatch(/<img|href="javascript/);
 });
 
-test('every message and dialog that Muster sends can be shown', async () => {
+test('the browser view renders every message and modal of a promote and a drill', async () => {
   const names = ['failover-cancelled', 'smoke-test-fails'];
   const unknown: string[] = [];
   let shown = 0;

@@ -6,7 +6,7 @@ const executable = installedBrowser();
 const AXE = fileURLToPath(import.meta.resolve('axe-core/axe.min.js'));
 
 test.runIf(executable !== undefined)(
-  'in a browser, two people go from the Home tab to DONE, one of them on a phone',
+  'two users complete a promote from the Home tab, one of them on a phone',
   { timeout: 600_000 },
   async () => {
     const sandbox = await openSandbox();

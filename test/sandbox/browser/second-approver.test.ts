@@ -59,8 +59,8 @@ async function confirmAndExpectStart(page: Page): Promise<void> {
   expect(await page.getByRole('dialog').count()).toBe(0);
 }
 
-describe.runIf(executable !== undefined)('two people press the button of the alert, and the promote starts', () => {
-  test('the promote starts if the two press one after the other', async () => {
+describe.runIf(executable !== undefined)('two approvers responding to one alert', () => {
+  test('a promote starts when two users click the alert’s button one after the other', async () => {
     const [ana, bo] = await alertTwoPeople();
     await getAlertButton(ana).click();
     await submit(ana, ...REQUEST);
@@ -68,7 +68,7 @@ describe.runIf(executable !== undefined)('two people press the button of the ale
     await confirmAndExpectStart(bo);
   });
 
-  test('the promote starts if both press at once', async () => {
+  test('a promote starts when two users click the alert’s button at the same time', async () => {
     const pages = await alertTwoPeople();
     const [ana] = pages;
     await Promise.all(

@@ -8,7 +8,7 @@ const SAMPLES = [0, 20, 8, 9, 0, 0, 20, 0].map((served, index) => ({
   servedIn: {},
 }));
 
-test('the debriefing counts a partial outage from its start, and no earlier or later one', () => {
+test('measureOngoingOutage_s measures only the outage in progress, from its start', () => {
   expect(measureOngoingOutage_s(SAMPLES, 3000, 6000)).toBe(4);
   expect(measureOngoingOutage_s(SAMPLES, 1000, 6000)).toBeUndefined();
 });

@@ -20,19 +20,19 @@ const draw = (seed: number, count: number, target = example) => drawRuns(target,
 const runs = draw(1, 2_000);
 const ciRuns = runs.slice(0, CI_SEEDS.length);
 
-test('a seed draws the same runs each time, and another seed draws others', () => {
+test('the explorer generates the same runs for a seed, and different runs for another seed', () => {
   expect(draw(1, 20)).toEqual(runs.slice(0, 20));
   const stories = (some: Run[]) => some.map(({ setup, acts }) => JSON.stringify({ setup, acts }));
   expect(stories(draw(2, 20)).filter((one) => stories(runs.slice(0, 20)).includes(one))).toEqual([]);
 });
 
-test('CI plays the chosen runs, and a run can be drawn again from its name', () => {
+test('CI runs the selected explorer seeds, and a run can be regenerated from its name', () => {
   const script = readFileSync(new URL('../../../.ci/run', import.meta.url), 'utf8');
   expect(script).toContain(`explore --runs ${CI_SEEDS.length} --seed 1`);
   expect(drawRun({ ...example }, '1-100')).toEqual(ciRuns[99]);
 });
 
-test('CI’s runs cover every allowed pair of settings in an approved move', () => {
+test('CI’s explorer runs cover every allowed pair of settings with an approved promote or failback', () => {
   const allowed = new Set(listAllowedPairs());
   const moves = ciRuns.filter(({ acts }) => acts.some(isApprovedMoveAct));
   const met = new Set(moves.flatMap(({ setup }) => listPairs(setup)));
@@ -56,17 +56,17 @@ test('CI’s runs inject a fault during every kind of operation', () => {
   expect(new Set(faulted)).toEqual(new Set([...OPERATION_KINDS.filter((kind) => kind !== SELF_TEST), 'live-drill']));
 });
 
-test('most people react to a page within 3 minutes, and some miss it', () => {
+test('most simulated engineers respond within 3 minutes of being paged, and some never do', () => {
   const reactions = runs.filter(isPartialOutage).map(({ acts }) => acts[0]?.react_min);
   expect(reactions.filter((minutes = Infinity) => minutes <= 3).length / reactions.length).toBeCloseTo(0.7, 1);
   expect(reactions).toContain(undefined);
 });
 
-test('about half of the runs are partial outages', () => {
+test('about half of the generated runs are partial outages', () => {
   expect(runs.filter(isPartialOutage).length / runs.length).toBeCloseTo(0.5, 1);
 });
 
-test('2,000 runs have every value of every setting, and the seed draws every trouble', () => {
+test('the run generator covers every value of every setting and every random fault', () => {
   const missing = Object.entries(SETTINGS).flatMap(([key, { values }]) =>
     values.flatMap((value) =>
       runs.some(({ setup }) => (setup[key] ?? values[0]) === value) ? [] : `${key}: ${value}`,
@@ -80,7 +80,7 @@ test('2,000 runs have every value of every setting, and the seed draws every tro
   expect([...drawn, ...Object.keys(WRITTEN_TROUBLES)].sort()).toEqual(Object.keys(TROUBLES).sort());
 });
 
-test('drawing with features returns the seed’s runs that have all those features', () => {
+test('drawRuns returns only runs that have all the requested features', () => {
   const wanted = runs.filter(
     ({ setup, acts }) => setup['fence'] && setup['traffic'] === 'arc' && acts.some(({ people }) => people === 'abort'),
   );
@@ -88,7 +88,7 @@ test('drawing with features returns the seed’s runs that have all those featur
   expect(JSON.stringify(drawRuns(example, '1', 1, ['ecs-silent']))).toContain('ecs-silent');
 });
 
-test('drawn configurations are valid', () => {
+test('the explorer generates valid configurations', () => {
   for (const { seed, setup } of ciRuns.filter((_, nth) => nth % 5 === 0)) {
     const text = stringify(unbindSwitchFunctions(withoutApplicationNames(configOf(example, setup))), {
       aliasDuplicateObjects: false,
@@ -97,7 +97,7 @@ test('drawn configurations are valid', () => {
   }
 });
 
-test('a team’s own file is explored as it is', () => {
+test('the explorer does not vary a user’s own configuration file', () => {
   const own = { ...example, application: 'blog', isOwn: true };
   for (const { setup } of draw(1, 50, own)) {
     expect(configOf(own, setup)).toBe(example.config);

@@ -16,39 +16,55 @@ const promise = (at_min: number, minutes: number) => ({
 });
 
 test.each([
-  { name: 'what the twin loses too is no harm', run: [1, 1, 0.5], twin: [1, 0.5, 0.5], harm_min: 0.5 },
-  { name: 'gains before and after pay for nothing', run: [0, 0, 1, 1, 0], twin: [1, 1, 0, 0, 1], harm_min: 2 },
-  { name: 'a promise is time on the clock', run: [0.1, 0.1, 1], twin: [0, 0, 0], moves: [promise(0, 2)], harm_min: 1 },
   {
-    name: 'a promise is spent only while users are worse off',
+    name: 'failures that also occur in the baseline run do not count',
+    run: [1, 1, 0.5],
+    twin: [1, 0.5, 0.5],
+    harm_min: 0.5,
+  },
+  {
+    name: 'earlier and later gains do not offset extra failures',
+    run: [0, 0, 1, 1, 0],
+    twin: [1, 1, 0, 0, 1],
+    harm_min: 2,
+  },
+  {
+    name: 'approved downtime is used up by elapsed time, however few writes fail',
+    run: [0.1, 0.1, 1],
+    twin: [0, 0, 0],
+    moves: [promise(0, 2)],
+    harm_min: 1,
+  },
+  {
+    name: 'approved downtime is used up only while the baseline run does better',
     run: [1, 1, 1],
     twin: [1, 1, 0],
     moves: [promise(0, 1)],
     harm_min: 0,
   },
   {
-    name: 'a promise covers nothing before its approval',
+    name: 'approved downtime does not cover failures before the approval',
     run: [1, 1],
     twin: [0, 0],
     moves: [promise(1, 9)],
     harm_min: 1,
   },
   {
-    name: 'promises do not add up',
+    name: 'the approved downtimes of two operations do not add up',
     run: [0, 1, 1],
     twin: [0, 0, 0],
     moves: [promise(0, 9), promise(1, 1)],
     harm_min: 1,
   },
   {
-    name: 'an excuse ends',
+    name: 'failures count again after an exempt period ends',
     run: [1, 1, 1],
     twin: [0, 0, 0],
     excused: [{ from_ms: 0, to_ms: MINUTE_MS - 1 }],
     harm_min: 2,
   },
   {
-    name: 'promised downtime covers no lost write',
+    name: 'approved downtime does not cover lost writes',
     run: [0, 0.5, 1],
     lost: [1, 0.5, 0],
     twin: [0, 0, 0],
@@ -56,7 +72,7 @@ test.each([
     harm_min: 1.5,
   },
   { name: 'a lost write is no worse than a failed one', run: [0], lost: [1], twin: [1], harm_min: 0 },
-])('$name', ({ run, lost = [], twin, moves = [], excused = [], harm_min }) => {
+])('findWorstStretch: $name', ({ run, lost = [], twin, moves = [], excused = [], harm_min }) => {
   const lostShares = toSamples(lost).map(({ failingShare }) => failingShare);
   const worst = findWorstStretch({ history: toSamples(run), lostShares, twinHistory: toSamples(twin), moves, excused });
   expect(worst.harm_min).toBeCloseTo(harm_min);
@@ -85,7 +101,7 @@ test.each([
   expect(computeLostShares(history, (at_ms, region) => at_ms === 0 || region === 'new', approved)).toEqual(shares);
 });
 
-test('the share of avoided harm is computed from summed minutes, and may be negative', () => {
+test('computeAvoided compares total lost minutes with a baseline run, and can be negative', () => {
   const avoided = computeAvoided([
     { lost_min: 10, twinLost_min: 10, canMoveHelp: true },
     { lost_min: 0, twinLost_min: 30, canMoveHelp: true },

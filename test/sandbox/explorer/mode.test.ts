@@ -33,7 +33,7 @@ test.each([
   ['rds:FailoverGlobalCluster', 'move', standby, {}],
   ['rds:DeleteDBInstance', 'move', standby, { DBInstanceIdentifier: 'shop-usw2-added' }],
   ['rds:DeleteDBCluster', 'delete', home, { DBClusterIdentifier: 'shop-use1' }],
-])('the explorer allows %s from the stage %s on (%#)', (name, first, region, input) => {
+])('the explorer allows %s in mode `%s` and above (%#)', (name, first, region, input) => {
   const [service = '', action = ''] = name.split(':');
   const call = { service, action, region, input, caller: { name: 'muster-reconciler', region: standby } };
   const allowing = Object.entries(STAGES).flatMap(([stage, app]) => (findWithholdingKey(call, app) ? [] : stage));

@@ -5,7 +5,7 @@ import { fuzz } from './fuzz.ts';
 const WORLDS = Number(process.env['FUZZ_WORLDS'] ?? 2);
 const SEED = process.env['FUZZ_SEED'] ?? '20261120';
 
-test(`whatever a client sends to any AWS operation, the sandbox answers it and goes on (seed ${SEED})`, async () => {
+test(`the simulated AWS operations handle fuzzed input without crashing (seed ${SEED})`, async () => {
   const { operations, taken, defects } = await fuzz(SEED, WORLDS);
   expect(defects).toEqual([]);
   // If the services refuse most inputs, the test covers little more than their validation.

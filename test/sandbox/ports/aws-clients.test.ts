@@ -47,8 +47,8 @@ async function writer(): Promise<string | undefined> {
   return GlobalClusters?.[0]?.GlobalClusterMembers?.find((member) => member.IsWriter)?.DBClusterArn;
 }
 
-describe('the AWS SDK, in another process than the sandbox,', () => {
-  test('reads a global database and fails it over', async () => {
+describe('the AWS SDK against a sandbox in another process', () => {
+  test('an SDK client reads and fails over a global database in the sandbox', async () => {
     await sandbox.control('/faults', { durations_s: { 'rds.failover': 20 } });
     expect(await writer()).toContain(`:${HOME}:`);
     const client = new RDSClient(at(STANDBY));
@@ -63,7 +63,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     await expect.poll(writer, eventually).toContain(`:${STANDBY}:`);
   });
 
-  test('scales a service out and sees its tasks start', async () => {
+  test('an SDK client scales out an ECS service and sees its tasks start', async () => {
     const client = new ECSClient(at(STANDBY));
     await client.send(new UpdateServiceCommand({ cluster: 'shop', service: 'orders', desiredCount: 2 }));
     const running = async () =>
@@ -72,7 +72,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     await expect.poll(running, eventually).toBe(2);
   });
 
-  test('changes a record, waits for INSYNC, and DNS answers it', async () => {
+  test('the sandbox’s name server returns a changed record once it is INSYNC', async () => {
     const client = new Route53Client(at(HOME));
     const { ChangeInfo } = await client.send(
       new ChangeResourceRecordSetsCommand({
@@ -98,7 +98,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     expect(await addresses(sandbox.ports.nameServer, 'status.shop.example.com')).toEqual(['192.0.2.7']);
   });
 
-  test('moves the traffic with the flag and brings it back, and DNS follows', async () => {
+  test('writing the S3 flag points DNS at the standby, and deleting it points DNS home', async () => {
     const client = new S3Client(at(STANDBY));
     const flag = { Bucket: 'muster-flag-usw2', Key: 'shop/standby-is-active' };
     const answered = () => addresses(sandbox.ports.dns, 'shop.example.com');
@@ -114,7 +114,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     await expect.poll(answered, eventually).toEqual(['198.51.100.10']);
   });
 
-  test('puts an item conditionally, and fails on the second attempt', async () => {
+  test('a repeated conditional PutItem fails with ConditionalCheckFailedException', async () => {
     const client = new DynamoDBClient(at(STANDBY));
     const Key = { stream: { S: 'note#outside' }, seq: { N: '0' } };
     const put = new PutItemCommand({
@@ -130,7 +130,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     expect((await sandbox.control('/state')).status).toBe(200);
   });
 
-  test('invokes the receiver, which refuses what Slack did not sign', async () => {
+  test('the Slack receiver returns 401 for an unsigned event sent through Lambda Invoke', async () => {
     const client = new LambdaClient(at(STANDBY));
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
     const requestContext = { requestId: 'r', http: { method: 'POST', path: '/' } };
@@ -141,7 +141,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     expect(JSON.parse(new TextDecoder().decode(answer.Payload))).toMatchObject({ statusCode: 401 });
   });
 
-  test('runs a state machine and reads its history', async () => {
+  test('an SDK client runs a state machine and reads its history', async () => {
     const client = new SFNClient(at(HOME));
     const definition = {
       StartAt: 'Wait',
@@ -168,7 +168,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     ]);
   });
 
-  test('publishes to a topic, reads a metric, and gets its caller identity', async () => {
+  test('an SDK client can call SNS, CloudWatch and STS in the sandbox', async () => {
     const sns = new SNSClient(at(STANDBY));
     const { TopicArn } = await sns.send(new CreateTopicCommand({ Name: 'pager' }));
     expect((await sns.send(new PublishCommand({ TopicArn, Message: 'wake up' }))).MessageId).toMatch(/^[\w-]{36}$/);
@@ -199,7 +199,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     expect(MetricDataResults?.[0]?.Values?.length).toBeGreaterThan(0);
   });
 
-  test('sees separate resources in each region', async () => {
+  test('each sandbox region has its own resources', async () => {
     const clusters = async (region: string) =>
       (await new RDSClient(at(region)).send(new DescribeDBClustersCommand({}))).DBClusters?.map(
         (cluster) => cluster.DBClusterIdentifier,
@@ -212,7 +212,7 @@ describe('the AWS SDK, in another process than the sandbox,', () => {
     expect(Topics?.filter((topic) => topic.TopicArn?.endsWith('only-here'))).toEqual([]);
   });
 
-  test('gets an error that names what the sandbox does not simulate', async () => {
+  test('an operation that the sandbox does not simulate fails with NotImplemented', async () => {
     const sent = new RDSClient(at(STANDBY)).send(new ModifyDBProxyCommand({ DBProxyName: 'p' }));
     await expect(sent).rejects.toMatchObject({ name: 'NotImplemented', $metadata: { httpStatusCode: 501 } });
   });

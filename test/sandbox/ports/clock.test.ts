@@ -4,7 +4,7 @@ import { WallClock } from '../../../simulator/clock.ts';
 
 const NOW_MS = Date.parse('2026-11-20T03:00:00Z');
 
-describe('the clock of an open sandbox', () => {
+describe('LiveClock', () => {
   beforeEach(() => {
     // The virtual clock settles with setImmediate: that one stays real.
     vi.useFakeTimers({ now: NOW_MS, toFake: ['Date', 'setTimeout', 'clearTimeout'] });
@@ -13,7 +13,7 @@ describe('the clock of an open sandbox', () => {
     vi.useRealTimers();
   });
 
-  test('plays the warm-up at once, then follows the wall clock at its speed', async () => {
+  test('LiveClock fast-forwards through the warm-up, then follows real time at the set speed', async () => {
     const clock = new LiveClock(NOW_MS - 60_000, 10);
     const ticks: number[] = [];
     const tick = (): void => {
@@ -29,7 +29,7 @@ describe('the clock of an open sandbox', () => {
     expect(ticks).toEqual([-60_000, -40_000, -20_000, 0, 20_000, 40_000]);
   });
 
-  test('never fires a cancelled timer, before or after the warm-up', async () => {
+  test('LiveClock never fires a cancelled timer', async () => {
     const clock = new LiveClock(NOW_MS - 1_000, 1);
     const fn = vi.fn();
     clock.after(500, fn).cancel();
@@ -44,7 +44,7 @@ describe('the clock of an open sandbox', () => {
     last.cancel();
   });
 
-  test('a stopped clock calls nothing back, so a timer that renews itself ends', () => {
+  test('stopping the clock ends a timer that keeps rescheduling itself', () => {
     const clock = new WallClock();
     const tick = vi.fn(() => void clock.after(1_000, tick));
     tick();

@@ -19,7 +19,7 @@ describe('muster sandbox', () => {
     [['--seed', 'x'], '--seed takes a whole number'],
     [['--sped', '10'], '--sped'],
     [['now'], 'now'],
-  ])('rejects %j with an error, a pointer to the options and exit status 2', async (args, words) => {
+  ])('`muster sandbox` rejects %j with a usage error and exit status 2', async (args, words) => {
     const said = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     expect(await runSandbox(args)).toBe(2);
     expect(said.mock.calls.join('\n')).toContain(words);
@@ -27,7 +27,7 @@ describe('muster sandbox', () => {
     said.mockRestore();
   });
 
-  test('exits the process with 2 on a usage error, and prints its options on request', async () => {
+  test('`muster sandbox` exits with 2 on a usage error and with 0 on --help', async () => {
     expect(await ended(muster('sandbox', '--speed', 'fast'))).toMatchObject({ code: 2, out: '' });
     expect(await ended(muster('sandbox', '--help'))).toMatchObject({
       code: 0,
@@ -35,7 +35,7 @@ describe('muster sandbox', () => {
     });
   });
 
-  test('says in a sentence which port is taken, and leaves none open', async () => {
+  test('`muster sandbox` exits with an error that names the port in use', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as AddressInfo;
@@ -47,7 +47,7 @@ describe('muster sandbox', () => {
     ]);
   });
 
-  test('prints usage examples, and shuts down cleanly on Ctrl-C', async () => {
+  test('`muster sandbox` prints usage examples and shuts down cleanly on Ctrl-C', async () => {
     const child = muster('sandbox', '--port-base', '0');
     const closed = ended(child);
     await new Promise<void>((resolve, reject) => {
@@ -70,7 +70,7 @@ describe('the open ports', () => {
   });
   afterAll(() => sandbox.stop());
 
-  test('are on 127.0.0.1 and on no other address of this machine', async () => {
+  test('the sandbox listens only on 127.0.0.1', async () => {
     const { aws, slack, requestUrl, control, applications } = sandbox.ports;
     const ports = [aws, slack, requestUrl, control, ...Object.values(applications).flatMap((a) => [a.home, a.standby])];
     const others = Object.values(networkInterfaces())
@@ -84,7 +84,7 @@ describe('the open ports', () => {
   });
 
   // Optional on a developer's machine and in CI: the SDK's own tests do not depend on it.
-  test('survive arbitrary bytes on a socket, and keep serving', async () => {
+  test('the sandbox keeps serving after malformed bytes on its HTTP ports', async () => {
     const { dns, nameServer, applications, ...http } = sandbox.ports;
     const ports = { ...http, home: applications['shop']?.home ?? 0 };
     const answers = Object.entries(ports).flatMap(([name, port]) =>
@@ -95,7 +95,7 @@ describe('the open ports', () => {
     expect((await sandbox.control('/state')).status).toBe(200);
   });
 
-  test('answer the command line after the world has run more than five minutes ahead of this machine', async () => {
+  test('the sandbox accepts CLI requests when its clock is over five minutes ahead', async () => {
     const ahead_ms = async () =>
       Date.parse(((await sandbox.control('/state')).body as { now: string }).now) - Date.now();
     await vi.waitUntil(async () => (await ahead_ms()) > 320_000, { timeout: 50_000, interval: 1_000 });
@@ -111,7 +111,7 @@ describe('the open ports', () => {
   }, 90_000);
 
   const hasCli = spawnSync('aws', ['--version']).status === 0;
-  test.runIf(hasCli)('serve the AWS command line (runs only where `aws` is installed)', () => {
+  test.runIf(hasCli)('the AWS CLI works against the sandbox (skipped without `aws`)', () => {
     const aws = (...args: string[]): unknown => {
       const env = {
         PATH: process.env['PATH'],

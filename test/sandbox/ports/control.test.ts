@@ -35,7 +35,7 @@ async function describeClusters(region: string): Promise<string> {
 }
 
 describe('manually injected faults', () => {
-  test('a lost region answers nothing until it wakes, and the other one goes on', async () => {
+  test('the fault `lose` makes one region unresponsive until `wake`', async () => {
     const { body } = await sandbox.control('/faults', { lose: HOME });
     expect(body).toMatchObject({ regions: { [HOME]: 'lost', [STANDBY]: 'serves' } });
     expect([await describeClusters(HOME), await describeClusters(STANDBY)]).toEqual(['AbortError', 'ok']);
@@ -43,7 +43,7 @@ describe('manually injected faults', () => {
     expect(await describeClusters(HOME)).toBe('ok');
   });
 
-  test('a service throttles with the error of its own API', async () => {
+  test('the fault `throttle` returns each service’s own throttling error', async () => {
     await sandbox.control('/faults', { throttle: { region: STANDBY, service: 'rds' } });
     expect([await describeClusters(STANDBY), await describeClusters(HOME)]).toEqual(['Throttling', 'ok']);
     await sandbox.control('/faults', { throttle: { service: 's3' } });
@@ -51,7 +51,7 @@ describe('manually injected faults', () => {
     await expect(sent).rejects.toMatchObject({ name: 'SlowDown', $metadata: { httpStatusCode: 503 } });
   });
 
-  test('one action hangs while the others answer', async () => {
+  test('the fault `hang` leaves calls to the named action unanswered', async () => {
     await sandbox.control('/faults', { hang: { region: HOME, action: 'DescribeGlobalClusters' } });
     expect(await describeClusters(HOME)).toBe('AbortError');
     expect((await sandbox.control('/state')).body).toMatchObject({ broken: { hang: { region: HOME } } });
@@ -106,7 +106,7 @@ describe('manually injected faults', () => {
     expect(back.body).toMatchObject({ broken: { stale_reads: {} }, applications: { shop: {} } });
   });
 
-  test('a share of calls fails, until it is fixed', async () => {
+  test('the fault `fail` fails a fraction of calls until it is cleared', async () => {
     const { body } = await sandbox.control('/faults', { fail: { region: HOME, share: 0.5, how: '503' } });
     expect(body).toMatchObject({ broken: { fail: { region: HOME, share: 0.5, how: '503' } } });
     const found: string[] = [];
@@ -117,7 +117,7 @@ describe('manually injected faults', () => {
     expect(new Set([await describeClusters(HOME), await describeClusters(HOME)])).toEqual(new Set(['ok']));
   });
 
-  test('an application fails by itself, until it is fixed', async () => {
+  test('the fault `application` makes the health endpoint fail until it is cleared', async () => {
     const { home } = sandbox.ports.applications['shop'] ?? { home: 0 };
     const status = async (): Promise<number> => (await fetch(`http://127.0.0.1:${home}/healthz`)).status;
     const application = { name: 'shop', region: HOME };
@@ -131,7 +131,7 @@ describe('manually injected faults', () => {
     expect(unknown).toMatchObject({ status: 400, body: { error: expect.stringContaining('no application ship') } });
   });
 
-  test('a fault can break DNS for a region inside the simulation, and the state shows the fault', async () => {
+  test('the control API sets and clears a region’s DNS fault', async () => {
     const names = { region: HOME, as: 'servfail' };
     const { body } = await sandbox.control('/faults', { names });
     expect(body).toMatchObject({ broken: { names: { [HOME]: 'servfail' } } });
@@ -139,7 +139,7 @@ describe('manually injected faults', () => {
     expect(after.body).toMatchObject({ broken: { names: {} } });
   });
 
-  test('null ends all faults of its kind', async () => {
+  test('setting a fault type to null clears all faults of that type', async () => {
     const faults = {
       application: { name: 'shop', region: HOME, status: 503 },
       names: { region: HOME, as: 'servfail' },
@@ -200,12 +200,12 @@ describe('the control port', () => {
   const raw = (path: string, init: RequestInit) =>
     fetch(`http://127.0.0.1:${sandbox.ports.control}${path}`, { ...init, signal: AbortSignal.timeout(5_000) });
 
-  test('lists its routes', async () => {
+  test('the control API lists its routes at /', async () => {
     const { status, body } = await sandbox.control('/');
     expect([status, body]).toEqual([200, expect.stringContaining('POST /faults')]);
   });
 
-  test('rejects unknown paths, wrong methods and invalid bodies with the matching HTTP status', async () => {
+  test('the control API rejects unknown paths, wrong methods and invalid bodies', async () => {
     expect(await sandbox.control('/nothing')).toMatchObject({
       status: 404,
       body: { error: expect.stringContaining('/nothing') },
@@ -216,7 +216,7 @@ describe('the control port', () => {
     expect((await raw('/faults', { method: 'POST', body: ' '.repeat(70_000) })).status).toBe(413);
   });
 
-  test('rejects cross-site requests from browsers', async () => {
+  test('the control API rejects cross-site requests from browsers', async () => {
     const from = (origin: string) =>
       raw('/faults', { method: 'POST', headers: { origin }, body: '{"wake":"us-east-1"}' });
     expect((await from('https://example.com')).status).toBe(403);
@@ -224,7 +224,7 @@ describe('the control port', () => {
     expect((await from('http://localhost:8080')).status).toBe(200);
   });
 
-  test('controls only people who can sign in, and only as their screen allows', async () => {
+  test('the control API rejects unknown Slack users and actions that their screen does not offer', async () => {
     const { body } = await sandbox.control('/people');
     expect(body).toContainEqual({ id: 'U0ANA', name: 'ana' });
     expect(await sandbox.control('/people/U0NOBODY', { type: '/dr' })).toMatchObject({ status: 404 });
@@ -238,7 +238,7 @@ describe('the control port', () => {
   });
 });
 
-test('a packet that is no DNS query does not end the DNS port', async () => {
+test('the sandbox’s DNS ports keep serving after malformed packets', async () => {
   const socket = createSocket('udp4');
   const junk = [Buffer.alloc(0), Buffer.alloc(12), Buffer.alloc(512, 0xff), Buffer.from('not a question')];
   // A header that announces a question, and a name whose label never ends.

@@ -45,14 +45,14 @@ async function send({ headers, body }: Signed): Promise<{ status: number; text: 
 }
 
 describe('the request URL', () => {
-  test('takes a signed /dr status, and the answer appears to that person alone', async () => {
+  test('a signed /dr status gets a response that only its sender sees', async () => {
     expect((await send(await signedCommand('status shop'))).status).toBe(200);
     await expect.poll(() => screen(ANA), { timeout: 30_000, interval: 250 }).toContain('*us-east-1* (home):');
     expect(await screen(ANA)).toContain('only visible to you');
     expect(await screen(BO)).not.toContain('*us-east-1* (home):');
   });
 
-  test("takes a signature made here with the signing secret at the sandbox's time", async () => {
+  test('the request URL accepts a signature computed from the signing secret and the sandbox’s time', async () => {
     const { headers, body } = await signedCommand('help');
     const timestamp = headers['x-slack-request-timestamp'] ?? '';
     const mine = createHmac('sha256', SIGNING_SECRET).update(`v0:${timestamp}:${body}`).digest('hex');
@@ -60,7 +60,7 @@ describe('the request URL', () => {
     expect((await send({ headers: { ...headers, 'x-slack-signature': `v0=${mine}` }, body })).status).toBe(200);
   });
 
-  test('refuses a body that was changed after signing, and one without a signature', async () => {
+  test('the request URL rejects tampered and unsigned requests', async () => {
     const { headers, body } = await signedCommand('status');
     expect((await send({ headers, body: body.replace('U0ANA', 'U0BO') })).status).toBe(401);
     const { 'x-slack-signature': _, ...unsigned } = headers;
@@ -76,27 +76,27 @@ describe("Slack's own client", () => {
       allowAbsoluteUrls: false,
     });
 
-  test('posts a message that people see', async () => {
+  test('a message posted with Slack’s WebClient is visible to simulated users', async () => {
     const { ok, ts } = await client().chat.postMessage({ channel: CHANNEL, text: 'hello from outside' });
     expect([ok, ts]).toEqual([true, expect.stringMatching(/^\d+\.\d{6}$/)]);
     expect(await screen(BO)).toContain('hello from outside');
   });
 
-  test('is refused with a wrong token, and gets an error for methods that are not simulated', async () => {
+  test('the simulated Slack API rejects a wrong token and unsupported methods', async () => {
     await expect(client('xoxb-wrong').chat.postMessage({ channel: CHANNEL, text: 'x' })).rejects.toMatchObject({
       data: { error: 'invalid_auth' },
     });
     await expect(client().apiCall('admin.users.list')).rejects.toMatchObject({ statusCode: 501 });
   });
 
-  test('is sent back to this port for an upload, never to the real Slack', async () => {
+  test('file upload URLs point to the sandbox instead of the real Slack', async () => {
     const { upload_url } = await client().files.getUploadURLExternal({ filename: 'a.txt', length: 5 });
     expect(upload_url).toContain(`http://127.0.0.1:${sandbox.ports.slack}/upload/`);
     const stored = await fetch(upload_url ?? '', { method: 'POST', body: 'hello' });
     expect(stored.status).toBe(200);
   });
 
-  test('gets no response while Slack hangs, and gets one after the fault is removed', async () => {
+  test('the simulated Slack API does not respond until the fault `hang` is cleared', async () => {
     const api = `http://127.0.0.1:${sandbox.ports.slack}/api/auth.test`;
     const headers = { authorization: `Bearer ${TOKEN}` };
     const ask = (ms: number) => fetch(api, { method: 'POST', headers, signal: AbortSignal.timeout(ms) });
@@ -108,7 +108,7 @@ describe("Slack's own client", () => {
   });
 });
 
-test('home is lost, two people promote by hand, and DNS and the application follow', async () => {
+test('two users promote after a regional outage, and DNS and writes move to the standby', async () => {
   const { home, standby } = sandbox.ports.applications['shop'] ?? { home: 0, standby: 0 };
   const write = async (port: number, ms = ANSWERED_MS) => {
     const url = `http://127.0.0.1:${port}/muster/check-write`;

@@ -41,8 +41,8 @@ function opened(endpoint: 'global' | 'own') {
   return { world, application, serving, pass, set, lost, sdk: sdkOf(world).rds };
 }
 
-describe('the true loss', () => {
-  test('equals the replication lag at the disaster if home failed instantly', async () => {
+describe('measured data loss', () => {
+  test('data loss equals the replication lag when the home region fails instantly', async () => {
     const { pass, set, lost, sdk } = opened('global');
     await pass(MINUTE);
     expect(lost()).toBe(0);
@@ -53,7 +53,7 @@ describe('the true loss', () => {
     expect(lost()).toBe(120);
   });
 
-  test('counts what an old writer acknowledged after the move, and once where both regions wrote to it', async () => {
+  test('data loss includes writes that the old primary acknowledges after a detach', async () => {
     const { world, serving, pass, lost, sdk } = opened('own');
     await pass(MINUTE);
     await sdk(STANDBY).removeFromGlobalCluster({ GlobalClusterIdentifier: 'shop', DbClusterIdentifier: STANDBY_ARN });
@@ -71,7 +71,7 @@ describe('the true loss', () => {
     expect(lost()).toBe(fenced_ms);
   });
 
-  test('counts what the standby’s tasks wrote through the global writer endpoint to the old writer', async () => {
+  test('data loss includes standby writes that reach the old primary through the global endpoint', async () => {
     const { world, serving, pass, lost, sdk } = opened('global');
     // Aurora's fence times out, and the endpoint follows late.
     world.environment.fix('rds.write-fence', Number.POSITIVE_INFINITY);
@@ -91,7 +91,7 @@ describe('the true loss', () => {
     expect(Math.abs(lost() - expected_ms)).toBeLessThanOrEqual(SECOND);
   });
 
-  test('is counted once if the tasks of both regions wrote to the old writer at the same time', async () => {
+  test('data loss is counted once when both regions write to the old primary simultaneously', async () => {
     const { world, serving, pass, lost, sdk } = opened('global');
     world.environment.fix('rds.write-fence', Number.POSITIVE_INFINITY);
     world.environment.fix('rds.rejoin', Number.POSITIVE_INFINITY);
@@ -105,7 +105,7 @@ describe('the true loss', () => {
     expect(Math.abs(lost() - (110 * SECOND + 120))).toBeLessThanOrEqual(SECOND);
   });
 
-  test('counts what the standby’s tasks wrote through write forwarding until the cut, and nothing after it', async () => {
+  test('data loss includes forwarded writes only until replication stops', async () => {
     const { world, application, serving, pass, lost, sdk } = opened('own');
     const standby = { DBClusterIdentifier: 'shop-standby', EnableGlobalWriteForwarding: true };
     await sdk(STANDBY).modifyDBCluster(standby);
@@ -124,7 +124,7 @@ describe('the true loss', () => {
     expect(Math.abs(lost() - 30 * SECOND)).toBeLessThanOrEqual(SECOND);
   });
 
-  test('is zero after a failover that AWS rolled back', async () => {
+  test('data loss is zero after a failover that AWS rolled back', async () => {
     const { world, pass, lost, sdk } = opened('global');
     world.rds.faults.turnOn('failover-cancelled', {});
     await pass(MINUTE);

@@ -39,7 +39,7 @@ function opened() {
   return { world, pass, lose, written, held, sdk: sdkOf(world).rds };
 }
 
-describe('every row is accounted for', () => {
+describe('row tracking', () => {
   test('every row is tracked through a failover, writes to a recovered home, a rejoin and a failback', async () => {
     const { world, pass, lose, written, held, sdk } = opened();
     world.environment.fix('rds.rejoin', 30 * SECOND);

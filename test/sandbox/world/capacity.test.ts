@@ -31,8 +31,8 @@ async function fence(bare: ReturnType<typeof bareWorld>): Promise<void> {
   await ecs.service.operations['UpdateService']?.({ cluster: 'shop', service: 'web', desiredCount: 0 }, call);
 }
 
-describe('a seeded world', () => {
-  test('has tasks that stop within seconds; with `drains` they take their deregistration delay', async () => {
+describe('simulated ECS services', () => {
+  test('tasks wait for the deregistration delay only when `drains` is set', async () => {
     const plain = bareWorld();
     await fence(plain);
     await plain.pass(31);
@@ -45,7 +45,7 @@ describe('a seeded world', () => {
     expect(draining.world.services.ecs.executingTasks(HOME, 'shop', 'web')).toBe(0);
   });
 
-  test('has daemons where a scenario says so', async () => {
+  test('the option `daemons` creates daemon services in both regions', async () => {
     const { options } = bareWorld({ daemons: { orders: 4 } });
     for (const region of [HOME, STANDBY]) {
       const ecs = new ECS(options(region));
@@ -58,8 +58,8 @@ describe('a seeded world', () => {
   });
 });
 
-describe('a count of 0 with an unchanged maximum', () => {
-  test('a scheduled action raises the count again, unless scaling is suspended', async () => {
+describe('a service scaled to zero with an unchanged maximum', () => {
+  test('a scheduled action restarts a service scaled to zero, unless scaling is suspended', async () => {
     for (const suspended of [false, true]) {
       const bare = bareWorld();
       scheduleCapacity(bare.world, { ...WEB, side: 'home', when: { in_s: 600 }, min: 4, max: 24 });
@@ -72,7 +72,7 @@ describe('a count of 0 with an unchanged maximum', () => {
     }
   });
 
-  test('a scaling policy raises the count again under load', async () => {
+  test('a scaling policy restarts a service scaled to zero when it is under load', async () => {
     const bare = bareWorld({ scalingPolicies: true });
     await bare.pass(1_200);
     // In normal operation the policy has nothing to do.
@@ -87,7 +87,7 @@ describe('a count of 0 with an unchanged maximum', () => {
     expect(bare.world.services.ecs.desired(HOME, 'service/shop/web')).toBe(0);
   });
 
-  test('a scheduled action also raises the count of an Auto Scaling group', async () => {
+  test('a scheduled action restarts an empty Auto Scaling group, unless scaling is suspended', async () => {
     for (const suspended of [false, true]) {
       const bare = bareWorld({}, onInstances);
       const groups = new AutoScaling(bare.options(HOME));

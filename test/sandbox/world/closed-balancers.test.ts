@@ -11,7 +11,7 @@ const HOME_URL = 'https://198.51.100.10/healthz';
 const CDN_URL = 'https://cdn.shop.example.com/healthz';
 const headers = { [SECRET_HEADER.name]: SECRET_HEADER.value };
 
-test('a load balancer closed by 403 admits the CDN and requests with the secret header, and a write needs that header', async () => {
+test('a restricted load balancer returns 403 unless a request uses the CDN or the secret header', async () => {
   const { get, pass } = bareWorld({ closed: '403' }, (config) => withSecretHeaders(withFront(config)));
   await pass(60);
   expect((await get(HOME_URL)).status).toBe(403);
@@ -25,14 +25,17 @@ test('a load balancer closed by 403 admits the CDN and requests with the secret 
 test.each([
   ['an accelerator', 200, byAccelerator, {}],
   ['an accelerator with an allow-list', 403, byAccelerator, { isFrontClosed: true }],
-  ['no front', 403, undefined, {}],
-] as const)('with closed load balancers and %s, the users’ name answers %i', async (_, status, change, changes) => {
-  const { get, pass } = bareWorld({ closed: '403', ...changes }, change);
-  await pass(90);
-  expect((await get('https://shop.example.com/healthz')).status).toBe(status);
-});
+  ['no accelerator', 403, undefined, {}],
+] as const)(
+  'with restricted load balancers and %s, the public host name returns %i',
+  async (_, status, change, changes) => {
+    const { get, pass } = bareWorld({ closed: '403', ...changes }, change);
+    await pass(90);
+    expect((await get('https://shop.example.com/healthz')).status).toBe(status);
+  },
+);
 
-test('a security group, an internal load balancer and a lost region drop the handshake, and a CDN never does', () => {
+test('connections to a firewalled, internal or failed load balancer are dropped, unlike those to a CDN', () => {
   const request = { method: 'GET', url: new URL(HOME_URL), headers: {}, body: new Uint8Array() };
   const askHome = ({ world }: ReturnType<typeof bareWorld>) =>
     world.applications[0]?.application.hostAt(request.url.hostname)?.respond(request)?.status;
@@ -54,7 +57,7 @@ test('a security group, an internal load balancer and a lost region drop the han
   expect(drops(refusing, `https://${CDN_ADDRESS}/`)).toBe(false);
 });
 
-test('the CDN caches an error of a GET for 10 s, and gives up on a silent origin after 30 s', () => {
+test('the CDN caches GET errors for 10 s and times out on the origin after 30 s', () => {
   const origin: { now_s: number; status: number | undefined } = { now_s: 0, status: undefined };
   const cdn = createCdn({ now_ms: () => origin.now_s * 1000 }, true, () =>
     origin.status === undefined ? undefined : answer(origin.status, 'text/plain', ''),
@@ -69,6 +72,6 @@ test('the CDN caches an error of a GET for 10 s, and gives up on a silent origin
   expect([20, 49, 50, 60].map((now_s) => ask(now_s, undefined))).toEqual([undefined, undefined, 504, undefined]);
 });
 
-test('a health endpoint on a different host from the record is simulated as a CDN, even with open load balancers', () => {
+test('a health endpoint whose host differs from the DNS record is simulated as a CDN', () => {
   expect(bareWorld({}, withFront).world.applications[0]?.application.hostAt(CDN_ADDRESS)).toBeDefined();
 });

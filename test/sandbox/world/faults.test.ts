@@ -8,8 +8,8 @@ import { bareWorld, HOME, STANDBY } from './bare-world.ts';
 const SHOP = 'https://shop.example.com';
 const SERVICES = new DescribeServicesCommand({ cluster: 'shop', services: ['web'] });
 
-describe('an application that fails for a reason of its own', () => {
-  test('returns the error status on every path and rejects writes, while its targets stay healthy', async () => {
+describe('application faults', () => {
+  test('an application fault fails every request while the load balancer’s targets stay healthy', async () => {
     const { world, shop, get } = bareWorld({ regionHeader: 'x-served-region' });
     shop.fail(HOME, { status: 503 });
     for (const path of ['/', '/healthz', '/elsewhere']) {
@@ -25,7 +25,7 @@ describe('an application that fails for a reason of its own', () => {
     expect(shop.application.write(HOME)).toMatchObject({ served: true });
   });
 
-  test('fails its targets’ health checks where a scenario says so', async () => {
+  test('an application fault with `unhealthyTargets` also fails target health checks', async () => {
     const { world, shop, pass } = bareWorld();
     const group = shop.config.services[0]?.standby.targetGroupArn ?? '';
     shop.fail(STANDBY, { status: 500, unhealthyTargets: true });
@@ -37,7 +37,7 @@ describe('an application that fails for a reason of its own', () => {
     expect(world.services.elb.healthyTargets(group)).toHaveLength(1);
   });
 
-  test('can fail only a share of the requests, and serves the rest normally', async () => {
+  test('an application fault can fail only a fraction of requests', async () => {
     const { world, clock, shop, get, pass } = bareWorld();
     shop.fail(HOME, { status: 500, share: 0.3 });
     let failed = 0;
@@ -60,7 +60,7 @@ describe('an application that fails for a reason of its own', () => {
     expect(firstServedWrite(user, window)?.at_ms).toBe(from_ms + 1_000 * at.findIndex((outcome) => outcome?.served));
   });
 
-  test('cannot be given a failure share of 0, above 1 or NaN', () => {
+  test('an application fault rejects a `share` of 0, above 1 or NaN', () => {
     const { shop } = bareWorld();
     for (const share of [0, 1.5, Number.NaN]) expect(() => shop.fail(HOME, { status: 500, share })).toThrow('no share');
   });
@@ -80,7 +80,7 @@ describe('AWS APIs that fail in part', () => {
     return found;
   }
 
-  test('fail for a share of the calls of one service in one region, until it ends', async () => {
+  test('failCalls fails a fraction of one service’s calls in one region until it is cleared', async () => {
     const { world, options, get } = bareWorld();
     const end = failCalls(world, { region: HOME, service: 'ecs', share: 0.5, how: '503' });
     const home = new ECSClient(options(HOME));
@@ -97,7 +97,7 @@ describe('AWS APIs that fail in part', () => {
     expect(await outcomes(10, () => home.send(SERVICES))).toEqual({ ok: 10 });
   });
 
-  test('return each service’s own error codes, and can apply a change despite returning an error', async () => {
+  test('failCalls uses each service’s error codes and can apply a change despite the error', async () => {
     const { world, options } = bareWorld();
     const ecs = new ECSClient(options(HOME));
     const rds = new RDSClient(options(HOME));
@@ -122,15 +122,18 @@ describe('names of a region that do not resolve', () => {
   test.each([
     ['not-found', 'ENOTFOUND'],
     ['servfail', 'EAI_AGAIN'],
-  ] as const)('%s: the region’s APIs are unreachable, but its application still responds', async (fault, code) => {
-    const bare = bareWorld();
-    bare.world.network.faults.setRegionNames(HOME, fault);
-    expect(await ask(HOME, bare)).toBe(code);
-    expect(await ask(STANDBY, bare)).toBe('ok');
-    expect(await bare.get(`${SHOP}/muster/check-write`, { method: 'POST' })).toMatchObject({ status: 200 });
-    bare.world.network.faults.setRegionNames(HOME, undefined);
-    expect(await ask(HOME, bare)).toBe('ok');
-  });
+  ] as const)(
+    'the DNS fault %s makes a region’s APIs unreachable while its application still responds',
+    async (fault, code) => {
+      const bare = bareWorld();
+      bare.world.network.faults.setRegionNames(HOME, fault);
+      expect(await ask(HOME, bare)).toBe(code);
+      expect(await ask(STANDBY, bare)).toBe('ok');
+      expect(await bare.get(`${SHOP}/muster/check-write`, { method: 'POST' })).toMatchObject({ status: 200 });
+      bare.world.network.faults.setRegionNames(HOME, undefined);
+      expect(await ask(HOME, bare)).toBe('ok');
+    },
+  );
 
   test('a DNS fault for one service does not affect the region’s other services', async () => {
     const bare = bareWorld();
@@ -140,7 +143,7 @@ describe('names of a region that do not resolve', () => {
     expect(await ask(HOME, bare)).toBe('ENOTFOUND');
   });
 
-  test('a DNS resolver also fails to resolve the region’s names', async () => {
+  test('a region’s DNS fault also affects lookups through a public resolver', async () => {
     const { world, play } = bareWorld();
     const caller = { name: 'person:ana', region: undefined };
     const resolve = () => play(world.network.resolve('ecs.us-east-1.amazonaws.com', 'A', '1.1.1.1', caller));

@@ -11,7 +11,7 @@ const TARGETS = {
 
 describe('the listener that users reach', () => {
   test.each([HOME, STANDBY] as const)(
-    'obeys its rules by priority before its default action, in %s',
+    'the application’s listener in %s applies rules by priority before its default action',
     async (region) => {
       const { shop, options, get } = bareWorld();
       const elb = new ElasticLoadBalancingV2(options(region));
@@ -48,7 +48,7 @@ describe('the listener that users reach', () => {
     },
   );
 
-  test('has the ARN that a scenario gives it', () => {
+  test('the option `listenerArns` sets a listener’s ARN', () => {
     const arn = 'arn:aws:elasticloadbalancing:us-east-1:111122223333:listener/app/shop/1/2';
     const { shop } = bareWorld({ listenerArns: { shop: { home: arn } } });
     expect(shop.listenerArn(HOME)).toBe(arn);

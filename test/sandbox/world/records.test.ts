@@ -22,7 +22,7 @@ function shaped(shape?: RecordShape) {
 }
 
 describe('the DNS record of a simulated application', () => {
-  test('has the record sets that its traffic strategy needs by default', async () => {
+  test('a simulated application gets the record sets of its traffic strategy by default', async () => {
     const { sets, led, blog } = shaped();
     expect(await sets()).toMatchObject([
       { Type: 'A', AliasTarget: { DNSName: `${blog.config.traffic.home.target}.` } },

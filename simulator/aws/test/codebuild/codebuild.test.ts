@@ -56,8 +56,8 @@ async function logOf({ logs, build }: Running, id: string): Promise<string> {
   return (events ?? []).map(({ message }) => message).join('\n');
 }
 
-describe('a build', () => {
-  it('goes through its phases in the time that a scenario says, and has its log in CloudWatch Logs', async () => {
+describe('CodeBuild builds', () => {
+  it('a build runs through its phases in the configured time and logs to CloudWatch Logs', async () => {
     const running = opened();
     running.environment.fix('codebuild.build', 10 * MINUTE);
     const { build: begun } = await running.codebuild.startBuild(project);
@@ -87,7 +87,7 @@ describe('a build', () => {
     expect(await logOf(running, id)).toContain('No changes. Your infrastructure matches the configuration.');
   });
 
-  it('fails with the command and its exit status when its plan has changes', async () => {
+  it('a build whose Terraform plan has changes fails with the command and its exit status', async () => {
     const running = opened(() => planWithChanges(['  # aws_rds_cluster.home will be updated in-place']));
     const id = await started(running);
     await running.pass(10 * MINUTE);
@@ -100,7 +100,7 @@ describe('a build', () => {
     expect(await logOf(running, id)).toContain('aws_rds_cluster.home will be updated');
   });
 
-  it('succeeds with changes where its buildspec does not look, and a plan that cannot be made fails', async () => {
+  it('a build can succeed despite Terraform changes, and fails when the plan itself fails', async () => {
     const answers = [planWithChanges(['  # x'], { succeeds: true }), planFails('no credentials')];
     const running = opened(({ number }) => answers[number - 1] ?? planWithoutChanges());
     const [first, second] = [await started(running), await started(running)];
@@ -111,7 +111,7 @@ describe('a build', () => {
     expect(running.simulated.builds(REGION, 'shop-plan').map(({ status }) => status)).toEqual(['SUCCEEDED', 'FAILED']);
   });
 
-  it('that applies changes the world when its commands end, also where it fails half way', async () => {
+  it('a Terraform apply takes effect when the build’s commands end, even if it fails halfway', async () => {
     const done: string[] = [];
     const running = opened(({ number }) =>
       number === 1 ? applyFails('timeout', () => done.push('half')) : applies(() => done.push('whole')),
@@ -128,7 +128,7 @@ describe('a build', () => {
     expect(await logOf(running, second)).toContain('Apply complete! Resources: 1 added, 0 changed, 0 destroyed.');
   });
 
-  it('is given the variables of its project and of the request, and tells those that it exports', async () => {
+  it('a build gets the project’s and the request’s variables, and returns its exported variables', async () => {
     const seen: StartedBuild[] = [];
     const running = opened((build) => {
       seen.push(build);
@@ -146,7 +146,7 @@ describe('a build', () => {
     ]);
   });
 
-  it('makes no progress while its region does not serve', async () => {
+  it('a build makes no progress while its region is down', async () => {
     const running = opened();
     const id = await started(running);
     await running.pass(5_000);
@@ -158,7 +158,7 @@ describe('a build', () => {
     expect((await running.build(id))?.buildStatus).toBe('SUCCEEDED');
   });
 
-  it('that does not end is ended by the time limit, or by StopBuild', async () => {
+  it('a hanging build ends at its timeout or on StopBuild', async () => {
     const running = opened();
     running.environment.fix('codebuild.build', Number.POSITIVE_INFINITY);
     const { build } = await running.codebuild.startBuild({ ...project, timeoutInMinutesOverride: 20 });
@@ -170,7 +170,7 @@ describe('a build', () => {
     expect((await running.build(build?.id ?? ''))?.buildStatus).toBe('TIMED_OUT');
   });
 
-  it('is started once for a token within five minutes', async () => {
+  it('StartBuild returns the same build for an idempotency token reused within five minutes', async () => {
     const running = opened();
     const asked = { ...project, idempotencyToken: 'op-1' };
     const first = await running.codebuild.startBuild(asked);
@@ -180,7 +180,7 @@ describe('a build', () => {
     expect((await running.codebuild.startBuild(asked)).build?.id).not.toBe(first.build?.id);
   });
 
-  it('is refused for a project that is not there, at the limit of the account, and with what is not simulated', async () => {
+  it('StartBuild rejects an unknown project, an exceeded account limit and unsupported parameters', async () => {
     const { codebuild, simulated } = opened();
     expect(await refused(codebuild.startBuild({ projectName: 'nothing' }))).toBe('ResourceNotFoundException');
     simulated.setLimitReached(REGION, true);
@@ -195,8 +195,8 @@ describe('a build', () => {
   });
 });
 
-describe('a log', () => {
-  it('is read in pages from either end, and its end gives the same token again', async () => {
+describe('GetLogEvents', () => {
+  it('GetLogEvents pages through a log from either end', async () => {
     const lines = Array.from({ length: 7 }, (_, index) => `line ${index}`);
     const running = opened(() => ({ succeeds: true, log: lines }));
     const id = await started(running);
@@ -218,7 +218,7 @@ describe('a log', () => {
     expect(await refused(running.logs.getLogEvents({ ...stream, nextToken: 'x' }))).toBe('InvalidParameterException');
   });
 
-  it('that is not there is named by what is missing', async () => {
+  it('GetLogEvents says whether the log group or the log stream is missing', async () => {
     const running = opened();
     const asked = { logGroupName: '/aws/codebuild/shop-plan', logStreamName: 'none' };
     const said = (): Promise<string> => running.logs.getLogEvents(asked).then(String, (error: Error) => error.message);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createWorld, HOME, MINUTE, SECOND, seedShop, type World } from './world.ts';
 
-describe('connections of a database', () => {
+describe('the DatabaseConnections metric', () => {
   async function counted(world: World, dimensions: Readonly<Record<string, string>>): Promise<(number | undefined)[]> {
     const now_ms = world.clock.now_ms();
     const { Datapoints } = await world.ask<{ Datapoints: { Maximum?: number }[] }>(
@@ -21,7 +21,7 @@ describe('connections of a database', () => {
     return Datapoints.map((one) => one.Maximum);
   }
 
-  it('are counted a minute late, by cluster, role and instance', async () => {
+  it('DatabaseConnections is published a minute late, per cluster, role and instance', async () => {
     const world = createWorld();
     seedShop(world);
     world.rds.setClients(HOME, 'shop-home', 'tasks', 20);
@@ -36,7 +36,7 @@ describe('connections of a database', () => {
     expect(await counted(world, { DBClusterIdentifier: 'shop-home' })).toEqual([21, 21, 21, 1]);
   });
 
-  it('have no data points while nothing serves or CloudWatch has none, and zero is a data point', async () => {
+  it('DatabaseConnections is zero for an idle cluster, and has no data points during an outage', async () => {
     const world = createWorld();
     seedShop(world);
     const cluster = { DBClusterIdentifier: 'shop-home' };

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { clusterStatus, globalOf, shop } from './aurora-world.ts';
 import { ACCOUNT, HOME, HOME_ARN, HOUR, MINUTE, STANDBY, STANDBY_ARN } from './world.ts';
 
-describe('detach', () => {
+describe('detaching an Aurora secondary', () => {
   const leave = { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: STANDBY_ARN };
 
-  it('makes the standby a writer of its own and fences no cluster', async () => {
+  it('a detached standby accepts writes while the old primary keeps accepting them', async () => {
     const world = shop();
     await world.pass(MINUTE);
     const host = world.rds.globalEndpointOf('shop') ?? '';
@@ -24,7 +24,7 @@ describe('detach', () => {
     expect(world.rds.dataLost_ms('shop')).toBe(lost_ms + MINUTE);
   });
 
-  it('cannot remove the primary while there are other members', async () => {
+  it('RemoveFromGlobalCluster rejects the primary while there are other members', async () => {
     const world = shop();
     const input = { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: HOME_ARN };
     expect(await world.refusal(world.rds.service, 'RemoveFromGlobalCluster', HOME, input)).toBe(
@@ -32,7 +32,7 @@ describe('detach', () => {
     );
   });
 
-  it('the way back: home leaves and is deleted, a new global cluster grows from the standby', async () => {
+  it('after a detach, a new global cluster built from the standby can switch over to home', async () => {
     const world = shop();
     const { service } = world.rds;
     const ask = (action: string, region: string, input: object) => world.ask(service, action, region, input);

@@ -4,7 +4,7 @@ import { clusterStatus, force, globalOf, shop, writerIn } from './aurora-world.t
 import { HOME, HOME_ARN, HOUR, MINUTE, SECOND, STANDBY, STANDBY_ARN } from './world.ts';
 
 describe('managed failover', () => {
-  it('answers first with the old writer, then changes it, then becomes available', async () => {
+  it('a failover first reports the old writer, then the new writer, then `available`', async () => {
     const world = shop();
     await world.pass(10 * MINUTE);
     world.environment.setServes(HOME, false);
@@ -38,7 +38,7 @@ describe('managed failover', () => {
     ]);
   });
 
-  it('loses the lag at the moment of the disaster, not the lag that was shown before', async () => {
+  it('a failover’s data loss equals the replication lag at the moment of the outage', async () => {
     const world = shop();
     await world.pass(10 * MINUTE);
     world.rds.setLag_ms('shop', 4_000);
@@ -51,7 +51,7 @@ describe('managed failover', () => {
     expect(world.rds.writerChanges('shop')).toMatchObject([{ how: 'failover', fromArn: HOME_ARN, toArn: STANDBY_ARN }]);
   });
 
-  it('leaves the old primary pending until its region is back, then rescues, resynchronises and connects it', async () => {
+  it('the old primary resynchronises and reconnects only after its region recovers', async () => {
     const world = shop();
     await world.pass(MINUTE);
     world.environment.setServes(HOME, false);
@@ -87,7 +87,7 @@ describe('managed failover', () => {
     expect(world.rds.writerOf('shop')).toBe(HOME_ARN);
   });
 
-  it('does not fence a home that it cannot reach: once back, home takes writes until it rejoins', async () => {
+  it('an old primary that was down during the failover accepts writes until it rejoins', async () => {
     const world = shop();
     world.environment.setServes(HOME, false);
     await world.ask(world.rds.service, 'FailoverGlobalCluster', STANDBY, force);
@@ -101,7 +101,7 @@ describe('managed failover', () => {
     expect(world.rds.dataLost_ms('shop')).toBeGreaterThan(before_ms);
   });
 
-  it('of a running home fences it when it can, and loses what it committed meanwhile', async () => {
+  it('a failover blocks writes on a reachable primary, and loses more data if that fails', async () => {
     const world = shop();
     await world.pass(MINUTE);
     await world.ask(world.rds.service, 'FailoverGlobalCluster', STANDBY, force);
@@ -120,7 +120,7 @@ describe('managed failover', () => {
     expect(other.rds.dataLost_ms('shop')).toBeGreaterThan(world.rds.dataLost_ms('shop') + 30 * SECOND);
   });
 
-  it('cuts the target off from a running home: nothing that home commits later arrives', async () => {
+  it('a failover stops replication from a primary that is still running', async () => {
     const world = shop();
     world.environment.fix('rds.write-fence', Number.POSITIVE_INFINITY);
     await world.ask(world.rds.service, 'FailoverGlobalCluster', STANDBY, force);
@@ -129,7 +129,7 @@ describe('managed failover', () => {
     expect(world.rds.lagOf_ms(STANDBY, 'shop-standby')).toBeUndefined();
   });
 
-  it('goes on without a rescue snapshot when it never comes', async () => {
+  it('the old primary rejoins even if Aurora never snapshots its old volume', async () => {
     const world = shop();
     world.environment.fix('rds.rescue-snapshot', Number.POSITIVE_INFINITY);
     await world.ask(world.rds.service, 'FailoverGlobalCluster', STANDBY, force);
@@ -146,7 +146,7 @@ describe('managed failover', () => {
     ]);
   });
 
-  it('the global writer endpoint follows, a moment after the writer', async () => {
+  it('the global writer endpoint moves shortly after the writer changes', async () => {
     const world = shop();
     world.environment.fix('rds.global-dns', 15 * SECOND);
     const host = world.rds.globalEndpointOf('shop') ?? '';

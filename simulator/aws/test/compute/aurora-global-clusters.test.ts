@@ -6,7 +6,7 @@ import { createWorld, HOME, HOME_ARN, MINUTE, STANDBY, STANDBY_ARN } from './wor
 const ELSEWHERE = 'ap-south-1';
 
 describe('DescribeGlobalClusters', () => {
-  it('is answered in every region, with and without a member there', async () => {
+  it('DescribeGlobalClusters works in every region, including one without a member', async () => {
     const { rds } = sdkOf(shop());
     for (const region of [HOME, STANDBY, ELSEWHERE]) {
       const { GlobalClusters } = await rds(region).describeGlobalClusters({ GlobalClusterIdentifier: 'shop' });
@@ -20,7 +20,7 @@ describe('DescribeGlobalClusters', () => {
     );
   });
 
-  it('is answered in the region of a cluster that has left, with the remaining members', async () => {
+  it('DescribeGlobalClusters lists the remaining members in the region of a detached cluster', async () => {
     const world = shop();
     const { rds } = sdkOf(world);
     const leave = { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: STANDBY_ARN };
@@ -30,7 +30,7 @@ describe('DescribeGlobalClusters', () => {
     expect(GlobalClusters?.[0]?.GlobalClusterMembers).toMatchObject([{ DBClusterArn: HOME_ARN, IsWriter: true }]);
   });
 
-  it('narrows by region: those with at least one member there, primary or secondary', async () => {
+  it('the region filter returns global clusters that have a member in that region', async () => {
     const world = shop();
     await world.ask(world.rds.service, 'CreateGlobalCluster', HOME, {
       GlobalClusterIdentifier: 'empty',
@@ -58,7 +58,7 @@ describe('DescribeGlobalClusters', () => {
 describe('RemoveFromGlobalCluster', () => {
   const leave = { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: STANDBY_ARN };
 
-  it('works from the region of another member', async () => {
+  it('RemoveFromGlobalCluster works from the region of another member', async () => {
     const world = shop();
     const { rds } = sdkOf(world);
     expect(await refused(rds(ELSEWHERE).removeFromGlobalCluster(leave))).toBe('DBClusterNotFoundFault');
@@ -68,7 +68,7 @@ describe('RemoveFromGlobalCluster', () => {
     expect(world.rds.acceptsWrites(STANDBY, 'shop-standby')).toBe(true);
   });
 
-  it('calls a cluster that is no member a wrong value, in words that tools look for', async () => {
+  it('RemoveFromGlobalCluster rejects a non-member as an invalid parameter', async () => {
     const world = shop();
     const { rds } = sdkOf(world);
     await rds(STANDBY).removeFromGlobalCluster(leave);
@@ -86,8 +86,8 @@ describe('RemoveFromGlobalCluster', () => {
   });
 });
 
-describe('a member that is deleted', () => {
-  it('is refused with one code as the primary of others, and with another as any other member', async () => {
+describe('deleting a member of a global cluster', () => {
+  it('DeleteDBCluster rejects a primary with secondaries and other members with different error codes', async () => {
     const world = shop();
     const { rds } = sdkOf(world);
     const remove = (id: string) => ({ DBClusterIdentifier: id, SkipFinalSnapshot: true });
@@ -105,7 +105,7 @@ describe('a member that is deleted', () => {
 });
 
 describe('identifiers', () => {
-  it('are stored in lower case, and found in any case', async () => {
+  it('RDS identifiers are stored in lower case and matched case-insensitively', async () => {
     const world = createWorld();
     const member = (region: string, id: string) => ({ region, id, instances: [{ id: `${id}-1`, instanceClass: 'x' }] });
     world.rds.seedGlobal({

@@ -49,8 +49,8 @@ async function lag_s(world: World, region = HOME, id = 'shop-home'): Promise<num
   return value === undefined ? undefined : value / 1000;
 }
 
-describe('the old primary rejoins', () => {
-  it('as a member that is resynchronised for as long as a scenario says, with a lag that falls, and is refused meanwhile', async () => {
+describe('resynchronisation of the old primary', () => {
+  it('a switchover to the old primary is rejected until it has resynchronised', async () => {
     const opening = opened();
     const { world, rds, homeMember } = opening;
     world.environment.fix('rds.resync', 9 * HOUR);
@@ -74,7 +74,7 @@ describe('the old primary rejoins', () => {
     expect(world.rds.writerOf('shop')).toBe(HOME_ARN);
   });
 
-  it('stands still without a data point while home is lost again, and goes on from where it was', async () => {
+  it('resynchronisation pauses during a second outage and resumes afterwards', async () => {
     const opening = opened();
     const { world, homeMember } = opening;
     world.environment.fix('rds.resync', 4 * HOUR);
@@ -92,7 +92,7 @@ describe('the old primary rejoins', () => {
     expect((await homeMember())?.SynchronizationStatus).toBe('connected');
   });
 
-  it('begins again after an interruption, with the fault', async () => {
+  it('the fault `copy-starts-over` restarts an interrupted resynchronisation', async () => {
     const opening = opened();
     const { world, homeMember } = opening;
     world.rds.faults.turnOn('copy-starts-over', {});
@@ -107,7 +107,7 @@ describe('the old primary rejoins', () => {
     expect((await homeMember())?.SynchronizationStatus).toBe('connected');
   });
 
-  it('shows a percentage and no lag where a scenario knows it so', async () => {
+  it('a resynchronising cluster can report PercentProgress instead of a lag', async () => {
     const opening = opened();
     const { world, rds } = opening;
     world.rds.showSync({ lag: false, percent: true });
@@ -121,7 +121,7 @@ describe('the old primary rejoins', () => {
     expect(DBClusters?.[0]?.Status).toBe('available');
   });
 
-  it('catches up after the copy, connected and behind, and a switchover waits for that and loses nothing', async () => {
+  it('a switchover waits for a rejoined cluster to catch up, and loses no data', async () => {
     const opening = opened();
     const { world, rds, homeMember } = opening;
     world.environment.fix('rds.catch-up', 2 * HOUR);
@@ -149,8 +149,8 @@ describe('the old primary rejoins', () => {
   });
 });
 
-describe('the rescue snapshot', () => {
-  it('comes late without holding up the copy, and holds what the old volume held', async () => {
+describe('Aurora’s snapshot of the old primary’s volume', () => {
+  it('a late snapshot of the old volume does not delay resynchronisation', async () => {
     const opening = opened();
     const { world, homeMember, rescue } = opening;
     world.environment.fix('rds.rescue-snapshot-late', 5 * HOUR);
@@ -168,17 +168,20 @@ describe('the rescue snapshot', () => {
     expect(rows?.[0]?.to_ms).toBeLessThan(world.clock.now_ms() - 5 * HOUR);
   });
 
-  it.each(['rds.rescue-snapshot', 'rds.rescue-snapshot-late'])('never comes with an infinite %s', async (duration) => {
-    const opening = opened();
-    const { world, homeMember, rescue } = opening;
-    world.environment.fix(duration, Number.POSITIVE_INFINITY);
-    await failedOver(opening);
-    await world.pass(30 * HOUR);
-    expect(await rescue()).toEqual([]);
-    expect((await homeMember())?.SynchronizationStatus).toBe('connected');
-  });
+  it.each(['rds.rescue-snapshot', 'rds.rescue-snapshot-late'])(
+    'the old volume gets no snapshot when the duration %s is infinite',
+    async (duration) => {
+      const opening = opened();
+      const { world, homeMember, rescue } = opening;
+      world.environment.fix(duration, Number.POSITIVE_INFINITY);
+      await failedOver(opening);
+      await world.pass(30 * HOUR);
+      expect(await rescue()).toEqual([]);
+      expect((await homeMember())?.SynchronizationStatus).toBe('connected');
+    },
+  );
 
-  it('may fail, and then cannot be copied; the copy of the volume goes on', async () => {
+  it('a failed snapshot of the old volume cannot be copied, and resynchronisation still completes', async () => {
     const opening = opened();
     const { world, rds, homeMember, rescue } = opening;
     world.rds.faults.turnOn('snapshot-fails', { of: ['rescue'] });
@@ -194,7 +197,7 @@ describe('the rescue snapshot', () => {
     expect((await homeMember())?.SynchronizationStatus).toBe('connected');
   });
 
-  it('expires with the retention of its cluster; a manual copy and its tags stay', async () => {
+  it('the old volume’s snapshot expires with the backup retention period, while a manual copy remains', async () => {
     const opening = opened();
     const { world, rds, rescue } = opening;
     await rds(HOME).modifyDBCluster({ DBClusterIdentifier: 'shop-home', BackupRetentionPeriod: 2 });
@@ -230,11 +233,11 @@ describe('the rescue snapshot', () => {
   });
 });
 
-describe('rows', () => {
+describe('row tracking', () => {
   const spans = (rows: ReturnType<World['rds']['rowsOf']>) =>
     rows?.map(({ clusterArn, to_ms }) => [clusterArn.split(':')[3], to_ms]);
 
-  it('that had not arrived are on the old volume, then in the rescue snapshot alone, and two writers have rows of their own', async () => {
+  it('after the old primary rejoins, unreplicated rows exist only in its old volume’s snapshot', async () => {
     const opening = opened();
     const { world, rds, rescue } = opening;
     world.rds.setLag_ms('shop', 4_000);
@@ -269,7 +272,7 @@ describe('rows', () => {
     ]);
   });
 
-  it('reach a secondary by the lag, and a snapshot has those of its instant', async () => {
+  it('a secondary’s rows trail by the replication lag, and a snapshot’s rows end at its creation', async () => {
     const { world, rds } = opened();
     await world.pass(MINUTE);
     const taken_ms = world.clock.now_ms();

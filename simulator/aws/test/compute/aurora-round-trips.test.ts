@@ -75,5 +75,8 @@ function expectConsistent(rds: ReturnType<typeof shop>['rds'], writer: Side): vo
 }
 
 describe('round trips', () => {
-  it.each(Array.from({ length: 25 }, (_, index) => `seed ${index}`))('leave volumes that fit together, with %s', plays);
+  it.each(Array.from({ length: 25 }, (_, index) => `seed ${index}`))(
+    'cluster volumes stay consistent after moving the writer back and forth (%s)',
+    plays,
+  );
 });

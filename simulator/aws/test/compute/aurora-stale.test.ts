@@ -64,8 +64,8 @@ const shape: CreateDBClusterMessage = {
   Tags: [{ Key: 'team', Value: 'shop' }],
 };
 
-describe('after a detach', () => {
-  it('home is the sole member and writer of the old global cluster, and both clusters take writes', async () => {
+describe('a global cluster after a detach', () => {
+  it('after a detach, both clusters accept writes and only home remains in the global cluster', async () => {
     const { world, home: client } = await stale();
     const { GlobalClusters } = await client.describeGlobalClusters(shopId);
     expect(GlobalClusters?.[0]?.GlobalClusterMembers).toMatchObject([{ DBClusterArn: HOME_ARN, IsWriter: true }]);
@@ -77,7 +77,7 @@ describe('after a detach', () => {
 });
 
 describe('deleting the stale cluster', () => {
-  it('goes in the order that AWS demands, refused at each step until the one before is done', async () => {
+  it('each step of deleting the old primary is rejected until the previous step is done', async () => {
     const { world, home: client, standby } = await stale();
     await client.modifyDBCluster({ ...home, DeletionProtection: true });
     const skip = { ...home, SkipFinalSnapshot: true };
@@ -113,7 +113,7 @@ describe('deleting the stale cluster', () => {
     expect(world.rds.writableSpans().some(({ clusterId }) => clusterId === 'shop-home')).toBe(true);
   });
 
-  it('leaves what diverged in the manual snapshot that was taken before', async () => {
+  it('a manual snapshot keeps the diverged rows after its cluster is deleted', async () => {
     const opening = await stale();
     const { world, home: client } = opening;
     const wanted = { ...home, DBClusterSnapshotIdentifier: 'shop-home-stale' };
@@ -142,7 +142,7 @@ describe('a manual snapshot', () => {
   const found = async ({ home: client }: Opened) =>
     (await client.describeDBClusterSnapshots({ DBClusterSnapshotIdentifier: 'stale' })).DBClusterSnapshots?.[0];
 
-  it('says how far it is, and a copy of it too', async () => {
+  it('a snapshot reports its progress and cannot be copied before it is available', async () => {
     const opening = opened();
     const { world, home: client } = opening;
     world.environment.fix('rds.snapshot', 10 * MINUTE);
@@ -155,7 +155,7 @@ describe('a manual snapshot', () => {
     expect(await found(opening)).toMatchObject({ Status: 'available', PercentProgress: 100 });
   });
 
-  it('fails as often as a fault says, and its name stays taken until it is deleted', async () => {
+  it('a failed snapshot’s name cannot be reused until the snapshot is deleted', async () => {
     const opening = opened();
     const { world, home: client } = opening;
     world.rds.faults.turnOn('snapshot-fails', { of: ['manual'], times: 1 });
@@ -169,7 +169,7 @@ describe('a manual snapshot', () => {
     expect((await found(opening))?.Status).toBe('available');
   });
 
-  it('is refused when the quota is reached, of a cluster that is not there, and under the name of another', async () => {
+  it('CreateDBClusterSnapshot fails when the quota is reached or the cluster does not exist', async () => {
     const { world, home: client } = opened();
     world.rds.faults.turnOn('snapshot-quota-reached', { regions: [HOME] });
     expect(await refused(client.createDBClusterSnapshot(wanted))).toBe('SnapshotQuotaExceededFault');
@@ -179,7 +179,7 @@ describe('a manual snapshot', () => {
     );
   });
 
-  it('is copied to another region with an enabled key of that region alone', async () => {
+  it('a cross-region snapshot copy requires an enabled KMS key in the destination region', async () => {
     const { world, home: client, standby } = opened({ keyState: (_, key) => (key === 'off' ? 'Disabled' : undefined) });
     await client.createDBClusterSnapshot(wanted);
     await world.pass(6 * MINUTE);
@@ -196,7 +196,7 @@ describe('a manual snapshot', () => {
   });
 });
 
-describe('making home again', () => {
+describe('recreating the home cluster', () => {
   const writer = async ({ standby }: Opened) =>
     (await standby.describeGlobalClusters(shopId)).GlobalClusters?.[0]?.GlobalClusterMembers;
 
@@ -207,7 +207,7 @@ describe('making home again', () => {
     return opening;
   }
 
-  it('gives it back its name, endpoint and shape, and its rows but for those that diverged', async () => {
+  it('a recreated home cluster regains its endpoint, its settings and all rows that did not diverge', async () => {
     const before = opened().world.rds;
     const opening = await empty();
     const { world, home: client, standby } = opening;
@@ -274,7 +274,7 @@ describe('making home again', () => {
 
   it.each([
     ['without a key', { KmsKeyId: undefined }, 'InvalidParameterCombination'],
-    ['with a key that nothing says it encrypts with', { StorageEncrypted: undefined }, 'InvalidParameterCombination'],
+    ['with a key but no StorageEncrypted', { StorageEncrypted: undefined }, 'InvalidParameterCombination'],
     ['with the default key', { KmsKeyId: 'alias/aws/rds' }, 'KMSKeyNotAccessibleFault'],
     ['with a key of the other region', { KmsKeyId: KEY.replace(HOME, STANDBY) }, 'KMSKeyNotAccessibleFault'],
     ['of another version', { EngineVersion: '16.4' }, 'InvalidParameterCombination'],
@@ -294,14 +294,14 @@ describe('making home again', () => {
       'DBClusterParameterGroupNotFoundFault',
     ],
     ['in a global cluster that is gone', { GlobalClusterIdentifier: 'gone' }, 'GlobalClusterNotFoundFault'],
-  ])('is refused %s', async (_, change, code, absent = 'gone') => {
+  ])('CreateDBCluster rejects a secondary %s', async (_, change, code, absent = 'gone') => {
     const { world, home: client } = await empty();
     world.rds.setAbsent(HOME, absent, true);
     const wanted: CreateDBClusterMessage = { ...shape, ...change };
     expect(await refused(client.createDBCluster(wanted))).toBe(code);
   });
 
-  it('is refused for an instance without serverless capacity, with a parameter group that is gone, or with a name that is taken', async () => {
+  it('CreateDBInstance rejects missing serverless capacity, a deleted parameter group and a duplicate name', async () => {
     const { world, home: client } = opened();
     world.rds.setAbsent(HOME, 'gone', true);
     const wanted = {
@@ -321,7 +321,7 @@ describe('making home again', () => {
     );
   });
 
-  it('fails once with the fault; the failed half can be removed and made again', async () => {
+  it('a cluster whose creation failed can be deleted and created again', async () => {
     const opening = await empty();
     const { world, home: client } = opening;
     world.rds.faults.turnOn('creation-fails', { of: ['cluster'], times: 1 });
@@ -338,7 +338,7 @@ describe('making home again', () => {
     expect(await writer(opening)).toMatchObject([{}, { SynchronizationStatus: 'connected' }]);
   });
 
-  it('ends for an instance in another status with the fault, and the instance can be deleted', async () => {
+  it('an instance whose creation failed shows the failure status and can be deleted', async () => {
     const { world, home: client } = opened();
     world.rds.faults.turnOn('creation-fails', { of: ['instance'], status: 'incompatible-network' });
     const two = { DBInstanceIdentifier: 'two' };

@@ -16,8 +16,8 @@ function opened(seed?: string) {
   };
 }
 
-describe('a status that RDS shows', () => {
-  it('is set for a while, and then is what it was', async () => {
+describe('RDS status overrides', () => {
+  it('a temporary status reverts when its duration ends', async () => {
     const { world, cluster, instance, global } = opened();
     world.rds.setStatus(STANDBY, 'shop-standby', 'backing-up', { for_ms: 5 * MINUTE });
     world.rds.setStatus(STANDBY, 'shop-standby-1', 'storage-optimization', { for_ms: 10 * MINUTE });
@@ -36,7 +36,7 @@ describe('a status that RDS shows', () => {
     expect(() => world.rds.setStatus(HOME, 'shop-standby', 'modifying')).toThrow('no DB cluster or instance');
   });
 
-  it('that was set again since is not ended by the end of the first', async () => {
+  it('the expiry of a temporary status does not clear a newer status', async () => {
     const { world, cluster } = opened();
     world.rds.setStatus(STANDBY, 'shop-standby', 'backing-up', { for_ms: MINUTE });
     world.rds.setStatus(STANDBY, 'shop-standby', 'maintenance');
@@ -52,7 +52,7 @@ describe('a status that RDS shows', () => {
     'configuring-log-exports',
     'upgrading',
     'a-status-of-tomorrow',
-  ])('%s of the only instance hinders no failover, and the promoted cluster serves', async (status) => {
+  ])('a failover succeeds when the target’s only instance has the status %s', async (status) => {
     const { world, rds } = opened();
     world.rds.setStatus(STANDBY, 'shop-standby-1', status);
     world.rds.setStatus(STANDBY, 'shop-standby', 'upgrading');
@@ -62,7 +62,7 @@ describe('a status that RDS shows', () => {
   });
 
   it.each(['stopped', 'inaccessible-encryption-credentials', 'deleting', 'promoting'])(
-    '%s of the target makes AWS refuse every way to promote it',
+    'failover, switchover and detach are rejected when the target has the status %s',
     async (status) => {
       const { world, rds } = opened();
       world.rds.setStatus(STANDBY, 'shop-standby', status);
@@ -75,7 +75,7 @@ describe('a status that RDS shows', () => {
     },
   );
 
-  it('decides whether clients are served: not by a stopped cluster or a rebooting instance, but during a backup', async () => {
+  it('a stopped cluster or a rebooting instance blocks writes, while a backup does not', async () => {
     const { world } = opened();
     await world.pass(MINUTE);
     world.rds.setStatus(HOME, 'shop-home-1', 'backing-up');
@@ -91,14 +91,14 @@ describe('a status that RDS shows', () => {
     expect(spans).toHaveLength(3);
   });
 
-  it('of the primary stops a switchover when it cannot serve, and never a failover', async () => {
+  it('an inaccessible primary blocks a switchover but not a failover', async () => {
     const { world, rds } = opened();
     world.rds.setStatus(HOME, 'shop-home', 'inaccessible-encryption-credentials');
     expect(await refused(rds(HOME).switchoverGlobalCluster(toStandby))).toBe('InvalidDBClusterStateFault');
     expect(await refused(rds(STANDBY).failoverGlobalCluster(force))).toBe('accepted');
   });
 
-  it('lets a scenario decide whether AWS refuses', async () => {
+  it('the option `refuses` controls whether a status blocks a failover', async () => {
     const { world, rds } = opened();
     world.rds.setStatus(STANDBY, 'shop-standby', 'backing-up', { refuses: true });
     expect(await refused(rds(STANDBY).failoverGlobalCluster(force))).toBe('InvalidDBClusterStateFault');
@@ -111,7 +111,7 @@ describe('a status that RDS shows', () => {
     expect(await refused(rds(STANDBY).failoverGlobalCluster(force))).toBe('accepted');
   });
 
-  it('gives way to what happens to the cluster itself, and comes back after it', async () => {
+  it('`promoting` replaces an overridden status only for the duration of a failover', async () => {
     const { world, rds, cluster } = opened();
     world.rds.setStatus(STANDBY, 'shop-standby', 'configuring-log-exports');
     await rds(STANDBY).failoverGlobalCluster(force);
@@ -121,7 +121,7 @@ describe('a status that RDS shows', () => {
     expect(await cluster(STANDBY, 'shop-standby')).toBe('configuring-log-exports');
   });
 
-  it('keeps a cluster from being changed or saved, as AWS says that it must be available', async () => {
+  it('a cluster that is backing up cannot be modified or snapshotted', async () => {
     const { world, rds } = opened();
     world.rds.setStatus(STANDBY, 'shop-standby', 'backing-up');
     const id = { DBClusterIdentifier: 'shop-standby' };
@@ -134,7 +134,7 @@ describe('a status that RDS shows', () => {
 });
 
 describe('the synchronization status', () => {
-  it('can be an undocumented one, which blocks nothing; pending-resync blocks a switchover', async () => {
+  it('`pending-resync` blocks a switchover, while an undocumented synchronization status does not', async () => {
     const { world, rds } = opened();
     const shown = async () =>
       (await rds(HOME).describeGlobalClusters({})).GlobalClusters?.[0]?.GlobalClusterMembers?.map(
@@ -149,8 +149,8 @@ describe('the synchronization status', () => {
   });
 });
 
-describe('statuses that pass', () => {
-  it('come and go as the seed draws them, and none of them ends a write', async () => {
+describe('random transient statuses', () => {
+  it('transient statuses are determined by the seed and never block writes', async () => {
     const seen = async (seed: string) => {
       const { world, instance } = opened(seed);
       world.rds.letStatusesPass();
@@ -169,7 +169,7 @@ describe('statuses that pass', () => {
     expect(await seen('b')).not.toEqual(one);
   });
 
-  it('are off unless asked for', async () => {
+  it('transient statuses are off by default', async () => {
     const { world, cluster } = opened();
     for (let hours = 0; hours < 12; hours += 1) {
       await world.pass(HOUR);

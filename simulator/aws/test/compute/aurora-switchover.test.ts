@@ -16,7 +16,7 @@ async function neverTwoWriters(world: World, duration_ms: number): Promise<numbe
 }
 
 describe('switchover', () => {
-  it('must be called in the region of the current primary', async () => {
+  it('SwitchoverGlobalCluster must be called in the region of the current primary', async () => {
     const world = shop();
     expect(await world.refusal(world.rds.service, 'SwitchoverGlobalCluster', STANDBY, toStandby)).toBe(
       'InvalidDBClusterStateFault',
@@ -24,7 +24,7 @@ describe('switchover', () => {
     expect(await world.refusal(world.rds.service, 'SwitchoverGlobalCluster', HOME, toStandby)).toBe('accepted');
   });
 
-  it('answers first with the old writer and a pending state', async () => {
+  it('SwitchoverGlobalCluster returns the old writer and a pending FailoverState', async () => {
     const world = shop();
     const out = await world.ask<{ GlobalCluster: GlobalCluster }>(
       world.rds.service,
@@ -42,7 +42,7 @@ describe('switchover', () => {
     expect(writerIn(out.GlobalCluster)).toBe(HOME_ARN);
   });
 
-  it('loses nothing, never has two writers, and takes a minute or two', async () => {
+  it('a switchover loses no data and never has two writers', async () => {
     for (const seed of ['a', 'b', 'c', 'd']) {
       const world = shop(seed);
       await world.ask(world.rds.service, 'SwitchoverGlobalCluster', HOME, toStandby);
@@ -62,7 +62,7 @@ describe('switchover', () => {
     }
   });
 
-  it('waits for a long lag to be caught up', async () => {
+  it('a switchover waits for a lagging secondary to catch up', async () => {
     const world = shop();
     world.rds.setLag_ms('shop', 5 * MINUTE);
     await world.ask(world.rds.service, 'SwitchoverGlobalCluster', HOME, toStandby);
@@ -73,7 +73,7 @@ describe('switchover', () => {
     expect(world.rds.dataLost_ms('shop')).toBe(0);
   });
 
-  it('is refused while the primary region does not serve', async () => {
+  it('a switchover is rejected while the primary region is down', async () => {
     const world = shop();
     world.environment.setServes(HOME, false);
     expect(await world.refusal(world.rds.service, 'SwitchoverGlobalCluster', HOME, toStandby)).toBe(
@@ -81,7 +81,7 @@ describe('switchover', () => {
     );
   });
 
-  it('is refused when versions differ, the target has no instance, or another change is under way', async () => {
+  it('a switchover requires matching versions, a target instance and no other change in progress', async () => {
     const different = createWorld();
     const member = (region: string, id: string) => ({ region, id, instances: [{ id: `${id}-1`, instanceClass: 'x' }] });
     const base = { engine: 'aurora-postgresql', engineVersion: '16.6' };
@@ -112,7 +112,7 @@ describe('switchover', () => {
     );
   });
 
-  it('that is stuck gives up after a while and home writes again', async () => {
+  it('a stuck switchover times out and the primary accepts writes again', async () => {
     const world = shop();
     world.environment.fix('rds.switchover', Number.POSITIVE_INFINITY);
     await world.ask(world.rds.service, 'SwitchoverGlobalCluster', HOME, toStandby);
@@ -125,7 +125,7 @@ describe('switchover', () => {
     expect(world.rds.events().at(-1)?.id).toBe('RDS-EVENT-0186');
   });
 
-  it.each([HOME, STANDBY])('that loses %s half way is cancelled, and home is the writer', async (lost) => {
+  it.each([HOME, STANDBY])('a switchover is cancelled when %s goes down halfway through', async (lost) => {
     const world = shop();
     await world.ask(world.rds.service, 'SwitchoverGlobalCluster', HOME, toStandby);
     await world.pass(30 * SECOND);
@@ -137,7 +137,7 @@ describe('switchover', () => {
     expect(world.rds.acceptsWrites(HOME, 'shop-home')).toBe(true);
   });
 
-  it('is what FailoverGlobalCluster does without AllowDataLoss', async () => {
+  it('FailoverGlobalCluster without AllowDataLoss performs a switchover', async () => {
     const world = shop();
     expect(await world.refusal(world.rds.service, 'FailoverGlobalCluster', STANDBY, toStandby)).toBe(
       'InvalidDBClusterStateFault',

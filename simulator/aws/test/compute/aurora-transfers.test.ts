@@ -6,7 +6,7 @@ import { HOME, HOME_ARN, HOUR, MINUTE, SECOND, STANDBY, STANDBY_ARN, type World 
 const ids = (world: World) => world.rds.events().map((event) => event.id);
 
 describe('a failover that AWS cancels', () => {
-  it('is cancelling for a while; then both clusters are what they were and home is the writer', async () => {
+  it('a cancelled failover shows `cancelling`, then restores the original writer', async () => {
     const world = shop();
     const rds = sdkOf(world).rds(STANDBY);
     await world.pass(MINUTE);
@@ -37,7 +37,7 @@ describe('a failover that AWS cancels', () => {
     expect(ids(world)).toContain('RDS-EVENT-0239');
   });
 
-  it('never ends otherwise, however short its duration; another one may be accepted for good', async () => {
+  it('the fault `failover-cancelled` cancels even a fast failover, and a second attempt can succeed', async () => {
     const world = shop();
     const rds = sdkOf(world).rds(STANDBY);
     world.environment.fix('rds.failover', 20 * SECOND);
@@ -52,7 +52,7 @@ describe('a failover that AWS cancels', () => {
     expect(writerIn(await globalOf(world))).toBe(STANDBY_ARN);
   });
 
-  it('gives a dead home back only its role', async () => {
+  it('after a cancelled failover, no cluster accepts writes until the primary region recovers', async () => {
     const world = shop();
     world.environment.setServes(HOME, false);
     world.rds.faults.turnOn('failover-cancelled', {});
@@ -64,7 +64,7 @@ describe('a failover that AWS cancels', () => {
     expect(world.rds.acceptsWrites(HOME, 'shop-home')).toBe(true);
   });
 
-  it('a scenario can cancel a switchover too', async () => {
+  it('the fault `failover-cancelled` can also cancel a switchover', async () => {
     const world = shop();
     const rds = sdkOf(world).rds(HOME);
     world.rds.faults.turnOn('failover-cancelled', { kinds: ['switchover'], after_ms: 20 * SECOND });
@@ -77,7 +77,7 @@ describe('a failover that AWS cancels', () => {
 });
 
 describe('a failover that hangs', () => {
-  it('does not end before the fault does', async () => {
+  it('a hanging failover completes only after the fault is turned off', async () => {
     const world = shop();
     world.environment.setServes(HOME, false);
     world.rds.faults.turnOn('failover-hangs', {});
@@ -95,7 +95,7 @@ describe('a failover that hangs', () => {
     expect([done.Status, done.FailoverState, writerIn(done)]).toEqual(['available', undefined, STANDBY_ARN]);
   });
 
-  it('can be taken back by AWS', async () => {
+  it('cancelling a hanging failover keeps the original writer', async () => {
     const world = shop();
     world.rds.faults.turnOn('failover-hangs', {});
     await sdkOf(world).rds(STANDBY).failoverGlobalCluster(force);
@@ -108,7 +108,7 @@ describe('a failover that hangs', () => {
     expect(writerIn(await globalOf(world))).toBe(HOME_ARN);
   });
 
-  it('cannot be taken back once the writer has changed', async () => {
+  it('a failover cannot be cancelled once the writer has changed', async () => {
     const world = shop();
     world.environment.fix('rds.failover-settle-global', HOUR);
     await sdkOf(world).rds(STANDBY).failoverGlobalCluster(force);
@@ -120,7 +120,7 @@ describe('a failover that hangs', () => {
     expect(world.rds.acceptsWrites(HOME, 'shop-home')).toBe(false);
   });
 
-  it('is left by a detach only where AWS takes one meanwhile', async () => {
+  it('a detach ends a hanging failover only with the fault `detach-ends-transfer`', async () => {
     const world = shop();
     const rds = sdkOf(world).rds(STANDBY);
     const leave = { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: STANDBY_ARN };
@@ -144,7 +144,7 @@ describe('a failover that hangs', () => {
 
 describe('a failover that is refused', () => {
   it.each(['InvalidGlobalClusterStateFault', 'InvalidDBClusterStateFault'] as const)(
-    'with %s is refused for some minutes, and then is not',
+    'the fault `failover-refused` rejects failovers with %s for the configured time',
     async (code) => {
       const world = shop();
       const { rds } = sdkOf(world);
@@ -157,7 +157,7 @@ describe('a failover that is refused', () => {
     },
   );
 
-  it('leaves switchovers alone unless it is about them', async () => {
+  it('the fault `failover-refused` does not affect switchovers by default', async () => {
     const world = shop();
     const { rds } = sdkOf(world);
     world.rds.faults.turnOn('failover-refused', { code: 'InvalidDBClusterStateFault' });
@@ -165,8 +165,8 @@ describe('a failover that is refused', () => {
   });
 });
 
-describe('after the writer moved', () => {
-  it('the promoted cluster may show another status for long, while it takes writes', async () => {
+describe('statuses after a failover', () => {
+  it('a promoted cluster can stay `modifying` long after it accepts writes', async () => {
     const world = shop();
     world.environment.setServes(HOME, false);
     world.rds.faults.turnOn('settles-as', { cluster: 'modifying' });
@@ -196,7 +196,7 @@ describe('after the writer moved', () => {
     expect((await globalOf(world)).Status).toBe('available');
   });
 
-  it('or show yet another status, and no FailoverState', async () => {
+  it('a global cluster can show `modifying` without a FailoverState after a failover', async () => {
     const world = shop();
     world.rds.faults.turnOn('settles-as', { global: 'modifying' });
     world.environment.fix('rds.failover-settle-global', HOUR);
@@ -223,12 +223,12 @@ describe('engine versions', () => {
     ['aurora-mysql', '8.0.mysql_aurora.3.04.3', '8.0.mysql_aurora.3.04.1', false],
     ['aurora-mysql', '8.0.mysql_aurora.3.04.3', '8.0.mysql_aurora.3.05.3', false],
     ['aurora-mysql', '8.0.mysql_aurora.3.04.3', '5.7.mysql_aurora.2.04.3', false],
-  ])('%s: from %s to %s a managed move is possible: %s', (engine, from, to, possible) => {
+  ])('%s versions %s and %s are compatible for a failover: %s', (engine, from, to, possible) => {
     expect(canTakeOver(engine, from, to)).toBe(possible);
     expect(canTakeOver(engine, to, from)).toBe(possible);
   });
 
-  it('that read equal can hide patches that differ: both managed moves are refused, the detach is not', async () => {
+  it('a hidden patch difference blocks failover and switchover but allows a detach', async () => {
     const world = shop();
     const { rds } = sdkOf(world);
     world.rds.faults.turnOn('hidden-patch-difference', {});

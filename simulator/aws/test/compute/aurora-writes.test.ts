@@ -25,7 +25,7 @@ function opened() {
 }
 
 describe('write forwarding', () => {
-  it('is off unless it is asked for; then a secondary passes writes on once it says that it is enabled', async () => {
+  it('a secondary forwards writes only once its forwarding status is `enabled`', async () => {
     const { world, set, shown } = opened();
     await world.pass(MINUTE);
     expect(await shown(STANDBY, 'shop-standby')).toEqual([false, 'disabled', 'disabled']);
@@ -43,7 +43,7 @@ describe('write forwarding', () => {
     expect(await shown(STANDBY, 'shop-standby')).toEqual([false, 'disabled', 'disabled']);
   });
 
-  it('of a primary does nothing until it is demoted', async () => {
+  it('write forwarding on a primary takes effect only after it becomes a secondary', async () => {
     const { world, rds, set, shown } = opened();
     await set(HOME, 'shop-home', true);
     expect(await shown(HOME, 'shop-home')).toEqual([true, 'disabled', 'disabled']);
@@ -54,7 +54,7 @@ describe('write forwarding', () => {
     expect(world.rds.forwardsTo(HOME, 'shop-home')).toEqual(STANDBY_CLUSTER);
   });
 
-  it('reaches the old primary as long as it is the writer, and no cluster while that is unreachable', async () => {
+  it('a secondary forwards no writes while the primary is unreachable or after its own promotion', async () => {
     const { world, rds, set } = opened();
     await set(STANDBY, 'shop-standby', true);
     await world.pass(2 * MINUTE);
@@ -74,7 +74,7 @@ describe('write forwarding', () => {
     expect(world.rds.forwardsTo(STANDBY, 'shop-standby')).toBeUndefined();
   });
 
-  it('is for members of a global cluster, and ends with the membership', async () => {
+  it('write forwarding ends when a cluster leaves its global cluster', async () => {
     const { world, rds, set, shown } = opened();
     await set(STANDBY, 'shop-standby', true);
     await world.pass(2 * MINUTE);
@@ -84,7 +84,7 @@ describe('write forwarding', () => {
     expect(await refused(set(STANDBY, 'shop-standby', true))).toBe('InvalidParameterCombination');
   });
 
-  it('can be asked for when a secondary is created', async () => {
+  it('CreateDBCluster can enable write forwarding on a new secondary', async () => {
     const world = createWorld();
     world.rds.seedGlobal({
       id: 'shop',
@@ -112,12 +112,12 @@ describe('write forwarding', () => {
 describe('the rows on a volume', () => {
   const FOREVER = Number.POSITIVE_INFINITY;
 
-  it('is everything as long as nothing moved', () => {
+  it('the primary’s volume contains all rows while the writer has never changed', () => {
     const { world } = opened();
     expect(world.rds.heldBy(HOME_ARN)).toEqual([{ clusterArn: HOME_ARN, from_ms: -FOREVER, to_ms: FOREVER }]);
   });
 
-  it('ends, after a failover, where the old primary had been copied, and after a switchover back nothing is missing', async () => {
+  it('a failover leaves a gap in a volume’s rows, while a switchover leaves none', async () => {
     const { world, rds } = opened();
     await world.pass(MINUTE);
     await rds(STANDBY).failoverGlobalCluster(force);

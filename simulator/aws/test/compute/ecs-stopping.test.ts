@@ -44,7 +44,7 @@ function draining(options: { drains?: boolean; delay_s?: number } = {}) {
 }
 
 describe('a task behind a load balancer', () => {
-  it('drains for the deregistration delay before it stops, and leaves the running count at once', async () => {
+  it('a stopping task leaves runningCount immediately and drains for the deregistration delay', async () => {
     const { world, ecs, elb, targetGroupArn, service, scale, executing } = draining();
     await scale(0);
     const { taskArns } = await ecs.listTasks({ cluster: 'shop', desiredStatus: 'STOPPED' });
@@ -71,14 +71,14 @@ describe('a task behind a load balancer', () => {
     expect(executing()).toBe(0);
   });
 
-  it('stops at once where draining is off, as in every world that does not ask for it', async () => {
+  it('a task stops within seconds when draining is turned off', async () => {
     const { world, executing, scale } = draining({ drains: false });
     await scale(0);
     await world.pass(11 * SECOND);
     expect(executing()).toBe(0);
   });
 
-  it('keeps the delay that held when it began to drain', async () => {
+  it('changing the deregistration delay does not affect a task that is already draining', async () => {
     const { world, elb, targetGroupArn, executing, scale } = draining({ delay_s: 60 });
     const read = async () => {
       const { Attributes } = await elb.describeTargetGroupAttributes({ TargetGroupArn: targetGroupArn });
@@ -104,7 +104,7 @@ describe('a task behind a load balancer', () => {
     expect(await thrown(() => write('soon'))).toBe('InvalidConfigurationRequestException');
   });
 
-  it('does not drain while its region is lost', async () => {
+  it('a task’s draining pauses while its region is down', async () => {
     const { world, executing, scale } = draining();
     await scale(0);
     await world.pass(100 * SECOND);
@@ -117,7 +117,7 @@ describe('a task behind a load balancer', () => {
     expect(executing()).toBe(0);
   });
 
-  it('keeps a deployment under way until the tasks that it replaces have drained', async () => {
+  it('a deployment stays in progress until the replaced tasks have drained', async () => {
     const { world, ecs, service } = draining();
     await ecs.updateService({ cluster: 'shop', service: 'web', forceNewDeployment: true });
     await world.pass(3 * MINUTE);
@@ -136,7 +136,7 @@ describe('a task behind a load balancer', () => {
 });
 
 describe('a deployment whose tasks cannot start', () => {
-  it('stays under way, counts its failures, leaves the old tasks serving, and ends once they can', async () => {
+  it('a deployment stays in progress while its tasks fail to start, and completes once they start', async () => {
     const { world, ecs, service } = draining({ drains: false });
     const reason = 'CannotPullContainerError: pull image manifest has been retried 5 time(s)';
     world.ecs.setStartFailure(STANDBY, 'shop', 'web', reason);
@@ -155,7 +155,7 @@ describe('a deployment whose tasks cannot start', () => {
   });
 });
 
-describe('a daemon', () => {
+describe('ECS daemon services', () => {
   function daemon() {
     const { world, ecs, scaling } = sdkWorld();
     world.ecs.seedCluster(STANDBY, 'fleet', 3);
@@ -172,7 +172,7 @@ describe('a daemon', () => {
     return { world, ecs, scaling, service };
   }
 
-  it('has one task on each container instance, and follows them', async () => {
+  it('a daemon service runs one task per container instance as instances come and go', async () => {
     const { world, ecs, service } = daemon();
     expect(await service()).toMatchObject({
       schedulingStrategy: 'DAEMON',
@@ -191,7 +191,7 @@ describe('a daemon', () => {
     expect(await service()).toMatchObject({ desiredCount: 0, runningCount: 0 });
   });
 
-  it('takes no desired count and no scaling, but a new deployment, which replaces each task in its place', async () => {
+  it('a daemon service rejects a desired count and auto scaling, but accepts a new deployment', async () => {
     const { world, ecs, scaling, service } = daemon();
     for (const desiredCount of [0, 3]) {
       const update = () => ecs.updateService({ cluster: 'fleet', service: 'agent', desiredCount });
@@ -220,7 +220,7 @@ describe('a daemon', () => {
     expect((await service())?.deployments?.map((one) => one.rolloutState)).toEqual(['COMPLETED']);
   });
 
-  it('is listed by its strategy', async () => {
+  it('ListServices filters by scheduling strategy', async () => {
     const { ecs } = daemon();
     const listed = async (schedulingStrategy: 'DAEMON' | 'REPLICA') =>
       (await ecs.listServices({ cluster: 'fleet', schedulingStrategy })).serviceArns;

@@ -36,7 +36,7 @@ function seeded(options: { desired?: number; controller?: 'ECS' | 'CODE_DEPLOY';
 }
 
 describe('scaling out', () => {
-  it('starts tasks over time, which become healthy behind the load balancer', async () => {
+  it('raising the desired count starts tasks that become healthy load balancer targets', async () => {
     const { world, ask, service, targetGroupArn } = seeded();
     await ask('UpdateService', { service: 'web', desiredCount: 6 });
     expect(await service()).toMatchObject({ desiredCount: 6, runningCount: 2, pendingCount: 4 });
@@ -49,7 +49,7 @@ describe('scaling out', () => {
     expect(world.ecs.runningTasks(STANDBY, 'shop', 'web')).toHaveLength(6);
   });
 
-  it('takes large numbers in waves, and costs no timer once it is done', async () => {
+  it('a large scale-out starts tasks in waves and leaves no timer behind', async () => {
     const { world, ask, service } = seeded({ behindBalancer: false });
     world.environment.fix('ecs.task-start', 30 * SECOND);
     await ask('UpdateService', { service: 'web', desiredCount: 42 });
@@ -62,7 +62,7 @@ describe('scaling out', () => {
     expect((await service()).runningCount).toBe(42);
   });
 
-  it('never ends when there is no capacity', async () => {
+  it('a scale-out never completes while there is no capacity', async () => {
     const { world, ask, service } = seeded();
     world.environment.fix('ecs.task-start', Number.POSITIVE_INFINITY);
     await ask('UpdateService', { service: 'web', desiredCount: 5 });
@@ -78,7 +78,7 @@ describe('scaling out', () => {
     expect(await service()).toMatchObject({ runningCount: 2, pendingCount: 0 });
   });
 
-  it('is tried again, so that it ends by itself once there is capacity', async () => {
+  it('a stalled scale-out completes once capacity becomes available', async () => {
     const { world, ask, service } = seeded();
     world.environment.fix('ecs.task-start', Number.POSITIVE_INFINITY);
     await ask('UpdateService', { service: 'web', desiredCount: 5 });
@@ -88,7 +88,7 @@ describe('scaling out', () => {
     expect(await service()).toMatchObject({ runningCount: 5, pendingCount: 0 });
   });
 
-  it('replaces tasks that never become healthy, again and again', async () => {
+  it('ECS keeps replacing tasks that fail their load balancer health checks', async () => {
     const { world, ask, service, targetGroupArn } = seeded({ desired: 0 });
     world.elb.setProbe(targetGroupArn, () => false);
     await ask('UpdateService', { service: 'web', desiredCount: 1 });
@@ -101,7 +101,7 @@ describe('scaling out', () => {
 });
 
 describe('a lost region', () => {
-  it('makes no progress, serves nothing, and its tasks are back with it', async () => {
+  it('ECS tasks neither start nor serve during a regional outage, and recover afterwards', async () => {
     const { world, ask, service, targetGroupArn } = seeded();
     await ask('UpdateService', { service: 'web', desiredCount: 4 });
     world.environment.setServes(STANDBY, false);
@@ -119,7 +119,7 @@ describe('a lost region', () => {
 });
 
 describe('a new deployment', () => {
-  it('replaces every task, one for one, and never falls below what is desired', async () => {
+  it('a deployment replaces every task without dropping below the desired count', async () => {
     const { world, ask, service } = seeded({ desired: 3 });
     const before = world.ecs.runningTasks(STANDBY, 'shop', 'web').map((task) => task.arn);
     await ask('UpdateService', { service: 'web', forceNewDeployment: true });
@@ -141,7 +141,7 @@ describe('a new deployment', () => {
     expect(done.events?.[0]?.message).toBe('(service web) has reached a steady state.');
   });
 
-  it('stays in progress with the old tasks serving when the new ones do not start', async () => {
+  it('a deployment keeps the old tasks running when the new ones do not start', async () => {
     const { world, ask, service } = seeded();
     world.environment.fix('ecs.task-start', Number.POSITIVE_INFINITY);
     await ask('UpdateService', { service: 'web', taskDefinition: 'web:2' });
@@ -152,7 +152,7 @@ describe('a new deployment', () => {
     );
   });
 
-  it('is refused under CODE_DEPLOY, where the desired count is not', async () => {
+  it('a CODE_DEPLOY service rejects a new deployment but accepts a new desired count', async () => {
     const { ask, refusal, service } = seeded({ controller: 'CODE_DEPLOY' });
     const update = (more: object) => refusal('UpdateService', { service: 'web', ...more });
     expect(await update({ taskDefinition: 'web:2' })).toBe('InvalidParameterException');
@@ -162,8 +162,8 @@ describe('a new deployment', () => {
   });
 });
 
-describe('asking for what is not there', () => {
-  it('describes as missing, lists as an error, updates as an error', async () => {
+describe('missing ECS resources', () => {
+  it('an unknown service is a failure entry in DescribeServices and an error in other calls', async () => {
     const { world, ask, refusal } = seeded();
     const out = await ask<{ services: Service[]; failures: object[] }>('DescribeServices', { services: ['ghost'] });
     expect(out).toEqual({
@@ -184,7 +184,7 @@ describe('asking for what is not there', () => {
     expect(await refusal('UpdateService', { service: 'gone', desiredCount: 1 })).toBe('ServiceNotActiveException');
   });
 
-  it('knows nothing of another region', async () => {
+  it('an ECS service is not visible from another region', async () => {
     const { ask } = seeded();
     const out = await ask<{ failures: object[] }>('DescribeServices', { services: ['web'] }, HOME);
     expect(out.failures).toHaveLength(1);
@@ -205,7 +205,7 @@ it('a task that a person stops is replaced', async () => {
 });
 
 describe('a blue/green deployment of ECS', () => {
-  it('moves the tasks to the other target group and the users after them, each time', async () => {
+  it('each blue/green deployment moves tasks and traffic to the other target group', async () => {
     const { world, targetGroupArn: blue, ask, service } = seeded({ behindBalancer: false });
     const green = world.elb.seedTargetGroup({ region: STANDBY, name: 'green', port: 8080, interval_s: 10 });
     const container = { containerName: 'web', containerPort: 8080 };

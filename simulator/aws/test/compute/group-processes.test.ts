@@ -32,7 +32,7 @@ function seeded() {
 }
 
 describe('suspended processes', () => {
-  it('are those that were named, shown with the group, and nothing is terminated when all are', async () => {
+  it('an Auto Scaling group lists its suspended processes and terminates nothing while Terminate is suspended', async () => {
     const { world, group, running, update, suspend, resume } = seeded();
     await suspend('ScheduledActions', 'AlarmNotification', 'AZRebalance');
     expect((await group())?.SuspendedProcesses).toEqual([
@@ -55,7 +55,7 @@ describe('suspended processes', () => {
     expect((await group())?.SuspendedProcesses).toEqual([]);
   });
 
-  it('launch nothing, or launch without a load balancer', async () => {
+  it('suspending Launch prevents new instances, and suspending AddToLoadBalancer prevents their registration', async () => {
     const { world, arn, running, update, suspend, resume } = seeded();
     await suspend('Launch');
     await update({ DesiredCapacity: 3 });
@@ -72,15 +72,15 @@ describe('suspended processes', () => {
     expect(world.elb.healthyTargets(arn)).toHaveLength(2);
   });
 
-  it('are refused by a name that AWS does not know', async () => {
+  it('SuspendProcesses rejects an unknown process or group', async () => {
     const { groups, suspend } = seeded();
     expect(await thrown(() => suspend('Breathe'))).toBe('ValidationError');
     expect(await thrown(() => groups.suspendProcesses({ AutoScalingGroupName: 'ghost' }))).toBe('ValidationError');
   });
 });
 
-describe('a scheduled action of a group', () => {
-  it('changes its sizes at its time, unless the process is suspended', async () => {
+describe('scheduled actions of an Auto Scaling group', () => {
+  it('a scheduled action resizes its group unless ScheduledActions is suspended', async () => {
     const { world, group, running, update, suspend, resume, schedule } = seeded();
     await update({ MinSize: 0, MaxSize: 0, DesiredCapacity: 0 });
     await schedule({ StartTime: new Date(START_MS + 10 * MINUTE), MinSize: 1, MaxSize: 4, DesiredCapacity: 2 });
@@ -98,7 +98,7 @@ describe('a scheduled action of a group', () => {
     expect(await group()).toMatchObject({ MinSize: 3, DesiredCapacity: 3 });
   });
 
-  it('follows the days of a Unix recurrence, which counts Sunday as 0', async () => {
+  it('a scheduled action’s recurrence treats day 0 as Sunday', async () => {
     const { world, group, schedule } = seeded();
     // The world begins on a Friday.
     await schedule({ Recurrence: '0 12 * * 0', MinSize: 2, DesiredCapacity: 3 });
@@ -108,7 +108,7 @@ describe('a scheduled action of a group', () => {
     expect(await group()).toMatchObject({ DesiredCapacity: 3 });
   });
 
-  it('is described, replaced under its name, and deleted', async () => {
+  it('a group’s scheduled action can be described, replaced and deleted', async () => {
     const { world, groups, named, group, schedule } = seeded();
     await schedule({ StartTime: new Date(START_MS + MINUTE), DesiredCapacity: 3 });
     await schedule({ StartTime: new Date(START_MS + 2 * MINUTE), DesiredCapacity: 4 });
@@ -125,7 +125,7 @@ describe('a scheduled action of a group', () => {
     );
   });
 
-  it('is refused for what cannot be', async () => {
+  it('PutScheduledUpdateGroupAction rejects missing or invalid times and sizes', async () => {
     const { schedule } = seeded();
     const soon = { StartTime: new Date(START_MS + MINUTE) };
     expect(await thrown(() => schedule({ ...soon }))).toBe('ValidationError');
@@ -138,7 +138,7 @@ describe('a scheduled action of a group', () => {
 });
 
 describe('activities of a group', () => {
-  it('say who changed what, and why an instance came or went', async () => {
+  it('scaling activities state why an instance was launched or terminated', async () => {
     const { world, groups, named, update, schedule, activities } = seeded();
     await update({ DesiredCapacity: 3 });
     const [launch] = await activities();
@@ -178,7 +178,7 @@ describe('a warm pool', () => {
     await world.pass(HOUR);
     return ((await launched()) ?? 0) - before;
   };
-  it('starts instances when the desired capacity goes down, unless Launch is suspended', async () => {
+  it('a warm pool starts instances when the desired capacity drops, unless Launch is suspended', async () => {
     expect(await poolOf([])).toBe(3);
     expect(await poolOf(['AZRebalance', 'AlarmNotification', 'ScheduledActions'])).toBe(3);
     expect(await poolOf(planServiceStop(GROUP, INSTANCE_STARTING_PROCESSES)?.suspended ?? [])).toBe(0);

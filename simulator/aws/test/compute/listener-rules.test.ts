@@ -44,8 +44,8 @@ function seeded() {
   return { world, elb, web, admin, ListenerArn, create, decide, priorities };
 }
 
-describe('a rule of first priority', () => {
-  it('answers every request, before every other rule and the default action, until it is deleted', async () => {
+describe('listener rule matching', () => {
+  it('a catch-all rule with the highest priority handles every request until it is deleted', async () => {
     const { elb, web, admin, create, decide, priorities } = seeded();
     expect(decide({})).toMatchObject({ kind: 'forward', weights: new Map([[web, 1]]) });
     expect(decide({ path: '/admin/x' })).toMatchObject({ kind: 'forward', weights: new Map([[admin, 1]]) });
@@ -60,7 +60,7 @@ describe('a rule of first priority', () => {
     expect(decide({})).toMatchObject({ kind: 'forward' });
   });
 
-  it('lets requests with a header through where a rule before it says so', async () => {
+  it('a higher-priority header rule lets matching requests bypass a catch-all rule', async () => {
     const { web, create, decide } = seeded();
     await create(1, [header('X-Probe', 'key-*')], [{ Type: 'forward', TargetGroupArn: web }]);
     await create(2, [everybody]);
@@ -69,7 +69,7 @@ describe('a rule of first priority', () => {
     expect(decide({})).toMatchObject({ kind: 'answer', status: 503 });
   });
 
-  it('matches every condition at once: host, path, method, address', async () => {
+  it('a rule matches only when its host, path, method and source address conditions all match', async () => {
     const { create, decide } = seeded();
     await create(1, [
       { Field: 'host-header', HostHeaderConfig: { Values: ['SHOP.*'] } },
@@ -88,7 +88,7 @@ describe('a rule of first priority', () => {
 });
 
 describe('priorities', () => {
-  it('are each given once in a listener', async () => {
+  it('CreateRule rejects a priority that is in use or out of range', async () => {
     const { create, priorities } = seeded();
     expect(await thrown(() => create(20, [everybody]))).toBe('PriorityInUseException');
     expect(await thrown(() => create(0, [everybody]))).toBe('ValidationError');
@@ -96,7 +96,7 @@ describe('priorities', () => {
     expect(await priorities()).toEqual(['20', 'default']);
   });
 
-  it('are set together or not at all, and decide which rule comes first', async () => {
+  it('SetRulePriorities reorders rules atomically', async () => {
     const { elb, ListenerArn, create, decide, priorities } = seeded();
     await create(30, [everybody]);
     const arnOf = async (priority: string) =>
@@ -117,8 +117,8 @@ describe('priorities', () => {
   });
 });
 
-describe('a listener refuses', () => {
-  it('is refused by its code', async () => {
+describe('listener rule validation', () => {
+  it('invalid rule requests fail with the matching ELB error code', async () => {
     const { elb, ListenerArn, create } = seeded();
     const rule = (conditions: RuleCondition[], actions?: Action[]) => thrown(() => create(1, conditions, actions));
     expect(await rule([])).toBe('ValidationError');

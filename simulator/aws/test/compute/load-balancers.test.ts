@@ -44,7 +44,7 @@ function seeded() {
 const target = (arn: string, Id: string) => ({ TargetGroupArn: arn, Targets: [{ Id }] });
 
 describe('target health', () => {
-  it('goes from initial to healthy after a check, to unhealthy, and back after as many checks as it takes', async () => {
+  it('a target’s health changes only after the required number of health checks', async () => {
     const { world, blue, ask, states } = seeded();
     await ask('RegisterTargets', target(blue, '10.0.0.1'));
     expect(await states(blue)).toEqual(['initial']);
@@ -63,7 +63,7 @@ describe('target health', () => {
     expect(await states(blue)).toEqual(['healthy']);
   });
 
-  it('begins again when the region is back, even if nothing was read meanwhile', async () => {
+  it('a target must pass its health checks again after a regional outage', async () => {
     const { world, blue, ask, states } = seeded();
     await ask('RegisterTargets', target(blue, '10.0.0.1'));
     await world.pass(MINUTE);
@@ -75,14 +75,14 @@ describe('target health', () => {
     expect(await states(blue)).toEqual(['healthy']);
   });
 
-  it('is unused in a group that no listener forwards to', async () => {
+  it('a target is `unused` when no listener forwards to its group', async () => {
     const { world, green, ask, states } = seeded();
     await ask('RegisterTargets', target(green, '10.0.0.2'));
     await world.pass(5 * MINUTE);
     expect(await states(green)).toEqual(['unused']);
   });
 
-  it('drains for its delay when deregistered', async () => {
+  it('a deregistered target drains for the deregistration delay', async () => {
     const { world, blue, ask, states } = seeded();
     await ask('RegisterTargets', target(blue, '10.0.0.1'));
     await ask('DeregisterTargets', target(blue, '10.0.0.1'));
@@ -91,7 +91,7 @@ describe('target health', () => {
     expect(await states(blue)).toEqual([]);
   });
 
-  it('describes a target that is not registered as unused', async () => {
+  it('DescribeTargetHealth reports Target.NotRegistered for an unknown target', async () => {
     const { blue, ask } = seeded();
     const out = await ask<{ TargetHealthDescriptions: TargetHealthDescription[] }>(
       'DescribeTargetHealth',
@@ -102,7 +102,7 @@ describe('target health', () => {
 });
 
 describe('routing', () => {
-  it('goes to a healthy target, to any when none is healthy, and answers 503 without any', async () => {
+  it('a load balancer prefers healthy targets, falls back to unhealthy ones, and returns 503 without targets', async () => {
     const { world, blue, ask, get } = seeded();
     expect(get()).toMatchObject({ kind: 'answer', status: 503 });
     await ask('RegisterTargets', target(blue, '10.0.0.1'));
@@ -118,12 +118,12 @@ describe('routing', () => {
     expect(get()).toEqual({ kind: 'unreachable' });
   });
 
-  it('follows rules by priority before the default', () => {
+  it('a listener applies a matching rule before its default action', () => {
     const { get } = seeded();
     expect(get('/admin/x')).toEqual({ kind: 'answer', status: 503, body: 'closed' });
   });
 
-  it('moves with the listener, by weight', async () => {
+  it('ModifyListener shifts traffic between target groups by weight', async () => {
     const { world, blue, green, listenerArn, ask, get, refusal } = seeded();
     await ask('RegisterTargets', target(blue, '10.0.0.1'));
     await ask('RegisterTargets', target(green, '10.0.0.2'));
@@ -145,7 +145,7 @@ describe('routing', () => {
     expect(await refusal('ModifyListener', ghost)).toBe('TargetGroupNotFoundException');
   });
 
-  it('opens a closed path when its rule is modified; the default rule is not modified so', async () => {
+  it('ModifyRule changes a rule’s action but rejects the default rule', async () => {
     const { blue, listenerArn, ask, refusal, get } = seeded();
     const { Rules } = await ask<{ Rules: Rule[] }>('DescribeRules', { ListenerArn: listenerArn });
     expect(Rules.map((rule) => rule.Priority)).toEqual(['10', 'default']);
@@ -158,7 +158,7 @@ describe('routing', () => {
   });
 });
 
-it('a resource in another region, or an unknown one, is not found', async () => {
+it('ELB returns not-found errors for unknown resources and those of another region', async () => {
   const { balancer, blue, listenerArn, ask, refusal, world } = seeded();
   expect(await refusal('DescribeLoadBalancers', { Names: ['ghost'] })).toBe('LoadBalancerNotFoundException');
   expect(await refusal('DescribeTargetHealth', { TargetGroupArn: blue }, HOME)).toBe('TargetGroupNotFoundException');
@@ -170,7 +170,7 @@ it('a resource in another region, or an unknown one, is not found', async () => 
   expect(world.elb.nameAt(address)).toBe(balancer.dnsName);
 });
 
-it('networks are described by id, tag and filter; what is missing has its own error', async () => {
+it('EC2 describes network resources by id, tag and filter, and rejects unknown ids', async () => {
   const { world } = seeded();
   world.ec2.seedNetwork(STANDBY, {
     vpcs: [{ VpcId: 'vpc-1', CidrBlock: '10.1.0.0/16', Tags: [{ Key: 'Name', Value: 'shop' }] }],

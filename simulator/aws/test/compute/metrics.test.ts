@@ -30,7 +30,7 @@ function shop(): World {
 }
 
 describe('replication lag', () => {
-  it('is a data point a minute, newest first, in the region of the secondary alone', async () => {
+  it('the lag metric has one data point per minute, only in the secondary’s region', async () => {
     const world = shop();
     await world.pass(10 * MINUTE + 5 * SECOND);
     const points = await lagOf(world, STANDBY, 'shop-standby');
@@ -40,7 +40,7 @@ describe('replication lag', () => {
     expect(await lagOf(world, HOME, 'shop-standby')).toEqual([]);
   });
 
-  it('shows what it was at each minute, a minute late', async () => {
+  it('a change in replication lag appears in the metric a minute late', async () => {
     const world = shop();
     await world.pass(2 * MINUTE + 30 * SECOND);
     world.rds.setLag_ms('shop', 9_000);
@@ -50,7 +50,7 @@ describe('replication lag', () => {
     expect((await lagOf(world, STANDBY, 'shop-standby'))[0]?.value).toBe(9_000);
   });
 
-  it('has no data points once the primary region is lost, and has them again when it is back', async () => {
+  it('the lag metric has no data points while the primary region is down', async () => {
     const world = shop();
     await world.pass(5 * MINUTE + 30 * SECOND);
     world.environment.setServes(HOME, false);
@@ -63,7 +63,7 @@ describe('replication lag', () => {
     expect((await lagOf(world, STANDBY, 'shop-standby')).length).toBeGreaterThan(6);
   });
 
-  it('changes sides after a switchover', async () => {
+  it('the lag metric moves to the new secondary after a switchover', async () => {
     const world = shop();
     const input = { GlobalClusterIdentifier: 'shop', TargetDbClusterIdentifier: STANDBY_ARN };
     await world.ask(world.rds.service, 'SwitchoverGlobalCluster', HOME, input);
@@ -73,13 +73,13 @@ describe('replication lag', () => {
   });
 });
 
-describe('metrics that callers put', () => {
+describe('custom metrics', () => {
   const put = (values: readonly number[], at_ms: number) => ({
     Namespace: 'Muster',
     MetricData: values.map((Value) => ({ MetricName: 'Promotes', Value, Timestamp: new Date(at_ms) })),
   });
 
-  it('come back as statistics of their period', async () => {
+  it('GetMetricStatistics aggregates custom metric values per period', async () => {
     const world = createWorld();
     await world.ask(world.cloudwatch.service, 'PutMetricData', HOME, put([2, 4], START_MS));
     await world.ask(world.cloudwatch.service, 'PutMetricData', HOME, put([9], START_MS + MINUTE));
@@ -111,7 +111,7 @@ describe('metrics that callers put', () => {
     expect(other.Datapoints).toEqual([]);
   });
 
-  it('may not be in a namespace of AWS, and expressions are not simulated', async () => {
+  it('CloudWatch rejects writes to AWS namespaces, metric expressions and reversed time ranges', async () => {
     const world = createWorld();
     const { service } = world.cloudwatch;
     expect(await world.refusal(service, 'PutMetricData', HOME, { ...put([1], START_MS), Namespace: 'AWS/RDS' })).toBe(
@@ -124,7 +124,7 @@ describe('metrics that callers put', () => {
     expect(await world.refusal(service, 'GetMetricData', HOME, swapped)).toBe('InvalidParameterValue');
   });
 
-  it('are listed by name and dimension, beside those of the services', async () => {
+  it('ListMetrics filters by namespace and dimension', async () => {
     const world = shop();
     const { Metrics } = await world.ask<{ Metrics: { MetricName: string }[] }>(
       world.cloudwatch.service,
@@ -143,7 +143,7 @@ describe('metrics that callers put', () => {
   });
 });
 
-it('a seeded alarm shows the state of the moment, in its region', async () => {
+it('DescribeAlarms returns an alarm’s current state, only in its own region', async () => {
   const world = createWorld();
   world.cloudwatch.seedAlarm({
     region: HOME,

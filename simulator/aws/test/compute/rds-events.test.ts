@@ -10,8 +10,8 @@ async function seen(world: World, region: string, SourceType?: SourceType): Prom
 
 const said = (events: readonly Event[]) => events.map((event) => event.Message);
 
-describe('the events of a move', () => {
-  it('of a switchover: a cluster’s events, whose category is global-failover', async () => {
+describe('RDS events of switchovers and failovers', () => {
+  it('a switchover emits cluster events in the category `global-failover`', async () => {
     const world = shop();
     await sdkOf(world).rds(HOME).switchoverGlobalCluster(toStandby);
     await world.pass(5 * MINUTE);
@@ -40,7 +40,7 @@ describe('the events of a move', () => {
     expect(Events).toHaveLength(4);
   });
 
-  it('of a forced failover of a dead home: the fence timed out, as an event of the new primary’s instance', async () => {
+  it('a failover from an unreachable primary emits a write-fencing timeout event on the new primary’s instance', async () => {
     const world = shop();
     world.environment.setServes(HOME, false);
     await sdkOf(world).rds(STANDBY).failoverGlobalCluster(force);
@@ -66,7 +66,7 @@ describe('the events of a move', () => {
     ]);
   });
 
-  it('of a forced failover of a living home: the fence succeeded, as an event of the old primary’s instance', async () => {
+  it('a failover from a reachable primary emits a write-fencing success event on the old primary’s instance', async () => {
     const world = shop();
     await sdkOf(world).rds(STANDBY).failoverGlobalCluster(force);
     await world.pass(10 * MINUTE);
@@ -79,7 +79,7 @@ describe('the events of a move', () => {
     ]);
   });
 
-  it('of a switchover that a lost region ends: it failed; one that is given up was cancelled', async () => {
+  it('a switchover’s last event says "failed" after an outage and "cancelled" after a timeout', async () => {
     const lost = shop();
     await sdkOf(lost).rds(HOME).switchoverGlobalCluster(toStandby);
     await lost.pass(30 * SECOND);
@@ -97,7 +97,7 @@ describe('the events of a move', () => {
     );
   });
 
-  it('of a failover that AWS took back: it failed', async () => {
+  it('a failover that AWS rolls back emits a failure event', async () => {
     const world = shop();
     world.rds.faults.turnOn('failover-cancelled', {});
     await sdkOf(world).rds(STANDBY).failoverGlobalCluster(force);
@@ -109,7 +109,7 @@ describe('the events of a move', () => {
 });
 
 describe('the global writer endpoint', () => {
-  it('follows the writer when its event says so, however long that takes', async () => {
+  it('RDS emits the DNS event only when the global writer endpoint has moved', async () => {
     const world = shop();
     world.environment.fix('rds.global-dns', 10 * MINUTE);
     const { GlobalClusters } = await sdkOf(world).rds(STANDBY).describeGlobalClusters({});
@@ -127,7 +127,7 @@ describe('the global writer endpoint', () => {
 });
 
 describe('the old primary after a managed failover', () => {
-  it('is pending-resync from the failover on, also when its region is back, until it has a new volume', async () => {
+  it('the old primary stays `pending-resync` until it has a new volume', async () => {
     const world = shop();
     world.environment.fix('rds.resync', 20 * MINUTE);
     const home = async () =>

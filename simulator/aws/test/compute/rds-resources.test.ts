@@ -13,8 +13,8 @@ function shop() {
   };
 }
 
-describe('describe', () => {
-  it('finds clusters by id, ARN and filter in their own region alone', async () => {
+describe('RDS Describe operations', () => {
+  it('DescribeDBClusters finds clusters by id, ARN or filter, only in their own region', async () => {
     const { ask, refusal } = shop();
     type Out = { DBClusters: DBCluster[] };
     const ids = async (region: string, input: object) =>
@@ -34,7 +34,7 @@ describe('describe', () => {
     expect(await refusal('DescribeDBClusters', HOME, { MaxRecords: 5 })).toBe('InvalidParameterValue');
   });
 
-  it('shows the members of a cluster and the source of a secondary', async () => {
+  it('DescribeDBClusters shows a secondary’s instances and replication source', async () => {
     const { ask } = shop();
     const { DBClusters } = await ask<{ DBClusters: DBCluster[] }>('DescribeDBClusters', STANDBY);
     expect(DBClusters[0]).toMatchObject({
@@ -50,8 +50,8 @@ describe('describe', () => {
   });
 });
 
-describe('deleting', () => {
-  it('is refused while the cluster is protected, is a member, or has instances', async () => {
+describe('RDS deletion', () => {
+  it('DeleteDBCluster rejects a cluster that is protected, has instances or belongs to a global cluster', async () => {
     const { ask, refusal, world } = shop();
     await ask('ModifyDBCluster', STANDBY, { DBClusterIdentifier: 'shop-standby', DeletionProtection: true });
     const remove = { DBClusterIdentifier: 'shop-standby', SkipFinalSnapshot: true };
@@ -79,7 +79,7 @@ describe('deleting', () => {
     expect((await ask<{ DBClusters: DBCluster[] }>('DescribeDBClusters', STANDBY)).DBClusters).toEqual([]);
   });
 
-  it('of a global cluster is refused while it is protected or has members', async () => {
+  it('DeleteGlobalCluster rejects a global cluster that is protected or has members', async () => {
     const { ask, refusal } = shop();
     const id = { GlobalClusterIdentifier: 'shop' };
     await ask('ModifyGlobalCluster', HOME, { ...id, DeletionProtection: true });
@@ -88,7 +88,7 @@ describe('deleting', () => {
     expect(await refusal('DeleteGlobalCluster', HOME, id)).toBe('InvalidGlobalClusterStateFault');
   });
 
-  it('takes the rescue snapshot with it, a manual copy of it stays', async () => {
+  it('deleting a cluster removes Aurora’s failover snapshot but keeps a manual copy', async () => {
     const { ask, world } = shop();
     const force = { GlobalClusterIdentifier: 'shop', TargetDbClusterIdentifier: STANDBY_ARN, AllowDataLoss: true };
     await ask('FailoverGlobalCluster', STANDBY, force);
@@ -113,7 +113,7 @@ describe('deleting', () => {
 describe('snapshots', () => {
   const wanted = { DBClusterIdentifier: 'shop-home', DBClusterSnapshotIdentifier: 'before' };
 
-  it('are usable only when available, and their names are taken once', async () => {
+  it('a snapshot needs a unique name and cannot be used until it is available', async () => {
     const { ask, refusal, world } = shop();
     const made = await ask<{ DBClusterSnapshot: DBClusterSnapshot }>('CreateDBClusterSnapshot', HOME, wanted);
     expect(made.DBClusterSnapshot.Status).toBe('creating');
@@ -125,7 +125,7 @@ describe('snapshots', () => {
     expect(await refusal('DescribeDBClusterSnapshots', HOME, remove)).toBe('DBClusterSnapshotNotFoundFault');
   });
 
-  it('make no progress while their region does not serve', async () => {
+  it('a snapshot makes no progress while its region is down', async () => {
     const { ask, world } = shop();
     await ask('CreateDBClusterSnapshot', HOME, wanted);
     world.environment.setServes(HOME, false);
@@ -140,7 +140,7 @@ describe('snapshots', () => {
     expect(await status()).toBe('available');
   });
 
-  it('cross regions only with a key of the other region', async () => {
+  it('copying a snapshot to another region requires a KMS key of that region', async () => {
     const { ask, refusal, world } = shop();
     await ask('CreateDBClusterSnapshot', HOME, wanted);
     await world.pass(6 * MINUTE);
@@ -156,7 +156,7 @@ describe('snapshots', () => {
   });
 });
 
-it('tags are added over those of the same key, and removed by their key', async () => {
+it('RDS tags are overwritten and removed by key', async () => {
   const { ask, refusal } = shop();
   const tag = (Key: string, Value: string): object => ({ ResourceName: HOME_ARN, Tags: [{ Key, Value }] });
   await ask('AddTagsToResource', HOME, tag('owner', 'ana'));
@@ -168,7 +168,7 @@ it('tags are added over those of the same key, and removed by their key', async 
   expect(await refusal('ListTagsForResource', HOME, { ResourceName: 'shop-home' })).toBe('InvalidParameterValue');
 });
 
-it('events are those of the region and of the last hour, and take a source with its type', async () => {
+it('DescribeEvents returns the region’s events of the last hour by default', async () => {
   const { ask, refusal, world } = shop();
   const input = { GlobalClusterIdentifier: 'shop', TargetDbClusterIdentifier: STANDBY_ARN };
   await ask('SwitchoverGlobalCluster', HOME, input);
@@ -185,7 +185,7 @@ it('events are those of the region and of the last hour, and take a source with 
   expect((await messages(HOME, { Duration: 180 })).length).toBeGreaterThan(2);
 });
 
-it('a member that is not simulated is refused by name, not ignored', async () => {
+it('a parameter that is not simulated fails with NotImplemented', async () => {
   const { refusal } = shop();
   const upgrade = { DBClusterIdentifier: 'shop-home', EngineVersion: '17.1' };
   expect(await refusal('ModifyDBCluster', HOME, upgrade)).toBe('NotImplemented');

@@ -28,7 +28,7 @@ async function seeded(min: number, max: number, desired: number) {
 }
 
 describe('application auto scaling', () => {
-  it('raises what is below min and lowers what is above max, within moments', async () => {
+  it('auto scaling brings an out-of-range desired count back within its minimum and maximum', async () => {
     const { world, update, desired } = await seeded(2, 4, 2);
     await update(10);
     expect(desired()).toBe(10);
@@ -39,14 +39,14 @@ describe('application auto scaling', () => {
     expect(desired()).toBe(2);
   });
 
-  it('raises the desired count when min is raised', async () => {
+  it('raising MinCapacity raises the desired count', async () => {
     const { world, register, desired } = await seeded(1, 4, 1);
     await register({ MinCapacity: 3 });
     await world.pass(20 * SECOND);
     expect(desired()).toBe(3);
   });
 
-  it('undoes a raised desired count when min was not raised and nothing loads the tasks', async () => {
+  it('a scaling policy undoes a manual scale-out when the tasks are idle', async () => {
     const { world, update, policy, desired } = await seeded(1, 10, 1);
     await policy();
     await update(6);
@@ -56,7 +56,7 @@ describe('application auto scaling', () => {
     expect(desired()).toBe(1);
   });
 
-  it('leaves it alone when min was raised with it, or scaling in is switched off', async () => {
+  it('a manual scale-out persists when MinCapacity is raised or scale-in is disabled', async () => {
     const raised = await seeded(1, 10, 1);
     await raised.policy();
     await raised.register({ MinCapacity: 6 });
@@ -70,7 +70,7 @@ describe('application auto scaling', () => {
     expect(off.desired()).toBe(6);
   });
 
-  it('follows the load within its bounds', async () => {
+  it('a scaling policy scales out under load, up to MaxCapacity', async () => {
     const { world, policy, desired } = await seeded(1, 8, 1);
     await policy();
     world.scaling.setDemand(STANDBY, RESOURCE, 20);
@@ -78,7 +78,7 @@ describe('application auto scaling', () => {
     expect(desired()).toBe(8);
   });
 
-  it('does nothing while its region does not serve, and has no timer when nothing is out of bounds', async () => {
+  it('auto scaling pauses while its region is down', async () => {
     const { world, update, desired } = await seeded(2, 4, 2);
     await update(9);
     world.environment.setServes(STANDBY, false);
@@ -90,7 +90,7 @@ describe('application auto scaling', () => {
     expect(await world.clock.run({ until: () => false, limit_ms: world.clock.now_ms() + HOUR })).toBe('idle');
   });
 
-  it('refuses what cannot be, and describes what is', async () => {
+  it('Application Auto Scaling rejects invalid requests and describes registered targets per region', async () => {
     const { world, target } = await seeded(2, 4, 2);
     const { service } = world.scaling;
     const refusal = (action: string, input: object) => world.refusal(service, action, STANDBY, input);
@@ -132,7 +132,7 @@ describe('EC2 auto scaling', () => {
     return { world, arn, service, named, shown };
   }
 
-  it('launches instances over time, registers them, and terminates them again', async () => {
+  it('an Auto Scaling group launches, registers and terminates instances as its size changes', async () => {
     const { world, arn, service, named, shown } = group();
     await world.ask(service, 'UpdateAutoScalingGroup', STANDBY, named({ MinSize: 3, MaxSize: 6, DesiredCapacity: 3 }));
     expect((await shown())?.Instances?.map((one) => one.LifecycleState)).toEqual(['InService', 'Pending', 'Pending']);
@@ -147,7 +147,7 @@ describe('EC2 auto scaling', () => {
     expect(world.autoScaling.runningInstances(STANDBY, 'web')).toEqual([]);
   });
 
-  it('moves desired into new bounds and refuses what lies outside', async () => {
+  it('an Auto Scaling group keeps its desired capacity between MinSize and MaxSize', async () => {
     const { world, service, named, shown } = group();
     await world.ask(service, 'UpdateAutoScalingGroup', STANDBY, named({ MinSize: 2 }));
     expect((await shown())?.DesiredCapacity).toBe(2);

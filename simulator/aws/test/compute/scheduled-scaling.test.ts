@@ -35,7 +35,7 @@ async function seeded() {
 }
 
 describe('a scheduled action', () => {
-  it('sets the bounds at its time and pulls the desired count up, and the activities name it', async () => {
+  it('a scheduled action raises the desired count to its new minimum and records scaling activities', async () => {
     const { world, put, target, activities, desired } = await seeded();
     await put(at(10 * MINUTE), { ScalableTargetAction: { MinCapacity: 6, MaxCapacity: 9 } });
     await world.pass(10 * MINUTE - 1);
@@ -49,7 +49,7 @@ describe('a scheduled action', () => {
     ]);
   });
 
-  it('pulls the desired count down to its maximum', async () => {
+  it('a scheduled action lowers the desired count to its new maximum', async () => {
     const { world, put, activities, desired } = await seeded();
     await put(at(MINUTE), { ScalableTargetAction: { MinCapacity: 0, MaxCapacity: 0 } });
     await world.pass(MINUTE);
@@ -57,7 +57,7 @@ describe('a scheduled action', () => {
     expect((await activities())?.[0]?.[1]).toBe('maximum capacity was set to 0');
   });
 
-  it('lifts a service that was stopped by hand, unless scheduled scaling is suspended', async () => {
+  it('a scheduled action restarts a service scaled to zero, unless scheduled scaling is suspended', async () => {
     const lifted = await seeded();
     const stop = { MinCapacity: 0, MaxCapacity: 0 };
     await lifted.put(at(5 * MINUTE), { ScalableTargetAction: { MinCapacity: 2, MaxCapacity: 4 } });
@@ -83,7 +83,7 @@ describe('a scheduled action', () => {
     });
   });
 
-  it('is not stopped by the two switches of dynamic scaling', async () => {
+  it('a scheduled action still runs when only dynamic scaling is suspended', async () => {
     const { world, put, suspend, desired } = await seeded();
     await put(at(5 * MINUTE), { ScalableTargetAction: { MinCapacity: 3 } });
     await suspend({ DynamicScalingInSuspended: true, DynamicScalingOutSuspended: true });
@@ -91,7 +91,7 @@ describe('a scheduled action', () => {
     expect(desired()).toBe(3);
   });
 
-  it('comes again by rate or cron between its start and its end', async () => {
+  it('a rate or cron action repeats until its end time', async () => {
     const { world, put, scaling, desired } = await seeded();
     // The world begins at 23:14.
     await put('cron(20 * * * ? *)', {
@@ -118,7 +118,7 @@ describe('a scheduled action', () => {
     expect(desired()).toBe(3);
   });
 
-  it('is missed while its region is lost', async () => {
+  it('a scheduled action that is due during a regional outage is skipped', async () => {
     const { world, put, desired } = await seeded();
     await put(at(MINUTE), { ScalableTargetAction: { MinCapacity: 4 } });
     world.environment.setServes(STANDBY, false);
@@ -128,7 +128,7 @@ describe('a scheduled action', () => {
     expect(desired()).toBe(2);
   });
 
-  it('is described, replaced under its name, and deleted', async () => {
+  it('a scheduled action can be described, replaced and deleted', async () => {
     const { world, put, scaling, desired } = await seeded();
     await put(at(MINUTE), { ScalableTargetAction: { MinCapacity: 4, MaxCapacity: 8 } });
     const described = async () =>
@@ -155,7 +155,7 @@ describe('a scheduled action', () => {
     expect(await thrown(() => scaling.deleteScheduledAction(named))).toBe('ObjectNotFoundException');
   });
 
-  it('is refused for what cannot be', async () => {
+  it('PutScheduledAction rejects an invalid schedule, missing capacities and an unknown target', async () => {
     const { put, scaling } = await seeded();
     const bounds = { ScalableTargetAction: { MinCapacity: 4 } };
     expect(await thrown(() => put('every day', bounds))).toBe('ValidationException');
@@ -169,7 +169,7 @@ describe('a scheduled action', () => {
 });
 
 describe('scaling activities', () => {
-  it('tell a change of the bounds from a policy', async () => {
+  it('scaling activities say whether a capacity limit or a policy caused the change', async () => {
     const { world, scaling, activities, desired } = await seeded();
     await scaling.registerScalableTarget({ ...TARGET, MinCapacity: 3, MaxCapacity: 8 });
     await world.pass(20 * SECOND);
@@ -189,7 +189,7 @@ describe('scaling activities', () => {
     ]);
   });
 
-  it('a policy lifts a service that was set to 0, unless scaling out is suspended', async () => {
+  it('a scaling policy restarts a service scaled to zero, unless scale-out is suspended', async () => {
     for (const suspended of [false, true]) {
       const { world, scaling, suspend, desired } = await seeded();
       await scaling.putScalingPolicy({ ...TARGET, PolicyName: 'load', PolicyType: 'TargetTrackingScaling' });

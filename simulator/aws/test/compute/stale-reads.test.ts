@@ -19,8 +19,8 @@ function opened() {
   return { world, ...sdk, ecs, desired };
 }
 
-describe('reads that lag behind writes', () => {
-  it('show a global cluster as it was before the call that moves it, for as long as the fault says', async () => {
+describe('stale reads', () => {
+  it('stale reads show a global cluster’s status from before the failover for the configured time', async () => {
     const { world, staleReads, rds } = opened();
     staleReads.set('rds', 12);
     const status = async (region: string) => (await rds(region).describeGlobalClusters({})).GlobalClusters?.[0]?.Status;
@@ -35,7 +35,7 @@ describe('reads that lag behind writes', () => {
     expect([await status(STANDBY), await status(HOME)]).toEqual(['failing-over', 'failing-over']);
   });
 
-  it('are set for each service: ECS lags, scaling and load balancing do not', async () => {
+  it('stale reads are configured per service', async () => {
     const { world, staleReads, ecs, desired, options } = opened();
     const targetGroup = world.elb.seedTargetGroup({ region: STANDBY, name: 'web', port: 80 });
     const elb = new ElasticLoadBalancingV2(options(STANDBY));
@@ -63,7 +63,7 @@ describe('reads that lag behind writes', () => {
     expect(staleReads.on).toEqual({ ecs: 20, 'application-auto-scaling': 20 });
   });
 
-  it('after two writes show first what was before both, then what was between them', async () => {
+  it('stale reads reveal two writes in order, each after the delay', async () => {
     const { world, staleReads, ecs, desired } = opened();
     staleReads.set('ecs', 20);
     await desired();
@@ -78,7 +78,7 @@ describe('reads that lag behind writes', () => {
     expect(await desired()).toBe(5);
   });
 
-  it('may answer "not found" for what was just created', async () => {
+  it('a stale read returns "not found" for a newly created instance', async () => {
     const { world, staleReads, rds } = opened();
     staleReads.set('rds', 15);
     const id = { DBInstanceIdentifier: 'shop-standby-2' };
@@ -95,7 +95,7 @@ describe('reads that lag behind writes', () => {
     expect(await look()).toBe('accepted');
   });
 
-  it('do not lag behind a write that was refused', async () => {
+  it('a rejected write does not make reads stale', async () => {
     const { world, staleReads, ecs, desired } = opened();
     staleReads.set('ecs', 60);
     await desired();
@@ -106,7 +106,7 @@ describe('reads that lag behind writes', () => {
     expect(await desired()).toBe(4);
   });
 
-  it('are what was shown then, although the service goes on changing its own objects', async () => {
+  it('a stale response is unaffected when the service mutates its own objects', async () => {
     const { world } = opened();
     const staleReads = new StaleReads(world.clock);
     const things = { names: ['one'] };
@@ -137,7 +137,7 @@ describe('reads that lag behind writes', () => {
     expect(list()).toEqual({ names: ['one', 'two'] });
   });
 
-  it('end with the fault, and are off without it', async () => {
+  it('reads are stale only while the fault is on', async () => {
     const { staleReads, ecs, desired } = opened();
     const update = (desiredCount: number) => ecs.updateService({ cluster: 'shop', service: 'web', desiredCount });
     await desired();
@@ -151,7 +151,7 @@ describe('reads that lag behind writes', () => {
     expect(await desired()).toBe(3);
   });
 
-  it('are refused for stores that are consistent', () => {
+  it('stale reads cannot be enabled for S3 or DynamoDB', () => {
     const { world } = opened();
     const staleReads = new StaleReads(world.clock);
     for (const service of ['s3', 'dynamodb']) expect(() => staleReads.set(service, 5)).toThrow('never stale');

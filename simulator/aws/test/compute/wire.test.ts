@@ -35,7 +35,7 @@ function seeded() {
 }
 
 describe('the real SDK', () => {
-  it('reads and fails over a global database', async () => {
+  it('the real SDK reads and fails over a simulated global database', async () => {
     const { world, options } = seeded();
     const rds = new RDS(options);
     const input = { GlobalClusterIdentifier: 'shop', TargetDbClusterIdentifier: STANDBY_ARN, AllowDataLoss: true };
@@ -64,7 +64,7 @@ describe('the real SDK', () => {
     );
   });
 
-  it('scales an ECS service out and reads its targets', async () => {
+  it('the real SDK scales out a simulated ECS service and reads its target health', async () => {
     const { world, arn, options } = seeded();
     const ecs = new ECS(options);
     await ecs.updateService({ cluster: 'shop', service: 'web', desiredCount: 3 });
@@ -79,7 +79,7 @@ describe('the real SDK', () => {
     );
   });
 
-  it('reads metrics, groups, scaling and networks', async () => {
+  it('the real SDK reads simulated metrics, Auto Scaling groups, scalable targets and networks', async () => {
     const { world, options } = seeded();
     await world.pass(5 * MINUTE);
     const now_ms = world.clock.now_ms();

@@ -47,7 +47,7 @@ describe('conditions', () => {
     ['n < :n OR s < :s AND n > :n', false],
     ['(n > :n OR s < :s) AND n > :n', true],
     ['not n < :n and n <> :n', true],
-  ])('%s is %s', async (ConditionExpression, expected) => {
+  ])('the condition %s evaluates to %s', async (ConditionExpression, expected) => {
     table.put(item);
     const used = Object.fromEntries(
       Object.entries(values).filter(([name]) => new RegExp(`${name}\\b`).test(ConditionExpression)),
@@ -102,13 +102,16 @@ describe('conditions', () => {
       'Invalid ConditionExpression: Invalid function name; function: exists',
     ],
     ['(n = :x', { ':x': { N: '1' } }, 'Invalid ConditionExpression: Syntax error; token: "<EOF>", near: "(n = :x"'],
-  ])('%s is refused as DynamoDB words it', async (ConditionExpression, ExpressionAttributeValues, message) => {
-    const command = new ddb.DeleteItemCommand({
-      TableName,
-      Key: event(1),
-      ConditionExpression,
-      ExpressionAttributeValues,
-    });
-    expect(await rejection(client.send(command))).toMatchObject({ name: 'ValidationException', message });
-  });
+  ])(
+    'the condition %s is rejected with DynamoDB’s error message',
+    async (ConditionExpression, ExpressionAttributeValues, message) => {
+      const command = new ddb.DeleteItemCommand({
+        TableName,
+        Key: event(1),
+        ConditionExpression,
+        ExpressionAttributeValues,
+      });
+      expect(await rejection(client.send(command))).toMatchObject({ name: 'ValidationException', message });
+    },
+  );
 });

@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 
 describe('a global table', () => {
-  test('is described with its replicas and stream', async () => {
+  test('DescribeTable returns a global table’s replicas and stream', async () => {
     db.setReplicaStatus(TableName, 'us-east-1', 'INACCESSIBLE_ENCRYPTION_CREDENTIALS');
     const { Table } = await client.send(new ddb.DescribeTableCommand({ TableName }));
     expect(Table).toMatchObject({
@@ -32,7 +32,7 @@ describe('a global table', () => {
     expect((await client.send(new ddb.ListTablesCommand({}))).TableNames).toEqual([TableName]);
   });
 
-  test('replicates after the lag, and a lost region catches up when it is back', async () => {
+  test('a global table replicates with a delay, and a replica catches up after an outage', async () => {
     const home = db.table('us-east-1', TableName);
     table.put(event(1));
     expect(home.items()).toEqual([]);
@@ -47,7 +47,7 @@ describe('a global table', () => {
     expect(home.items()).toEqual([event(1), event(2)]);
   });
 
-  test('settles on the same winner in both regions', async () => {
+  test('conflicting writes to a global table converge on the same item in both regions', async () => {
     const home = db.table('us-east-1', TableName);
     table.put(event(1, { from: { S: 'west' } }));
     home.put(event(1, { from: { S: 'east' } }));

@@ -31,12 +31,12 @@ describe('a query', () => {
     );
   const seqs = (items: Record<string, AttributeValue>[] | undefined) => items?.map(({ seq }) => seq?.N);
 
-  test('returns one partition in the order of its numbers, either way', async () => {
+  test('Query sorts a partition numerically, ascending or descending', async () => {
     expect(seqs((await run()).Items)).toEqual(['1', '2', '9', '10', '100']);
     expect(seqs((await run({ ScanIndexForward: false, Limit: 2 })).Items)).toEqual(['100', '10']);
   });
 
-  test('takes conditions on the sort key', async () => {
+  test('Query applies conditions on the sort key', async () => {
     expect(seqs((await run({}, ' AND seq > :n', { ':n': { N: '9' } })).Items)).toEqual(['10', '100']);
     expect(seqs((await run({}, ' AND seq BETWEEN :a AND :b', { ':a': { N: '2' }, ':b': { N: '10' } })).Items)).toEqual([
       '2',
@@ -45,7 +45,7 @@ describe('a query', () => {
     ]);
   });
 
-  test('is paged by its limit before the filter, and goes on behind an item that is gone', async () => {
+  test('Query applies Limit before the filter, and resumes after a deleted start key', async () => {
     const filter = { FilterExpression: 'kind = :k', Limit: 2 };
     const first = await run(filter, '', { ':k': { S: 'odd' } });
     expect(first).toMatchObject({ Count: 1, ScannedCount: 2, LastEvaluatedKey: event(2) });
@@ -56,7 +56,7 @@ describe('a query', () => {
     expect(seqs(back.Items)).toEqual(['1']);
   });
 
-  test('is paged at one megabyte', async () => {
+  test('Query ends a page at one megabyte', async () => {
     for (let seq = 200; seq < 206; seq += 1) table.put(event(seq, { x: { S: 'x'.repeat(300_000) } }));
     const first = await run({}, ' AND seq >= :n', { ':n': { N: '200' } });
     expect(first).toMatchObject({ Count: 4, LastEvaluatedKey: event(203) });
@@ -65,7 +65,7 @@ describe('a query', () => {
     expect(second.LastEvaluatedKey).toBeUndefined();
   });
 
-  test('counts and projects', async () => {
+  test('Query supports Select COUNT and ProjectionExpression', async () => {
     const counted = await run({ Select: 'COUNT' });
     expect([counted.Count, counted.Items]).toEqual([5, undefined]);
     const projected = await run({ ProjectionExpression: 'seq', Limit: 1 });
@@ -102,7 +102,7 @@ describe('a query', () => {
       {},
       'The table does not have the specified index: by-kind',
     ],
-  ])('%s is refused', async (_, more, range, values, message) => {
+  ])('a query %s is rejected', async (_, more, range, values, message) => {
     expect(await rejection(run(more, range, values))).toMatchObject({
       name: 'ValidationException',
       message: expect.stringMatching(message) as string,
@@ -111,7 +111,7 @@ describe('a query', () => {
 });
 
 describe('reads', () => {
-  test('without ConsistentRead may be old, with it never', async () => {
+  test('a read can return stale data only without ConsistentRead', async () => {
     table.put(event(1, { v: { N: '1' } }));
     await advance(500);
     table.put(event(1, { v: { N: '2' } }));
@@ -132,7 +132,7 @@ describe('reads', () => {
     expect(await read(false)).toEqual({ N: '2' });
   });
 
-  test('in batches find what is there and refuse duplicates', async () => {
+  test('BatchGetItem returns the existing items and rejects duplicate keys', async () => {
     table.put(event(1));
     const { Responses, UnprocessedKeys } = await client.send(
       new ddb.BatchGetItemCommand({ RequestItems: { [TableName]: { Keys: [event(1), event(2)] } } }),
@@ -144,7 +144,7 @@ describe('reads', () => {
     });
   });
 
-  test('of a table that is not there, or with a key that does not fit, are refused', async () => {
+  test('GetItem rejects an unknown table and a key that does not match the schema', async () => {
     const missing = await rejection(client.send(new ddb.GetItemCommand({ TableName: 'nowhere', Key: event(1) })));
     expect(missing).toBeInstanceOf(ddb.ResourceNotFoundException);
     const wrong = await rejection(client.send(new ddb.GetItemCommand({ TableName, Key: { stream: { S: 'x' } } })));

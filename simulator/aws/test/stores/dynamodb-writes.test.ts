@@ -13,7 +13,7 @@ beforeEach(() => {
   ({ table, client, changes } = createLedger());
 });
 
-describe('an append', () => {
+describe('PutItem', () => {
   const append = (seq: number, id: string) =>
     client.send(
       new ddb.PutItemCommand({
@@ -25,7 +25,7 @@ describe('an append', () => {
       }),
     );
 
-  test('of two writers at once one wins, and the other is shown what is there', async () => {
+  test('one of two concurrent conditional puts fails and receives the winner’s item', async () => {
     const [first, second] = await Promise.all([
       append(1, 'a').catch((e: unknown) => e),
       append(1, 'b').catch((e: unknown) => e),
@@ -40,7 +40,7 @@ describe('an append', () => {
     expect(table.items()).toEqual([event(1, { id: { S: 'a' } })]);
   });
 
-  test('appears in the stream once, with images; a write that changes nothing does not', async () => {
+  test('the stream records each change once and skips writes that change nothing', async () => {
     await append(1, 'a');
     table.put(event(1, { id: { S: 'a' } }));
     table.put(event(1, { id: { S: 'forged' } }));
@@ -56,7 +56,7 @@ describe('an append', () => {
     expect(BigInt(here[1]?.sequenceNumber ?? 0)).toBeGreaterThan(BigInt(here[0]?.sequenceNumber ?? 0));
   });
 
-  test('without the condition replaces what was there', async () => {
+  test('an unconditional put replaces the existing item', async () => {
     await append(1, 'a');
     const { Attributes } = await client.send(
       new ddb.PutItemCommand({ TableName, Item: event(1, { x: { NULL: true } }), ReturnValues: 'ALL_OLD' }),
@@ -67,7 +67,7 @@ describe('an append', () => {
 });
 
 describe('values', () => {
-  test('of every type come back as they were stored, numbers in their plain form', async () => {
+  test('attribute values of every type round-trip, with numbers normalised', async () => {
     const value = {
       S: 'é',
       B: new Uint8Array([0, 200]),
@@ -114,7 +114,7 @@ describe('values', () => {
       event(1, { x: { S: 'x'.repeat(400 * 1024) } }),
       /Item size has exceeded the maximum allowed size/,
     ],
-  ])('%s is refused', async (_, Item, message) => {
+  ])('PutItem rejects %s', async (_, Item, message) => {
     const error = await rejection(
       client.send(new ddb.PutItemCommand({ TableName, Item: Item as Record<string, AttributeValue> })),
     );
@@ -139,7 +139,7 @@ describe('an update', () => {
       }),
     );
 
-  test('creates the item, sets, adds, removes, and answers what is asked for', async () => {
+  test('UpdateItem applies SET, ADD and REMOVE, and honours ReturnValues', async () => {
     const created = await update(
       'SET a = :one, m = :m, l = :l ADD n :one, tags :t',
       {
@@ -204,7 +204,7 @@ describe('an update', () => {
       'Invalid UpdateExpression: The "SET" section can only be used once in an update expression;',
     ],
     ['SET a = s + :v', 'An operand in the update expression has an incorrect data type'],
-  ])('%s is refused', async (expression, message) => {
+  ])('UpdateItem rejects the expression %s', async (expression, message) => {
     table.put(event(1, { s: { S: 's' } }));
     expect(await rejection(update(expression, { ':v': { N: '1' } }))).toMatchObject({
       name: 'ValidationException',

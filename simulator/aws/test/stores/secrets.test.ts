@@ -49,7 +49,7 @@ describe('KMS', () => {
   const Message = new Uint8Array([1, 2, 3]);
   const MacAlgorithm = 'HMAC_SHA_256' as const;
 
-  test('verifies the MACs that it made, by id, ARN or alias, and no others', async () => {
+  test('VerifyMac accepts a generated MAC and rejects it for a different message', async () => {
     const key = kms.createKey({ region: 'us-west-2', alias: 'muster-ledger', usage: 'GENERATE_VERIFY_MAC' });
     const client = new kmsSdk.KMSClient(clientOptions(handle));
     const { Mac, KeyId } = await client.send(
@@ -68,7 +68,7 @@ describe('KMS', () => {
     expect(other).toBeInstanceOf(kmsSdk.KMSInvalidMacException);
   });
 
-  test('a multi-Region key makes the same MAC in both regions; another key does not', async () => {
+  test('a multi-Region key generates the same MAC in both regions', async () => {
     const { keyId } = kms.createKey({ region: 'us-west-2', usage: 'GENERATE_VERIFY_MAC', replicas: ['us-east-1'] });
     const single = kms.createKey({ region: 'us-west-2', usage: 'GENERATE_VERIFY_MAC' });
     const mac = async (region: string, id: string) => {
@@ -86,7 +86,7 @@ describe('KMS', () => {
     });
   });
 
-  test('a disabled key, one that is to be deleted and one for encryption refuse', async () => {
+  test('GenerateMac rejects keys that are disabled, pending deletion or meant for encryption', async () => {
     const { keyId, arn } = kms.createKey({ region: 'us-west-2', usage: 'GENERATE_VERIFY_MAC' });
     const client = new kmsSdk.KMSClient(clientOptions(handle));
     const generate = (KeyId: string) =>
@@ -106,7 +106,7 @@ describe('KMS', () => {
     expect(await generate(encryption.keyId)).toMatchObject({ name: 'InvalidKeyUsageException' });
   });
 
-  test('lists aliases in pages', async () => {
+  test('ListAliases paginates its results', async () => {
     for (const alias of ['c', 'a', 'b']) kms.createKey({ region: 'us-west-2', alias, usage: 'ENCRYPT_DECRYPT' });
     const client = new kmsSdk.KMSClient(clientOptions(handle));
     const first = await client.send(new kmsSdk.ListAliasesCommand({ Limit: 2 }));
@@ -124,7 +124,7 @@ describe('Secrets Manager', () => {
       )
     ).SecretString;
 
-  test('a replica follows its primary, and stays old while its region is lost', async () => {
+  test('a replica secret keeps its old value during an outage and catches up afterwards', async () => {
     secrets.createSecret({ name: 'slack', region: 'us-east-1', value: 'v1', replicas: ['us-west-2'] });
     expect([await get('us-east-1'), await get('us-west-2')]).toEqual(['v1', 'v1']);
     lost.add('us-west-2');
@@ -147,7 +147,7 @@ describe('Secrets Manager', () => {
     expect(await get('us-west-2', { VersionStage: 'AWSPREVIOUS' })).toBe('v1');
   });
 
-  test('a replica cannot be written', async () => {
+  test('PutSecretValue rejects a replica secret', async () => {
     secrets.createSecret({ name: 'slack', region: 'us-east-1', value: 'v1', replicas: ['us-west-2'] });
     const client = new secretsSdk.SecretsManagerClient(clientOptions(handle));
     const put = rejection(client.send(new secretsSdk.PutSecretValueCommand({ SecretId: 'slack', SecretString: 'v2' })));
@@ -155,7 +155,7 @@ describe('Secrets Manager', () => {
     expect(secrets.valueIn('us-west-2', 'slack')).toBe('v1');
   });
 
-  test('a missing secret and a missing version are distinguished from a value', async () => {
+  test('GetSecretValue gives different messages for a missing secret and a missing version', async () => {
     expect(await rejection(get('us-west-2'))).toMatchObject({
       name: 'ResourceNotFoundException',
       message: "Secrets Manager can't find the specified secret.",
@@ -166,7 +166,7 @@ describe('Secrets Manager', () => {
     });
   });
 
-  test('a creation may be repeated with its token, and is refused with another value', async () => {
+  test('CreateSecret is idempotent for the same token and rejects a different value', async () => {
     const client = new secretsSdk.SecretsManagerClient(clientOptions(handle));
     const create = (SecretString: string) =>
       client.send(
@@ -188,7 +188,7 @@ describe('Secrets Manager', () => {
 });
 
 describe('STS', () => {
-  test('says who calls', async () => {
+  test('GetCallerIdentity returns the ARN of the calling user or function role', async () => {
     const person = new stsSdk.STSClient(clientOptions(handle));
     expect(await person.send(new stsSdk.GetCallerIdentityCommand({}))).toMatchObject({
       Account: accountId,
@@ -200,7 +200,7 @@ describe('STS', () => {
     );
   });
 
-  test('gives a role only to who knows its external id', async () => {
+  test('AssumeRole requires the role’s external id', async () => {
     const { arn } = sts.createRole({ name: 'home', externalId: 'secret' });
     const client = new stsSdk.STSClient(clientOptions(handle));
     const assume = (ExternalId?: string) =>

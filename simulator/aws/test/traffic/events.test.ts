@@ -28,7 +28,7 @@ test.each([
   [false, { detail: { missing: [{ exists: true }] } }],
   [true, { detail: { output: [null] } }],
   [true, { detail: { status: [{ 'equals-ignore-case': 'failed' }] } }],
-])('%s: %j', (expected, pattern) => {
+])('matching the sample event returns %s for the pattern %j', (expected, pattern) => {
   expect(matches(parsePattern(JSON.stringify(pattern)), EVENT)).toBe(expected);
 });
 
@@ -90,7 +90,7 @@ test('an event reaches the targets of the rules that match it, in its own region
   ]);
 });
 
-test('a disabled rule hands on nothing, an enabled one again', async () => {
+test('a disabled rule delivers no events until it is enabled again', async () => {
   const { clock, bridge, delivered, rule, invoke } = bridgeWorld();
   await rule({ EventPattern: '{"source":["x"]}' }, [{ Id: 'one', Arn: LAMBDA, Input: '{"constant":true}' }]);
   await invoke('DisableRule', { Name: 'r' });
@@ -103,7 +103,7 @@ test('a disabled rule hands on nothing, an enabled one again', async () => {
   expect(delivered).toMatchObject([{ event: { constant: true } }]);
 });
 
-test('a scheduled rule calls within its minute, and does not catch up on what its lost region missed', async () => {
+test('a scheduled rule does not catch up on runs missed during a regional outage', async () => {
   const { clock, delivered, rule, lost } = bridgeWorld();
   await rule({ ScheduleExpression: 'rate(1 minute)' });
   await advance(clock, 150_000);
@@ -141,7 +141,7 @@ test('PutEvents handles each entry separately', async () => {
   expect(delivered).toHaveLength(1);
 });
 
-test('rules and their targets are listed and described; what is not there or not simulated says so', async () => {
+test('EventBridge lists rules and targets, and rejects invalid or unsupported requests', async () => {
   const { rule, invoke } = bridgeWorld();
   await rule({ ScheduleExpression: 'rate(1 minute)', Description: 'every minute' });
   expect(await invoke('ListRules', { NamePrefix: 'r' })).toMatchObject({ Rules: [{ Name: 'r', State: 'ENABLED' }] });
@@ -176,7 +176,7 @@ test('a published message can be inspected and reaches a subscribed function', a
   });
 });
 
-test('a message may have a text for each protocol, and one for the others', async () => {
+test('an SNS message can have a text per protocol and requires a default text', async () => {
   const { clock, sns, delivered, invoke } = bridgeWorld();
   const TopicArn = sns.seedTopic('us-west-2', 'alarms');
   await invoke('Subscribe', { TopicArn, Protocol: 'lambda', Endpoint: LAMBDA });
@@ -189,7 +189,7 @@ test('a message may have a text for each protocol, and one for the others', asyn
   expect(await refusal(() => publish('plain'))).toBe('InvalidParameterException');
 });
 
-test('a topic answers in its region only, and messages have their limits', async () => {
+test('Publish rejects a topic of another region and messages that exceed SNS’s limits', async () => {
   const { sns, invoke } = bridgeWorld();
   const TopicArn = sns.seedTopic('us-west-2', 'alarms');
   const publish = (extra: object, region?: string) =>

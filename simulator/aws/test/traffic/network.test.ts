@@ -27,7 +27,7 @@ const send = async (world: ReturnType<typeof stopWorld>, url: string, caller = C
   return `${response.status} ${new TextDecoder().decode(response.body)}`;
 };
 
-test('requests reach AWS, Slack, function URLs, the flag endpoint and the application by their host names', async () => {
+test('the simulated network routes requests by host name and fails unknown hosts with ENOTFOUND', async () => {
   const world = stopWorld();
   expect(await send(world, 'https://rds.us-west-2.amazonaws.com/')).toBe('200 aws');
   expect(await send(world, 'https://flags.s3.us-west-2.amazonaws.com/shop')).toBe('200 aws');
@@ -55,7 +55,7 @@ test('requests to and from a lost region are never answered', async () => {
   expect(await send(world, 'https://rds.us-west-2.amazonaws.com/')).toBe('200 aws');
 });
 
-test('an answer from a region that was lost meanwhile does not arrive, although the call had its effect', async () => {
+test('a call takes effect but gets no response when the region goes down mid-request', async () => {
   const arrived: string[] = [];
   const world: ReturnType<typeof stopWorld> = stopWorld('stop', {
     handle: async (request) => {
@@ -71,7 +71,7 @@ test('an answer from a region that was lost meanwhile does not arrive, although 
   expect(arrived).toEqual(['rds.us-east-1.amazonaws.com']);
 });
 
-test('a host can hang, refuse, or lose the answer to what it did', async () => {
+test('a host fault can hang requests, refuse connections or drop responses', async () => {
   const world = stopWorld();
   const { faults } = world.network;
   const url = 'https://states.us-west-2.amazonaws.com/';
@@ -106,7 +106,7 @@ test('a request that was cancelled before it arrived has no effect', async () =>
   expect(effects).toBe(1);
 });
 
-test('names resolve through the platform, public resolvers and the name servers; any other server does not answer', async () => {
+test('only the platform resolver, public resolvers and the zone’s name servers answer DNS queries', async () => {
   const world = stopWorld();
   const [server] = world.zone.nameServers;
   const resolve = (name: string, at: string | undefined) =>
@@ -123,7 +123,7 @@ test('names resolve through the platform, public resolvers and the name servers;
   expect(await resolve('shop.example.com', '192.0.2.53')).toBe('silence');
 });
 
-test('a resolver that was asked for a missing name remembers that it is missing', async () => {
+test('a resolver caches a negative answer', async () => {
   const world = stopWorld();
   const resolve = (at: string) => outcome(world, world.network.resolve('drill.example.com', 'A', at, CALLER));
   expect(await resolve('1.1.1.1')).toBe('ENOTFOUND');
@@ -139,7 +139,7 @@ test('a resolver that was asked for a missing name remembers that it is missing'
   expect(await resolve('1.1.1.1')).toMatchObject({ addresses: [STANDBY.address] });
 });
 
-test('health checkers see what the network lets them see', async () => {
+test('a health check probe gets the simulated endpoint’s current HTTP status', async () => {
   const world = stopWorld();
   const probe = (url: string, address?: string) => world.network.probe({ url: new URL(url), address });
   expect(probe(world.flag.url('shop'))).toBe(404);
@@ -157,7 +157,7 @@ test('health checkers see what the network lets them see', async () => {
   expect(() => probe('https://slack.com/')).toThrow('cannot be simulated');
 });
 
-test('a flag in the bucket moves the traffic, and losing its endpoint moves it back', async () => {
+test('the S3 flag moves traffic to the standby until the flag’s endpoint fails', async () => {
   const world = stopWorld();
   const answer = () =>
     world.route53.authoritativeAnswer('shop.example.com', 'A', world.clock.now_ms()).records[0]?.data;

@@ -24,7 +24,7 @@ function ask(port: number, name: string, type: RecordType): Promise<Packet> {
   }).finally(() => socket.close());
 }
 
-test('the DNS port answers over UDP what the simulation answers', async () => {
+test('the DNS port serves the simulated records over UDP', async () => {
   const world = stopWorld();
   const answer = (name: string, type: string) => world.route53.authoritativeAnswer(name, type, world.clock.now_ms());
   const server = await openDnsPort({ authoritative: true, answer });
@@ -46,7 +46,7 @@ test('the DNS port answers over UDP what the simulation answers', async () => {
   }
 });
 
-test('a packet that is no DNS query is not answered, and does not stop the port', async () => {
+test('the DNS port keeps serving after a malformed packet', async () => {
   const world = stopWorld();
   const answer = (name: string, type: string) =>
     world.route53.resolverAnswer('127.0.0.1', name, type, world.clock.now_ms());
@@ -61,7 +61,7 @@ test('a packet that is no DNS query is not answered, and does not stop the port'
   }
 });
 
-test('the application port answers for its region, and not at all once the region is lost', async () => {
+test('the application port stops responding when its region goes down', async () => {
   const world = stopWorld();
   const server = await openApplicationPort(world.application, STANDBY.region);
   const send = (path: string, method = 'GET') =>

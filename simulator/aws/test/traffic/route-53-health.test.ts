@@ -38,7 +38,7 @@ function stopWorld(seed = 'traffic', config: object = {}) {
 }
 
 test.each(['one', 'two', 'three'])(
-  'a written flag moves the traffic after three probes of 10 s (seed %s)',
+  'writing the S3 flag moves traffic after three health checks 10 s apart (seed %s)',
   async (seed) => {
     const { clock, answer, setFlag, route53 } = stopWorld(seed);
     await advance(clock, 300_000);
@@ -57,7 +57,7 @@ test.each(['one', 'two', 'three'])(
   },
 );
 
-test('a removed flag brings the traffic home, a flag gone for less than three probes does not', async () => {
+test('removing the S3 flag moves traffic home only after three consecutive health checks', async () => {
   const { clock, answer, setFlag } = stopWorld();
   setFlag(200);
   await advance(clock, 60_000);
@@ -72,7 +72,7 @@ test('a removed flag brings the traffic home, a flag gone for less than three pr
   expect(answer()).toBe(HOME);
 });
 
-test('a lost flag endpoint sends the traffic back to home, unless the check is pinned', async () => {
+test('traffic returns home when the S3 flag’s endpoint fails, unless the health check is disabled', async () => {
   const { clock, answer, setFlag } = stopWorld();
   setFlag(200);
   await advance(clock, 60_000);
@@ -100,7 +100,7 @@ test('a disabled check that is not inverted counts as healthy', async () => {
   expect(route53.healthy(check, clock.now_ms())).toBe(true);
 });
 
-test('a pin does not reach the checkers while the control plane is lost', async () => {
+test('disabling a health check has no effect while Route 53’s control plane is down', async () => {
   const { clock, lost, invoke, check, setFlag, answer, route53 } = stopWorld();
   setFlag(200);
   await advance(clock, 60_000);
@@ -113,7 +113,7 @@ test('a pin does not reach the checkers while the control plane is lost', async 
   expect(answer()).toBe(HOME);
 });
 
-test('a new check is healthy before there is data, an inverted one unhealthy', async () => {
+test('a new health check starts healthy, or unhealthy if it is inverted', async () => {
   const { clock, route53, invoke } = route53World();
   const create = async (Inverted: boolean) => {
     const made = await invoke('CreateHealthCheck', {
@@ -129,7 +129,7 @@ test('a new check is healthy before there is data, an inverted one unhealthy', a
   expect([plain, inverted].map((id) => route53.healthy(id, clock.now_ms()))).toEqual([false, true]);
 });
 
-test('a slow interval takes three times as long', async () => {
+test('a health check with a 30 s interval takes 60 to 90 s to move traffic', async () => {
   const { clock, setFlag, answer } = stopWorld('traffic', { RequestInterval: 30 });
   setFlag(200);
   await advance(clock, 59_000);
@@ -138,7 +138,7 @@ test('a slow interval takes three times as long', async () => {
   expect(answer()).toBe(STANDBY);
 });
 
-test('with both unhealthy Route 53 answers the primary', async () => {
+test('Route 53 returns the primary record when both failover records are unhealthy', async () => {
   const { clock, route53, flag } = route53World();
   flag.status = undefined;
   const check = route53.seedHealthCheck({ ...CONFIG, Inverted: false });
@@ -155,7 +155,7 @@ test('with both unhealthy Route 53 answers the primary', async () => {
   expect(route53.authoritativeAnswer('shop.example.com', 'A', clock.now_ms()).records[0]?.data).toBe(HOME);
 });
 
-test('evaluating the target moves the traffic without a promote', async () => {
+test('EvaluateTargetHealth fails over when the primary’s load balancer goes down', async () => {
   const { clock, route53, down } = route53World();
   const set = (Failover: 'PRIMARY' | 'SECONDARY', region: 'home' | 'standby') => ({
     Name: 'shop.example.com',
@@ -174,7 +174,7 @@ test('evaluating the target moves the traffic without a promote', async () => {
   expect(route53.authoritativeAnswer('shop.example.com', 'A', clock.now_ms() - 1).records[0]?.data).toBe(HOME);
 });
 
-test('checkers report what the endpoint said, whether the check is inverted or not', async () => {
+test('GetHealthCheckStatus reports the endpoint’s actual response for an inverted check', async () => {
   const { clock, check, setFlag, invoke } = stopWorld();
   setFlag(200);
   await advance(clock, 60_000);
@@ -186,7 +186,7 @@ test('checkers report what the endpoint said, whether the check is inverted or n
   );
 });
 
-test('an update with an old version is refused, one with the current version counts up', async () => {
+test('UpdateHealthCheck increments the version and rejects an outdated one', async () => {
   const { check, invoke } = stopWorld();
   const update = (HealthCheckVersion: number) =>
     invoke('UpdateHealthCheck', { HealthCheckId: check, HealthCheckVersion, FailureThreshold: 2 });
@@ -194,7 +194,7 @@ test('an update with an old version is refused, one with the current version cou
   expect(await refusal(() => update(1))).toBe('HealthCheckVersionMismatch');
 });
 
-test('one caller reference makes one check; other settings under it are refused', async () => {
+test('CreateHealthCheck is idempotent per CallerReference and rejects different settings', async () => {
   const { invoke } = route53World();
   const create = (FailureThreshold: number) =>
     invoke('CreateHealthCheck', { CallerReference: 'one', HealthCheckConfig: { ...CONFIG, FailureThreshold } });
@@ -203,7 +203,7 @@ test('one caller reference makes one check; other settings under it are refused'
   expect(await refusal(() => create(2))).toBe('HealthCheckAlreadyExists');
 });
 
-test('checks that are not simulated are refused', async () => {
+test('CreateHealthCheck rejects unsupported types and invalid settings', async () => {
   const { invoke } = route53World();
   const create = (HealthCheckConfig: object) =>
     invoke('CreateHealthCheck', { CallerReference: 'x', HealthCheckConfig });
@@ -212,7 +212,7 @@ test('checks that are not simulated are refused', async () => {
   expect(await refusal(() => create({ Type: 'HTTPS' }))).toBe('InvalidInput');
 });
 
-test('more than 18% of the checkers make an endpoint healthy: it comes back sooner than it goes', () => {
+test('an endpoint is healthy while more than 18% of the checkers report it healthy', () => {
   const observed = (at_ms: number, ok: boolean) => ({ at_ms, ok, status: ok ? 200 : undefined });
   const history = {
     initial: true,

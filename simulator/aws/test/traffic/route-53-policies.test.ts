@@ -52,8 +52,8 @@ const refused = (made: Promise<unknown>): Promise<{ name: string; message: strin
     (error: Error) => ({ name: error.name, message: error.message }),
   );
 
-describe('several record sets of one name', () => {
-  test('by latency answer from the region that is nearest to who asks, and from the next one when it is unhealthy', async () => {
+describe('Route 53 routing policies', () => {
+  test('latency routing returns the healthy region nearest to the resolver', async () => {
     const { create, settle, answer, clock, route53, flag } = sdkWorld();
     const check = route53.seedHealthCheck({
       Type: 'HTTPS',
@@ -79,7 +79,7 @@ describe('several record sets of one name', () => {
     expect(answer('8.8.8.8')).toEqual([HOME]);
   });
 
-  test('by location answer for the state, the country, the continent or anywhere, in that order', async () => {
+  test('geolocation routing prefers state, then country, then continent, then the default', async () => {
     const { create, settle, answer } = sdkWorld();
     await create(
       plain('oregon', '192.0.2.1', { GeoLocation: { CountryCode: 'US', SubdivisionCode: 'OR' } }),
@@ -96,7 +96,7 @@ describe('several record sets of one name', () => {
     expect(answer('platform/ap-south-1')).toEqual(['192.0.2.4']);
   });
 
-  test('with multivalue answers are all given, eight at most, the unhealthy ones only when no other is left', async () => {
+  test('multivalue routing returns up to eight records, and unhealthy ones only as a last resort', async () => {
     const { create, settle, answer, clock, route53, flag } = sdkWorld();
     const check = route53.seedHealthCheck({ Type: 'HTTP', IPAddress: '192.0.2.1', RequestInterval: 10 });
     const many = (count: number, more: Partial<ResourceRecordSet>) =>
@@ -131,7 +131,7 @@ describe('several record sets of one name', () => {
     expect(down.answer('1.1.1.1')).toEqual(['192.0.2.1']);
   });
 
-  test('in a failover pair of aliases with plain checks, an unhealthy primary gives way to the secondary', async () => {
+  test('failover routing returns the secondary alias when the primary is unhealthy', async () => {
     const { create, settle, answer, clock, route53, flag } = sdkWorld();
     flag.status = 200;
     const check = (name: string) =>
@@ -148,7 +148,7 @@ describe('several record sets of one name', () => {
     expect(answer('1.1.1.1')).toEqual([STANDBY]);
   });
 
-  test('a latency record leads on to the sets that its alias names in the zone', async () => {
+  test('a latency alias resolves through other record sets in the same zone', async () => {
     const { create, settle, answer, zone } = sdkWorld();
     const branch = (name: string, region: string) => ({
       Name: 'shop.example.com',
@@ -173,7 +173,7 @@ describe('several record sets of one name', () => {
     expect(answer('platform/us-west-2')).toEqual(['192.0.2.3']);
   });
 
-  test('weighted answers are the same in every replay, and differ between those who ask', async () => {
+  test('weighted answers vary by resolver and are the same in every replay', async () => {
     const sets = [plain('a', '192.0.2.1', { Weight: 1 }), plain('b', '192.0.2.2', { Weight: 1 })];
     const draw = async () => {
       const { create, settle, answer } = sdkWorld();
@@ -186,7 +186,7 @@ describe('several record sets of one name', () => {
     expect(await draw()).toEqual(first);
   });
 
-  test('are resolved through a CNAME to a load balancer in either region', async () => {
+  test('a failover CNAME resolves to the primary load balancer’s address', async () => {
     const { create, settle, route53, clock } = sdkWorld();
     const cname = (side: 'home' | 'standby', Failover: 'PRIMARY' | 'SECONDARY') => ({
       ...plain(side, alias(side).DNSName?.replace('dualstack.', '') ?? '', { Failover }),
@@ -202,8 +202,8 @@ describe('several record sets of one name', () => {
   });
 });
 
-describe('a batch is refused', () => {
-  test('for a simple set beside others, or sets of two policies', async () => {
+describe('change batch validation', () => {
+  test('Route 53 rejects mixed routing policies for one name and type', async () => {
     const { create, change } = sdkWorld();
     await create(plain('a', '192.0.2.1', { Weight: 1 }));
     const simple = { Name: 'shop.example.com', Type: 'A' as const, TTL: 60, ResourceRecords: [{ Value: '192.0.2.2' }] };
@@ -217,7 +217,7 @@ describe('a batch is refused', () => {
     );
   });
 
-  test('for a second set of the same role, region or place', async () => {
+  test('Route 53 rejects a second record set with the same failover role, region or location', async () => {
     const { create } = sdkWorld();
     const second = async (policy: Partial<ResourceRecordSet>, name: string) => {
       const set = (id: string) => ({ ...plain(id, '192.0.2.1', policy), Name: name });
@@ -231,7 +231,7 @@ describe('a batch is refused', () => {
     );
   });
 
-  test('for weighted sets that live differently long, until all of them change in one batch', async () => {
+  test('the TTL of weighted record sets can only change for all of them at once', async () => {
     const { create, change } = sdkWorld();
     const set = (id: string, TTL: number) => plain(id, `192.0.2.${id}`, { Weight: 1, TTL });
     await create(set('1', 60), set('2', 60));
@@ -241,7 +241,7 @@ describe('a batch is refused', () => {
     expect((await refused(upsert(set('1', 30), set('2', 30)))).name).toBe('accepted');
   });
 
-  test('for a policy without an identifier, an identifier without a policy, two policies, or values that none has', async () => {
+  test('Route 53 rejects a routing policy that is incomplete, ambiguous or invalid', async () => {
     const { create } = sdkWorld();
     const { SetIdentifier: _, ...anonymous } = plain('a', '192.0.2.1', { Region: 'us-east-1' });
     expect(await refused(create(anonymous))).toEqual({
@@ -271,7 +271,7 @@ describe('a batch is refused', () => {
     expect((await refused(create(aliased('home', { MultiValueAnswer: true })))).name).toBe('InvalidInput');
   });
 
-  test('when a delete does not give the policy that the set has', async () => {
+  test('a DELETE must match the record set’s routing policy', async () => {
     const { create, change } = sdkWorld();
     await create(plain('a', '192.0.2.1', { Region: 'us-east-1' }));
     const remove = (policy: Partial<ResourceRecordSet>) =>
@@ -281,7 +281,7 @@ describe('a batch is refused', () => {
   });
 });
 
-test('roles change places in one batch', async () => {
+test('one change batch can swap PRIMARY and SECONDARY', async () => {
   const { create, change, settle, answer } = sdkWorld();
   await create(aliased('home', { Failover: 'PRIMARY' }), aliased('standby', { Failover: 'SECONDARY' }));
   await change(

@@ -11,7 +11,7 @@ const A = (name: string, value: string, extra: Partial<ResourceRecordSet> = {}):
   ...extra,
 });
 
-test('a change is PENDING, and the name servers answer as before, until it is INSYNC', async () => {
+test('name servers return the old record until a change is INSYNC', async () => {
   const { clock, route53, change, invoke } = route53World();
   const zone = route53.seedZone({ name: 'example.com', records: [A('shop.example.com', '192.0.2.1')] });
   const made = await change(zone.id, { Action: 'UPSERT', ResourceRecordSet: A('shop.example.com', '192.0.2.2') });
@@ -28,7 +28,7 @@ test('a change is PENDING, and the name servers answer as before, until it is IN
   expect(answer()).toBe('192.0.2.2');
 });
 
-test('the control plane shows a change at once', async () => {
+test('ListResourceRecordSets shows a change immediately', async () => {
   const { route53, change, invoke } = route53World();
   const zone = route53.seedZone({ name: 'example.com' });
   await change(zone.id, { Action: 'CREATE', ResourceRecordSet: A('Shop.Example.com', '192.0.2.2') });
@@ -40,7 +40,7 @@ test('the control plane shows a change at once', async () => {
   expect(listed).toMatchObject({ ResourceRecordSets: [{ Name: 'shop.example.com.', Type: 'A' }], IsTruncated: false });
 });
 
-test('a batch is applied whole or not at all, and says every reason', async () => {
+test('an invalid change batch applies nothing and lists every error', async () => {
   const { route53, change, invoke } = route53World();
   const zone = route53.seedZone({ name: 'example.com', records: [A('old.example.com', '192.0.2.1')] });
   const act = () =>
@@ -126,7 +126,7 @@ test('an invalid change is refused with Route 53’s code', async () => {
   ).toBe('NoSuchHostedZone');
 });
 
-test('a change under way when the control plane is lost waits until it is back', async () => {
+test('a pending DNS change waits until Route 53’s control plane recovers', async () => {
   const { clock, lost, route53, change } = route53World();
   const zone = route53.seedZone({ name: 'example.com' });
   await change(zone.id, { Action: 'CREATE', ResourceRecordSet: A('shop.example.com', '192.0.2.2') });
@@ -140,7 +140,7 @@ test('a change under way when the control plane is lost waits until it is back',
   expect(route53.authoritativeAnswer('shop.example.com', 'A', clock.now_ms()).records[0]?.data).toBe('192.0.2.2');
 });
 
-test('an alias answers with the addresses of its load balancer, a wildcard for what has no records of its own', async () => {
+test('name servers resolve alias and wildcard records', async () => {
   const { clock, route53 } = route53World();
   route53.seedZone({
     name: 'example.com',
@@ -230,7 +230,7 @@ test('a private zone is listed as such and refuses queries from outside', async 
   expect(route53.authoritativeAnswer('shop.example.com', 'A', clock.now_ms()).rcode).toBe('REFUSED');
 });
 
-test('hosted zones are found by name, in order, from the one asked for', async () => {
+test('ListHostedZonesByName lists zones in order, starting at DNSName', async () => {
   const { route53, invoke } = route53World();
   route53.seedZone({ name: 'b.org' });
   const zone = route53.seedZone({ name: 'example.com' });
@@ -242,7 +242,7 @@ test('hosted zones are found by name, in order, from the one asked for', async (
   });
 });
 
-test('TestDNSAnswer tells what the zone answers, without a resolver between', async () => {
+test('TestDNSAnswer returns the zone’s authoritative answer', async () => {
   const { route53, invoke } = route53World();
   const zone = route53.seedZone({ name: 'example.com', records: [A('shop.example.com', '192.0.2.1')] });
   const ask = (RecordName: string) => invoke('TestDNSAnswer', { HostedZoneId: zone.id, RecordName, RecordType: 'A' });

@@ -29,7 +29,7 @@ function s3World() {
   return { ...world, s3, changes, invoke, put, get };
 }
 
-test('an object is read as it was written, with its MD5 as its tag', async () => {
+test('S3 returns a stored object unchanged, with its MD5 as the ETag', async () => {
   const { put, get, invoke } = s3World();
   expect(await put('plain', 'a/b', 'hello')).toEqual({ ETag: '"5d41402abc4b2a76b9719d911017c592"' });
   expect(await get('plain', 'a/b')).toBe('hello');
@@ -39,7 +39,7 @@ test('an object is read as it was written, with its MD5 as its tag', async () =>
   });
 });
 
-test('the error names the missing key, version or bucket', async () => {
+test('S3 has separate error codes for a missing key, version and bucket', async () => {
   const { invoke } = s3World();
   expect(await refusal(() => invoke('GetObject', { Bucket: 'plain', Key: 'x' }))).toBe('NoSuchKey');
   expect(await refusal(() => invoke('HeadObject', { Bucket: 'plain', Key: 'x' }))).toBe('NoSuchKey');
@@ -48,7 +48,7 @@ test('the error names the missing key, version or bucket', async () => {
   expect(await refusal(() => invoke('HeadBucket', { Bucket: 'none' }))).toBe('NoSuchBucket');
 });
 
-test("another region's endpoint redirects", async () => {
+test('S3 returns PermanentRedirect for a bucket in another region', async () => {
   const { invoke } = s3World();
   await expect(invoke('GetObject', { Bucket: 'plain', Key: 'x' }, 'us-east-1')).rejects.toMatchObject({
     code: 'PermanentRedirect',
@@ -56,7 +56,7 @@ test("another region's endpoint redirects", async () => {
   });
 });
 
-test('a second writer with If-None-Match loses, also against a delete marker only until it is gone', async () => {
+test('PutObject with If-None-Match fails until the existing object is deleted', async () => {
   const { put, invoke } = s3World();
   const create = () => put('kept', 'flag', 'one', { IfNoneMatch: '*' });
   await create();
@@ -65,7 +65,7 @@ test('a second writer with If-None-Match loses, also against a delete marker onl
   expect(await refusal(create)).toBe('accepted');
 });
 
-test('a write with If-Match needs the current tag', async () => {
+test('PutObject with If-Match requires the current ETag', async () => {
   const { put } = s3World();
   expect(await refusal(() => put('plain', 'k', 'a', { IfMatch: '"x"' }))).toBe('NoSuchKey');
   const { ETag } = await put('plain', 'k', 'a');
@@ -73,7 +73,7 @@ test('a write with If-Match needs the current tag', async () => {
   expect(await refusal(() => put('plain', 'k', 'b', { IfMatch: ETag }))).toBe('accepted');
 });
 
-test('a read with a tag that still holds is not modified', async () => {
+test('GetObject honours If-None-Match and If-Match', async () => {
   const { put, invoke } = s3World();
   const { ETag } = await put('plain', 'k', 'a');
   const read = (extra: object) => refusal(() => invoke('GetObject', { Bucket: 'plain', Key: 'k', ...extra }));
@@ -98,7 +98,7 @@ test('deleting in a versioned bucket leaves a marker, and deleting the marker br
   expect(s3.keys('kept')).toEqual(['k']);
 });
 
-test('a locked version cannot be deleted before its time, though a marker can hide it', async () => {
+test('Object Lock prevents deleting a version until its retention ends', async () => {
   const { put, invoke, clock } = s3World();
   const { VersionId } = await put('locked', 'k', 'one');
   expect(await invoke('GetObjectRetention', { Bucket: 'locked', Key: 'k' })).toEqual({
@@ -112,7 +112,7 @@ test('a locked version cannot be deleted before its time, though a marker can hi
   expect(await remove()).toBe('accepted');
 });
 
-test('a caller can bypass governance with the header; no lock configuration is an error', async () => {
+test('BypassGovernanceRetention allows deleting a version locked in governance mode', async () => {
   const { put, invoke } = s3World();
   const until = { ObjectLockMode: 'GOVERNANCE', ObjectLockRetainUntilDate: new Date(START_MS + 1_000) };
   const { VersionId } = await put('locked', 'k', 'one', until);
@@ -123,7 +123,7 @@ test('a caller can bypass governance with the header; no lock configuration is a
   expect(await refusal(() => put('kept', 'k', 'x', until))).toBe('InvalidRequest');
 });
 
-test('listing groups by delimiter and goes on where it stopped', async () => {
+test('ListObjectsV2 groups keys by delimiter and paginates', async () => {
   const { put, invoke } = s3World();
   for (const key of ['b', 'a/1', 'a/2', 'c']) await put('plain', key, 'x');
   const first = await invoke('ListObjectsV2', { Bucket: 'plain', Delimiter: '/', MaxKeys: 2 });
@@ -136,7 +136,7 @@ test('listing groups by delimiter and goes on where it stopped', async () => {
   });
 });
 
-test('versions are paged in order, newest first', async () => {
+test('ListObjectVersions paginates with the newest version first', async () => {
   const { put, invoke } = s3World();
   for (const body of ['1', '2', '3']) await put('kept', 'k', body);
   const seen: unknown[] = [];
@@ -152,7 +152,7 @@ test('versions are paged in order, newest first', async () => {
   expect(seen).toEqual([true, false, false]);
 });
 
-test('a put and a delete are reported, a delete of nothing is not', async () => {
+test('S3 notifies listeners of puts and deletes, except for deletes of missing keys', async () => {
   const { put, invoke, changes } = s3World();
   await put('plain', 'k', 'x');
   await invoke('DeleteObject', { Bucket: 'plain', Key: 'k' });
@@ -163,7 +163,7 @@ test('a put and a delete are reported, a delete of nothing is not', async () => 
   ]);
 });
 
-test('a bucket tells its region, its versioning and that it does not replicate', async () => {
+test('S3 reports a bucket’s region, versioning and missing replication configuration', async () => {
   const { invoke } = s3World();
   expect(await invoke('GetBucketLocation', { Bucket: 'kept' })).toEqual({ LocationConstraint: 'us-west-2' });
   expect(await invoke('GetBucketVersioning', { Bucket: 'kept' })).toEqual({ Status: 'Enabled' });

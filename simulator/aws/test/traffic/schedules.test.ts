@@ -13,7 +13,7 @@ test.each([
   ['cron(10,20 23 ? * 6 2026)', '2026-11-20T23:14:00', '2026-11-20T23:20:00'],
   ['at(2026-11-20T23:30:00)', '2026-11-20T23:14:00', '2026-11-20T23:30:00'],
   ['rate(5 minutes)', '2026-11-20T23:14:00', '2026-11-20T23:19:00'],
-])('%s after %s comes at %s', (expression, after, expected) => {
+])('the next run of %s after %s is at %s', (expression, after, expected) => {
   const schedule = parseSchedule(expression);
   if (schedule === undefined) throw new Error('not parsed');
   expect(nextTime(schedule, START_MS, at(after))).toBe(at(expected));
@@ -31,11 +31,11 @@ test.each([
   'at(2026-11-20 23:30)',
   'at(2026-13-20T23:30:00)',
   'every day',
-])('%s is not an expression', (expression) => {
+])('parseSchedule rejects %s', (expression) => {
   expect(parseSchedule(expression)).toBeUndefined();
 });
 
-test('a time in the past does not come again', () => {
+test('a schedule in the past has no next run', () => {
   const once = parseSchedule('at(2026-11-20T23:14:00)');
   const lastYear = parseSchedule('cron(0 8 * * ? 2025)');
   if (once === undefined || lastYear === undefined) throw new Error('not parsed');
@@ -69,7 +69,7 @@ function schedulerWorld() {
   return { ...world, scheduler, delivered, invoke, create };
 }
 
-test('a one-time schedule calls once, within its minute, and goes away when it was asked to', async () => {
+test('a one-time schedule with ActionAfterCompletion DELETE fires once and is deleted', async () => {
   const { clock, create, delivered, scheduler } = schedulerWorld();
   await create('at(2026-11-20T23:20:00)', { ActionAfterCompletion: 'DELETE' });
   await advance(clock, 366_999);
@@ -79,7 +79,7 @@ test('a one-time schedule calls once, within its minute, and goes away when it w
   expect(scheduler.names('us-west-2')).toEqual([]);
 });
 
-test('a recurring schedule calls until it is disabled', async () => {
+test('a recurring schedule fires until it is disabled', async () => {
   const { clock, create, delivered, invoke } = schedulerWorld();
   await create('rate(1 minute)');
   await advance(clock, 190_000);
@@ -91,7 +91,7 @@ test('a recurring schedule calls until it is disabled', async () => {
   expect(await invoke('ListSchedules', { State: 'DISABLED' })).toMatchObject({ Schedules: [{ Name: 'undo-prewarm' }] });
 });
 
-test('a schedule due while its region is lost calls once the region is back', async () => {
+test('a schedule that is due during an outage fires when the region recovers', async () => {
   const { clock, create, delivered, lost } = schedulerWorld();
   await create('at(2026-11-20T23:20:00)');
   lost.add('us-west-2');
@@ -102,7 +102,7 @@ test('a schedule due while its region is lost calls once the region is back', as
   expect(delivered).toHaveLength(1);
 });
 
-test('a deleted schedule does not call', async () => {
+test('a deleted schedule does not fire', async () => {
   const { clock, create, delivered, invoke } = schedulerWorld();
   await create('at(2026-11-20T23:20:00)');
   await invoke('DeleteSchedule', { Name: 'undo-prewarm' });

@@ -52,7 +52,7 @@ function sdkWorld() {
   return { ...world, sns, options };
 }
 
-test('the SDK changes records, follows the change and reads the refusal', async () => {
+test('the SDK changes Route 53 records, polls the change and parses errors', async () => {
   const { options, zone, check } = sdkWorld();
   const route53 = new Route53Client(options);
   const { HostedZone, DelegationSet } = await route53.send(new GetHostedZoneCommand({ Id: zone.id }));
@@ -86,7 +86,7 @@ test('the SDK changes records, follows the change and reads the refusal', async 
   expect(healthCheck.HealthCheck?.HealthCheckConfig).toMatchObject({ Inverted: true, FailureThreshold: 3 });
 });
 
-test('the SDK lists records, pins a check and asks for an answer', async () => {
+test('the SDK lists records, disables a health check and calls TestDNSAnswer', async () => {
   const { options, zone, check } = sdkWorld();
   const route53 = new Route53Client(options);
   const { ResourceRecordSets } = await route53.send(new ListResourceRecordSetsCommand({ HostedZoneId: zone.id }));
@@ -106,7 +106,7 @@ test('the SDK lists records, pins a check and asks for an answer', async () => {
   });
 });
 
-test('the SDK writes a flag once, reads it and takes it away', async () => {
+test('the SDK conditionally writes, reads and deletes an S3 object', async () => {
   const { options, s3: bucket } = sdkWorld();
   const s3 = new S3Client(options);
   const at = { Bucket: 'flags', Key: 'shop/promoted' };
@@ -137,7 +137,7 @@ test("the SDK is redirected from another region's endpoint", async () => {
   });
 });
 
-test('the SDK publishes, makes a rule and a schedule', async () => {
+test('the SDK publishes to SNS and creates an EventBridge rule and a schedule', async () => {
   const { options, sns } = sdkWorld();
   const TopicArn = sns.seedTopic('us-west-2', 'alarms');
   const { MessageId } = await new SNSClient(options).send(new PublishCommand({ TopicArn, Message: 'é & <x>' }));

@@ -84,7 +84,7 @@ const assume = async (changes: object = {}, caller = STEP): Promise<Credentials>
 };
 
 describe('a role in another account', () => {
-  test('is assumed by the function that it trusts, with the external id, and then is the caller', async () => {
+  test('a trusted function assumes a cross-account role and gets that role’s identity', async () => {
     const keys = await assume();
     expect(await new STSClient(options(keys)).send(new GetCallerIdentityCommand({}))).toMatchObject({
       Account: OTHER,
@@ -102,7 +102,7 @@ describe('a role in another account', () => {
     ['another external id', { ExternalId: 'shop' }, STEP],
     ['no external id', { ExternalId: undefined }, STEP],
     ['a role that is not there', { RoleArn: `${ARN}x` }, STEP],
-  ])('refuses %s', async (_, changes, caller) => {
+  ])('AssumeRole denies access for %s', async (_, changes, caller) => {
     expect(await refusal(assume(changes, caller))).toMatchObject({
       name: 'AccessDenied',
       $metadata: { httpStatusCode: 403 },
@@ -110,15 +110,15 @@ describe('a role in another account', () => {
   });
 
   test.each([{ RoleSessionName: 'with space' }, { RoleSessionName: 'x' }, { ExternalId: 'a b' }])(
-    'STS does not take %o',
+    'AssumeRole rejects %o with ValidationError',
     async (changes) => {
       expect(await refusal(assume(changes))).toMatchObject({ name: 'ValidationError' });
     },
   );
 });
 
-describe('what an account has', () => {
-  test('is seen with its credentials, and not with another’s', async () => {
+describe('account isolation', () => {
+  test('a bucket is visible only with its own account’s credentials', async () => {
     const keys = await assume();
     const head = (given?: Credentials) =>
       new S3Client(options(given)).send(new ListObjectsV2Command({ Bucket: 'flags' }));
@@ -126,7 +126,7 @@ describe('what an account has', () => {
     expect(await refusal(head())).toMatchObject({ name: 'NoSuchBucket' });
   });
 
-  test('has its own ARNs', async () => {
+  test('ARNs contain the id of the caller’s account', async () => {
     const keys = await assume();
     const failures = async (given?: Credentials) => {
       const command = new DescribeServicesCommand({ cluster: 'shop', services: ['web'] });
@@ -137,14 +137,14 @@ describe('what an account has', () => {
   });
 });
 
-describe('temporary keys', () => {
+describe('temporary credentials', () => {
   const asked = (keys: Partial<Credentials>) => ({
     ecs: refusal(new ECSClient(options(keys)).send(new DescribeServicesCommand({ services: ['web'] }))),
     rds: refusal(new RDSClient(options(keys)).send(new DescribeDBClustersCommand({}))),
     s3: refusal(new S3Client(options(keys)).send(new HeadBucketCommand({ Bucket: 'flags' }))),
   });
 
-  test('are valid for an hour, then every service says that they have expired', async () => {
+  test('services reject temporary credentials as expired after one hour', async () => {
     const keys = await assume();
     expect(keys.Expiration?.getTime()).toBe(START_MS + 3_600_000);
     const pass = (ms: number) => {
@@ -168,7 +168,7 @@ describe('temporary keys', () => {
   test.each([
     ['that AWS did not issue', async () => ({ AccessKeyId: 'ASIANOBODY', SessionToken: 'x' })],
     ['with another session’s token', async () => ({ ...(await assume()), SessionToken: 'x' })],
-  ])('%s are unknown to every service', async (_, given) => {
+  ])('services reject credentials %s', async (_, given) => {
     const { ecs, rds, s3 } = asked(await given());
     expect(await ecs).toMatchObject({ name: 'UnrecognizedClientException' });
     expect(await rds).toMatchObject({ name: 'InvalidClientTokenId' });

@@ -9,8 +9,8 @@ const { world, play } = bareWorld();
 const services = [...servicesOf(world.accounts.own), world.stepFunctions.service];
 const listed = CONSTRAINTS as unknown as Readonly<Record<string, Structures>>;
 
-describe('the list of what AWS’s models state (npm run constraints)', () => {
-  test('knows every operation that is simulated', () => {
+describe('constraints.json (npm run constraints)', () => {
+  test('constraints.json covers every simulated operation', () => {
     const missing = services.flatMap((service) => {
       const { operations } = modelOf(service);
       const inputs = Object.keys(service.operations).flatMap((name) => operations.get(name)?.input ?? []);
@@ -22,7 +22,7 @@ describe('the list of what AWS’s models state (npm run constraints)', () => {
     expect(missing).toEqual([]);
   });
 
-  test('names structures, members and enums that the SDK has', () => {
+  test('constraints.json names only structures, members and enums that the SDK has', () => {
     const unknown = services.flatMap((service) => {
       const model = modelOf(service);
       return Object.entries(listed[service.id] ?? {}).flatMap(([structure, rules]) =>

@@ -110,8 +110,8 @@ const UNDECLARED = [
   'ExpiredToken',
 ];
 
-describe('an error reads as the SDK reads it from the wire', () => {
-  test.each(OPERATIONS)('%s %s', async (id, action, input) => {
+describe('errors of in-process calls', () => {
+  test.each(OPERATIONS)('%s %s throws the same errors in-process as over HTTP', async (id, action, input) => {
     const { service } = recording(id, SCHEMAS[id] ?? {}, {});
     for (const code of [...modelOf(service).errors.keys(), ...UNDECLARED]) {
       const { wire, direct } = await bothWays(id, action, input, () => {
@@ -121,7 +121,7 @@ describe('an error reads as the SDK reads it from the wire', () => {
     }
   });
 
-  test('with the members of its shape', async () => {
+  test('an in-process error has the same fields as the SDK’s error', async () => {
     const item = { id: { S: 'a' }, list: { L: [{ N: '1' }] } };
     const { wire, direct } = await bothWays('dynamodb', 'PutItem', { TableName: 'a', Item: item }, () => {
       throw new AwsError('ConditionalCheckFailedException', 'no', { Item: item });
@@ -133,7 +133,7 @@ describe('an error reads as the SDK reads it from the wire', () => {
 
 const EIGHT = new Date('2026-11-20T08:00:00.250Z');
 
-describe('input and output are those of the wire', () => {
+describe('input and output of in-process calls', () => {
   test.each([
     [
       'rds',
@@ -196,7 +196,7 @@ describe('input and output are those of the wire', () => {
       { Message: 'a', MessageAttributes: { b: { DataType: 'String', StringValue: 'c' } } },
       { MessageId: 'a' },
     ],
-  ] as const)('%s %s', async (id, action, input, output) => {
+  ] as const)('%s %s has the same input and output in-process as over HTTP', async (id, action, input, output) => {
     const { wire, direct, inputs } = await bothWays(id, action, input, () => structuredClone(output));
     const { $metadata, ...read } = wire;
     expect(inputs[1]).toEqual(inputs[0]);
@@ -205,7 +205,7 @@ describe('input and output are those of the wire', () => {
     expect(direct.status).toBe(($metadata as { httpStatusCode: number }).httpStatusCode);
   });
 
-  test('a payload and a body can tell their text', async () => {
+  test('in-process Lambda payloads and S3 bodies support transformToString', async () => {
     const invoked = await bothWays('lambda', 'Invoke', { FunctionName: 'a', Payload: '{"a":1}' }, (input) => ({
       StatusCode: 200,
       Payload: input.Payload,
@@ -221,7 +221,7 @@ describe('input and output are those of the wire', () => {
     expect(await body.transformToString()).toBe('text');
   });
 
-  test('a missing member is refused alike, and a misspelt one of an answer is a defect', async () => {
+  test('an in-process call fails on a missing input field or a misspelt output field', async () => {
     const { wire, direct } = await bothWays('ecs', 'DescribeServices', {}, () => ({}));
     expect(errorOf(direct)).toEqual(thrownOf(wire));
     const misspelt = bothWays('ecs', 'DescribeServices', { services: ['a'] }, () => ({ Services: [] }));

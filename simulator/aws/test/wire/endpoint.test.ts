@@ -30,7 +30,7 @@ const listClusters = {
   'content-type': 'application/x-amz-json-1.1',
 };
 
-describe('the address', () => {
+describe('request routing', () => {
   test.each([
     ['rds.us-west-2.amazonaws.com', 'rds', 'us-west-2', undefined],
     ['route53.amazonaws.com', 'route53', 'us-east-1', undefined],
@@ -45,7 +45,7 @@ describe('the address', () => {
     ['my.bucket.s3.us-west-2.amazonaws.com', 's3', 'us-west-2', 'my.bucket'],
     ['flags.s3.amazonaws.com', 's3', 'us-east-1', 'flags'],
     ['flags.s3.dualstack.us-west-2.amazonaws.com', 's3', 'us-west-2', 'flags'],
-  ])('%s is %s in %s', (host, signingName, region, bucket) => {
+  ])('the host %s maps to the service %s in %s', (host, signingName, region, bucket) => {
     expect(addressOfHost(host)).toEqual(
       bucket === undefined ? { signingName, region } : { signingName, region, bucket },
     );
@@ -58,11 +58,11 @@ describe('the address', () => {
     'abc.lambda-url.us-west-2.on.aws',
     'shop-1.us-west-2.elb.amazonaws.com',
     'c.cluster-x.us-west-2.rds.amazonaws.com',
-  ])('%s is none of an API', (host) => {
+  ])('%s is not an AWS API host', (host) => {
     expect(isAwsHost(host)).toBe(false);
   });
 
-  test("a loopback port learns service and region from the signature's scope", async () => {
+  test('a loopback request is routed by the service and region in its signature', async () => {
     const { service } = recording('ecs', ecs, { ListClusters: (_, call) => ({ clusterArns: [call.region] }) });
     const { endpoint } = world([service]);
     const response = await endpoint.handle(
@@ -98,7 +98,7 @@ describe('the address', () => {
   });
 });
 
-describe('what is not served', () => {
+describe('rejected requests', () => {
   const { service } = recording('ecs', ecs, { ListClusters: () => ({ clusterArns: [] }) });
   const aws = () => world([service, recording('rds', rds, {}).service]);
   const url = 'https://ecs.us-west-2.amazonaws.com/';
@@ -148,7 +148,7 @@ describe('what is not served', () => {
     ]);
   });
 
-  test('a body that is not JSON, and a value of the wrong type, do not reach the operation', async () => {
+  test('malformed JSON and wrongly typed values fail with SerializationException', async () => {
     for (const body of ['{', '[]', '{"maxResults":"ten"}']) {
       const response = await aws().endpoint.handle(request(url, { ...signed('ecs'), ...listClusters }, body), ANA);
       expect([response.status, Buffer.from(response.body).toString()]).toEqual([
@@ -183,7 +183,7 @@ describe('faults', () => {
     return { ...aws, effects, update };
   };
 
-  test('half of the latency lies before the effect, half after it', async () => {
+  test('a call takes effect halfway through its latency', async () => {
     const { update, clock, effects, calls } = world_({ kind: 'answer', latency_ms: 40 });
     expect((await settle(clock, update())).status).toBe(200);
     expect(effects).toEqual([20]);
@@ -202,7 +202,7 @@ describe('faults', () => {
     ]);
   });
 
-  test('a rule sees who calls what, where and with which input', async () => {
+  test('a fault rule receives the call’s region, service, action, input and caller', async () => {
     const seen: FaultPoint[] = [];
     const { update } = world_((at) => {
       seen.push(at);
@@ -214,7 +214,7 @@ describe('faults', () => {
     ]);
   });
 
-  test('an error before the effect leaves no effect, one after it leaves it', async () => {
+  test('an injected error can occur before or after the call takes effect', async () => {
     const error = { latency_ms: 10, code: 'ThrottlingException', message: 'Rate exceeded', status: 400 };
     const before = world_({ kind: 'error', ...error });
     const response = await settle(before.clock, before.update());
@@ -237,7 +237,7 @@ describe('faults', () => {
   test.each([
     ['hang', []],
     ['effect-then-hang', [5]],
-  ] as const)('a client that gives up on %s is recorded then, once', async (kind, expected) => {
+  ] as const)('a call with the fault %s is recorded once, when the client aborts', async (kind, expected) => {
     const { update, clock, effects, calls, endpoint } = world_({ kind, latency_ms: 10 });
     const controller = new AbortController();
     let answered = false;
@@ -251,7 +251,7 @@ describe('faults', () => {
     expect(calls.map(({ outcome, latency_ms }) => [outcome, latency_ms])).toEqual([['NoAnswer', 3_000]]);
   });
 
-  test('a request that was sent has its effect after its client gave up', async () => {
+  test('a sent request still takes effect after the client aborts', async () => {
     const { update, clock, effects, calls } = world_({ kind: 'answer', latency_ms: 1_000 });
     const controller = new AbortController();
     const response = update(controller.signal);
@@ -261,7 +261,7 @@ describe('faults', () => {
     expect(calls.map(({ outcome, latency_ms }) => [outcome, latency_ms])).toEqual([['NoAnswer', 100]]);
   });
 
-  test('an unanswered call is recorded at the end', async () => {
+  test('flush records calls that never got a response', async () => {
     const { update, clock, calls, endpoint } = world_({ kind: 'hang', latency_ms: 0 });
     void update();
     await clock.run({ until: () => false, limit_ms: START_MS + 10_000 });
@@ -281,8 +281,8 @@ describe('faults', () => {
   });
 });
 
-describe('the in-process entrance', () => {
-  test('runs the same operations with the same checks, faults and records', async () => {
+describe('endpoint.invoke', () => {
+  test('in-process calls are validated, delayed and recorded like HTTP calls', async () => {
     const { service, inputs } = recording('ecs', ecs, {
       UpdateService: () => ({ service: { serviceName: 'web' } }),
       DescribeServices: () => {
@@ -312,7 +312,7 @@ describe('the in-process entrance', () => {
     ]);
   });
 
-  test("a change of an answer by the caller does not reach the service's state", async () => {
+  test('mutating a response does not change the service’s state', async () => {
     const state = { clusterArns: ['a'] };
     const { endpoint } = world([recording('ecs', ecs, { ListClusters: () => state }).service]);
     const answer = (await endpoint.invoke('us-west-2', 'ecs', 'ListClusters', {}, ANA)) as typeof state;
@@ -321,7 +321,7 @@ describe('the in-process entrance', () => {
   });
 });
 
-test('each call of a service draws other random numbers', async () => {
+test('each service call gets different random numbers', async () => {
   const { service } = recording('ecs', ecs, { ListClusters: (_, call) => ({ clusterArns: [call.random.uuid()] }) });
   const { endpoint } = world([service]);
   const draw = () => endpoint.invoke('us-west-2', 'ecs', 'ListClusters', {}, ANA);

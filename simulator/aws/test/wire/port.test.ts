@@ -28,8 +28,8 @@ async function open(
   return { aws, url: port.url, options: { endpoint: port.url, region: 'us-west-2', credentials, maxAttempts: 1 } };
 }
 
-describe('the port', () => {
-  test('serves the SDK over a real socket', async () => {
+describe('the simulator’s HTTP server', () => {
+  test('the HTTP server handles SDK requests over a real socket', async () => {
     const { service, inputs } = recording('rds', rds, {
       DescribeGlobalClusters: (_, call) => ({ Marker: call.region }),
     });
@@ -42,7 +42,7 @@ describe('the port', () => {
     client.destroy();
   });
 
-  test('serves DynamoDB with its errors', async () => {
+  test('the HTTP server returns DynamoDB errors that the SDK recognises', async () => {
     const db = createDynamoDb({ clock: new WallClock(), accountId: '111122223333' });
     db.createTable({ name: 't', region: 'us-west-2', key: { partition: { name: 'pk', type: 'S' } } });
     const client = new dynamodb.DynamoDBClient((await open([db.service])).options);
@@ -54,7 +54,7 @@ describe('the port', () => {
     client.destroy();
   });
 
-  test("serves S3's uploads and heads", async () => {
+  test('the HTTP server handles S3 PutObject and HeadObject', async () => {
     const { service, inputs } = recording('s3', s3, {
       PutObject: () => ({ ETag: '"e"' }),
       HeadObject: () => ({ ContentLength: 12 }),
@@ -66,7 +66,7 @@ describe('the port', () => {
     client.destroy();
   });
 
-  test('breaks the socket when the connection is refused', async () => {
+  test('the fault `refuse-connection` resets the socket', async () => {
     const { service } = recording('rds', rds, {});
     const { options } = await open([service], () => ({ kind: 'refuse-connection', latency_ms: 0 }));
     const client = new rds.RDSClient(options);
@@ -74,7 +74,7 @@ describe('the port', () => {
     client.destroy();
   });
 
-  test('notices a client that hangs up', async () => {
+  test('a call is recorded as NoAnswer when the client disconnects', async () => {
     const { service } = recording('rds', rds, {});
     const { aws, url } = await open([service], () => ({ kind: 'hang', latency_ms: 0 }));
     const headers = {
@@ -90,7 +90,7 @@ describe('the port', () => {
     await expect.poll(() => aws.calls.map(({ outcome }) => outcome)).toEqual(['NoAnswer']);
   });
 
-  test('shows a defect of a service to the caller', async () => {
+  test('a bug in a simulated service returns HTTP 500 with the exception', async () => {
     const { service } = recording('rds', rds, {
       DescribeGlobalClusters: () => {
         throw new TypeError('a defect');

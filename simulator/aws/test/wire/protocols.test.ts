@@ -15,7 +15,7 @@ import { recording, world } from './world.ts';
 const EIGHT = new Date('2026-11-20T08:00:00.250Z');
 
 describe('awsQuery', () => {
-  test('carries lists of structures and timestamps both ways', async () => {
+  test('awsQuery encodes and decodes lists of structures and timestamps', async () => {
     const { service, inputs } = recording('rds', rds, {
       DescribeGlobalClusters: () => ({
         Marker: 'a<b&c',
@@ -56,7 +56,7 @@ describe('awsQuery', () => {
     expect(clusters.$metadata.requestId).toMatch(/^[0-9a-f-]{36}$/);
   });
 
-  test("an error has its shape's wire code and status", async () => {
+  test('an awsQuery error has the code and HTTP status from the SDK’s model', async () => {
     const { service } = recording('rds', rds, {
       FailoverGlobalCluster: () => {
         throw new AwsError('GlobalClusterNotFoundFault', 'shop is <not> here');
@@ -79,7 +79,7 @@ describe('awsQuery', () => {
     expect(calls.map(({ outcome }) => outcome)).toEqual(['GlobalClusterNotFoundFault', 'DBInstanceNotFoundFault']);
   });
 
-  test('maps and empty answers arrive', async () => {
+  test('awsQuery supports maps and empty responses', async () => {
     const { service, inputs } = recording('sns', sns, {
       GetTopicAttributes: () => ({ Attributes: { Owner: '1', Policy: '{"a":"<b>"}' } }),
       SetTopicAttributes: () => ({}),
@@ -150,7 +150,7 @@ test('ec2Query carries filters, flat lists and nested sets', async () => {
 });
 
 describe('awsJson', () => {
-  test('carries documents, timestamps and errors of ECS', async () => {
+  test('awsJson encodes ECS’s nested objects, timestamps and errors', async () => {
     const { service, inputs } = recording('ecs', ecs, {
       UpdateService: () => ({
         service: {
@@ -177,7 +177,7 @@ describe('awsJson', () => {
     expect(error).toMatchObject({ message: 'Cluster not found.', $metadata: { httpStatusCode: 400 } });
   });
 
-  test("CloudWatch's timestamps and its query error codes survive", async () => {
+  test('the SDK decodes CloudWatch’s timestamps and query-compatible error codes', async () => {
     const { service, inputs } = recording('cloudwatch', cloudwatch, {
       GetMetricData: () => ({
         MetricDataResults: [{ Id: 'lag', Timestamps: [EIGHT], Values: [12.5], StatusCode: 'Complete' }],
@@ -206,7 +206,7 @@ describe('awsJson', () => {
 });
 
 describe('restXml', () => {
-  test("Route 53's change batch is decoded as it was meant", async () => {
+  test('restXml decodes a Route 53 change batch', async () => {
     const { service, inputs } = recording('route-53', route53, {
       ChangeResourceRecordSets: () => ({ ChangeInfo: { Id: '/change/C1', Status: 'PENDING', SubmittedAt: EIGHT } }),
       ListResourceRecordSets: () => ({
@@ -251,7 +251,7 @@ describe('restXml', () => {
     expect(calls.map(({ region }) => region)).toEqual(['us-east-1', 'us-east-1']);
   });
 
-  test('an error carries its list of messages', async () => {
+  test('InvalidChangeBatch includes its list of messages', async () => {
     const { service } = recording('route-53', route53, {
       ChangeResourceRecordSets: () => {
         throw new AwsError('InvalidChangeBatch', '[wrong]', { messages: ['wrong', 'and wrong again'] });
@@ -314,7 +314,7 @@ describe('restJson1', () => {
     });
   });
 
-  test("the Scheduler's paths, bodies and timestamps arrive", async () => {
+  test('restJson1 supports Scheduler’s path parameters, bodies and timestamps', async () => {
     const { service, inputs } = recording('scheduler', scheduler, {
       CreateSchedule: () => ({ ScheduleArn: 'arn:s' }),
       GetSchedule: () => ({ Name: 'n', StartDate: EIGHT }),
@@ -338,7 +338,7 @@ describe('restJson1', () => {
   });
 });
 
-test('an output with a member that the API lacks is a defect that shows', async () => {
+test('a simulated response with a field that the API lacks throws an error', async () => {
   const service: Service = { id: 'ecs', schemas: ecs, operations: { ListClusters: () => ({ clusterArn: [] }) } };
   const client = new ecs.ECSClient(clientOptions(world([service]).endpoint.handle));
   await expect(client.send(new ecs.ListClustersCommand({}))).rejects.toThrow(

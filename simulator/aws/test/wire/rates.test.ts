@@ -26,8 +26,8 @@ function rated() {
 }
 const ELB = 'elastic-load-balancing-v2';
 
-describe('the rates of an account', () => {
-  test('Route 53 takes 50 requests at once and then 10 a second, whatever they are', () => {
+describe('API rate limits', () => {
+  test('Route 53 allows a burst of 50 requests, then 10 per second', () => {
     const { refused, at } = rated();
     const ask = (nth: number) => refused('route-53', nth % 2 === 0 ? 'ListHostedZones' : 'GetChange');
     expect(Array.from({ length: 50 }, (_, nth) => ask(nth)).every((one) => one === null)).toBe(true);
@@ -38,7 +38,7 @@ describe('the rates of an account', () => {
     expect(Array.from({ length: 51 }, (_, nth) => ask(nth)).filter((one) => one !== null)).toEqual(['Throttling']);
   });
 
-  test('Route 53 counts the changes of a batch besides the request', () => {
+  test('Route 53 rate-limits record changes separately from requests', () => {
     const { refused } = rated();
     const batch = (size: number) =>
       refused('route-53', 'ChangeResourceRecordSets', {
@@ -48,7 +48,7 @@ describe('the rates of an account', () => {
     expect(refused('route-53', 'ListHostedZones')).toBeNull();
   });
 
-  test('each region and each account has its own, and each kind of action', () => {
+  test('rate limits apply separately per region, account and category of action', () => {
     const { refused } = rated();
     for (let nth = 0; nth < 40; nth += 1) refused(ELB, 'DescribeTargetHealth');
     expect(refused(ELB, 'DescribeListeners')).toBe('ThrottlingException');
@@ -64,7 +64,7 @@ describe('the rates of an account', () => {
   });
 });
 
-describe('applications that are moved at once', () => {
+describe('polling by concurrent operations', () => {
   /** Plays ten minutes of all operations at the same step. Returns the share of their read calls that AWS refused. */
   function refusedShare(operations: number, services: number, apart_s: number): number {
     const { refused, at } = rated();
@@ -91,11 +91,11 @@ describe('applications that are moved at once', () => {
     [100, 1],
     [100, 2],
     [100, 3],
-  ])('%i of them with %i services each are never throttled at their pace', (operations, services) => {
+  ])('%i operations with %i services each are never throttled at the minimum poll interval', (operations, services) => {
     expect(refusedShare(operations, services, getMinPollInterval_s(roundUpToPowerOfTwo(operations), services))).toBe(0);
   });
 
-  test('most reads of a hundred operations that check every second would be refused', () => {
+  test('most reads are throttled when 100 operations poll every second', () => {
     expect(refusedShare(100, 2, 1)).toBeGreaterThan(0.9);
   });
 });

@@ -22,7 +22,7 @@ test('S3 names a bucket’s region to a caller in another one', async () => {
   expect(answer.text).toContain('<Code>PermanentRedirect</Code>');
 });
 
-test('a region that AWS does not have is refused, in the words of each family of services', async () => {
+test('an unknown region is rejected with each protocol’s own error', async () => {
   const region = 'us-moon-1';
   const said = 'Credential should be scoped to a valid region.';
   const rds = await send('http://127.0.0.1/', signed(region, 'rds'), {}, 'Action=DescribeEvents&Version=2014-10-31');
@@ -32,7 +32,7 @@ test('a region that AWS does not have is refused, in the words of each family of
   expect(JSON.parse(dynamodb.text)).toMatchObject({ __type: 'InvalidSignatureException', message: said });
 });
 
-test('versions after a version need the key too', async () => {
+test('ListObjectVersions rejects VersionIdMarker without KeyMarker', async () => {
   const input = { Bucket: 'muster-flag-usw2', VersionIdMarker: 'a' };
   await expect(invoke(STANDBY, 's3', 'ListObjectVersions', input)).rejects.toMatchObject({
     code: 'InvalidArgument',
@@ -40,7 +40,7 @@ test('versions after a version need the key too', async () => {
   });
 });
 
-test('a cluster for which no version is asked gets one', async () => {
+test('CreateDBCluster uses a default engine version when none is given', async () => {
   const account = { MasterUsername: 'ana', MasterUserPassword: 'abcdefgh1' };
   const input = { DBClusterIdentifier: 'new', Engine: 'aurora-postgresql', ...account };
   expect(await invoke(STANDBY, 'rds', 'CreateDBCluster', input)).toMatchObject({
@@ -78,10 +78,10 @@ test.each([
 });
 
 test.each([
-  ['a port that is none', { Port: 70_000 }],
-  ['a name that is none', { FullyQualifiedDomainName: 'not a host' }],
-  ['a name whose answer would take time', { FullyQualifiedDomainName: 'slack.com' }],
-])('a health check is not given %s, and the world goes on', async (_what, change) => {
+  ['an invalid port', { Port: 70_000 }],
+  ['an invalid host name', { FullyQualifiedDomainName: 'not a host' }],
+  ['a host that it cannot probe', { FullyQualifiedDomainName: 'slack.com' }],
+])('UpdateHealthCheck rejects %s without crashing the simulation', async (_what, change) => {
   const input = { HealthCheckId: '5d1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f', ...change };
   await expect(invoke(HOME, 'route-53', 'UpdateHealthCheck', input)).rejects.toMatchObject({ name: 'AwsError' });
   await play(world.clock.sleep(60_000));

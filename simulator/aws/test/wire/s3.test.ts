@@ -79,7 +79,7 @@ describe.each([
 ])('S3 in %s style', (_, style) => {
   const client = () => new s3.S3Client({ ...clientOptions(aws.endpoint.handle), ...style });
 
-  test('puts, heads, gets, lists and deletes an object', async () => {
+  test('the SDK puts, heads, gets, lists and deletes an S3 object', async () => {
     const Key = 'a/b c+d é';
     const put = await client().send(
       new s3.PutObjectCommand({
@@ -106,7 +106,7 @@ describe.each([
     expect(stored.size).toBe(0);
   });
 
-  test('a streamed body arrives without its chunk framing, with its trailing checksum', async () => {
+  test('a streamed upload is decoded from its chunks and keeps its trailing checksum', async () => {
     const Body = Readable.from([Buffer.from('one '), Buffer.from('two')]);
     await client().send(new s3.PutObjectCommand({ Bucket, Key: 'k', Body, ContentLength: 7 }));
     expect(Buffer.from(stored.get('flags/k')?.Body ?? []).toString()).toBe('one two');
@@ -114,7 +114,7 @@ describe.each([
     expect(inputs[0]?.['ContentEncoding']).toBeUndefined();
   });
 
-  test("errors are S3's: a missing key, a missing key without a body, a body that does not match", async () => {
+  test('the SDK receives S3’s errors for a missing key and a wrong checksum', async () => {
     await expect(client().send(new s3.GetObjectCommand({ Bucket, Key: 'no' }))).rejects.toBeInstanceOf(s3.NoSuchKey);
     await expect(client().send(new s3.HeadObjectCommand({ Bucket, Key: 'no' }))).rejects.toMatchObject({
       name: 'NotFound',

@@ -8,11 +8,11 @@ const callOnArmedVote = async (stage: Stage): Promise<string> => {
   return stage.violations().join('\n');
 };
 
-test('the vote `armed` is reported for an application that is not armed', async () => {
+test('an automatic approval is a violation when automatic failover is not enabled', async () => {
   expect(await callOnArmedVote(new Stage())).toMatch(/quorum-before-no-return: .*shop is not armed/);
 });
 
-test('each condition of the vote `armed` that the world contradicts is reported', async () => {
+test('the invariant check reports each unmet precondition of an automatic approval', async () => {
   const stage = new Stage({}, [], (config) => armApplication(config, 'shop'));
   stage.append(stage.world.streams.lock('shop'), { type: 'lock-set', by: 'bo', data: { reason: 'no', command: '1' } });
   await stage.bare.play(stage.world.clock.sleep(60_000));

@@ -9,7 +9,7 @@ import { caught, ID, OTHER, planOf, Stage, shown, WEB } from './stage.ts';
 const FAILOVER = planOf('failover');
 
 /** Sound histories up to the call, and changes that people other than Muster may make. */
-describe('a sound history breaks no rule', () => {
+describe('valid histories', () => {
   const sound: readonly (readonly [string, (stage: Stage) => Promise<unknown> | unknown])[] = [
     ['a failover that two people approved', (stage) => stage.approved(FAILOVER).failover()],
     [
@@ -149,8 +149,8 @@ caught('one-holder', [
   ],
 ]);
 
-describe('a scenario', () => {
-  test('may allow a specific rule violation, while other violations are still reported', () => {
+describe('allowed violations', () => {
+  test('a scenario can allow one invariant violation while others are still reported', () => {
     const allowed = { rule: 'ledger-whole', says: /was not signed with the ledger's key$/, why: 'a test' } as const;
     const stage = new Stage({}, [allowed]);
     expect(stage.unused()).toEqual([allowed]);

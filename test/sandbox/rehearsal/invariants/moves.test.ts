@@ -230,7 +230,7 @@ caught('writer-before-traffic', [
   ],
 ]);
 
-describe('early traffic', () => {
+describe('routing traffic before the database is promoted', () => {
   /** Home is lost, each region's tasks write to their own cluster, the standby carries the load, Aurora fails over. */
   async function failingOver(): Promise<Stage> {
     const stage = new Stage({ writesThrough: 'own-cluster' });
@@ -243,7 +243,7 @@ describe('early traffic', () => {
   const scaledOut = (stage: Stage): Stage =>
     stage.op('step-done', { step: 'scale-out', outcome: 'done', detail: '' }, 'step:scale-out');
 
-  test('is allowed once the standby has scaled out, and is a violation before that', async () => {
+  test('routing traffic early is a violation until the standby has scaled out', async () => {
     const stage = await failingOver();
     await stage.lead('early-traffic');
     expect(stage.violations()).toEqual([expect.stringContaining('the standby is still scaling out')]);
@@ -252,7 +252,7 @@ describe('early traffic', () => {
     expect(sound.violations()).toEqual([]);
   });
 
-  test('is a violation in any step but early-traffic, or if home is serving again', async () => {
+  test('routing traffic early is a violation outside the `early-traffic` step or after home recovers', async () => {
     const stage = scaledOut(await failingOver());
     await stage.acting('switch-traffic').lead('switch-traffic');
     expect(stage.violations()).toEqual([expect.stringContaining('only early-traffic may be early')]);
@@ -263,7 +263,7 @@ describe('early traffic', () => {
     expect(woken.violations()).toEqual([expect.stringContaining('us-east-1 serves')]);
   });
 
-  test('is a violation if the operation fails without routing users back home', async () => {
+  test('a failed operation that routed traffic early must route it back home', async () => {
     const plays = [true, false].map(async (isLedBack) => {
       const stage = scaledOut(await failingOver());
       await stage.lead('early-traffic');
@@ -277,7 +277,7 @@ describe('early traffic', () => {
     expect(left).toEqual([expect.stringContaining('ended with users of shop led early to us-west-2')]);
   });
 
-  test('is a violation after a crashed operation only once the reconciler has had some minutes to undo it', async () => {
+  test('the reconciler gets a few minutes to undo early routing after an operation crashes', async () => {
     const stage = scaledOut(await failingOver());
     await stage.lead('early-traffic');
     stage.op('operation-ended', { outcome: 'failed', why: 'it died' }, 'muster:reconciler');
@@ -349,13 +349,13 @@ describe('one-place-of-work', () => {
     return stage.violations().filter((one) => one.includes('one-place-of-work'));
   };
 
-  test('a second worker in a planned move is reported', async () => {
+  test('running a worker in both regions during a switchover is a violation', async () => {
     expect(await startOrders(planOf('switchover'))).toEqual([
       expect.stringContaining('muster-step-scale-out starts orders in us-west-2, and 3 of its tasks run in us-east-1'),
     ]);
   });
 
-  test('a worker that still runs at home after a forced move is allowed', async () => {
+  test('a worker may still run at home during a forced failover', async () => {
     expect(await startOrders(planOf('failover'))).toEqual([]);
   });
 });
@@ -370,11 +370,11 @@ describe('deletion-guarded, with an application without services', () => {
     return stage.violations().join('\n');
   };
 
-  test('reports the deletion of a database that it still writes to', async () => {
+  test('deleting a database that the application still writes to is a violation', async () => {
     expect(await deleteHome(false)).toMatch(/deletion-guarded: .*the application still writes to shop-use1/);
   });
 
-  test('does not report its writes once the team has stopped it', async () => {
+  test('the deletion invariant reports no ongoing writes once the application is stopped', async () => {
     expect(await deleteHome(true)).not.toContain('still writes');
   });
 });

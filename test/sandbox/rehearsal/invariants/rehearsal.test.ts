@@ -38,7 +38,7 @@ caught('rehearsal-moves-no-user', [
   ['the writer', (s) => s.locked(DRILL).failover(), /rds is never a rehearsal's/],
 ]);
 
-test('the rehearsal rules let a drill change its test record and the standby’s capacity, and ignore a promote', async () => {
+test('the drill invariants allow changes to the test record and standby capacity, and ignore promotes', async () => {
   const told = async (operation: string, ...call: Parameters<Stage['call']>): Promise<string> => {
     const stage = new Stage().locked(operation);
     await stage.call(...call);

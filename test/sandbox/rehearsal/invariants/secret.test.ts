@@ -34,13 +34,16 @@ const OUTPUTS: Readonly<Record<string, (stage: Stage, text: string) => unknown>>
   },
 };
 
-test.each(Object.entries(OUTPUTS))('a name or a value of verify.headers in %s is reported', async (place, write) => {
-  const listLeaks = async (text: string): Promise<readonly string[]> => {
-    const stage = new Stage({}, [], withSecretHeaders);
-    await write(stage, text);
-    return stage.violations().filter((violation) => violation.includes(`secret-stays-secret: ${place}`));
-  };
-  expect(await listLeaks('got simulated-secret')).toHaveLength(1);
-  expect(await listLeaks('X-Simulated-Pass')).toHaveLength(1);
-  expect(await listLeaks('shop/muster-headers')).toEqual([]);
-});
+test.each(Object.entries(OUTPUTS))(
+  'leaking a secret header’s name or value into %s is a violation',
+  async (place, write) => {
+    const listLeaks = async (text: string): Promise<readonly string[]> => {
+      const stage = new Stage({}, [], withSecretHeaders);
+      await write(stage, text);
+      return stage.violations().filter((violation) => violation.includes(`secret-stays-secret: ${place}`));
+    };
+    expect(await listLeaks('got simulated-secret')).toHaveLength(1);
+    expect(await listLeaks('X-Simulated-Pass')).toHaveLength(1);
+    expect(await listLeaks('shop/muster-headers')).toEqual([]);
+  },
+);

@@ -160,12 +160,12 @@ test.each([
   ['a step that was retried makes the same change again', flag, [retried('switch-traffic')], [retried('scale-out')]],
   ['home is stopped again once it has got back what the fence took', stop, [lifted], []],
   ['home is again as it was before', home('impaired'), [home('healthy')], []],
-] as const)('one-line-once allows a repeated line only if %s', async (_, event, between, other) => {
+] as const)('a Slack update may be repeated only if %s', async (_, event, between, other) => {
   expect(await twice(event, between)).toEqual([]);
   expect(await twice(event, other)).toEqual([expect.stringContaining('told again')]);
 });
 
-test('one-line-once allows a repeated skip line only at a different pause', async () => {
+test('a Slack update about a skipped step may be repeated only for a different pause', async () => {
   const voter = { round: 1, planHash: '', identity: 'bo', slackUser: 'U0BO', accepted: true, click: '' };
   const skip = (pausedAt: string): NewEvent => ({
     type: 'vote',
@@ -176,14 +176,14 @@ test('one-line-once allows a repeated skip line only at a different pause', asyn
   expect(await twice(skip('1'), [])).toEqual([expect.stringContaining('told again')]);
 });
 
-test('one-line-once allows a repeated call line only if the step was killed after a refusal', async () => {
+test('a Slack update about a rejected call may be repeated only if the step was killed', async () => {
   const act = { kind: 'put-flag', flag: 'f' } as const;
   const refused: NewEvent = { type: 'step-refused', by, data: { step: 'switch-traffic', act, error: '' } };
   expect(await twice(flag, [refused], flag, 'muster-traffic')).toEqual([]);
   expect(await twice(flag, [refused], flag, 'muster-notify')).toEqual([expect.stringContaining('told again')]);
 });
 
-test('one-line-once allows a repeated line about the database’s state', async () => {
+test('a Slack update about the database’s state may be repeated', async () => {
   expect(await twice(database, [])).toEqual([]);
 });
 
@@ -246,7 +246,7 @@ caught('root-never-backwards', [
 test.each([
   ['us-west-2', [expect.stringMatching(/served in us-west-2, and they reach us-east-1/)]],
   ['us-east-1', []],
-])('done-is-reached judges a DONE that names %s while users are home', (region, expected) => {
+])('a DONE message that names %s is checked against the region that users reach', (region, expected) => {
   const stage = new Stage().drafted(planOf('switchover')).op('step-started', { step: 'verify', region: 'us-west-2' });
   const { messages, spec } = stage.world.slack.workspace;
   const state = { operation: ID, phase: 'ended', what: 'succeeded', round: 1, at_s: 1 };
