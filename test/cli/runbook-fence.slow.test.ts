@@ -59,8 +59,8 @@ describe('the fence before a detach', () => {
   test.each<[string, Answers]>([
     ['is throttled', { 'describe-services.us-east-1': THROTTLED }],
     ['is deleted', { 'describe-services.us-east-1': '0\t0\tINACTIVE' }],
-    ['is silent after another has answered', { 'describe-services.then': SILENT }],
-  ])('closes the listener first, stops the rest and asks if a service %s', (_, answers) => {
+    ['times out after another has responded', { 'describe-services.then': SILENT }],
+  ])('promote-dr.sh continues fencing home and warns of two writers if one service %s', (_, answers) => {
     const { said, changes } = detach(answers);
     expect(said).toMatch(/is NOT FENCED[\s\S]*TWO REGIONS MAY WRITE/);
     expect([changes[0], changes.at(-1)]).toEqual(['create-rule us-east-1', 'update-auto-scaling-group us-east-1']);

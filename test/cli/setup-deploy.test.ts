@@ -8,7 +8,7 @@ import { offerHomeStacks } from '../../cli/setup/deploy.ts';
 vi.mock('../../cli/doctor/heartbeat.ts', () => ({ hasHeartbeatAlarm: async () => false }));
 vi.mock('../../cli/setup/bootstrap.ts', () => ({ needsBootstrap: async () => false }));
 
-test('the offer of a home stack names the folder in which its command must run', async () => {
+test('setup names the folder in which to run a home stack’s deploy command', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-setup-'));
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   onTestFinished(() => {
