@@ -170,7 +170,7 @@ async function draftAndWrite(
   return { answers, result };
 }
 
-/** Returns `writesThrough` of each application with Aurora. An empty one is left for a person to check. */
+/** Asks for `database.writesThrough` of each Aurora application. An empty answer leaves it for the user to check. */
 async function promptForWriteEndpoints(
   drafts: readonly ApplicationDraft[],
   flagValue: string | undefined,

@@ -14,7 +14,7 @@ import { formatElapsedClock, formatRehearsalHeadline } from './report-text.ts';
 const SPEEDUP = 38;
 const FRAME_MS = 100;
 
-/** A terminal that shows a rehearsal as it happens: regions, people, steps, calls. Redrawn in place. */
+/** The live terminal view of `muster rehearse`: regions, people, steps and calls. It is redrawn in place. */
 export class LiveView {
   readonly #scenario: Scenario;
   readonly #seed: string;

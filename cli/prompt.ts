@@ -12,7 +12,7 @@ export const CANCELLED_EXIT_STATUS = 130;
 /** Returns the person's answer to a question. Throws PromptCancelled. */
 export type Prompt = (question: string, options?: { readonly isHidden: boolean }) => Promise<string>;
 
-/** Holds the terminal only while it asks, so that Ctrl-C and child processes work between the questions. */
+/** Opens readline for one question only, so that Ctrl-C and child processes work between the questions. */
 export const promptAtTerminal: Prompt = async (question, { isHidden } = { isHidden: false }) => {
   const output = isHidden ? new Writable({ write: (_chunk, _encoding, done) => done() }) : process.stderr;
   const terminal = createInterface({ input: process.stdin, output, terminal: true, historySize: 0 });

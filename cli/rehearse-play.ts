@@ -22,7 +22,7 @@ interface PlayOptions {
   readonly html: { readonly file: string; readonly canOverwrite: boolean } | undefined;
 }
 
-/** Plays a scenario, prints its result, and returns the exit status. */
+/** Runs a scenario in the simulator, prints its result, and returns the exit status. */
 export async function playScenario(
   baseConfig: Config,
   scenario: Scenario,

@@ -13,7 +13,7 @@ const OUTCOME_LABELS: Readonly<Record<string, string>> = {
   failed: '[FAILED]',
 };
 
-/** The first words of a rehearsal in the terminal. */
+/** Formats the headline that `muster rehearse` prints first. */
 export const formatRehearsalHeadline = (
   run: Pick<RehearsalResult, 'application' | 'scenario' | 'seed' | 'kind' | 'group'>,
 ): string =>
@@ -131,7 +131,7 @@ const formatOverhead = (overhead_s: number | null, least_s: number | null, expla
 
 const formatRowCount = (rows: number): string => Math.round(rows).toLocaleString('en-US');
 
-/** Returns the broken rules. Each is a defect of Muster, even if the run succeeded. */
+/** Formats the invariants that the simulated run violated. Each is a bug in Muster, even if the run succeeded. */
 function formatViolations({ violations }: RehearsalResult): readonly string[] {
   if (violations.length === 0) return ['Rules of every run: all held'];
   return [

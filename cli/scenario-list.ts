@@ -1,8 +1,8 @@
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
 
 /**
- * The scenarios to recommend first, in order. Has more than FIRST_COUNT, as a team's file offers other ones than the
- * example.
+ * The scenarios to recommend first, in order. The list is longer than FIRST_COUNT, because the available scenarios
+ * depend on the configuration.
  */
 const FIRST_NAMES = [
   ...['home-region-lost', 'planned', 'after-managed-failover', 'after-region-lost', 'rehearsal', 'slow-database'],
@@ -16,7 +16,7 @@ const isNamed =
   ({ name }: Scenario): boolean =>
     pattern.test(name);
 
-/** A scenario stands under the first heading that fits it. */
+/** The headings of the scenario list. A scenario is listed under the first heading whose predicate matches it. */
 const HEADINGS: readonly (readonly [string, (scenario: Scenario) => boolean])[] = [
   ['Failbacks', ({ kind }) => kind === 'failback'],
   ['Drills', ({ kind, name }) => kind === 'drill' || /drill|isolat/.test(name)],

@@ -9,8 +9,8 @@ export const hasLoweredApplication = ({ applications }: Config): boolean =>
   Object.values(applications).some((app) => getMode(app) !== 'move');
 
 /**
- * Deploys `stack` after Muster's main stack, so that the deploy check runs before a lower mode removes any rights. A
- * stack in another account gets a note instead, because its credentials cannot deploy the main stack.
+ * Deploys `stack` after Muster's main stack, so that the deploy check runs before a more restrictive `mode` removes any
+ * permissions. A stack in another account gets a note instead, because its credentials cannot deploy the main stack.
  */
 export function orderAfterDeployCheck(stack: Stack, muster: Stack): void {
   if (stack.account === muster.account) stack.addDependency(muster);

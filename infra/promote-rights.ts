@@ -18,8 +18,8 @@ import { getCrossAccountGrants, getFunctionGrants } from './grants.ts';
 /** The number of resources per SimulatePrincipalPolicy call, low enough to avoid a paginated response. */
 const MAX_RESOURCES = 50;
 /**
- * The actions that alone are no reason to simulate a grant. Reads are exercised every hour anyway. KMS access depends
- * on the key policy, so the self-test covers it. Logging never blocks a move.
+ * Matches the actions that need no IAM policy simulation. Reads are exercised every hour anyway. KMS access depends on
+ * the key policy, so the self-test covers it. Logging never blocks a move.
  */
 const UNSIMULATED_ACTION_PATTERN = /^(kms|logs):|:(Describe|Get|List|BatchGet|Query)/;
 /** Calls of these services go to one region, wherever Muster runs. */

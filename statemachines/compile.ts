@@ -31,8 +31,9 @@ interface NextStates {
 }
 
 /**
- * Returns the state machine of an operation, in the Amazon States Language (https://states-language.net/spec.html).
- * After `stop`, it runs the closing step. The execution succeeds either way, because the ledger records the outcome.
+ * Returns the state machine of an operation, in the Amazon States Language (https://states-language.net/spec.html). If
+ * a step returns the status `stop`, the closing step runs. The execution succeeds either way, because the ledger
+ * records the outcome.
  */
 export function compileStateMachine({
   kind,

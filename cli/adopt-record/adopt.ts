@@ -21,8 +21,9 @@ import {
 } from './checks.ts';
 
 /**
- * Replaces the record sets of an application by the failover pair of the strategy `stop`. Users keep getting home's
- * addresses throughout. Returns the exit status. Throws only while nothing is changed.
+ * Replaces an application's DNS records with the PRIMARY and SECONDARY failover records that the `stop` traffic
+ * strategy needs. The names resolve to the home region throughout. Returns the exit status. Throws only if no record
+ * has been changed.
  */
 export async function adoptRecord(
   dependencies: AdoptDependencies,

@@ -35,8 +35,8 @@ const readHealthCheckIfExists = ({ route53 }: AdoptDependencies, id: string) =>
 const FAILBACK_FIRST_HINT = 'The pair would send all users to the standby. After a promote, run `/dr failback` first';
 
 /**
- * Returns if the flag's health check is healthy, and throws AdoptRecordError otherwise. With `shouldWait`, first waits
- * until the checkers report a steady result.
+ * Throws AdoptRecordError unless the Route 53 health check that watches the S3 flag is healthy. With `shouldWait`,
+ * first waits until Route 53's checkers report a steady result.
  */
 export async function requireHealthyFlagCheck(
   dependencies: AdoptDependencies,
@@ -94,8 +94,8 @@ export async function tryVerifyHealthy(dependencies: AdoptDependencies, id: stri
 }
 
 /**
- * Returns the id of the health check for the PRIMARY record. That is the flag's check or, with `homeCheckId`, the
- * calculated check that requires both checks to be healthy.
+ * Returns the id of the health check for the PRIMARY record. That is the check that watches the S3 flag or, with
+ * `homeCheckId`, the calculated check that requires both checks to be healthy.
  */
 export async function readPrimaryCheckId({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<string> {
   const { healthCheckId, homeCheckId } = traffic;

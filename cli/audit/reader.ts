@@ -58,7 +58,7 @@ export function createAuditReader(guard: Guard): ReadAws {
         throw new ReadError(failedRead.isDenied ? 'denied' : 'silent', id, what, fix);
       }
     },
-    // The guard already rate-limits all calls, including those of discovery and planning.
+    // No rate limiter is needed here, because guard.ts limits all calls, including those of discovery and planning.
     rateLimiter: null,
     deadline_ms: Number.POSITIVE_INFINITY,
     suggestPermissionFix,

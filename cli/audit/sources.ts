@@ -51,7 +51,8 @@ export function toDiscoveredSubject(draft: ApplicationDraft, discovery: Discover
   const failedReads = discovery.failedReads.filter((read) => mayChangeDraft(read, draft, discovery));
   const fix = `run npx muster discover --home ${pair.home} --standby ${pair.standby}, complete its file, and audit with --config muster.yaml`;
   const lines = ['version: 1', ...renderNewRegions(pair), 'applications:'];
-  // Render only the services that were seen. Unseen compute then gets one finding, instead of one per unfilled key.
+  // Render only the services that discovery found. Unknown compute resources then produce one finding, instead of one
+  // per unfilled key.
   const seen = { ...draft, services: toCompleteListing(draft.services.items), eks: undefined, unclaimedServices: [] };
   const { subjects, errors } = parseSubjects(
     [...lines, ...renderApplication(seen, discovery, NO_ANSWERS), ''].join('\n'),
@@ -121,8 +122,8 @@ function toDoubts({ action }: FailedRead): readonly Doubt[] {
 }
 
 /**
- * A failed Route 53 read makes the check `database-names` unreliable. Any unread zone may hold a DNS name of the
- * database, for which the draft would have added a switch.
+ * A failed Route 53 read makes the check `database-names` unreliable. An unread zone may contain a DNS name of the
+ * database, for which the draft would have added a `switches` entry.
  */
 const toSwitchDoubts = ({ action }: FailedRead): readonly Doubt[] =>
   action.startsWith('route53:') ? [{ cause: `a guess, because ${action} failed`, checks: ['database-names'] }] : [];

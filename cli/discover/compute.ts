@@ -66,7 +66,10 @@ const countUnexplainedGroups = ({ targetGroupArns }: DiscoveredApp, home: Region
       findScalingGroupsBehind(home.scalingGroups.items, arn).length === 0,
   ).length;
 
-/** Claims the only cluster or Auto Scaling group without a target group. If there are several, the user must choose. */
+/**
+ * Assigns the only ECS cluster or Auto Scaling group without a target group to the application. If there are several,
+ * the user must choose.
+ */
 function claimUntiedCompute(home: RegionInventory, { claimedResources }: Claims): Compute {
   const ecsServices = home.services.items.filter(isUntied);
   const scalingGroups = home.scalingGroups.items.filter(isUntied);

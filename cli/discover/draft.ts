@@ -131,7 +131,10 @@ function draftApplication(
   };
 }
 
-/** Claims the workers whose names begin with the application's or its cluster's name. A sole application claims all. */
+/**
+ * Assigns to an application the workers whose names begin with its name or its cluster's name. If it is the only
+ * application, it gets all workers.
+ */
 function draftWorkers(
   nameStems: readonly string[],
   inventory: Inventory,

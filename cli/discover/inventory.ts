@@ -283,7 +283,10 @@ export { normalizeHostName } from '../../core/aws/alias.ts';
 /** RDS stores identifiers in lower case, whatever was written (API reference, CreateDBCluster: DBClusterIdentifier). */
 export const normalizeRdsId = (text: string | undefined): string => (text ?? '').toLowerCase();
 
-/** Merges both inventories. The account has priority, and Terraform adds only resources that could not be read. */
+/**
+ * Merges both inventories. Data read from AWS has priority, and Terraform state adds any resource that AWS's listing
+ * lacks.
+ */
 export function mergeInventories(fromAws: Inventory, fromState: Inventory): Inventory {
   const isOtherAccount =
     fromAws.account !== undefined && fromState.account !== undefined && fromAws.account !== fromState.account;

@@ -12,7 +12,10 @@ interface Named {
 const removeSuffix = ({ name }: Named): string => name.replace(/-([a-z]|(?=[a-z]*\d)[a-z\d]{3,})$/i, '');
 const findByBaseName = createLookup<Named>(removeSuffix);
 
-/** Pairs names that differ only in a last letter or a generated id, if each region surely has just one such name. */
+/**
+ * Pairs resources whose names differ only in a last letter or a generated id, if each region is known to have exactly
+ * one such resource.
+ */
 export function pairBySuffix<T extends Named>(
   resource: T,
   byName: SearchResult<T>,

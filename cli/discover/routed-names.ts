@@ -27,7 +27,7 @@ export interface RoutedName
   /** The load balancer or API behind `home`. */
   readonly homeHost: string;
   readonly servingSide: Side;
-  /** Names with the same key move together. */
+  /** A grouping key. DNS names with the same key are switched between regions together. */
   readonly strategyKey: string;
   readonly hasSeveralSets: boolean;
   readonly notes: readonly string[];

@@ -257,7 +257,8 @@ export function claimServices(
     knownClusters.length > 0
       ? knownClusters
       : findServicesByClusterKey(homeServices, toConfigKey(app.title)).map((service) => service.cluster);
-  // Include a whole cluster only if it is this application's. Services behind other target groups belong to other ones.
+  // Include a whole ECS cluster only if it belongs to this application. Services behind other target groups belong to
+  // other applications.
   const clusterServices = findServicesByCluster(
     homeServices,
     app.targetGroupArns.length > 0 ? app.ecsClusterNames : clusters,

@@ -5,7 +5,7 @@ import type { Inventory, TargetGroup } from './inventory.ts';
 import { memoize } from './lookup.ts';
 import { toConfigKey } from './names.ts';
 
-/** Names that move together, and home's target groups that they lead to. */
+/** DNS names that are switched between regions together, and the target groups in home that they route to. */
 export interface DnsNameGroup<T> {
   readonly names: readonly T[];
   readonly targetGroupArns: readonly string[];

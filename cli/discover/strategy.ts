@@ -10,9 +10,9 @@ export type StrategyDraft =
   | { readonly strategy: 'record' }
   | {
       readonly strategy: 'stop';
-      /** The inverted check that watches the flag. */
+      /** The inverted Route 53 health check that watches the S3 flag object. */
       readonly flagCheck: HealthCheck;
-      /** The id of the team's own check of home. Left out if PRIMARY follows the flag alone. */
+      /** The id of the team's own health check of home. Omitted if the PRIMARY record depends only on `flagCheck`. */
       readonly homeCheckId?: SearchResult<string>;
     }
   | {

@@ -31,7 +31,7 @@ const getFirstLabel = (host: string): string => host.split('.')[0] ?? '';
 const isReaderHost = (host: string): boolean => host.includes('.cluster-ro-');
 const findRecordsByTargetLabel = createLookup<AliasOrCname>(({ target }) => getFirstLabel(target));
 
-/** Returns a switch for each simple CNAME that leads to home's database, if the standby's host name is known. */
+/** Drafts a `switches` entry for each simple CNAME that points to the home database, if the standby's host name is known. */
 export function draftSwitches(database: SearchResult<DatabaseDraft>, inventory: Inventory): readonly NameSwitch[] {
   if (database.kind !== 'known') return [];
   const { home, standby } = database.value;

@@ -32,7 +32,7 @@ export function mayChangeDraft(
     case 'acm:DescribeCertificate':
       return isEntranceUnseen;
     case 'cloudfront:ListDistributions':
-      // A simple record may be a distribution's origin for one region, and such a record must not move.
+      // A simple record may be a CloudFront distribution's origin for one region, and a failover must not change it.
       return isEntranceUnseen || (hasUnreadEdge(inventory, 'cloudfront') && sets.some((set) => !set.setIdentifier));
     case 'globalaccelerator:ListAccelerators':
     case 'globalaccelerator:ListListeners':

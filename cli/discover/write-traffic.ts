@@ -147,7 +147,7 @@ const listStandbyBuckets = memoize(({ buckets, standby }: Inventory) =>
   buckets.items.filter((item) => item.region === standby.region).map((item) => item.name),
 );
 
-/** The one bucket in the standby region whose name suggests a flag. */
+/** Returns the standby bucket whose name suggests that it stores the failover flag, if there is exactly one. */
 const findFlagBucket = memoize(({ buckets, standby }: Inventory): string | undefined => {
   const flagBuckets = buckets.items.filter(
     ({ name, region }) => name.includes('flag') && (region ?? standby.region) === standby.region,

@@ -113,7 +113,7 @@ function describeArming(
   { appName, app }: CheckContext,
   failures: Parameters<typeof explainStandingHold>[1],
 ): readonly DoctorFinding[] {
-  // If a failed check is already about arming, add no second finding.
+  // Add no second finding if a failed check already covers the `armed` setting (automatic promotion).
   if (app.armed === undefined || failures.some(isArmingFinding)) return [];
   const hold = explainStandingHold(app, failures);
   if (hold === undefined)

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getMode } from '../../core/base/mode.ts';
 
-/** Returns a reminder to raise `mode` before an outage happens, or undefined if the mode is already `move`. */
+/** Returns a reminder to set `mode: move` before an outage happens, or undefined if it is already set. */
 export const formatRaisingNote = (name: string, app: ApplicationConfig): string | undefined =>
   getMode(app) === 'move'
     ? undefined

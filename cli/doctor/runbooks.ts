@@ -9,7 +9,10 @@ import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
 
-/** Checks that a home has the runbooks of its applications. No operation needs them, so the worst finding is a warning. */
+/**
+ * Checks that the applications' runbooks were exported to their home region. Only warns, because no operation needs
+ * them.
+ */
 export async function checkHomeRunbooks(
   config: Config,
   account: string,

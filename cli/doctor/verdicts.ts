@@ -27,8 +27,8 @@ export async function judgeApplications(
       // Ignore an unreadable ledger here. `checkSelfTest` reports that, as well as the self-test's result.
       const records = observed?.known ? observed : undefined;
       const repeatedIds = listReadinessChecks(app).map(({ id }) => id);
-      // Keep the recorded findings that doctor cannot reproduce. Only the hourly run uses Muster's own role, writes to
-      // the flag's bucket, and sends requests to the application.
+      // Keep the recorded findings that doctor cannot reproduce. Only the hourly readiness run uses Muster's own IAM
+      // role, writes to the S3 flag's bucket, and sends requests to the application.
       const findings = (records?.value.readiness.findings ?? []).filter(
         ({ id, checks, verdict }) =>
           id.startsWith('denied ') ||

@@ -10,7 +10,7 @@ export type Query = <Row extends unknown[]>(sql: string, values?: readonly unkno
 export interface Session {
   readonly flag: string;
   open(): Promise<void>;
-  /** Runs read-only queries, and then releases their locks. All reads of a copy share one snapshot. */
+  /** Runs read-only queries, and then releases their locks. Except in production, a session keeps one snapshot. */
   read<Result>(work: (query: Query) => Promise<Result>): Promise<Result>;
   /** Closes the connection, and cancels a running query. */
   close(): Promise<void>;

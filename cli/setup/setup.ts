@@ -122,7 +122,10 @@ Then open Muster's Home tab. If it stays empty, Slack has not verified the reque
   }
 }
 
-/** Throws if an immutable setting would change. A flag bucket's id only warns, as setup does not deploy its stack. */
+/**
+ * Throws if an immutable setting would change. A changed logical id of an S3 flag bucket is only a warning, because
+ * setup does not deploy that bucket's stack.
+ */
 async function requireFixedSettingsKept({ config, account, target }: SetupContext): Promise<void> {
   const findings = await checkFixedSettings(config, account, target);
   for (const { status, what, means, todo } of findings)

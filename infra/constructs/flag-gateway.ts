@@ -14,7 +14,10 @@ const MIN_REQUESTS_PER_S = 500;
 const MAX_LIMIT: GatewayLimit = { requests_perS: 2_000, burstCount: 1_000 };
 const ALARM_PERIOD_S = 300;
 
-/** Returns a rate limit far above the checkers' total rate. A throttled check reads as "no flag", and sends users home. */
+/**
+ * Returns a rate limit far above the total rate of Route 53's checkers. A throttled request would look as if the S3
+ * flag were absent, and route users back to the home region.
+ */
 export function computeFlagLimit(intervals_s: readonly number[]): GatewayLimit {
   const checks_perS = intervals_s.reduce((sum, interval_s) => sum + CHECKER_COUNT / interval_s, 0);
   const wanted_perS = Math.max(MIN_REQUESTS_PER_S, Math.round(checks_perS * HEADROOM_FACTOR));

@@ -54,7 +54,7 @@ export class MusterFunction extends Construct {
     const spec = applyConcurrencySetting(props.spec, deployment.scopedConfig, deployment.prefix);
     const logGroup = new LogGroup(this, 'Logs', {
       logGroupName: getLogGroupName(deployment, spec.name),
-      // Long enough for the review after an incident; the ledger and its archive keep what matters for longer.
+      // Keep logs long enough for an incident review. The ledger and its archive keep the audit trail for longer.
       retention: RetentionDays.THREE_MONTHS,
       removalPolicy: RemovalPolicy.DESTROY,
     });

@@ -25,7 +25,10 @@ interface StopSwitchProps {
   readonly gateway: Gateway | undefined;
 }
 
-/** Creates a bucket for the applications' flags. Versioning keeps the history of setting and removing each flag. */
+/**
+ * Creates the bucket for flags, the S3 objects that route users to the standby. Versioning records when each was
+ * created and deleted.
+ */
 export function createFlagBucket(scope: Construct, id: string, bucketName: string): Bucket {
   const bucket = new Bucket(scope, id, {
     bucketName,
@@ -118,7 +121,8 @@ export class StopSwitch extends Construct {
             ],
           });
     if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(healthCheckWaiter);
-    // Retain the checks, because the records outlive the stack. If a pinned check were deleted, users would go home.
+    // Retain the health checks, because the DNS records outlive the stack. After a promote, deleting the
+    // always-unhealthy (pinned) check would route users back to the home region.
     for (const check of [flagCheck, primaryCheck]) check.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
     if (traffic.recordsInStack === false) return;
     const recordSets = buildFailoverPairSets(traffic, primaryCheck.attrHealthCheckId);

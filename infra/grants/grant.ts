@@ -56,7 +56,10 @@ export const markReadOnly = (grants: readonly Grant[]): readonly Grant[] =>
 export const listChangingActions = ({ actions, isReadOnly, isDeny }: Grant): readonly string[] =>
   isReadOnly || isDeny ? [] : actions.filter((action) => !/:(Describe|Get|List|BatchGet)/.test(action));
 
-/** The sole statement of a role whose rights `mode` withholds entirely. The role is kept, so only its policies change. */
+/**
+ * The only statement of a role that gets no permissions in the configured `mode`. The role is kept, so that a change of
+ * mode updates only its policies.
+ */
 export const DENY_ALL_GRANT: Grant = {
   sid: 'WithheldByMode',
   actions: ['*'],

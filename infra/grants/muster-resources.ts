@@ -20,7 +20,7 @@ import { type Grant, grantIfAnyResource } from './grant.ts';
 /** Resources of Muster's own whose ARNs only CloudFormation knows. */
 export interface MusterResourceArns {
   readonly secretArns: Readonly<Record<SecretKind, string>>;
-  /** Signs the ledger's chain. */
+  /** The KMS HMAC key that signs the ledger's events. */
   readonly macKeyArn: string;
   /** Encrypts the ledger's table. */
   readonly dataKeyArn: string;
@@ -116,7 +116,7 @@ export function allowLedger(
   ];
 }
 
-/** A function may write its own lease, and no other's. */
+/** The right to write the function's own item in the lease table, and no other item. */
 export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): readonly Grant[] => [
   {
     sid: 'Lease',
@@ -155,7 +155,10 @@ export const allowInvoke = (deployment: DeploymentTarget, ...names: readonly str
   },
 ];
 
-/** Grants the invocation only if an application is armed. The payload is only a name: the callee trusts only the ledger. */
+/**
+ * Grants the invocation only if an application has `armed` (automatic promotion). The payload is only a name, and the
+ * invoked function reads all facts from the ledger.
+ */
 export const allowInvokeIfArmed = (deployment: DeploymentTarget, name: string): readonly Grant[] =>
   hasArmedApplication(deployment.scopedConfig) ? allowInvoke(deployment, name) : [];
 

@@ -3,11 +3,17 @@ import { mayMove } from '../../core/base/mode.ts';
 import type { StreamKind } from '../../core/base/streams.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 
-/** Returns the `placement` stream if an application is below `mode: move`. Only that stream shows a move made by hand. */
+/**
+ * Returns the `placement` ledger stream if any application's mode is `observe` or `drill`. Only that stream shows a
+ * manual failover.
+ */
 export const listStreamsBelowMove = ({ allAccountsConfig }: DeploymentTarget): readonly StreamKind[] =>
   Object.values(allAccountsConfig.applications).every(mayMove) ? [] : ['placement'];
 
-/** Reminders also read the `placement` stream with `serves: both`, because it shows a standby taken out by hand. */
+/**
+ * With `serves: both`, reminders also read the `placement` stream, which shows whether people took the standby out of
+ * rotation manually.
+ */
 export const listStreamsForReminders = (deployment: DeploymentTarget): readonly StreamKind[] =>
   Object.values(deployment.scopedConfig.applications).some(servesBoth)
     ? ['placement']

@@ -17,7 +17,7 @@ const allowReadComputeAndTraffic = (deployment: DeploymentTarget): readonly Gran
   ...allowReadRotation(deployment),
 ];
 
-/** The rights that `observePlacement` needs when a guard calls it. Guards do not read the application's `switches`. */
+/** The rights that `observePlacement` needs when lambdas/steps/guard.ts calls it, which does not read `switches`. */
 export const allowReadPlacement = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadComputeAndTraffic(deployment),
   ...allowReadStopping(deployment, SIDES),

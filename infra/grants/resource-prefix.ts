@@ -17,10 +17,9 @@ const SNAPSHOT_ACTIONS = [
 ];
 
 /**
- * The only rights that `deployment.resourcePrefix` grants by pattern. So a new right is exact until it is added here.
- *
- * Never add a right that deletes, moves a writer, tags a database, passes a role or invokes a function. A tag permits the
- * deletion of a stale replica, and a pattern for a driver's `observe` would also match its `set`.
+ * The only actions that `deployment.resourcePrefix` grants on wildcard ARNs. All others keep exact ARNs. Never add an
+ * action that deletes, moves a writer, tags a database, passes a role or invokes a function. A tag permits the deletion
+ * of a stale replica, and a wildcard for a driver's `observe` function would also match its `set` function.
  */
 const PATTERN_RULES: readonly PatternRule[] = [
   { resource: /^service\/(.+)$/, actions: ['ecs:DescribeServices', 'ecs:UpdateService'] },

@@ -4,7 +4,10 @@ import type { ComputeGrantBuilder } from './compute.ts';
 import { allowReadCapacity, allowReadStartFailures, allowSetCapacity, allowSuspendScaling } from './compute-kinds.ts';
 import { mapApplications } from './grant.ts';
 
-/** The rights to restart the services that reach their database through a switch, and may still use the old writer. */
+/**
+ * The rights to restart services that find their database through a `switches` entry, and may still be connected to the
+ * old writer.
+ */
 export const allowRestartBehindSwitches: ComputeGrantBuilder = (deployment, sides) => {
   const behindSwitches = mapApplications(deployment, (app) => (hasSwitches(app) && hasDatabase(app) ? app : undefined));
   return [allowReadCapacity, allowReadStartFailures, allowSetCapacity, allowSuspendScaling].flatMap((allow) =>

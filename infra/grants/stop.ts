@@ -65,8 +65,8 @@ export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
 };
 
 /**
- * The rights to check a flag. S3 allows HeadObject to a caller that may read the object. It shows that an object is
- * missing only to a caller that may list the bucket.
+ * The rights to check whether the S3 flag object exists. HeadObject needs permission to read the object, and reports a
+ * missing object only to a caller that may list the bucket.
  */
 export const allowReadFlag = ({ bucket, key }: { readonly bucket: string; readonly key: string }): readonly Grant[] => [
   { sid: 'Flag', actions: ['s3:GetObject'], isReadOnly: true, resources: [buildGlobalArn('s3', `${bucket}/${key}`)] },

@@ -21,7 +21,7 @@ import { getZoneArn } from './traffic.ts';
 
 type HasFunctions = { readonly function: SwitchFunctions };
 
-/** The right to invoke a team's switch functions in the standby region, where Muster runs. */
+/** The right to invoke the team's switch driver functions in the standby region, where Muster runs. */
 const allowInvoke =
   (sid: string, verbs: readonly ('observe' | 'set')[]) =>
   (switches: readonly HasFunctions[]): readonly Grant[] =>
@@ -61,7 +61,10 @@ const allowFindFunctions = (sid: string, switches: readonly HasFunctions[]): rea
 const allowObserveTraffic = allowInvoke('SeeTrafficSwitch', ['observe']);
 const allowSetTraffic = allowInvoke('SetTrafficSwitch', ['observe', 'set']);
 
-/** The accesses that driver-based strategies do not need. They never move users early, so no rollback needs `routeHome`. */
+/**
+ * The grants that driver-based traffic strategies do not need. They never move users before the database, so no
+ * rollback needs `routeHome`.
+ */
 const NO_OTHER_ACCESS = { readPin: null, readStatus: null, checkAhead: null, routeHome: null, pin: null } as const;
 
 export const FUNCTION_TRAFFIC_GRANTS: TrafficGrants<FunctionTraffic> = {
@@ -143,7 +146,10 @@ export function allowReadSwitches(deployment: DeploymentTarget): readonly Grant[
   return [...allowReadNames(apps), ...allowObserveFunctions(listFunctionSwitches(apps))];
 }
 
-/** Lets readiness check function switches. DNS switches need no grant here, as readiness can read every hosted zone. */
+/**
+ * Lets readiness check the `switches` entries that use Lambda functions. DNS entries need no grant here, because
+ * readiness can read every hosted zone.
+ */
 export function allowCheckSwitches(deployment: DeploymentTarget): readonly Grant[] {
   const switches = listFunctionSwitches(listApplications(deployment));
   return [...allowObserveFunctions(switches), ...allowFindFunctions('FindSwitches', switches)];
@@ -154,7 +160,10 @@ export function allowSetSwitches(deployment: DeploymentTarget): readonly Grant[]
   return [...allowChangeNames(apps), ...allowInvoke('SetSwitches', ['observe', 'set'])(listFunctionSwitches(apps))];
 }
 
-/** The rights to roll switches back, only for applications without a database. Otherwise switches follow the writer. */
+/**
+ * The rights to roll back `switches` entries, only for applications without a database. With a database, the entries
+ * must keep pointing to the writer's region.
+ */
 export function allowUndoSwitches(deployment: DeploymentTarget): readonly Grant[] {
   const apps = listApplications(deployment).filter((app) => !hasDatabase(app));
   return [...allowChangeNames(apps), ...allowInvoke('UndoSwitches', ['set'])(listFunctionSwitches(apps))];

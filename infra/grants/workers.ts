@@ -84,7 +84,10 @@ export const allowStopWorkers = (deployment: DeploymentTarget, sides: readonly S
 const keepIfFenceStopsEverything = (app: ApplicationConfig) =>
   getDatabaseRules(app).plannedFenceScope === 'everything' ? app : undefined;
 
-/** The fence's rights to disable workers. It needs them only if the database does not stop its old writer by itself. */
+/**
+ * The rights to disable workers while fencing a region. Needed only if the database does not stop its old writer by
+ * itself.
+ */
 export const allowStopWorkersInFence = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   allowStopWorkers(mapApplications(deployment, keepIfFenceStopsEverything), sides);
 

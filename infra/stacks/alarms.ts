@@ -9,7 +9,10 @@ import { TABLE_STREAM_READERS } from '../grants.ts';
 
 /** The functions that handle users' requests get a throttle alarm. Steps need none, as the state machine retries them. */
 const THROTTLE_ALARM_FUNCTIONS = ['slack', 'command', 'approve'];
-/** The reconciler runs every minute; metrics arrive a minute or two late. */
+/**
+ * How long the reconciler may be inactive before the alarm fires. It runs every minute, and metrics arrive a minute or
+ * two late.
+ */
 const RECONCILER_SILENCE_MINUTES = 10;
 const MAX_ITERATOR_AGE_MS = 5 * 60_000;
 

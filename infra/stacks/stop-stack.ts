@@ -24,9 +24,9 @@ export interface StopStackProps extends StackProps {
 }
 
 /**
- * The switches of the traffic strategy `stop`. They have a stack of their own, so that a deployment of Muster cannot
- * change the routing of users. A team may create the same resources in its own code instead
- * (docs/start/traffic.md#the-traffic-strategy-stop).
+ * The S3 flag endpoints, health checks and DNS records of the `stop` traffic strategy. They have their own stack, so
+ * that deploying Muster cannot change where users are routed. A team may create the same resources in its own code
+ * instead (docs/start/traffic.md#the-traffic-strategy-stop).
  */
 export class StopStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: StopStackProps) {

@@ -13,8 +13,8 @@ const askOnce: AskFlag = async (url) => {
 };
 
 /**
- * Requests the flag's endpoint as Route 53's health check does. Retries once after an unexpected response, because
- * Route 53 does not act on a single bad response either.
+ * Requests the URL that reports whether the S3 flag exists, as Route 53's health check does. Retries once after an
+ * unexpected response, because Route 53 also tolerates a single bad response.
  */
 export const askFlag: AskFlag = async (url) => {
   const answer = await askOnce(url);

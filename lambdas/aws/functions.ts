@@ -36,7 +36,7 @@ function parseFunctionError(payload: string): string {
   return shortenKeepingCause([errorType, errorMessage].filter(Boolean).join(': '), 300);
 }
 
-/** Asks `notify` to draw an operation again, asynchronously. `notify` is the only writer of root messages. */
+/** Invokes `notify` asynchronously to update an operation's main Slack message, which no other function writes. */
 export const invokeRedraw = (environment: Environment, operation: string): Promise<void> =>
   invokeAsync(environment, 'notify', { redraw: [operation] });
 

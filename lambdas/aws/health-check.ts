@@ -33,7 +33,7 @@ export async function readCheckerReports(
 }
 
 const POLL_INTERVAL_MS = 5_000;
-/** The slowest check settles in 5 minutes: 10 results, 30 s apart. */
+/** How long to wait for a stable health check status. The slowest check needs 5 minutes: 10 results, 30 s apart. */
 export const HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES = 12;
 
 export interface Clock {

@@ -92,7 +92,7 @@ export async function readDeregistrationDelay_s(
   return Number(Attributes.find(({ Key }) => Key === 'deregistration_delay.timeout_seconds')?.Value ?? 0);
 }
 
-/** A target that is healthy in two groups is one target. */
+/** Counts the healthy targets. A target that is in several groups counts once. */
 export const countHealthyTargets = (groups: readonly TargetsObserved[]): number =>
   new Set(groups.flatMap(({ healthy }) => healthy.map(({ id, port }) => `${id}:${port}`))).size;
 

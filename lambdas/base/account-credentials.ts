@@ -90,7 +90,7 @@ function renewCredentials(entry: CredentialCacheEntry, assumeRole: () => Promise
       },
       (error: { readonly name?: string; readonly message?: string }) => {
         entry.renewNotBefore_ms = Date.now() + RENEW_RETRY_MS;
-        // A refused renewal counts only once the old credentials have ended.
+        // Report a denied renewal only after the old credentials have expired.
         const isExpired = (entry.credentials?.expiration?.getTime() ?? 0) - Date.now() < EXPIRY_MARGIN_MS;
         entry.refusalReason = isExpired && error.name === NO_ACCESS_ERROR_NAME ? error.message : undefined;
         throw error;

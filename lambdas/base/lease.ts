@@ -9,7 +9,7 @@ import { sleep } from './wait-budget.ts';
 type Invocation = Pick<Context, 'functionName' | 'getRemainingTimeInMillis'>;
 
 const POLL_INTERVAL_MS = 500;
-/** The clocks of two execution environments may differ. */
+/** A safety margin for clock skew between Lambda execution environments. */
 const CLOCK_MARGIN_MS = 1_000;
 
 const getDynamoClient = cachePerRegion(

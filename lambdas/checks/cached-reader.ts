@@ -82,7 +82,7 @@ export function createCachedReader({
     const { action, region, endpoint, input } = request;
     const [service = ''] = action.split(':');
     // Count failed policy simulations separately. Otherwise their throttling would stop all other IAM reads, which
-    // could block an armed promote.
+    // could block an automatic promote.
     const key = `${action === SIMULATION ? action : service} ${endpoint ?? region}`;
     if (action !== SIMULATION) await rateLimiter?.waitForTurn(action, region);
     if (Date.now() > deadline_ms) throw createOutOfTimeError();

@@ -18,7 +18,7 @@ import { getSide } from '../../core/base/side.ts';
 import { type ClientOptions, createClientConfig } from '../base/clients.ts';
 import { getComputeClient } from './kinds.ts';
 
-/** The rules that turn an application's users away from a region that is left. */
+/** Manages the load balancer rules that block an application's users in a move's source region. */
 export interface BlockRuleClient {
   observe(listenerArn: string): Promise<ListenerBlockState>;
   /** Creates listener rules that answer every request for the application with a 503. */
@@ -60,7 +60,7 @@ export function createBlockRuleClient(
     const areAllConfigured = rules.every(({ targetGroups }) =>
       targetGroups.every((group) => configuredGroups.includes(group)),
     );
-    // Blue/green deployments lead users to groups that muster.yaml does not name.
+    // Blue/green deployments may route users to target groups that muster.yaml does not name.
     const ownTargetGroups = areAllConfigured
       ? configuredGroups
       : [...configuredGroups, ...(await listDeployedGroups(app, region, clientOptions))];

@@ -16,8 +16,8 @@ export interface CapacityClient {
    */
   observeCount(service: ServiceConfig, previous?: ServiceObserved): Promise<ServiceObserved>;
   /**
-   * Observes a service in a region that is left, where only some APIs may answer. Returns every task and instance that
-   * still exists, and the scaling if it can be read. It does not ask the load balancer.
+   * Observes a service in a move's source region, where some APIs may be down. Returns every task and instance that
+   * still exists, and the scaling settings if they can be read. Does not query the load balancer.
    */
   observeRemaining(service: ServiceConfig): Promise<ServiceObserved>;
   /**

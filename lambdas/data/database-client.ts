@@ -68,7 +68,7 @@ export interface DatabaseClient {
   ): Promise<void>;
   /** Reads the current value of a changed resource, in its recorded form. Undefined if the resource is not this database. */
   readBack(change: Change, clientOptions: ClientOptions): Promise<unknown> | undefined;
-  /** Tells the watch why the standby has stopped replicating. The watch reads `lagMetrics` with the stores' metrics. */
+  /** Returns why the standby has stopped replicating. The caller reads `lagMetrics` with the data stores' metrics. */
   findReplicationFault(clientOptions: ClientOptions): Promise<ReplicationFault | undefined>;
   readonly lagMetrics: readonly {
     readonly selectors: readonly SeriesSelector[];
@@ -109,7 +109,7 @@ export interface ClusterDetails {
   readonly shape: DatabaseShape;
 }
 
-/** A call that a step records as `act` before it applies it. */
+/** One RDS call of a database rebuild. The step writes its `act` to the ledger before it makes the call. */
 export interface RebuildCall {
   readonly act: Act;
   apply(): Promise<unknown>;

@@ -42,10 +42,10 @@ const ADDED_INSTANCE_CLIENTS: HandlersByKind<
 export const getDatabaseClient = (app: ApplicationConfig, batches?: DatabaseBatches): DatabaseClient =>
   dispatchByKind(DATABASE_CLIENTS, 'kind', app.database, app, batches);
 
-/** `app.home` is the side to rebuild, so pass a step's `configuredApp`. */
+/** Returns the client that rebuilds the database in `app.home`. From a step, pass `configuredApp` and not `app`. */
 export const getRebuildClient = (app: ApplicationConfig, clientOptions: ClientOptions): RebuildClient | null =>
   dispatchByKind(REBUILD_CLIENTS, 'kind', app.database, app, clientOptions);
 
-/** `app` is as in muster.yaml, never with its sides exchanged. */
+/** Returns the client for `database.addInstance`. Pass `app` as configured, never with home and standby swapped. */
 export const getAddedInstanceClient = (app: ApplicationConfig, options: ClientOptions): AddedInstanceClient | null =>
   dispatchByKind(ADDED_INSTANCE_CLIENTS, 'kind', app.database, app, options);

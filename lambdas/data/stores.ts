@@ -30,7 +30,10 @@ interface ObserveStoresOptions {
   readonly failedCopiesSince_ms?: number | undefined;
 }
 
-/** Observes whether `to` follows `from` in each of an application's stores. All stores share their calls for metrics. */
+/**
+ * Observes the replication from `from` to `to` for each of an application's tables and buckets. Their CloudWatch reads
+ * are batched.
+ */
 export async function observeStores(
   stores: readonly StoreConfig[],
   app: ApplicationConfig,

@@ -12,7 +12,7 @@ const STEP_CALL_TIMEOUT_MS = 10_000;
 export const getSwitchStepOptions = (app: ApplicationConfig): ClientOptions =>
   getBestEffortOptions(app, STEP_CALL_TIMEOUT_MS);
 
-/** Returns the change that points a switch to `app.standby`, which is the move's target even in a failback. */
+/** Returns the change that makes a `SwitchDriver` point to `app.standby`, the move's target even in a failback. */
 export const createSwitchChange = (
   driver: SwitchDriver,
   name: string,

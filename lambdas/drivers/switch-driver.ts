@@ -3,7 +3,10 @@ import type { SwitchObserved } from '../../core/drivers/switch-state.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { observeSwitchDriver, setDriver } from './invoke.ts';
 
-/** Reads and sets the region that a switch points to. Both methods are idempotent, and throw SDK-style errors. */
+/**
+ * Reads and sets a switch: a setting, such as a DNS name, that points to one region. Both methods are idempotent, and
+ * throw SDK-style errors.
+ */
 export interface SwitchDriver {
   observe(clientOptions: ClientOptions): Promise<SwitchObserved>;
   /** Resolves as soon as the change is accepted. */

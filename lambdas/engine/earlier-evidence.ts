@@ -23,7 +23,7 @@ export async function readEarlierEvidence(ledger: Ledger, application: string): 
   const records = placementsResult.ok ? placementsResult.value : [];
   const newest = records.at(-1);
   const now = new Date();
-  // The watch records only changes, so its newest record stands for its last check.
+  // The `watch` function records only changes, so its newest record also describes its most recent check.
   const recentRecords = records.filter((record) =>
     record === newest
       ? isPlacementCurrent(record, now.toISOString())

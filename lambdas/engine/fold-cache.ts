@@ -10,7 +10,10 @@ interface Fold {
   readonly result: Operation | undefined | Error;
 }
 
-/** The last fold of each operation. The key is its first event, so it is freed with the cached stream (stream-cache.ts). */
+/**
+ * The state that was last computed from each operation's events. The key is the first event, so the entry is freed with
+ * the cached stream (stream-cache.ts).
+ */
 const lastFolds = new WeakMap<LedgerEvent, Fold>();
 
 const areSame = (events: Events, others: Events = []): boolean =>

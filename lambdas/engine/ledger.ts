@@ -152,7 +152,7 @@ export async function tryLoadOperations(
   });
 }
 
-/** Returns an operation with the events that its report and its thread tell of, or undefined for an unknown id. */
+/** Returns an operation with the events for its report and Slack thread, or undefined for an unknown id. */
 export async function loadOperationWithHistory(ledger: Ledger, id: string) {
   const [operationRecords = [], voteRecords, abortRecords] = await ledger.readAll([
     ledger.op(id),

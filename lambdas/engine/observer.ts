@@ -4,7 +4,8 @@ import type { Observer } from './dependencies.ts';
 
 /** The default observer, which queries AWS and uses the real clock. */
 export const AWS_OBSERVER: Observer = {
-  // Omit the switches. No guard reads them, so the caller's role needs no permission to invoke a team's function.
+  // Omit `switches`. lambdas/steps/guard.ts does not use them, so the caller's role needs no permission to invoke the
+  // team's functions.
   observePlacement: (app) => observePlacement({ ...app, switches: [] }),
   sleep,
   getNow_ms: () => Date.now(),

@@ -45,8 +45,8 @@ export interface DuePage {
 const PAGE_RETRY_INTERVAL_MS = 60_000;
 
 /**
- * Returns the page that is due for the open round, or undefined if none is. A round that follows an unanswered one
- * pages at once. So does a round that the channel does not show, for the reason `postingProblem`. Missed stages are
+ * Returns the pager notification that is due for the open approval round, if any. It is due at once if the previous
+ * round expired, or if the request could not be posted in Slack (`postingProblem`). Missed escalation stages are
  * skipped, and a failed one is due again after a minute. Pure.
  */
 export function findDuePage(
@@ -84,8 +84,8 @@ function limitToOnePage(page: DuePage, { rounds }: Operation): DuePage | undefin
 }
 
 /**
- * Returns the paging schedule for a promote that Muster requested itself. It pages at once, and again if it puts the
- * promote on hold. The usual stages count from that hold, or else from the end of the veto window.
+ * Returns the paging schedule for an automatic promote. Muster pages at once, and again if it withholds its automatic
+ * approval. The usual escalation stages count from that moment, or else from the end of the veto window.
  */
 function planArmedPages(operation: Operation, round: ApprovalRound, rule: ApprovalConfig) {
   const vetoEndsAt = getVetoWindowEnd(operation, round);
@@ -101,7 +101,7 @@ function planArmedPages(operation: Operation, round: ApprovalRound, rule: Approv
   };
 }
 
-/** Starts the veto window of Muster's own request. The first announcement counts. */
+/** Records that an automatic promote was announced. The first such record starts the time in which people can veto it. */
 export async function recordArmedAnnouncement(
   { ledger }: StepDependencies,
   id: string,
@@ -217,7 +217,7 @@ export const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, i
 export const wereApproversPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
   listUnansweredRounds(rounds, rounds.at(-1)).some(({ lastPageStage }) => lastPageStage > 0);
 
-/** Opens a separate incident when one person has decided alone. Only people can close it. */
+/** Opens a separate pager incident when one person has approved alone. Muster never resolves that incident. */
 export async function pageSoloApproval(operation: Operation, deps: PagingDependencies): Promise<void> {
   const { config, pageFormatter } = deps;
   const topicArn = config.paging?.topicArn;
@@ -243,7 +243,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
   }
 }
 
-/** Closes the incident that a page opened, once no approval is open. If Muster moves by itself, people close it. */
+/** Resolves the pager incident once no approval is pending. After an automatic promote, people must resolve it. */
 export async function resolvePagerIncident(
   operation: Operation,
   { config, pageFormatter }: PagingDependencies,

@@ -38,7 +38,10 @@ export async function readCurrentPlacement(
   return newest !== undefined && isPlacementCurrent(newest, new Date().toISOString()) ? newest : undefined;
 }
 
-/** Returns `findRegionChosenByHand` of the watch's newest record. Reads nothing if Muster may move the application. */
+/**
+ * Returns the region with both the users and the writer, from the newest `placement` record, for an application that
+ * people move manually. Reads nothing and returns undefined with `mode: move`.
+ */
 export const readRegionChosenByHand = async (
   ledger: Ledger,
   application: string,
@@ -73,8 +76,8 @@ export async function readOutageStartTimes(
 const lastObservedAtByApp = new Map<string, string>();
 
 /**
- * Records a placement if it has changed, and returns it with its history. For an armed application, records every check
- * that finds a region lost, even while users are served.
+ * Records where the application runs if that has changed, and returns it with its history. With `armed` (automatic
+ * promotion), records every check that finds a region lost, even while users are served.
  */
 export async function recordPlacement(
   ledger: Ledger,

@@ -15,7 +15,7 @@ import { type Ledger, tryLoadOperations } from './ledger.ts';
 export interface ReconcilerDependencies extends Dependencies {
   /** Unix milliseconds. */
   readonly now_ms: number;
-  /** Runs work that takes most of the minute in the background, so that it delays no other duty. */
+  /** Runs slow work in the background, so that it does not delay the reconciler's other tasks. */
   readonly runInBackground?: (work: Promise<void>) => void;
 }
 
@@ -139,9 +139,9 @@ async function* listOlderEntries(
 }
 
 /**
- * Returns the newest operations, back to the one for which `isFarEnoughBack` returns true. The operation that decided where the
- * application runs, and whose fence stands, may be long ago, with many failed requests since. After the first `initialCount`
- * operations, it may leave out those that no longer matter (core/features/operation-index/select.ts).
+ * Returns the newest operations, back to the one for which `isFarEnoughBack` returns true. The last move, whose fence
+ * may still be in force, can lie behind many failed requests. After the first `initialCount` operations, those that no
+ * longer matter may be omitted (core/features/operation-index/select.ts).
  */
 export async function loadOperationsBackTo(
   ledger: Ledger,

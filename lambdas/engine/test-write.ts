@@ -25,7 +25,7 @@ type OperationSource =
 /** The short timeout for a test write while a person waits for a first response. The second check waits longer. */
 const QUICK_WAIT_MS = 600;
 
-/** Returns the placement with the result of a write, if one is due and safe. Never rejects. */
+/** Adds the result of a test write to the observed `Placement`, if such a write is due and safe. Never rejects. */
 export async function addTestWrite(
   placement: Placement,
   app: ApplicationConfig,

@@ -42,8 +42,8 @@ import {
 import type { SlackPayload } from '../slack/slack-payloads.ts';
 
 /**
- * Records the votes of people and of the self-test, from buttons, dialogs and commands. An event with `armed` settles
- * the veto window of that armed promote instead.
+ * Records the votes of people and of the self-test, from buttons, dialogs and commands. An event with `armed` instead
+ * decides whether to approve that automatic promote.
  */
 export async function handler(inbound: InboundRequest | VetoPoll): Promise<SubmissionResponse | CliResponse> {
   setUserAgentTag('approve');

@@ -46,10 +46,11 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
 async function waitForHealthCheckData(id: string): Promise<boolean> {
   const route53 = new Route53Client(createClientConfig(ROUTE_53_REGION, STANDARD_RETRY));
   const healthCheck = await readHealthCheck(route53, id);
-  // A disabled health check was pinned by a promote. It is not new and sends no requests, so there is no need to wait.
+  // A promote has disabled this health check to keep users in the standby. It is not new and sends no requests, so
+  // there is no need to wait.
   if (healthCheck.Disabled === true) return true;
   const reports = await waitForSettledHealthCheck(route53, id, healthCheck, { getNow_ms: () => Date.now(), sleep });
-  // Only the flag's check is inverted.
+  // An inverted check is the one that watches the S3 flag, so also validate that endpoint's responses.
   const fault = healthCheck.Inverted === true ? findFlagEndpointFault(reports ?? []) : undefined;
   if (fault !== undefined)
     throw new Error(

@@ -241,7 +241,7 @@ type CommandOrigin = Omit<CommandPayload, 'kind' | 'command' | 'text' | 'respons
   responseUrl?: string | undefined;
 };
 
-/** Handles a button or the picker as if the person had typed its line, with the command's own checks. */
+/** Handles a button or the application picker like the equivalent typed command, including its permission checks. */
 function runAsCommand(
   context: RequestContext,
   origin: CommandOrigin,
@@ -253,7 +253,7 @@ function runAsCommand(
   return handleCommand(context, { ...origin, kind: 'command', responseUrl, command, text: args.join(' ') }, inbound);
 }
 
-/** Handles the button below a stalled or finished move, which runs the command for the way back. */
+/** Handles the button below a stalled or finished move, which runs the command that reverses the move. */
 async function handleMoveBack(
   context: RequestContext,
   payload: ActionPayload,

@@ -14,7 +14,7 @@ import type { SubmissionPayload } from '../slack/slack-payloads.ts';
 /** Gives Slack time to show the receiver's response. Otherwise that response could overwrite the confirmation dialog. */
 const ACK_DELAY_MS = 1_000;
 
-/** Fills the dialog of a person who lost the race for the lock (`JOINING_MODAL`). It requests nothing. */
+/** Fills `JOINING_MODAL` for a person whose request lost the race against another request. Starts no operation. */
 export async function fillJoiningModal(context: RequestContext, submission: SubmissionPayload): Promise<void> {
   const { config, ledger, slack } = context;
   const id = submission.ids?.operation;

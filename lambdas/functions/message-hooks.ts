@@ -4,7 +4,7 @@ import { publishFindings, recordDrillFindings } from '../features/findings/publi
 import { attachReport } from '../features/report/attach.ts';
 import type { FeatureHooks } from '../slack/notify/publish-context.ts';
 
-/** What each feature adds to the messages that `notify` draws. */
+/** The hooks through which features extend the Slack messages that `notify` renders. */
 export const FEATURE_MESSAGE_HOOKS: FeatureHooks = {
   renderThreadlessMessage: renderSelfTestMessage,
   renderEndBlocks: renderAddFindingButton,

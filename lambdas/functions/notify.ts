@@ -39,8 +39,8 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
   if (streamCache.size > MAX_CACHED_STREAMS) streamCache.clear();
   const deps = {
     ledger: createLedger(env, streamCache),
-    // No retries, because an older message could then follow a newer one. A message that Slack did not take is drawn
-    // again from the ledger.
+    // No retries, because an older update could then overwrite a newer one. A failed update is rendered again from the
+    // ledger.
     slack: await connectSlack(env, config.slack.command, {
       retries: 0,
       patientUntil_ms: Date.now() + PATIENCE_MS,

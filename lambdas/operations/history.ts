@@ -58,8 +58,8 @@ export async function readPlanningHistory(
 }
 
 /**
- * Returns the facts about the last finished move: where it sent users, and whether the flag still keeps them there. A
- * promote with a database needs only the intended region and the last writer.
+ * Returns the facts about the last finished move: where it routed users, and whether the S3 flag still keeps them
+ * there. A promote with a database needs only the intended region and the last writer.
  */
 async function readPriorMoveFacts(
   ledger: Ledger,

@@ -18,7 +18,7 @@ import type { Dependencies } from '../engine/dependencies.ts';
 import { acquireLockOrFindHolder, refuseAlreadyRunning } from './operation-lock.ts';
 import { type LockOverrideInput, loadActiveLocks, passPersonLocks } from './person-locks.ts';
 
-/** A plan older than this no longer shows the present state. */
+/** How long a drafted plan can be submitted. An older plan may no longer match the application's state. */
 const DRAFT_TTL_S = 15 * 60;
 /**
  * How long a request that can lose data waits for the second check of home. That check starts 5 s after the first, and

@@ -99,13 +99,13 @@ export class HealthObserver {
     const health = await this.observeRegion('home');
     if (isClosed(health)) return toFrontDoorProbe(what, health);
     const direct = toHomeProbeResult(await this.#askSide('home'), this.#app, this.#options.timeout_ms);
-    // A hang or reset is still a failed probe. But mark home as alive if it serves requests through the front.
+    // A hang or reset is still a failed probe. But mark home as alive if it serves requests through the CDN or proxy.
     const front = health.known && direct.result === 'silent' ? await this.#findFrontAnswer('home') : undefined;
     const servesFront = front !== undefined && doChecksPass(getChecks(front));
     return { part: 'frontDoor', what, ...direct, ...(servesFront && { closed: 'alive' }) };
   }
 
-  /** Returns whether a region gives any answer, at its load balancer or through the front. It calls no API of AWS. */
+  /** Returns whether a region responds at all, at its load balancer or through the CDN or proxy. Calls no AWS API. */
   async hasAnswered(side: Side): Promise<boolean> {
     const [{ health }, front] = await Promise.all([this.#askSide(side), this.#findFrontAnswer(side)]);
     if (health.known && health.value.result !== 'silent') return true;
@@ -166,7 +166,7 @@ export class HealthObserver {
     });
   }
 
-  /** Returns a side's health as seen through the front, or undefined if the front forwarded no request to that side. */
+  /** Returns a region's health as seen through the CDN or proxy, or undefined if no request was forwarded to it. */
   async #findFrontAnswer(side: Side): Promise<HealthAnswer | undefined> {
     if (!hasFront(this.#app)) return undefined;
     const { replies, routedSide } = await this.#askFront();
@@ -200,7 +200,7 @@ export class HealthObserver {
     return this.#once(`targets ${side}`, () => observeTargetHealth(this.#app, side, timeout_ms, canReadServices));
   }
 
-  /** Returns undefined if the load balancer has not answered within its head start. */
+  /** Returns the load balancer's sample, or undefined if it has not responded within `HEAD_START_MS`. */
   #peek(side: Side): Promise<HealthSample | undefined> {
     return this.#once(`peek ${side}`, () =>
       withWaitBudget(startWaitBudget(HEAD_START_MS), this.#askSide(side), undefined),

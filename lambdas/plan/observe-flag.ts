@@ -7,8 +7,8 @@ import { getTrafficReader } from '../traffic/kinds.ts';
 import { STATUS_LIMITS } from './limits.ts';
 
 /**
- * Returns whether the flag keeps users in the standby, or undefined if the plan does not need to know. Never rejects,
- * because the plan can fall back to the ledger.
+ * Returns whether the S3 flag of the `stop` strategy routes users to the standby, or undefined if the plan does not
+ * need to know. Never rejects, because the plan can fall back to the ledger.
  */
 export async function observeFlag(app: ApplicationConfig): Promise<Topology['flag']> {
   const { areUsersHeldInStandby } = getTrafficReader(app);

@@ -6,7 +6,10 @@ import { getBestEffortOptions } from '../base/client-options.ts';
 import { getSwitchDriver } from '../drivers/switches.ts';
 import type { WaitForRoute53 } from './route-53-pacer.ts';
 
-/** Returns where each switch leads, or undefined if there is none. `read` turns a failed call into an unknown value. */
+/**
+ * Returns the region that each `switches` entry points to, or undefined if there are none. `read` turns a failed call
+ * into an unknown value.
+ */
 export async function observeSwitchPlacements(
   app: ApplicationConfig,
   timeout_ms: number,

@@ -150,7 +150,7 @@ export async function observeTopology(
   const timeoutText = formatNoAnswer(limits.total_ms);
   const withinBudget = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
     withWaitBudget(waitBudget, promise, fallback);
-  // Gets the credentials before home's time limit starts, because late credentials must not look like a silent home.
+  // Fetch credentials before home's timeout starts, so that a slow STS is not mistaken for an unreachable home.
   const credentialsResult = needsAwsAccess(app)
     ? await withinBudget(tryCall(preloadAccountCredentials(app)), {
         ok: false,
@@ -275,9 +275,7 @@ const createNoAccessProbes = ({ account }: ApplicationConfig, why: string): Prob
   { part: 'controlPlane', what: `account ${account?.id}`, result: 'refused', detail: why },
 ];
 
-/**
- * Reads the database through the standby's endpoints. It also asks home, best effort, if `limits` give a time for that.
- */
+/** Reads the database through the standby's endpoints. If `limits` is given, also queries home, best effort. */
 export function observeAppDatabase(
   app: ApplicationConfig,
   /** If undefined, the lag is not read. */

@@ -33,7 +33,7 @@ const PLANNERS: Readonly<Record<OperationKind, Planner>> = {
     plan: planPromote,
     alternativeMethods: ['switchover', 'failover'],
   },
-  // A failback gives up no data, and has only one method. It needs home for its plan, so home gets its full time.
+  // A failback loses no data, and has only one method. Its plan needs home's responses, so it uses the full timeout.
   failback: {
     observe: (name, app) => observeFailback(name, app),
     plan: (name, app, topology, _, termsHash) => planFailback(name, app, topology, termsHash),

@@ -31,8 +31,8 @@ const CALL_TIMEOUT_MS = 3_000;
 const ACTOR = 'muster:reconciler';
 
 /**
- * Rolls back an operation that ended without a move. This includes the pre-warm of an expired request when its time is
- * over, and what `close` could not or must not roll back.
+ * Rolls back an operation that ended without a move. This includes the pre-warmed capacity of an expired request, once
+ * it is no longer kept, and the changes that `close` could not or must not roll back.
  */
 export async function rollBackEndedOperation(
   history: ApplicationHistory,
@@ -69,8 +69,8 @@ export async function restoreHomeAfter(
 ): Promise<void> {
   const { ledger } = deps;
   const app = getApprovedAppOr(history.app, operation);
-  // Load operations back to when home was last normal. If they adopted each other's work, the oldest has its original
-  // state.
+  // Load operations back to when home was last in its normal state. If later ones built on earlier ones' changes, only
+  // the oldest has recorded home's original settings.
   const isEarlierWithHomeNormal = (entry: Operation): boolean =>
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
   const { operations } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
@@ -95,7 +95,10 @@ export async function restoreHomeAfter(
     await ledger.append(ledger.op(operation.id), () => ({ type: 'home-restored', by: ACTOR, data }));
 }
 
-/** Sets the side that a planned move has left to its idle capacity when its bake is over. */
+/**
+ * Scales a planned move's source region down to its idle capacity after the bake time, during which the capacity was
+ * kept for a quick return.
+ */
 export async function endBake(history: ApplicationHistory, deps: ReconcilerDependencies, guard: Guard): Promise<void> {
   const { app, operations } = history;
   const operation = findDueScaleIn(operations, app, deps.now_ms);
@@ -157,7 +160,7 @@ const listPendingSettings = (
 const wasSet = (target: Pick<FailedAdjustment, 'resource' | 'region'>, recorded: Adjustments | undefined): boolean =>
   recorded?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(target)) === true;
 
-/** Keeps the guard's earlier refusal as the reason while Muster cannot observe the resource. */
+/** Keeps the earlier refusal of `Guard.check` as the failure's reason while Muster cannot observe the resource. */
 function preserveGuardRefusal(newFailure: FailedAdjustment, recorded: Adjustments | undefined): FailedAdjustment {
   const isUnobserved = newFailure.value === undefined || newFailure.why.code === 'unobserved';
   const earlierRefusal = recorded?.left.find(

@@ -8,8 +8,8 @@ import type { Guard } from '../steps/guard.ts';
 import { recordRollback } from './rollback-log.ts';
 
 /**
- * Removes what a rehearsal left behind, every minute until it is gone. That may be a record that points to the standby,
- * or capacity that costs money.
+ * Removes a drill's leftovers, retrying every minute. These may be a test DNS record that points to the standby, or
+ * capacity that costs money.
  */
 export async function cleanUpDrills(
   history: ApplicationHistory,

@@ -47,11 +47,11 @@ import { describeUndoneFence, rememberFenceChange, reportUndoneFence } from './u
 const HOME_TIMEOUT_MS = 3_000;
 
 /**
- * Keeps home stopped after a forced move. Home's tasks, crons and consumers wake up when the region does, and scaling
- * may start them again. So the reconciler checks home every minute from the point of no return on, during the operation
- * and after it, and stops what works there. This ends when the fence is lifted: home follows again, a newer operation
- * owns the application, or a person ends it. If a move failed and people decide how to go on, home serves meanwhile.
- * It also serves users whom Muster cannot move, where that is safe (stranded-users.ts).
+ * Keeps home stopped (fenced) after a forced move. Its tasks, schedules and consumers recover with the region, and auto
+ * scaling may restart them. So from the point of no return on, the reconciler checks home every minute and stops
+ * whatever runs there. The fence is lifted when home's database replicates from the new writer, a newer operation takes
+ * over, or a person ends it. Home may serve while people decide about a failed move. It also serves users whom Muster
+ * cannot move, where that is safe (stranded-users.ts).
  */
 export async function enforceFence(
   history: ApplicationHistory,
@@ -89,7 +89,7 @@ export async function enforceFence(
     ? await findFenceLift(operation, app, { ...decision, hasNoParts, isStopped }, guard)
     : undefined;
   if (fenceLift !== undefined) return recordLiftAndRestore(fenceLift, operation, history, deps, guard);
-  // Enforce only the fence holder's fence. An operation holds none once its call to move the application is withdrawn.
+  // Only the operation that owns the fence enforces it. An operation whose move call had no effect owns none.
   if (operation !== fenceHolder || hasNoParts) return;
   const mayBeMovedBack = canLiftFence || !isReplacingOldWriter(operation, new Date(deps.now_ms).toISOString());
   if (
@@ -137,7 +137,7 @@ async function repeatFence(
   }
 }
 
-/** Returns why the fence ends, or undefined if it stands. Two observations must agree. */
+/** Returns why the fence should be lifted, or undefined if it must stay. Two observations must agree. */
 async function findFenceLift(
   operation: Operation,
   app: ApplicationConfig,
@@ -181,7 +181,7 @@ async function recordLiftAndRestore(
   const { ledger } = deps;
   if (!(await isOperationStillNewest(ledger, history))) return;
   const { appended } = await ledger.append(ledger.op(operation.id), (records) => {
-    // Folding without votes and aborts is safe, because a step acts on a decision only after it is in this stream.
+    // Computing the state without votes and aborts is safe: a step acts on a decision only once it is in this stream.
     const events = toEvents(records);
     const current = foldOperation(operation.id, events, [], []);
     const isHomeNoLongerNeeded =
@@ -196,13 +196,13 @@ async function recordLiftAndRestore(
     candidate.id === operation.id && reloaded !== undefined ? reloaded : candidate,
   );
   const updatedHistory = { ...history, operations };
-  // People may have pressed Retry since the lift. Their step waits for the record of this restore.
+  // People may have pressed Retry since the fence was lifted. The retried step waits until this restore is recorded.
   if (reloaded !== undefined && reloaded.ended === undefined)
     await restoreHomeAfter(reloaded, updatedHistory, deps, guard);
   else await restoreHome(updatedHistory, deps, guard);
 }
 
-/** Records each change and makes it, unless the guard refuses. Returns its refusal. */
+/** Records and applies each change, unless `Guard.check` refuses it. Returns that refusal, if any. */
 export async function applyFenceChanges(
   changes: readonly (FenceChange & { readonly runsTwice?: true })[],
   operation: Operation,
@@ -213,7 +213,7 @@ export async function applyFenceChanges(
   const refusal = changes.length === 0 ? undefined : await checkGuard();
   if (changes.length === 0 || refusal !== undefined) return refusal;
   for (const { action: _, managedBy: _tool, ...data } of changes) {
-    // The act is recorded before the change, with the old state. A second try of the same change needs no second entry.
+    // Record the change and the old state before making the call. A retry needs no second entry.
     if (listFenceActsInForce(operation).some((entry) => isSameAct(entry.act, data.act))) continue;
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
@@ -253,7 +253,7 @@ function isFenceStateRecorded(
   fence: FenceState,
   stillRunning: readonly string[],
 ): boolean {
-  // The reported loss relies on this verdict, so a result of a step does not count as a check by the reconciler.
+  // Record the state even if a step recorded the same one, because the reported data loss needs the reconciler's check.
   if (recorded?.fence !== fence || !recorded.isFromReconciler) return false;
   return fence === 'fenced' || fence === 'unreachable' || isSameIgnoringWording(recorded.atWork ?? [], stillRunning);
 }

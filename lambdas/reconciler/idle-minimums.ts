@@ -16,8 +16,8 @@ import { recordNoteOnce } from './rollback-log.ts';
 const CALL_TIMEOUT_MS = 3_000;
 
 /**
- * Ends the bake of an application whose regions both serve again. Users are in both, so it lowers only the minimums, and
- * each service's own scaling lowers the count.
+ * Releases the extra capacity once both regions serve again and the bake time is over. Both have users, so this lowers
+ * only the minimums, and each service's auto scaling lowers the count.
  */
 export async function restoreIdleMinimums(
   { app, operations }: ApplicationHistory,

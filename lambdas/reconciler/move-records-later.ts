@@ -8,9 +8,9 @@ import { getTrafficClient } from '../traffic/kinds.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
 /**
- * Moves record sets that a promote had to leave, because Route 53's API did not answer. A health check at home has moved
- * the users, and would lead them home again as soon as home recovers. So the reconciler tries every minute, until it has
- * seen that no record set leads home.
+ * Makes the DNS changes that a promote skipped because Route 53's API was down. A failing health check has moved the
+ * users, but would route them back as soon as home recovers. So the reconciler retries every minute, until no record
+ * set points to home.
  */
 export async function retryRecordSetMove(
   history: ApplicationHistory,

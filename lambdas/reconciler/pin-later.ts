@@ -9,16 +9,16 @@ import { getTrafficClient } from '../traffic/kinds.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
 /**
- * Sets a strategy's pin after the promote. Route 53's control plane is in us-east-1, which may be the
- * lost region, so the promote does not wait for it. The reconciler tries until that control plane answers and the pin
- * is seen to hold.
+ * Pins the Route 53 health check after a promote: makes it always unhealthy, so that users stay in the standby. The
+ * promote does not wait for that, because Route 53's control plane is in us-east-1, which may be the lost region. The
+ * reconciler retries until it reads the check as pinned.
  */
 export async function retryPin(history: ApplicationHistory, deps: ReconcilerDependencies, guard: Guard): Promise<void> {
   const operation = findIntentHolder(history.operations);
   const { pin } = getTrafficClient(history.app);
   if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;
-  // Pin only if users are known to be in the new region. Otherwise the pin itself would move them.
+  // Pin the health check only if users are known to be in the target region. Otherwise pinning would move them.
   if (
     !hasPassed(getMilestones(operation).usersRouted_ms) &&
     listPossibleUserRegions(await guard.observePlacement()).join() !== region
@@ -27,7 +27,7 @@ export async function retryPin(history: ApplicationHistory, deps: ReconcilerDepe
   const isSetResult = await tryCall(pin.isSet());
   if (!isSetResult.ok) return;
   if (!isSetResult.value) {
-    // The next run, a minute later, checks whether the pin holds.
+    // The next run, a minute later, verifies that the health check is pinned.
     if ((await guard.check({ kind: 'route-users', region })) === undefined) await tryCall(pin.set());
     return;
   }

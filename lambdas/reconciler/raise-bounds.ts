@@ -46,7 +46,7 @@ export async function retryScalingBounds(
     services.map(async (service) => ({ service, result: await tryCall(client.observe(service)) })),
   );
   const capacityRaises = observations.flatMap(({ service, result }) => {
-    // Use the configured minimum. The plan's higher minimum is temporary, and its release may already be past.
+    // Use the configured minimum. The plan's higher one is temporary, and the time to lower it may have passed.
     const { min } = (approvedApp.services.find(({ name }) => name === service.name) ?? service).active;
     // Raise the desired count too, because the old bounds may have capped it.
     const capacity = result.ok ? planCapacityRaise(result.value, { ...service.active, min }) : undefined;

@@ -76,7 +76,8 @@ export async function reconcileIntent(
     }
   }
   await recordDisabledWorkers(operationToNotify, (await guard.peekPlacement()) ?? lastPlacement, deps);
-  // Report a guard refusal only if a duty has just retried, as a fresh placement shows. Otherwise it may be outdated.
+  // Report a refusal of `Guard.check` only if this run retried the change, which a fresh observation shows. Otherwise
+  // the refusal may be outdated.
   const findGuardRefusal = (candidate: Operation) =>
     describeGuardRefusal(candidate, toGuardFacts(lastPlacement), deps.now_ms);
   const blockedOperation =
@@ -183,7 +184,7 @@ async function stopMisplacedWorkers(
   if (refusal === undefined && undoneText !== undefined) await reportUndoneFence(operation, undoneText, deps);
   const stillRunning = findWorkersToStop({ ...facts, placement: await guard.observePlacement() });
   if (stillRunning === undefined) return workersToStop;
-  // Lambda needs some seconds to disable a mapping.
+  // Lambda takes a few seconds to disable an event source mapping.
   const isFirstTry = changes.some(
     ({ act }) => !listFenceActsInForce(operation).some((fenceAct) => isSameAct(fenceAct.act, act)),
   );

@@ -89,7 +89,7 @@ function hasFailingShareEnded(operation: Operation, placement: Placement): boole
 function mayShareFail(operation: Operation): boolean {
   const { assessment, home, verdict } = operation.facts;
   return (
-    // Use more than the assessment: a failback has none, and a target without tasks first shows failures in `verify`.
+    // The plan's assessment is not enough: a failback has none, and a target without tasks first fails in `verify`.
     home?.parts.some((part) => part.part === 'frontDoor' && part.verdict === 'impaired') === true ||
     (operation.steps.get('verify')?.status ?? 'done') !== 'done' ||
     getCurrentUserObservation(operation)?.canWrite === 'some' ||
@@ -125,7 +125,8 @@ export function listPlacementEvents(
   const by = 'muster:reconciler';
   const probes = listRegionProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
   const lastVerdict = getLastHomeVerdict(operation);
-  // The load balancer alone proves neither that home is lost nor that it is healthy. Its answer only ends `lost`.
+  // The load balancer alone proves neither that home is lost nor that it is healthy. A response from it only clears the
+  // state `lost`.
   const isHomeFullyObserved = wereApisAsked(placement, app.home);
   const hasHomeAnswered = probes.some(({ result }) => result !== 'silent');
   const isHomeUnchecked = !(operation.plan.forced || isHomeFullyObserved || hasHomeAnswered || operation.lostRegion);
@@ -151,7 +152,7 @@ export function listPlacementEvents(
     !(isHomeFullyObserved || hasHomeAnswered) ||
     homeLoss.isLost === (operation.lostRegion !== undefined);
   const lossEvents = isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: homeLoss } as const];
-  // During a reprotect or a take-out, the watch reports on users, so record only the loss of the region.
+  // During `reprotect` or `take-out`, the `watch` function reports outages, so record only the loss of the region.
   if (!isMove(operation.plan)) return lossEvents;
   return [
     ...lossEvents,

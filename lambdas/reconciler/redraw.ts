@@ -10,9 +10,7 @@ const STALE_AFTER_MS = 5 * 60_000;
 /** The reconciler gives up on a Slack message that it could not update for a day. */
 const MAX_REDRAW_AGE_MS = 24 * 3_600_000;
 
-/**
- * Gives `notify` the events that Slack does not show yet. Slack may be down for longer than the stream mapping retries.
- */
+/** Invokes `notify` for outdated Slack messages. A Slack outage may outlast the event source mapping's retries. */
 export async function redrawStaleMessages(history: RecentOperations, deps: ReconcilerDependencies): Promise<void> {
   const { ledger } = deps;
   const operations = history.operations.filter(

@@ -41,7 +41,7 @@ export async function shouldServeStrandedUsers(
   const placement = await guard.observePlacement();
   if (!areUsersStranded(operation, app, placement)) return false;
   const isSafe = canOldRegionServeSafely(operation, app, placement);
-  // Keep an open region open while RDS does not answer. An API failure does not turn a replica into a writer.
+  // Keep serving from a reopened region while RDS is unreachable. An API failure does not turn a replica into a writer.
   if (isOpenForUsers(operation)) return isSafe !== false;
   if (isSafe !== true || placement.writer === undefined) return isSafe === true;
   const { plan } = operation;

@@ -2,7 +2,7 @@ import { findStuckReason } from '../../core/reconciler/stuck.ts';
 import { emitMetric } from '../base/metric.ts';
 import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
 
-/** Counts a stuck operation every minute. An alarm watches the count, because people may not be looking at Slack. */
+/** Emits a metric every minute while an operation is stuck. It has an alarm, because people may not be looking at Slack. */
 export async function emitStuckOperationMetric(
   { operations }: RecentOperations,
   deps: ReconcilerDependencies,

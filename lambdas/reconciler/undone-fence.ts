@@ -10,7 +10,10 @@ import { recordNoteOnce } from './rollback-log.ts';
 
 const ROLLBACK_WINDOW_MS = 10 * 60_000;
 
-/** Returns the scope for accepted stops. It changes whenever Muster itself restarts the region, so no tool is blamed. */
+/**
+ * Returns the key under which accepted stop calls are remembered. It changes whenever Muster itself restarts the
+ * region, so that the restart is not blamed on another tool.
+ */
 const getScope = ({ id, home }: Operation): string =>
   [id, 'reconciler', home.states.findLast(({ state }) => state === 'open')?.at, home.intentMetAt].join();
 
@@ -37,7 +40,7 @@ export function describeUndoneFence(
   if (mayMusterHaveStarted) return undefined;
   const wasConfirmed = verdict !== undefined && isFenceConfirmed(verdict.fence) && home.states.at(-1)?.state !== 'open';
   const earlierActs = [...(steps.get('fence')?.acts ?? []), ...home.fenceActs];
-  // Use a confirmed fence as evidence only for counts. It proves that they were 0, but not that a listener was closed.
+  // A confirmed fence proves that the task counts were 0, but not that a listener was blocked.
   const wasSeenStopped = (act: Act): boolean =>
     wasConfirmed && act.kind === 'set-capacity' && earlierActs.some((earlier) => isSameAct(earlier.act, act));
   return changes

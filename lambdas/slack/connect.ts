@@ -6,7 +6,7 @@ import { createSlack, type Slack, type SlackOptions } from './slack.ts';
 /** The bot token can be cached this long, because Slack rejects a revoked token, which triggers a new read. */
 const ACCEPTED_TOKEN_MAX_AGE_MS = 5 * 60_000;
 
-/** Returns a client with the stored bot token, which follows a rotation. Throws if the token was never read. */
+/** Returns a Slack client that rereads the stored bot token after a rotation. Throws if the token has never been read. */
 export async function connectSlack(
   environment: Environment,
   slashCommand: string | undefined,

@@ -26,7 +26,7 @@ export async function updateStallPage(
   const isOver = status === 'done' || status === 'stop';
   const wasPaged = operation.notes.some((entry) => entry.step === step && entry.note.kind === 'stall-paged');
   const isDue = isOver ? wasPaged : !wasPaged && isAskingAboutStall(operation.steps.get(step));
-  // Skip an armed promote, which already pages for every pause (lambdas/features/armed/page.ts).
+  // Skip an automatic promote, which already pages for every pause (lambdas/features/armed/page.ts).
   if (!isDue || config.paging === undefined || isApprovedByMuster(operation)) return;
   const page = {
     incidentName: `${operation.id}-${step}`,

@@ -32,7 +32,10 @@ const CALL_TIMEOUT_MS = 3_000;
 const MAX_TRANSIENT_WAIT_S = 180;
 /** How long the findings of `preflight` stay valid. The fence and the scale-out after it may take minutes. */
 export const PREFLIGHT_VALID_S = 20;
-/** The gate polls slowly, because each check sends dozens of requests to an application that may be struggling. */
+/**
+ * The poll interval of the gate, the final check of whether a move will help. It is long because each check sends
+ * dozens of requests to an application that may be struggling.
+ */
 const GATE_POLL_INTERVAL_S = 10;
 
 /**
@@ -123,11 +126,14 @@ async function findHealthCheckProblem(
   return undefined;
 }
 
-/** Waits a while for a blocker that may pass, and then asks people. */
+/** Waits a limited time for a transient blocker, and then pauses for a human decision. */
 export const decideOnMoveBlocker = ({ why, isTransient }: MoveBlocker, elapsed_s: number): Decision<never, never> =>
   isTransient === true && elapsed_s < MAX_TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why };
 
-/** Like `decideOnMoveBlocker`, for the gate: the step's time limit does not apply, and people may skip the pause. */
+/**
+ * Like `decideOnMoveBlocker`, for the final check before a move (the gate). The step's time limit does not apply, and
+ * people may skip the pause.
+ */
 export function decideAtGate(blocker: MoveBlocker, waited_s: number): Decision<never, never> {
   const { why } = blocker;
   return decideOnMoveBlocker(blocker, waited_s).do === 'wait'
@@ -138,7 +144,7 @@ export function decideAtGate(blocker: MoveBlocker, waited_s: number): Decision<n
 type RecordSetsRead = Promise<Result<readonly RecordSet[], AwsCallFailure>>;
 const recordSetsByAttempt = new WeakMap<StepContext, RecordSetsRead>();
 
-/** Reads the record sets once per attempt for the blockers and the gate. Route 53 allows only a few calls a second. */
+/** Reads the record sets once per attempt for all checks before a move. Route 53 allows only a few calls a second. */
 export function readRecordSetsOnce(context: StepContext): RecordSetsRead {
   const read =
     recordSetsByAttempt.get(context) ??
@@ -154,7 +160,7 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
   const mustKeepUsersOut = !forced && oneRegion !== undefined && app.listener === undefined;
   const recordSets = await readRecordSetsOnce(context);
   if (!recordSets.ok) {
-    // The gate reports a failing Route 53 API. Throttling passes soon, so treat it as a transient blocker here.
+    // gate/objection.ts reports a failing Route 53 API. Throttling ends soon, so treat it as a transient blocker here.
     if (
       recordSets.failure.kind === 'throttled' &&
       !forced &&

@@ -12,7 +12,7 @@ import type { StepState } from '../../core/engine/folds/steps.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { StepChange } from '../engine/runner/step.ts';
 
-/** Sets one service of one side to absolute numbers. Used by prewarm, scale-out, fence and close. */
+/** Sets one service's capacity in one region to absolute numbers. Used by `prewarm`, `scale-out`, `fence` and `close`. */
 export interface CapacityAction {
   readonly service: string;
   readonly capacity: Capacity;

@@ -26,8 +26,8 @@ const OBSERVE_TIMEOUT_MS = 30_000;
 type StoreObservations = readonly Observed<StoreObserved>[];
 
 /**
- * Returns the step of a rehearsal that checks all stores of a kind. It relies on what AWS reports. A test write would
- * prove more, but a rehearsal writes nothing where production reads.
+ * Creates the drill step that checks all tables or all buckets. It relies on what AWS reports. A test write would prove
+ * more, but a drill never writes to production data.
  */
 export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'>(
   definition: StepDefinition<Id, DrillStepCheckData>,

@@ -6,8 +6,8 @@ import type { Guard } from './guard.ts';
 import { applySettings } from './rollback.ts';
 
 /**
- * Removes the resources that a rehearsal created, and checks that they are gone. `blockingOperationId` is another operation that
- * works in the standby. While there is one, the rehearsal's capacity stays as it is.
+ * Removes the resources that a drill created, and checks that they are gone. If `blockingOperationId` names another
+ * operation that uses the standby, the drill's capacity is left unchanged.
  */
 export async function rollBackDrill(
   drill: Operation,

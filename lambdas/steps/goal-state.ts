@@ -158,7 +158,10 @@ function startWorkerChecks({ app, operation }: StepContext): readonly (readonly 
     });
 }
 
-/** Checks that the traffic switch was not reversed. Not needed with a pin, which holds users whatever the switch says. */
+/**
+ * Checks that the traffic change was not reverted. Not needed once the health check is pinned (always unhealthy), which
+ * keeps users in the standby regardless.
+ */
 function startTrafficSwitchChecks(context: StepContext): readonly (readonly [string, GoalCheck, 'record'?])[] {
   const { reversalDetector } = getTrafficClient(context.app);
   const switchTrafficData = getStepData(context.operation, switchTraffic);

@@ -3,7 +3,7 @@ import { listOperationsSinceMoveAway } from '../../core/steps/report/failback-su
 import type { Ledger } from '../engine/ledger.ts';
 import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 
-/** Returns the move away that `operation` reverses, however long ago, and the operations since. Oldest first. */
+/** Returns the promote that `operation` reverses, however old it is, and all later operations. Oldest first. */
 export async function loadOperationsSinceMove(ledger: Ledger, operation: Operation): Promise<readonly Operation[]> {
   const { operations } = await loadOperationsBackTo(
     ledger,

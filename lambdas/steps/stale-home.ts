@@ -54,7 +54,7 @@ export interface StaleHomeHistory {
   readonly copiedUntil: string | null;
   /** The result of the newest failback that kept a snapshot since the writer left home. */
   readonly earlierSnapshot: StaleSnapshotData | undefined;
-  /** How the cluster was set up before an earlier failback took its protection or its instances. */
+  /** The cluster's settings before an earlier failback removed its deletion protection or its instances. */
   readonly shapeBeforeDeletion?: DatabaseShape | undefined;
 }
 
@@ -86,15 +86,21 @@ export async function loadStaleHomeHistory(
 const hasBegunDeletion = ({ steps }: Operation): boolean =>
   (steps.get('delete-stale')?.acts ?? []).some(({ act }) => act.kind !== 'take-snapshot');
 
-/** Counts only a promote that moved the writer itself. A declined or adopting promote has not measured replication. */
+/**
+ * Returns whether a promote moved the writer itself. A promote that was declined, or that found the writer already
+ * moved, has not measured replication.
+ */
 const hasMovedWriterAway = (operation: Operation): boolean =>
   KIND_TRAITS[operation.plan.kind].sides.to === 'standby' && getStepData(operation, promoteDatabase)?.by != null;
 
-/** The search for history ends at such a move, because older operations belong to an earlier stay in the standby. */
+/**
+ * Returns whether an operation moved the writer home. The history search ends there, because older operations belong to
+ * an earlier failover.
+ */
 const hasMovedWriterHome = (operation: Operation): boolean =>
   KIND_TRAITS[operation.plan.kind].sides.to === 'home' && getStepData(operation, promoteDatabase) !== undefined;
 
-/** Returns the shape that the reconciler recorded while the cluster existed, or undefined if it recorded none. */
+/** Returns the cluster settings that the reconciler recorded while the cluster existed, if any. */
 export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {
   const [newestRecord] = await ledger.readNewest(ledger.shape(operation.application), 1);
   return newestRecord?.event.type === 'database-shaped' ? newestRecord.event.data.shape : undefined;
@@ -103,7 +109,7 @@ export async function readRecordedShape({ ledger, operation }: StepContext): Pro
 /** Returns how to create home's database. People may have deleted the old cluster's instances before its snapshot. */
 export async function readShapeToCreate(context: StepContext): Promise<DatabaseShape | undefined> {
   const shape = getStepData(context.operation, snapshotStale)?.shape;
-  // Never use the recorded shape for the standby, because it has home's subnets and keys.
+  // Never use the recorded settings for the standby, because they name home's subnets and keys.
   if (isStandbyRebuild(context.operation.plan)) return shape ?? undefined;
   if (shape != null && shape.instances.length > 0) return shape;
   const recordedShape = await readRecordedShape(context);

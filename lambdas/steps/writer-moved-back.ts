@@ -17,8 +17,8 @@ function isWriterObservedInOldRegion(
 }
 
 /**
- * Returns the event that tells where the writer is now, if a person or another tool moved it since. Headlines, the report and aborts
- * go by it.
+ * Returns an event with the writer's current region, if a person or another tool has moved it since the promotion.
+ * Slack headlines, the report and abort handling rely on this event.
  */
 export function listWriterMovedEvents(observation: GoalDatabaseObservation, context: Context): readonly NewEvent[] {
   const wasWriterRecordedBack = context.operation.database?.writer === context.operation.plan.from;
@@ -28,8 +28,8 @@ export function listWriterMovedEvents(observation: GoalDatabaseObservation, cont
 }
 
 /**
- * Asks people at once if the region that was left has the writer again. Waiting does not bring it back, and Muster does not move it
- * without an approval. An abort is possible from then on.
+ * Pauses at once if the writer is back in the source region. Waiting cannot fix that, and Muster does not move the
+ * writer without an approval. An abort is possible from then on.
  */
 export function decideIfWriterMovedBack(
   observation: GoalDatabaseObservation,

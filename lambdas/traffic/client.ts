@@ -6,13 +6,13 @@ import type { RecordSet } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { AwsCallFailure } from '../base/errors.ts';
 
-/** An approved move of users. The client's `app` is oriented for this move, so `home` is the side that is left. */
+/** An approved move of users. In the client's `app`, `home` is this move's source region, even in a failback. */
 export interface UserMove {
   readonly operationId: string;
   /** The application as muster.yaml has it, not reversed in a failback. */
   readonly configuredApp: ApplicationConfig;
   readonly isReturningHome: boolean;
-  /** The dials that the plan restores. Without them, all users go to the side that takes over. */
+  /** The Global Accelerator traffic dials that the plan restores. Without them, all users go to the target region. */
   readonly dials?: Dials | undefined;
   /** Returns Muster's record set changes since the application was last at home. */
   readEarlierRecordChanges(): Promise<readonly RecordSetChange[]>;
@@ -34,7 +34,7 @@ export interface SwitchProgress {
 }
 
 export interface SwitchChange extends PendingChange {
-  /** True for a change that moves no users and only holds those already moved. It is tried once. */
+  /** True for a change that moves no users, and only keeps them in the target region. It is tried once. */
   readonly isBestEffort?: true;
   /** True if the reconciler can make this change after the operation (`observeDeferredChanges`). */
   readonly isDeferrable?: true;
@@ -42,7 +42,10 @@ export interface SwitchChange extends PendingChange {
   explainRefusal?(failure: AwsCallFailure, elapsed_s: number): string | undefined;
 }
 
-/** The state of a strategy's own switch. The step checks the DNS resolvers separately. */
+/**
+ * The state of a strategy's traffic switch: its S3 flag, DNS records, routing controls or driver. The step checks the
+ * DNS resolvers separately.
+ */
 export interface SwitchState {
   /** The remaining changes. Empty if the switch already points to the target region, or cannot be moved. */
   readonly changes: readonly SwitchChange[];
@@ -78,13 +81,13 @@ export const createBlockedSwitchState = (fault: string): SwitchState => ({
 export interface SwitchPreview {
   /** Why the record sets could not move users, or undefined if they can. */
   readonly fault: string | undefined;
-  /** The sets that may lead users to the side that takes over. */
+  /** The record sets that may route users to the target region. */
   readonly setsToDestination: readonly RecordSet[];
-  /** Route 53 moves users by itself as soon as the side that is left stops. */
+  /** True if Route 53 fails over by itself as soon as the source region stops. */
   readonly isFailoverAutomatic: boolean;
 }
 
-/** Returns why the strategy's own switch could not be moved. `isTransient` means that this may clear by itself. */
+/** Returns why the strategy could not switch traffic. `isTransient` means that the problem may clear by itself. */
 export type SwitchCheck = (
   move: UserMove,
 ) => Promise<{ readonly why: string; readonly isTransient?: true } | undefined>;
@@ -93,7 +96,7 @@ export type SwitchCheck = (
 export interface TrafficClient {
   /** Returns what is left to change, in either direction. */
   observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState>;
-  /** Returns what would move users to the standby ahead of the writer. `routeHome` undoes all of it. */
+  /** Returns the changes that route users to the standby before the writer has moved. `routeHome` undoes them all. */
   observeEarlySwitch(move: UserMove): Promise<SwitchState>;
   /** Undoes `earlyChange`, the recorded change of `early-traffic`. Does nothing if users are already home. */
   routeHome(earlyChange: Change): Promise<void>;
@@ -107,7 +110,10 @@ export interface TrafficClient {
     readonly isOfRecord?: true;
     findReversal(move: UserMove): Promise<string | undefined>;
   } | null;
-  /** Holds users in the standby even if the switch is lost. Null if the switch needs none. */
+  /**
+   * Makes the health check always unhealthy, so that users stay in the standby even if the S3 flag cannot be read. Null
+   * if the strategy does not need that.
+   */
   readonly pin: { isSet(): Promise<boolean>; set(): Promise<void> } | null;
   /**
    * Returns the changes that a move deferred during an API outage, or undefined if they cannot be determined. Null if
@@ -118,7 +124,7 @@ export interface TrafficClient {
 
 /** Read-only access for dialogs and `/dr status`. Separate from `TrafficClient`, so they load fewer SDK clients. */
 export interface TrafficReader {
-  /** Returns whether the switch holds users in the standby. Null if plans need not read it. */
+  /** Returns whether the traffic switch currently routes users to the standby. Null if plans need not read it. */
   readonly areUsersHeldInStandby: (() => Promise<boolean>) | null;
   /** Muster's own health check. Null if the strategy has none. */
   readonly healthCheck: {

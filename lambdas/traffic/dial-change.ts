@@ -6,7 +6,7 @@ import { TRAFFIC_SWITCH_NAME } from '../../core/drivers/switch-state.ts';
 import { turnDials } from '../drivers/accelerator.ts';
 import { getSwitchStepOptions } from '../drivers/switch-change.ts';
 
-/** Returns the change that sets both dials of an accelerator. `app` has the sides of muster.yaml. */
+/** Returns the change that sets both traffic dials of an accelerator. Pass `app` without home and standby swapped. */
 export function createDialChange(
   app: ApplicationConfig,
   dialsBefore: Dials,

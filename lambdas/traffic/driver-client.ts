@@ -136,8 +136,8 @@ export const createDriverCheck =
     if (problems.length > 0) return { why: `The traffic switch has a problem: ${problems.join('; ')}` };
     const unhealthy = findUnhealthyRegion(result.value, app.standby);
     if (unhealthy === undefined || mayFillUnnamedGroups(app, 'standby')) return undefined;
-    // Ignore the target groups that this move fills. Others are a transient blocker, since a move of the same wave may
-    // fill them.
+    // Ignore the target groups in which this move starts tasks. Other groups are a transient blocker, because an
+    // application that moves at the same time may start theirs.
     const groupArns = listForeignGroups(app, 'standby', await listGroupsAtFault(app, unhealthy));
     return groupArns.length === 0 ? undefined : { why: formatUnhealthyTarget(app, groupArns), isTransient: true };
   };

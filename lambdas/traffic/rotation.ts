@@ -17,13 +17,13 @@ import { getTrafficDriver } from './drivers.ts';
 /** The switch that takes the standby out of rotation when both regions serve. */
 interface RotationState {
   readonly isOut: boolean;
-  /** Returns why the switch would not send users to the region that gains them, or undefined if it would. */
+  /** Returns why the change would fail to route users to the region that should gain them, or undefined. */
   findObstacle(isOut: boolean): string | undefined;
   /** Returns the remaining change, if any. `hasBegun` means that the step made a call and has not yet seen its result. */
   findChange(goal: { readonly isOut: boolean; readonly dials?: Dials }, hasBegun: boolean): PendingChange | undefined;
 }
 
-/** Returns whether the standby is out, or undefined unless both regions serve. Never rejects. */
+/** Returns whether the standby is out of rotation. Undefined without `serves: both`. Never rejects. */
 export const observeStandbyPin = async (
   app: ApplicationConfig,
   timeout_ms: number,

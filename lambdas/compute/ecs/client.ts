@@ -87,10 +87,10 @@ export function createEcsClient(
   };
 
   const set: ComputeClient['set'] = async (capacity) => {
-    // Set the bounds first, in both directions. Scaling undoes a desired count outside them.
+    // Set min and max first, whether scaling up or down. Auto scaling reverts a desired count outside them.
     const [boundsResult] = await Promise.allSettled([scaling.setBounds(ref, capacity)]);
-    // Set the count even if the bounds failed. Tasks start and stop without bounds, and the next poll finds them
-    // missing.
+    // Set the desired count even if setting min and max failed. Tasks start and stop without them, and the next poll
+    // detects the missing bounds.
     await ecs.send(
       new UpdateServiceCommand({
         cluster: ref.cluster,

@@ -67,7 +67,7 @@ export function createAuroraClient(
       const member = (await observeMembers(standby, clientOptions))?.members.find(({ region }) => region === standby);
       if (member?.synchronization === 'connected' || member?.isWriter === true) return undefined;
       return {
-        // The member is missing after a detach by hand.
+        // The standby is missing from the global cluster's members if it was detached manually.
         says:
           member === undefined
             ? `${database.standby} is not in the global cluster ${globalCluster}`
@@ -106,7 +106,8 @@ function createLagMetric(
       const points = lagSeries.flat(2).toSorted((a, b) => a.age_s - b.age_s);
       const [newest, previous] = points;
       if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) {
-        // A standby that is headless on purpose may have no metric. Its membership still shows whether it follows.
+        // A standby cluster that deliberately has no instance may publish no lag metric. Its global cluster membership
+        // still shows whether it replicates.
         const cluster =
           addInstance && (await tryCall(createAuroraRegionClient(region, clientOptions).readCluster(standby)));
         if (cluster !== undefined && !(cluster.ok && cluster.value.instances.some(isInstanceServing))) return undefined;

@@ -111,7 +111,7 @@ async function isGlobalClusterProtected(client: RDSClient, GlobalClusterIdentifi
   return answer?.GlobalClusters?.[0]?.DeletionProtection === true;
 }
 
-/** Lifting the deletion protection is a separate act, so that the thread and CloudTrail show it. */
+/** Disables deletion protection in a separate call, so that the Slack thread and CloudTrail show it. */
 function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonly RebuildCall[] {
   const { arn, memberOf: globalCluster } = home;
   const cluster = parseRdsResourceName(arn);

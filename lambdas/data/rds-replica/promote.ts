@@ -13,8 +13,8 @@ import { markStale } from '../mark-stale.ts';
 import { describeStandbyInstance } from './instance.ts';
 
 /**
- * Promotes the instance on `app`'s standby side. A planned move also tags the old writer as stale. If the plan adopts
- * an instance that is already promoted, this removes that instance's stale tag.
+ * Promotes the replica in `app.standby`. A planned move also tags the old writer as stale. If the replica was already
+ * promoted before this operation, this removes that instance's stale tag.
  */
 export async function promoteReplica(
   app: ReplicaApp,
@@ -29,8 +29,8 @@ export async function promoteReplica(
     // as stale and can be deleted.
     await removeTags(app.standby, targetArn, options);
     await markStale(staleArn, targetArn, options);
-    // Remove the manual script's tag last, because it is evidence until now. Ignore a refusal: a leftover tag only
-    // makes the next promote question which database is the writer.
+    // Remove the `force-home.sh` tag last, because it identifies the writer until now. Ignore a refusal: a
+    // leftover tag only makes the next promote question which database is the writer.
     return removeTags(app.standby, targetArn, options, [FORCED_HOME_TAG]).catch((error: unknown) => {
       if (toCallFailure(error).kind !== 'refused') throw error;
     });

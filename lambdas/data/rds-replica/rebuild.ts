@@ -142,7 +142,7 @@ function planLaterSettings(
   shape: DatabaseShape,
 ): RebuildDecision | undefined {
   const current = getLaterSettings(home.shape);
-  // A parameter group that people have chosen meanwhile stays.
+  // Do not overwrite a parameter group that people have assigned in the meantime.
   const missing = Object.entries(getLaterSettings(shape)).filter(([name, value]) =>
     name === 'DBParameterGroupName' ? current[name] === undefined : current[name] !== value,
   );

@@ -40,8 +40,8 @@ const sumSeries = (series: MetricSeriesList = []): number =>
   series.flat().reduce((total, { value }) => total + value, 0);
 
 /**
- * Returns the failed copies that no job has copied since. `failureSeries` is the answer to `selector`, a
- * `createFailedCopiesSelector`.
+ * Counts the failed S3 replications that no batch job has repaired since. `failureSeries` is the metric data for
+ * `selector`, which comes from `createFailedCopiesSelector`.
  */
 export async function countFailedCopies(
   sourceBucket: string,

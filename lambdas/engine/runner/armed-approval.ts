@@ -7,13 +7,14 @@ import type { StepContext } from './step.ts';
 interface ArmedObjection {
   readonly why: string;
   readonly isHomeBack?: true;
-  /** Home could not be checked, so a later check may find no objection. */
+  /** True if the objection is only that home could not be checked. A later check may clear it. */
   readonly isUnobserved?: true;
 }
 
 /**
- * Returns why Muster's automatic approval no longer holds, or undefined if it holds or people approved. Probes home and
- * the DNS resolvers again unless `wasHomeJustChecked`, so that wrong watch records alone cannot move a database.
+ * Returns why Muster's automatic approval is no longer valid, or undefined if it is valid or people approved. Probes
+ * home and the DNS resolvers again unless `wasHomeJustChecked`, so that wrong monitoring records alone cannot move a
+ * database.
  */
 export async function findArmedObjection(
   { configuredApp: app, operation }: Pick<StepContext, 'configuredApp' | 'operation'>,

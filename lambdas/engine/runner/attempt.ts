@@ -35,7 +35,7 @@ export function createStepContext(
   const elapsed_s = getStepElapsed_s(operation, secondsSince(runningSince, now_ms), now_ms);
   const { plan } = operation;
   const configuredApp = orientAppForRebuild(approvedApp, plan);
-  // In a reprotect, orient the application as for a failback to the side that is being rebuilt.
+  // In a reprotect, assign home and standby as in a failback to the region whose database is being rebuilt.
   const app = isRebuildOnly(plan)
     ? orientAppForMove(configuredApp, { from: configuredApp.standby })
     : applyPlanToApp(plan, configuredApp);

@@ -43,8 +43,8 @@ export async function runAttempt(attempt: Attempt): Promise<AttemptResult> {
   // `describe` decides whether the step applies, exactly as it did for the approved plan.
   const description = step.definition.describe(operation.plan, configuredApp);
   // Write `step-started` in parallel with the first observation. The step acts only once that write has finished.
-  // Appends of parallel steps queue up while users wait, so an unneeded step writes the event only if it must name the
-  // old region.
+  // Ledger writes of parallel steps queue up while users wait, so a step that does not apply skips the event, unless it
+  // works in the source region, which the event must name.
   const needsStartEvent = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
   const pendingStart = needsStartEvent ? recordStepStart(attempt) : undefined;
   if (!description.applies) {
@@ -123,7 +123,8 @@ async function applyDecision(
         const { closesRound, ...change } = decision;
         const reloaded = await tryCloseRound(deps, operation, closesRound);
         if (reloaded === undefined) return repeatIn(1);
-        // Act on this observation. If a new one failed, the round would be closed without the change being made.
+        // Reuse this observation. If a new one failed, the approval round would be closed without the change being
+        // made.
         return applyDecision(
           { ...attempt, operation: reloaded },
           { ...context, operation: reloaded },
@@ -132,7 +133,7 @@ async function applyDecision(
       }
       const wereAllChangesTried = decision.changes.every((change) => wasChangeTried(change, context.state));
       if (wereAllChangesTried && isPastStepOrOutageLimit(attempt, context)) {
-        // The latest observation shows that the changes had no effect, so withdraw them and allow an abort again.
+        // The latest observation shows that the calls had no effect. Record that, so that an abort is possible again.
         for (const { act, closesAbort } of decision.changes) {
           if (closesAbort === true) await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect');
         }
@@ -188,7 +189,10 @@ async function applyWait(
   return needsReload ? result : { ...result, reusable: { observation } };
 }
 
-/** Pauses for people if a stall has lasted `ASK_AFTER_STALL_S` or hit a time limit. Otherwise returns undefined. */
+/**
+ * Pauses for a human decision if the step has been stalled for `ASK_AFTER_STALL_S` or has hit a time limit. Otherwise
+ * returns undefined.
+ */
 function askIfStalled(attempt: Attempt, context: StepContext, why: string): Promise<StepResult> | undefined {
   const { app, elapsed_s, now_ms, operation, state } = context;
   const stall_s = getStall_s(operation, state, now_ms);
@@ -201,7 +205,10 @@ function askIfStalled(attempt: Attempt, context: StepContext, why: string): Prom
 export const isPastStepLimit = ({ step, operation }: Attempt, { app, elapsed_s }: StepContext): boolean =>
   elapsed_s >= step.getTimeLimit_s(app, operation);
 
-/** False while the step already asks people about a stall, because the limits exist only to trigger that question. */
+/**
+ * Returns whether a time limit has passed. False if people were already asked about the stall, because the limits exist
+ * only to trigger that question.
+ */
 const isPastStepOrOutageLimit = (attempt: Attempt, context: StepContext): boolean =>
   !isAskingAboutStall(context.state) &&
   (isPastStepLimit(attempt, context) ||

@@ -42,7 +42,8 @@ export async function applyHold(
       return HOLD_WAIT_RESULT;
     }
     if (hold.do === 'pause') {
-      // If the writer is back in the old region, withdraw the points of no return, so that an abort is possible again.
+      // If the writer is back in the source region, mark the irreversible calls as undone, so that people can abort
+      // again.
       for (const { act } of hold.flags.isWriterBack ? operation.standingNoReturns : [])
         await withdrawNoReturn(deps, operation, id, act, 'the writer is not there any more');
       return pauseStep(deps, operation, id, hold.why, now_ms, hold.flags);

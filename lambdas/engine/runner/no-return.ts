@@ -11,8 +11,8 @@ type NoReturnCause = EventData['no-return']['how'];
 
 /**
  * Returns whether the operation may pass a point of no return. Called before an irreversible call, before a step relies
- * on a writer that is already there, and before the end. True means that no abort has come, and that Muster accepts
- * none from here on. False means that an abort or the end came first.
+ * on a writer that was moved outside Muster, and before the operation ends. True means that there was no abort, and
+ * that later aborts are refused. False means that the operation was aborted or ended first.
  */
 export async function tryPassNoReturn(
   deps: StepDependencies,
@@ -63,8 +63,8 @@ export async function withdrawNoReturn(
 }
 
 /**
- * Withdraws a tried call that changed nothing. The step then counts as not having acted, and an abort is possible
- * again.
+ * Records that an attempted call had no effect. The step then counts as having changed nothing, and an abort is
+ * possible again.
  */
 export async function withdrawIneffectiveCall(
   deps: StepDependencies,
@@ -82,9 +82,9 @@ export async function withdrawIneffectiveCall(
 }
 
 /**
- * Withdraws a call that AWS refused, and returns whether it no longer prevents an abort. A refusal is conclusive only
- * if there was a single try: with two concurrent invocations, AWS may refuse this call because it accepted the other.
- * The other call shows as a second entry in the step's acts or in the abort stream.
+ * Records that a call that AWS refused had no effect, and returns whether it no longer prevents an abort. A refusal is
+ * conclusive only if there was a single try: with two concurrent invocations, AWS may refuse this call because it
+ * accepted the other. The other call shows as a second entry in the step's `acts` or in the `abort` stream.
  */
 export async function withdrawRefusedCall(
   deps: StepDependencies,

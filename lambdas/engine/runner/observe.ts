@@ -13,8 +13,9 @@ export interface StepEvaluation {
 }
 
 /**
- * Observes and decides. New findings are recorded before the step acts on them, and a moved writer is ordered against
- * any abort. `pendingStart` settles when the step's start is in the ledger.
+ * Runs the step's `observe` and `decide`. New findings are recorded before the step acts on them. A moved writer is
+ * recorded in the `abort` stream, to decide whether it or an abort came first. `pendingStart` settles when the step's
+ * start is in the ledger.
  */
 export async function observeAndDecide(
   { step, deps, operation, previousObservation }: Attempt,

@@ -34,7 +34,8 @@ export async function applyPauseVerdict(
         ({ outcome: 'done', detail: `confirmed by ${deciderName}: ${pause.why}` } as const);
   // Record a decision that ends the step as one event. Between two events, another invocation could run the step.
   const isWaveRelease = choice === 'skip' && pause?.cause === 'wave';
-  // Skipping the gate resumes the step. `preflight` ends instead, because the gate is its last action.
+  // Skip at the gate (the final check of whether the move will help) overrides only that check, so the step resumes.
+  // `preflight` ends instead, because that check is its last action.
   const isGateRelease = pause?.cause === 'gate' && step !== 'preflight';
   const decisionEvent: NewEvent = isWaveRelease
     ? { type: 'wave-released', by: vote.identity, data: { step } }

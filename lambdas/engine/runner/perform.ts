@@ -49,8 +49,8 @@ export async function performChanges(
   const { operation } = context;
   const { id } = step.definition;
   const irreversibleActs = changes.filter(({ noReturn }) => noReturn === true).map(({ act }) => act);
-  // The observed state may be older than AWS's acceptance. Muster does not repeat an accepted call until the step has
-  // withdrawn it.
+  // The observation may predate AWS's acceptance of the call. Never repeat an accepted call until the step has recorded
+  // that it had no effect.
   if (irreversibleActs.length > 0 && (await wasAnyCallAccepted(deps, operation, id, irreversibleActs)))
     return repeatIn(1);
   if (irreversibleActs.length > 0 || changes.some(({ destroysResource }) => destroysResource === true)) {
@@ -91,8 +91,8 @@ export async function performChanges(
 }
 
 /**
- * Writes each change before its call. A second try needs no second entry, unless people have decided something since: the
- * state to restore may differ by then.
+ * Records each change in the ledger before its AWS call. A retry needs no second entry, unless people have made a
+ * decision since: the state to restore may differ by then.
  */
 async function recordChanges(
   stepId: StepId,

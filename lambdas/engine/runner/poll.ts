@@ -76,8 +76,8 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     const backoff_s =
       throttleCount === 0 ? 0 : getThrottleBackoff_s(throttleCount, deps.getRandom(), step.pollInterval_s === 1);
     const sleep_s = Math.max(defaultInterval_s, minInterval_s, backoff_s);
-    // Return to the state machine once the time is used up. While Muster has stopped users, return instead of sleeping
-    // past that time, so that they do not wait for both the sleep and the next invocation.
+    // Return to the state machine once the polling time is used up. While the move causes downtime, return instead of
+    // sleeping past that time, so that users do not wait for both the sleep and the next invocation.
     const areUsersStopped = step.pollInterval_s === 1 && needsWritesStopped(operation.plan);
     if (isOutOfTime(areUsersStopped ? sleep_s : 0)) return reinvokeIn(Math.ceil(sleep_s));
     await sleepUntilLedgerChanges(sleep_s, operation, deps);

@@ -74,12 +74,12 @@ export async function requestNewApproval(
   return stepId === 'preflight' ? ASK_RESULT : repeatIn(2);
 }
 
-/** How long the check of home in `preflight` spares an automatically approved move from probing home again. */
+/** An automatically approved move probes home again if the check in `preflight` is older than this. */
 const MAX_PREFLIGHT_AGE_S = 10;
 
 /**
- * Asks for a new approval before an irreversible call if the approval or its facts are too old, or if Muster's own no
- * longer holds. Returns undefined if it is still valid.
+ * Asks for a new approval before an irreversible call if the approval or its facts are too old, or if the conditions
+ * for an automatic approval are no longer met. Returns undefined if the approval is still valid.
  */
 export async function askAgainIfApprovalStale(
   step: Step,
@@ -103,7 +103,7 @@ export async function askAgainIfApprovalStale(
   const hasUnacceptedTry =
     state?.acts.some((entry) => entry.noReturn === true && entry.acceptedAt === undefined) === true;
   if (hasUnacceptedTry && !hadApprovalEndedBy(operation, id, now_ms - CALL_EFFECT_VISIBLE_WITHIN_S * 1000)) {
-    // An expiry time follows from the ledger. If the approval lapsed for another reason, record when.
+    // A normal expiry can be computed from the ledger. If the approval became invalid for another reason, record when.
     if (!hadApprovalEndedBy(operation, id, now_ms)) {
       const round = findApprovedRound(operation)?.round ?? 0;
       await recordStepNote(deps, operation, id, { kind: 'approval-lapsed', round, says: why });
@@ -119,7 +119,10 @@ export async function askAgainIfApprovalStale(
   return replanAndAsk(step, deps, context, why);
 }
 
-/** Returns the recorded lapse of the current approval. It is final even if its cause clears, so no call follows it. */
+/**
+ * Returns the record that the current approval became invalid. The approval stays invalid even if the cause clears, so
+ * no call is made after that record.
+ */
 function findRecordedLapse(
   operation: Operation,
   stepId: StepId,
@@ -130,7 +133,7 @@ function findRecordedLapse(
   )[0];
 }
 
-/** Returns whether the ledger proves that the step has begun no call since that time. */
+/** Returns whether the approval was already invalid at `at_ms`, which proves that the step has begun no call since. */
 function hadApprovalEndedBy(operation: Operation, stepId: StepId, at_ms: number): boolean {
   const lapse = findRecordedLapse(operation, stepId);
   if (lapse !== undefined && Date.parse(lapse.at) <= at_ms) return true;
@@ -138,8 +141,8 @@ function hadApprovalEndedBy(operation: Operation, stepId: StepId, at_ms: number)
 }
 
 /**
- * Plans again and asks people, unless they have declined that or let it expire. With `lostRegion`, it asks only about a
- * forced plan, and returns undefined if the region's APIs answer after all.
+ * Replans and requests approval, unless people have declined such a request or let it expire. With `lostRegion`, it
+ * proposes only a forced plan, and returns undefined if that region's APIs respond after all.
  */
 export async function replanAndAsk(
   step: Step,
@@ -204,7 +207,7 @@ export async function tryCloseRound(
   return lastRound?.round === round && lastRound.decision?.outcome === 'not-needed' ? reloaded : undefined;
 }
 
-/** The first decision of a round wins. */
+/** Appends an approval round's decision to the ledger, unless the round already has one. */
 async function appendRoundDecision(
   deps: StepDependencies,
   operation: Operation,

@@ -119,7 +119,10 @@ async function runIfAllowed(attempt: Attempt): Promise<AttemptResult> {
   }
 }
 
-/** Waits for earlier waves. Applies holds first, so that all waves ask about a lost region in one question. */
+/**
+ * Waits until the group's earlier waves of applications have moved. Calls `applyHold` first, so that all waves ask
+ * about a lost region in one question.
+ */
 async function holdForEarlierWaves(attempt: Attempt): Promise<StepResult | undefined> {
   const { step, deps, operation } = attempt;
   const app = getApprovedApp(operation);
@@ -175,10 +178,10 @@ async function recheckPausedStep(attempt: Attempt): Promise<StepResult | undefin
   }
   // Only a person may end a pause after an interruption. A region that has just recovered may report stale state.
   if (context.state?.pause?.cause === 'interrupted') return undefined;
-  // Apply holds during a pause too, so that a manual move home replaces a question that no longer matters.
+  // Call `applyHold` during a pause too, so that a manual failback replaces a question that no longer matters.
   const holdResult = await applyHold(attempt, context);
   if (holdResult !== undefined) return holdResult === HOLD_WAIT_RESULT ? undefined : holdResult;
-  // A pause at the gate never ends by itself. A person decides when the move begins.
+  // If the final check before the move (the gate) caused the pause, only a person can end it.
   if (context.state?.pause?.cause === 'gate') return undefined;
   const isPausedBeforeLimit = step.delaysUsers?.(operation) === true && !isPastStepLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isPausedBeforeLimit) return undefined;

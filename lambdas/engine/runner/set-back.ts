@@ -9,8 +9,8 @@ import type { StepChange, StepContext } from './step.ts';
 import { recordStepNote } from './step-events.ts';
 
 /**
- * Returns the scope in which an undone change points to another tool. The scope changes whenever Muster itself reverses
- * a count: when it restores home, or restarts the target after a switch.
+ * Returns a key for the phase in which a reverted change is blamed on another tool. The key changes whenever Muster
+ * itself reverses a desired count: when it restores home, or restarts the target's tasks after setting `switches`.
  */
 function getScope(step: StepId, { operation: { id, home, notes }, state }: StepContext, act: Act): string {
   const switchSeenAt =
@@ -26,8 +26,8 @@ export const rememberStepChange = (step: StepId, context: StepContext, act: Act,
   rememberAccepted(getScope(step, context, act), act, now_ms);
 
 /**
- * Tells people if one of the changes was accepted before, and has been undone. The step keeps trying. Returns a result if it
- * has asked people.
+ * Notifies people if a change that AWS accepted earlier has been reverted. The step keeps retrying. Returns a result
+ * only if the step now waits for a human decision.
  */
 export async function reportSetBack(
   attempt: Attempt,

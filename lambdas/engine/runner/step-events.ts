@@ -21,8 +21,8 @@ const PAUSE_TIMEOUT_S = 4 * 3600;
 const AWS_RESPONSE_EVENTS: readonly EventType[] = ['step-accepted', 'step-refused', 'step-cancelled'];
 
 /**
- * Appends an event unless the operation has ended. A rehearsal ends as soon as another operation is requested, while
- * its steps may still run.
+ * Appends an event unless the operation has ended. A drill ends as soon as another operation is requested, while its
+ * steps may still be running.
  */
 export const appendUnlessEnded = async (
   deps: Pick<StepDependencies, 'ledger'>,
@@ -103,8 +103,8 @@ export async function pauseStep(
 }
 
 /**
- * Records a note unless the step already has it. With `refusedAct`, always records it, because the act would otherwise
- * seem accepted although its first try was refused.
+ * Records a note unless the step already has it. With `refusedAct`, always records it, because the call would otherwise
+ * look accepted although AWS refused its first try.
  */
 export async function recordStepNote(
   deps: Pick<StepDependencies, 'ledger'>,

@@ -19,8 +19,8 @@ import type { ResponseCache } from './response-cache.ts';
 export interface StepContext {
   readonly config: Config;
   /**
-   * The application, oriented for the approved plan: `home` is the side that is left, and `standby` the side that takes
-   * over (core/plan/targets.ts). In a failback, `app.home` is therefore the configured standby.
+   * The application with `home` as the move's source region and `standby` as its target (core/plan/targets.ts). In a
+   * failback, `app.home` is therefore the configured standby.
    */
   readonly app: ApplicationConfig;
   /**
@@ -34,7 +34,7 @@ export interface StepContext {
   readonly ledger: Ledger;
   /** When this attempt began, Unix milliseconds. */
   readonly now_ms: number;
-  /** Seconds since the step started, the last Retry, or people last approved how it goes on. */
+  /** Seconds since the latest of: the step's start, the last Retry, and the last approval. */
   readonly elapsed_s: number;
   /** This step's state in the ledger. Undefined until the step has recorded its start. */
   readonly state: StepState | undefined;
@@ -65,11 +65,11 @@ export interface StepChange<Action = unknown> {
   readonly closesAbort?: boolean;
   /** The tool that manages the resource, if one was observed. Muster names it if the change gets reverted. */
   readonly managedBy?: string;
-  /** True if scaling bounds that Muster cannot read may undo the change. A revert then does not point to another tool. */
+  /** True if scaling bounds that Muster cannot read may undo the change. A revert is then not blamed on another tool. */
   readonly mayBeCapped?: true;
 }
 
-/** The result of `perform` if AWS has taken only a part of the change, so that it may not hold. */
+/** The result of `perform` if AWS accepted only part of the change, so that the change may not last. */
 export const PARTLY_ACCEPTED = 'partly-accepted';
 
 export const isOrderedWithAbort = ({ noReturn, closesAbort }: StepChange): boolean =>
@@ -100,7 +100,7 @@ export type Decision<Action = unknown, Data = unknown> =
       readonly do: 'change';
       readonly changes: readonly StepChange<Action>[];
       readonly closesRound?: number;
-      /** If AWS fails these calls, the step is stalled. */
+      /** True if failures of these calls count as a stall, about which Muster asks people early. */
       readonly canStall?: true;
     }
   /**
@@ -121,14 +121,12 @@ export type Decision<Action = unknown, Data = unknown> =
       readonly waitsFor?: EventData['step-looked']['waitsFor'];
     }
   | { readonly do: 'done'; readonly outcome: StepOutcome; readonly detail: string; readonly data?: Data }
-  /**
-   * Only people can decide how to go on. `cancelled` is an act that AWS accepted and gave up, so the old state is back.
-   */
+  /** Pauses for a human decision. `cancelled` is a call that AWS accepted and later cancelled, restoring the old state. */
   | { readonly do: 'pause'; readonly why: string; readonly cancelled?: Act; readonly options?: PauseOptions }
   /**
-   * Records that AWS accepted and then cancelled this act, while another act is already approved. The cancelled act no
-   * longer prevents an abort, and the step observes again. With `isUnanswered`, AWS never answered the call, and it had
-   * no effect.
+   * Records that AWS accepted and then cancelled this call, while a different call is already approved. The cancelled
+   * call no longer prevents an abort, and the step observes again. With `isUnanswered`, AWS never responded to the
+   * call, and it had no effect.
    */
   | { readonly do: 'cancelled'; readonly cancelled: Act; readonly why: string; readonly isUnanswered?: true }
   /** The approval does not cover what has to be done, so people are asked about this plan. */
@@ -187,9 +185,9 @@ export interface Step<Observation = unknown, Action = unknown, Data = unknown> {
   /** Decides what to do next from the observation. Pure. */
   decide(observation: Observation, context: StepContext): Decision<Action, Data>;
   perform(action: Action, context: StepContext): Promise<unknown>;
-  /** Returns whether users are served now, for the downtime's bound. Required if a change may stop them. Never rejects. */
+  /** Returns whether users are served now, to bound the downtime. Required if a change may cause downtime. Never rejects. */
   checkUsersServed?(context: StepContext): Promise<boolean>;
-  /** Returns what the ledger should know of this observation, whatever the step decides. Pure. */
+  /** Returns the ledger events to record for this observation, regardless of the step's decision. Pure. */
   listEventsToRecord?(observation: Observation, context: StepContext): readonly NewEvent[];
   /**
    * Decides how to go on after a refusal. If it is left out or returns undefined, people are asked and see AWS's
@@ -197,8 +195,8 @@ export interface Step<Observation = unknown, Action = unknown, Data = unknown> {
    */
   handleRefusal?(action: Action, failure: AwsCallFailure, context: StepContext): RefusalHandling | undefined;
   /**
-   * Observes and plans again when an approval is too old, or the region that is left is lost. Required with
-   * `needsOldRegion`, or if a change has `noReturn` or `destroysResource`.
+   * Observes and replans when an approval is too old, or the source region is lost. Required with `needsOldRegion`, or
+   * if a change has `noReturn` or `destroysResource`.
    */
   replan?(context: StepContext): Promise<RenewalResult>;
   /** Returns whether this step of a planned move needs the old region to be reachable. Pure. */

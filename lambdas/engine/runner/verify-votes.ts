@@ -8,7 +8,7 @@ import type { StepDependencies } from './dependencies.ts';
 import { pauseStep, recordStepNote, repeatIn, STOP_RESULT } from './step-events.ts';
 
 const NOT_VERIFIED_NOTE_KIND = 'approvals-not-verified';
-/** Seconds to retry a throttled or silent KMS before people are asked. */
+/** How many seconds to retry KMS after throttling or timeouts before the step pauses for a human decision. */
 const KMS_RETRY_WINDOW_S = 60;
 
 /**

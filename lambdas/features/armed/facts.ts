@@ -10,8 +10,8 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 
 /**
- * Reads the inputs of an armed decision from the ledger, so that a function's invoker cannot forge them.
- * `armedOperationId` is Muster's own request, which is excluded from the recent operations.
+ * Reads the inputs for deciding on an automatic promote from the ledger, so that a function's invoker cannot forge
+ * them. `armedOperationId` is that promote, which is excluded from the recent operations.
  */
 export async function readArmedFacts(
   ledger: Ledger,

@@ -8,9 +8,9 @@ import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 
 /**
- * Pages immediately when an armed promote waits for a person, because no one may be awake. Concurrent pauses share one
- * page. Never throws, because that would delay Slack messages. After a failure the next event retries, and the alarm
- * `stuck` is the fallback.
+ * Pages immediately when an automatic promote waits for a person, because no one may be awake. Concurrent pauses share
+ * one page. Never throws, because that would delay Slack messages. After a failure the next event retries, and the
+ * alarm `stuck` is the fallback.
  */
 export async function pageIfArmedPromoteWaits(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },

@@ -15,7 +15,10 @@ import { readArmedFacts } from './facts.ts';
 
 const toHold = ({ sentence }: Refusal): ArmedDecision => createArmedHold('needs-people', sentence.replace(/\.$/, ''));
 
-/** Requests an ordinary promote in Muster's own name, if every condition holds. It writes no vote. */
+/**
+ * Requests a promote with Muster as the requester, if all conditions for an automatic promote are met. Does not approve
+ * it.
+ */
 export async function requestArmedPromote(deps: Dependencies, application: string): Promise<ArmedDecision> {
   const { config, ledger } = deps;
   const app = config.applications[application];

@@ -9,8 +9,8 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 
 /**
- * Vetoes an armed promote as soon as an approver presses Decline or Abort. Submitting the dialog that follows ends the
- * request. Returns the reloaded operation, so that the dialog mentions the veto only if it was recorded.
+ * Vetoes an automatic promote as soon as an approver presses Decline or Abort. Submitting the dialog that follows ends
+ * the request. Returns the reloaded operation, so that the dialog mentions the veto only if it was recorded.
  */
 export async function vetoIfArmed(deps: Dependencies, operation: Operation, user: string): Promise<Operation> {
   const person = findIdentity(deps.config, user);

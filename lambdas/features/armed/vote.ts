@@ -11,9 +11,9 @@ import { readArmedFacts } from './facts.ts';
 const MUSTER_VOTER = { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, click: 'armed' };
 
 /**
- * Writes the vote `armed` once the veto window is over, or aborts the armed promote if home responds again. A decision
- * to hold is recorded as a refused vote. The decision is made inside the ledger append, so an earlier decline always
- * wins.
+ * Approves an automatic promote with the vote `armed` once the time for a veto is over, or aborts it if home responds
+ * again. If Muster leaves the decision to people, it records a refused vote. The decision is made inside the ledger
+ * append, so an earlier decline always wins.
  */
 export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Promise<void> {
   const [{ ledger }, id] = [deps, poll.armed];

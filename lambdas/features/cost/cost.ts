@@ -12,7 +12,7 @@ import type { Query, QueryContext } from '../../slack/commands/query.ts';
 /** The number of recent operations that are used to estimate the duration of a move. */
 const MAX_SAMPLED_OPERATIONS = 10;
 
-/** Needs only the configured figures and the ledger, so it answers even while regions do not. */
+/** Answers `/dr cost` from the configured figures and the ledger alone, so it works during a regional outage. */
 export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { application }) {
   const names = application === undefined ? Object.keys(config.applications) : [application];
   const now = new Date().toISOString();

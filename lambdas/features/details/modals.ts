@@ -63,7 +63,7 @@ const SHOW_BY_ACTION: ReadonlyMap<string, ShowOperation> = new Map([
   [ALL_STEPS_ACTION, async (_, operation, now_ms) => renderAllStepsModal(operation, new Date(now_ms).toISOString())],
 ]);
 
-/** The dialogs that only show more of an operation. Every listed person may read them. */
+/** Finds the read-only dialogs with an operation's details. Everyone in `people` may open them. */
 export const findDetailsModal: FindFeatureModal = (name) => {
   const show = SHOW_BY_ACTION.get(name);
   if (show === undefined) return undefined;

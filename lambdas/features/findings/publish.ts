@@ -43,8 +43,9 @@ export async function redrawFindings(deps: FindingsDependencies, operationId: st
 const MAX_REDRAWS = 4;
 
 /**
- * Draws the findings as one message in the thread, then reads them again. If another invocation drew an older state
- * over a newer one, the next pass corrects that. Throws while Slack is down, so that the stream mapping retries.
+ * Publishes the findings as one message in the Slack thread, then rereads them. If another invocation overwrote a newer
+ * state with an older one, the next pass corrects that. Throws while Slack is down, so that the event source mapping
+ * retries.
  */
 export async function publishFindings(
   deps: FindingsDependencies,

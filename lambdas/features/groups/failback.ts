@@ -8,7 +8,7 @@ import type { CommandHandler } from '../../slack/commands/handler.ts';
 import { respondWithData } from '../../slack/commands/respond.ts';
 import { loadOverviews } from '../home-tab/load-overviews.ts';
 
-/** Lists the members of a group in the order in which they can come home. It starts nothing. */
+/** Lists a group's applications in the order in which they can fail back. Starts no operation. */
 export const listGroupFailbacks: CommandHandler<'failback'> = async (context, { application: group }, request) => {
   const members = listGroupMembers(context.config, group);
   const names = members.map(({ application }) => application);

@@ -12,7 +12,7 @@ export const queryGroupReport: Query<'report'> = async function* ({ config, ledg
   const entries = listGroupMembers(config, nameOrId);
   const namesOrIds = entries.map((entry) => (group === nameOrId ? entry.application : entry.operation));
   const loaded = await (group === nameOrId ? loadNewestOperations : loadOperations)(ledger, namesOrIds);
-  // A member that was left out has only a draft.
+  // Skip applications that were excluded from the group's request. They have only a draft operation.
   const operations = loaded.flatMap((member) => (member?.request.requestedAt === undefined ? [] : [member]));
   if (operations.length === 0) {
     const refusal =

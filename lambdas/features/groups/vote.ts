@@ -97,7 +97,7 @@ interface MemberResult {
   readonly refusal: Refusal | undefined;
 }
 
-/** Returns why a vote does not count for a member that has stopped asking, unless this person's vote is already there. */
+/** Returns the refusal for a group member whose approval or pause has closed, unless this person has already voted on it. */
 function evaluateClosedQuestion({ config }: RequestContext, vote: IncomingVote, question: Question): MemberResult {
   const { member, round, nonce } = question;
   const { application } = member;

@@ -8,7 +8,7 @@ import { type CommandHandler, requirePerson } from '../../slack/commands/handler
 import { postToChannelOrWarn, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
 import type { RequestContext } from '../../slack/context.ts';
 
-/** `/dr lock`: records the lock, and announces it in the channel. Earlier requests go on. */
+/** `/dr lock`: records the lock, and announces it in the channel. Operations that were already requested continue. */
 export const handleLock: CommandHandler<'lock'> = async (context, { application, reason }, request) => {
   const { id: by } = requirePerson(request);
   if (reason === '') return showRefusal(context, request, refuse('reason-missing'));
@@ -49,7 +49,7 @@ const MAX_RECENT_LOCK_PASSES = 5;
  */
 const REQUEST_GRACE_MS = 60_000;
 
-/** Returns the operations that passed the locks before this one was set, and that still run. */
+/** Returns the running operations that passed the lock check before this lock was set. */
 async function loadOperationsUnderWay(
   { ledger }: RequestContext,
   lockRecords: readonly LedgerRecord[],

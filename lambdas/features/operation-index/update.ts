@@ -12,7 +12,7 @@ import {
 interface IndexDependencies {
   readonly ledger: Ledger;
   readonly now_ms: number;
-  /** Returns a ledger with an empty cache. Years of operations do not fit into the memory. */
+  /** Returns a ledger client with an empty cache, because caching years of operations would exhaust the memory. */
   openLedger(): Ledger;
   hasTime(): boolean;
 }

@@ -15,10 +15,7 @@ import {
 import type { Query } from '../../slack/commands/query.ts';
 import { loadOverviews } from '../home-tab/load-overviews.ts';
 
-/**
- * Returns what the last hourly check found. It needs only the ledger, so it answers even while regions and their APIs
- * do not.
- */
+/** Returns the result of the last hourly readiness check. Reads only the ledger, so it works during a regional outage. */
 export const queryReadiness: Query<'readiness'> = async function* (context, { application }) {
   const { config, ledger } = context;
   const names = application === undefined ? Object.keys(config.applications) : [application];

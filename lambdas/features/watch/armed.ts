@@ -78,7 +78,7 @@ async function resolveDecisionToShow(
   return isTransientHold(decision) ? withLastingHoldText(decision, await readArmedFacts(ledger, name, app)) : decision;
 }
 
-/** Adds a line to the open alert that says what Muster does, and records that. */
+/** Adds Muster's decision about an automatic promote to the open Slack alert, and records it. */
 export async function showArmedDecision(target: WatchTarget, proposedDecision: ArmedDecision): Promise<void> {
   const { ledger, name, app, queueAlert } = target;
   const history = await readWatchHistory(target);

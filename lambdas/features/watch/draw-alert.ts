@@ -48,7 +48,7 @@ export const readWatchHistory = async ({
   readonly name: string;
 }): Promise<readonly LedgerEvent[]> => toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT));
 
-/** Returns the applications that may share an alert, because they have this home. */
+/** Loads the other applications with this home region, because one Slack alert may cover several of them. */
 export const loadNeighbours = (
   { config, ledger }: AlertDependencies,
   home: string,
@@ -161,7 +161,7 @@ interface UnshownMove {
   readonly progress: MoveProgress;
   /** The other applications of its group's request that have the same home. */
   readonly companions: readonly string[];
-  /** Undefined if no alert follows this move. */
+  /** The Slack alert that shows this move's progress, if any. */
   readonly alert: AlertRef | undefined;
 }
 

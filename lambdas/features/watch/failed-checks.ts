@@ -3,7 +3,7 @@ import { SHARE_WINDOW_MINUTES } from '../../../core/features/watch/failing-share
 import { logError } from '../../base/log.ts';
 import type { WatchTarget } from './watch-target.ts';
 
-/** Records the failed checks of this run, if it has any. Returns those of the newest runs that had some, oldest first. */
+/** Records this run's failed health checks, if any. Returns the failures of the most recent failing runs, oldest first. */
 export async function recordFailedChecks(
   { ledger, name }: WatchTarget,
   data: FailedChecks | undefined,

@@ -102,7 +102,7 @@ export async function watchTwoWriters(target: WatchTarget, placement: Placement)
       : { since: placement.at, isPosted: false, isPaged: false, isOver: false };
   if (alert.isPosted && alert.isPaged) return;
   const facts = await observeDataFacts(target);
-  // Do not alert right after a move, while DNS and the switches are still propagating.
+  // Do not alert right after a move, while changes to DNS and to `switches` entries are still propagating.
   if (facts.lastWriter && secondsSince(facts.lastWriter.at, Date.now()) < getDnsPropagationTime_s(app)) return;
   const twoWriters = describeTwoWriters(placement, app, facts, facts.controllers);
   if (twoWriters === undefined) return;

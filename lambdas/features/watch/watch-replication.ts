@@ -29,7 +29,7 @@ import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 const isReplicationCheckDue = ({ config, name }: WatchTarget): boolean =>
   isApplicationDue(config, name, { every_minutes: REPLICATION_CHECK_INTERVAL_MINUTES, firstMinute: 0 }, Date.now());
 
-/** Reports once that the standby does not follow home, and edits that message when it follows again. */
+/** Reports once that replication to the standby is broken or lagging, and edits that message when it recovers. */
 export async function watchReplication(target: WatchTarget): Promise<void> {
   const { ledger, name, app } = target;
   if (!isReplicationCheckDue(target)) {

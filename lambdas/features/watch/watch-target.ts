@@ -46,7 +46,7 @@ export async function loadWatchContext({
   };
 }
 
-/** For this long after a failed check, each sample sends several requests, to measure the share of failures. */
+/** For this long after a failed check, each sample sends several requests, to measure the failure rate. */
 const COUNTING_WINDOW_MS = 300_000;
 
 /** The end of each application's counting window. After a cold start, the next failed check opens a new window. */

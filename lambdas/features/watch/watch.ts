@@ -133,7 +133,7 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   if (newestOperation !== undefined && getReportedAvailability(history) !== 'served')
     target.operationsToFollow.set(target.name, newestOperation);
   const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
-  // Post no alert during a move. An armed application still pages, because no one may know of an automatic promote.
+  // Post no alert during a move. With `armed`, still page, because no one may know of an automatic promote.
   if (isMoveAffectingUsers) return app.armed && availability === 'not-served' ? pageOutage(target, history) : undefined;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listAvailabilityChanges(history).at(-1)?.at ?? '');
   const users = diagnoseUsers(summarizeUsers(firstSample.placement), endedMove);
@@ -147,7 +147,8 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
       history,
     );
   }
-  // Wait while a move settles, which takes at most two minutes. Other doubts can last, so they suppress no alert.
+  // Do not alert while a move is still taking effect, which lasts at most two minutes. Other values of `doubt` can
+  // persist, so they suppress no alert.
   if (users.doubt === 'move-settling') return;
   // Writes that reach the old database do not count as a recovery. The two-writers alert reports them.
   if (availability !== 'not-served' && users.writer === intendedRegion && findOldWriterUse(firstSample.placement, app))

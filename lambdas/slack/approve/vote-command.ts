@@ -86,7 +86,7 @@ function chooseStep({ steps }: Operation, text: string): Result<StepId | undefin
     : ok(pausedSteps[0]);
 }
 
-/** Returns the id of the operation that holds the application, or else of the only one that runs. */
+/** Returns the id of the operation that holds the application's lock, or else of the only running operation. */
 async function resolveRunningOperationId(
   context: RequestContext,
   choice: VoteChoice,

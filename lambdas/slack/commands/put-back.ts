@@ -8,7 +8,10 @@ import type { CommandHandler } from './handler.ts';
 import { showRefusal } from './respond.ts';
 import { showPlan } from './show-plan.ts';
 
-/** `/dr put-back`: shows the plan that puts the standby back, or after a promote the failback. Starts nothing. */
+/**
+ * `/dr put-back`: shows the plan that returns the standby to rotation or, after a promote, the failback's plan. Starts
+ * no operation.
+ */
 export const handlePutBack: CommandHandler<'put-back'> = async (context, command, request) => {
   const { application } = command;
   const app = context.config.applications[application];

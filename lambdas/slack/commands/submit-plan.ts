@@ -79,7 +79,7 @@ export async function submitPlan(
   return { response_action: 'update', view };
 }
 
-/** Returns the requests that have overtaken the drafts of a submitted dialog, or undefined if there are none. */
+/** Returns the competing requests that were submitted before this dialog, or undefined if there are none. */
 export async function findJoin(
   { ledger }: RequestContext,
   drafts: readonly Operation[],

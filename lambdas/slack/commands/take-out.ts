@@ -13,7 +13,10 @@ import type { CommandHandler } from './handler.ts';
 import { showRefusal } from './respond.ts';
 import { showPlan } from './show-plan.ts';
 
-/** `/dr take-out`: shows the plan that takes the standby out, or the promote that takes home out. Starts nothing. */
+/**
+ * `/dr take-out`: shows the plan that takes a region out of rotation. For home, that plan is a promote. Starts no
+ * operation.
+ */
 export const handleTakeOut: CommandHandler<'take-out'> = async (context, command, request) => {
   const { application, region, reason } = command;
   const app = context.config.applications[application];

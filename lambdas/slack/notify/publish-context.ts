@@ -7,7 +7,7 @@ import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import type { MessageRef, Slack } from '../slack.ts';
 
-/** The state of an operation that this execution environment last drew. */
+/** The state of an operation that this execution environment last published to Slack. */
 export interface PublishedState extends ThreadCursor {
   readonly publishedAt_ms: number;
   readonly thread?: ThreadProgress;
@@ -34,9 +34,9 @@ export interface PublishDependencies {
   readonly sleep: (delay_ms: number) => Promise<void>;
   readonly publishedCache: Map<string, PublishedState>;
   readonly featureHooks: FeatureHooks;
-  /** Collects the groups of the operations that have news, by id. The caller draws each of them once. */
+  /** Collects the groups whose operations have new events, by id. The caller updates each group's message once. */
   readonly groupsToRedraw?: Map<string, GroupRequest>;
-  /** Collects the operations that have news, by id. The caller updates their alerts. */
+  /** Collects the operations that have new events, by id. The caller updates their outage alerts. */
   readonly operationsToFollow?: Map<string, Operation>;
 }
 
@@ -73,5 +73,5 @@ export interface ThreadBatch {
   readonly cursor: ThreadCursor;
 }
 
-/** A reply that asks for an approval or about a pause, and that was open when it was last drawn. */
+/** A thread reply that asks for an approval or about a pause, and that was undecided at its last update. */
 export type OpenQuestion = EventData['question-posted'];

@@ -208,7 +208,7 @@ const withoutButtons = ({ text, blocks }: Message): Message => ({
   blocks: blocks.filter(({ type }) => type !== 'actions'),
 });
 
-/** Posts the root message in the channel, or to the requester if the channel takes none. */
+/** Posts the operation's main message in the channel, or to the requester if the channel rejects posts. */
 async function postRoot(
   deps: PublishDependencies,
   id: string,

@@ -1,6 +1,6 @@
 import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 
-/** Returns the newest message of an operation from its view in the ledger, or undefined if it has none of its own. */
+/** Returns an operation's newest main Slack message from its `view` ledger stream, or undefined if it has none. */
 export function findRootMessage(
   viewRecords: readonly Pick<LedgerRecord, 'event'>[],
 ): EventData['message-posted'] | undefined {

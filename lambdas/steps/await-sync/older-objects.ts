@@ -16,7 +16,7 @@ import type { StepContext } from '../../engine/runner/step.ts';
 
 type Context = Pick<StepContext, 'configuredApp' | 'environment' | 'operation' | 'now_ms'>;
 
-/** Returns the newest job that copies a bucket home. */
+/** Returns the newest S3 Batch Replication job that copies this bucket to the home region. */
 export type FindCopyJob = (sourceBucket: string) => Observed<CopyJob | undefined>;
 
 /**
@@ -81,7 +81,10 @@ export function observeBackfillEvidence(
   );
 }
 
-/** Returns whether the rules left out objects when people asked for the failback. `homeBucket` is home's bucket. */
+/**
+ * Returns whether the S3 replication rules excluded some objects when the failback was requested. `homeBucket` is the
+ * bucket in the home region.
+ */
 const hadRuleGapAtRequest = ({ request }: Operation, homeBucket: string): boolean =>
   findStoreCopyFaults(request.choices[0]?.facts.data, { kind: 's3-bucket', name: homeBucket }).some(
     (fault) => causesMissingObjects(fault) && fault.kind !== 'failed',

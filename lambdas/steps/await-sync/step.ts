@@ -71,7 +71,7 @@ export const awaitSync: Step<SyncObservation, never> = {
     const decision = decideSync(database, context);
     if (decision.do !== 'done' || storeSync.stores.length === 0) return decision;
     const inSyncSince_ms = getInSyncSince_ms(context) ?? context.now_ms;
-    // Retry gives the stores their full time again.
+    // Pressing Retry restarts the time limit for the tables and buckets.
     const waited_s = Math.min(context.elapsed_s, (context.now_ms - inSyncSince_ms) / 1000);
     const storesDecision = decideStoreSync(storeSync, context, waited_s);
     return storesDecision.do === 'done'

@@ -19,7 +19,10 @@ export interface StoreSyncObservation {
   readonly stores: readonly Observed<StoreObserved>[];
   /** Per store, the evidence that its older objects are copied. Undefined for a table, or if the rules are unknown. */
   readonly backfillEvidence: readonly (BackfillEvidence | undefined)[];
-  /** Since when users may write in the region that is left, UTC, ISO 8601. Undefined if Muster did not move them. */
+  /**
+   * The earliest time at which users may have written in the source region (UTC, ISO 8601). Undefined if Muster did not
+   * move them there.
+   */
   readonly earliestWriteAt: string | undefined;
 }
 
@@ -28,7 +31,7 @@ const OBSERVE_TIMEOUT_MS = 20_000;
 /** How long before the move's request users may have written in the standby, because DNS can fail over by itself. */
 const EARLY_FAILOVER_MARGIN_MS = 86_400_000;
 
-/** Observes whether the region that takes over has everything, in each store of muster.yaml. */
+/** Observes whether each table and bucket in muster.yaml is fully replicated to the target region. */
 export async function observeStoreSync(context: StepContext): Promise<StoreSyncObservation> {
   const { configuredApp, operation, ledger, now_ms } = context;
   const stores = listStores(configuredApp);
@@ -59,7 +62,7 @@ const MAX_WAIT_S = 3_600;
 /** The shorter wait for a store in an unknown state. Waiting rarely fixes the cause, such as disabled metrics. */
 const MAX_UNKNOWN_STATE_WAIT_S = 600;
 
-/** Returns what to do about the stores, once the database follows. `waited_s` is the time since then. Pure. */
+/** Decides on the tables and buckets once the database is in sync. `waited_s` is the time since then. Pure. */
 export function decideStoreSync(
   observation: StoreSyncObservation,
   context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment' | 'state' | 'now_ms'>,
@@ -88,8 +91,8 @@ export function decideStoreSync(
   const why = unsyncedStores.map(({ title, says }) => `${title}: ${says}`).join('; ');
   const isStuck =
     waited_s > MAX_WAIT_S ||
-    // Ask early in an outage, when people may prefer missing data. Without writes, a table gets no new lag metric
-    // either.
+    // Ask early in an outage, when people may prefer missing data to more downtime. Without writes, a table also
+    // publishes no new lag metric.
     isOutageLimitExceeded(context.operation, context.state, context.now_ms) ||
     (waited_s > MAX_UNKNOWN_STATE_WAIT_S && unsyncedStores.some(({ follows }) => follows === 'unknown'));
   return isStuck

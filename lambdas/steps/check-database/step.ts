@@ -8,7 +8,7 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Step } from '../../engine/runner/step.ts';
 
-/** Users do not wait for a rehearsal, so a throttled CloudWatch gets time for some more tries. */
+/** A long timeout that allows retries if CloudWatch throttles. No users are waiting during a drill. */
 const LAG_TIMEOUT_MS = 10_000;
 
 /** The drill's check of the database. It queries only the standby region, because a drill must not depend on home. */

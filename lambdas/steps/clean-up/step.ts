@@ -14,9 +14,9 @@ import { rollBackDrill } from '../clean-drill.ts';
 import { createGuard } from '../guard.ts';
 
 /**
- * Ends every rehearsal: after its last check, after an abort, and after another request has ended it. If a resource
- * cannot be removed now, the reconciler removes it later. The thread and `/dr status` report it until then.
- * `getOutcome` returns the result of its checks.
+ * The last step of every drill, whether it completed, was aborted, or was ended by another request. If a resource
+ * cannot be removed now, the reconciler removes it later. The Slack thread and `/dr status` report it until then.
+ * `getOutcome` returns the result of the drill's checks.
  */
 export async function cleanUp(
   input: StepInput,

@@ -72,7 +72,7 @@ async function rollBack(
   return { type: 'operation-undone', by, data: { done, left: [...left, ...deferred] } };
 }
 
-/** Defers closing the standby's listener to the reconciler, as after a bake. `close` then needs no permission for it. */
+/** Leaves restoring the standby's listener to the reconciler, so that `close` needs no permission to modify listeners. */
 const toDeferredAdjustment = ({ change: { resource, region, before } }: DesiredSetting): FailedAdjustment => ({
   resource,
   region,

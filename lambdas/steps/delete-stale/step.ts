@@ -240,7 +240,7 @@ function decideCleanUpAfterDeletion(observation: DeleteStaleObservation, context
     : { do: 'done', outcome: 'done', detail: `${client.homeDatabaseName} is deleted` };
 }
 
-/** Retries if the part is already gone, or if the part before it is not deleted yet. The next check shows which. */
+/** Retries if the resource is already gone, or if the previous one is still being deleted. The next poll shows which. */
 function handleDeletionRefusal(
   { act }: RebuildCall,
   failure: AwsCallFailure,

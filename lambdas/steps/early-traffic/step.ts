@@ -29,7 +29,7 @@ export interface EarlyTrafficObservation {
   readonly membership: GlobalClusterMembership | undefined;
   /** The changes that would move users to the standby. Empty if users are there. */
   readonly pendingChanges: readonly StepChange<SwitchChange>[];
-  /** Why the switch cannot be moved. */
+  /** Why traffic cannot be switched to the standby. */
   readonly fault: string | undefined;
   /** True if home has written data since it became unreachable, so it may still be serving users. */
   readonly isHomeWriting?: boolean;
@@ -38,10 +38,10 @@ export interface EarlyTrafficObservation {
 }
 
 /**
- * Moves users to the standby as soon as that can lose no data (core/steps/early-traffic/early.ts), while Aurora still works, and stays
- * until Aurora has finished. If Aurora gives the move up and no forced one follows, the step fails. Then users are
- * moved home together with the other rollbacks (lambdas/steps/rollback.ts), as after an abort or a crash. `switch-traffic`
- * pins the health check once the writer is there.
+ * Routes users to the standby while Aurora is still moving the writer, as soon as that can lose no data
+ * (core/steps/early-traffic/early.ts). The step then waits for Aurora to finish. It fails if Aurora cancels the move
+ * and no forced move follows. The rollback (lambdas/steps/rollback.ts) then routes users home, as after an abort or a
+ * crash. `switch-traffic` pins the health check (makes it always unhealthy) once the writer has moved.
  */
 export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTrafficData> = {
   definition,

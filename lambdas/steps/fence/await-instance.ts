@@ -9,7 +9,7 @@ const MAX_INSTANCE_WAIT_S = 24 * 3600;
 const findInstanceReadyTime = ({ notes }: Operation): string | undefined =>
   notes.find(({ note }) => note.kind === 'instance-serves')?.at;
 
-/** Returns whether home answers, and Aurora cannot promote the headless standby yet. Pure. */
+/** Returns whether home is reachable, and the standby cluster has no instance for Aurora to promote yet. Pure. */
 export const isAwaitingInstance = (operation: Operation): boolean =>
   findPlannedInstance(operation.plan, 'before-move') !== undefined &&
   operation.facts.verdict !== 'lost' &&

@@ -3,8 +3,9 @@ import { wasStopRequested } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 
 /**
- * Asks a person to stop the writes that Muster cannot stop. Confirm ends the step. The question is first recorded as a
- * change, because users notice the stop: the gate must run before it, and downtime may start with it.
+ * Asks a person to stop the writes that Muster cannot stop. Their confirmation ends the step. The question is first
+ * recorded as a change, because it may start the downtime, and the final check before the move (gate/with-gate.ts) must
+ * precede it.
  */
 export function askToStopWrites({
   app,

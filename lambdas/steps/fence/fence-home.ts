@@ -14,8 +14,8 @@ import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
 
 /**
- * Observes the region that is left. The step `fence`, a fallback that becomes a forced move, and the reconciler all use
- * this one fence. core/engine/fence/decide.ts decides what to stop.
+ * Observes what still runs in the move's source region. Used by the step `fence`, by a fallback to a forced move, and
+ * by the reconciler. core/engine/fence/decide.ts decides what to stop.
  */
 export async function observeFence(
   { plan, app, parts }: FenceScope,

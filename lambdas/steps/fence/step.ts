@@ -24,12 +24,12 @@ import { askToStopWrites } from './confirm-stop.ts';
 import { applyFenceAction, observeBothFences } from './fence-home.ts';
 
 /**
- * Stops the application in the region that is left, best effort, and reports any part that is not fenced.
+ * Stops the application in the source region, best effort, and reports any part that is not fenced.
  * - A forced promote turns users away, then stops the tasks. It waits at most 15 s, or 3 s if the plan found home lost.
  * - A planned promote stops only the workers. It waits longer and then asks people, because users are still served.
  * - A failback waits for the workers to stop and otherwise asks people, because home's workers start next.
  * - If AWS does not stop the old writer, a planned move stops everything once the target has its capacity. With a
- * switch it stops the target too, and `set-switches` restarts it.
+ * `switches` entry it stops the target too, and `set-switches` restarts it.
  * From the point of no return on, the reconciler enforces the fence, because home's tasks recover with the region.
  */
 export const fence: Step<FenceObservation, FenceAction | undefined, FenceData> = {
@@ -103,7 +103,7 @@ export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
 /** Effectively unlimited, because the steps that start the capacity have their own limits and then ask people. */
 const MAX_CAPACITY_WAIT_S = 24 * 3600;
 
-/** Returns how long a fence that cuts users off has waited for the other region's capacity, or may still wait. */
+/** Returns how long the step has waited, or may still wait, for the target's capacity before it cuts users off. */
 function getCapacityWait_s(operation: Operation): number {
   const { plan, steps } = operation;
   if (!needsWritesStopped(plan)) return 0;
@@ -142,7 +142,7 @@ export function decideFenceStep(
   const { changes, fence, detail } = decideBothFences(observation, getFenceScope(context));
   // A healthy home serves users meanwhile, so more tries cost them nothing. AWS may throttle for a minute or two.
   const isWaitHarmless = !operation.plan.forced && operation.facts.verdict === 'healthy' && fence !== 'unreachable';
-  // If the move needs writes stopped, use the full time limit, because it can stay planned only after a confirmed stop.
+  // If the move needs writes stopped, use the full time limit. Without a confirmed stop, it would have to be forced.
   const retryLimit_s =
     isWaitHarmless || needsWritesStopped(operation.plan)
       ? getFenceTimeLimit_s(operation)

@@ -18,7 +18,7 @@ import { observeLoadBalancers } from './observe-load-balancers.ts';
 /** Six observations make sixty checks per region, usually enough to tell a failure rate of 30 % from one of 60 %. */
 const CONFIRMING_OBSERVATIONS = 6;
 
-/** How much the gate may read with the step's IAM role. It adds no permission, and unread parts raise no objection. */
+/** What the final check before a move can read with the step's existing IAM role. Unread parts never block the move. */
 export type GateScope = 'everything' | 'tasks' | 'health-pages';
 
 const observe = ({ configuredApp: app, now_ms, operation }: StepContext, scope: GateScope): Promise<Placement> =>
@@ -29,8 +29,8 @@ const observe = ({ configuredApp: app, now_ms, operation }: StepContext, scope: 
     : observeLoadBalancers(app, operation, scope === 'tasks', now_ms);
 
 /**
- * Assesses the move again, and returns why it must not begin, or undefined. One clean observation is enough, unless the
- * gate `wasClosed`: repeated polls would otherwise open it by chance.
+ * Reassesses the move, and returns why it must not begin, or undefined. One good observation is enough, unless an
+ * earlier check blocked the move (`wasClosed`): repeated polls would otherwise pass by chance.
  */
 export async function findObjection(
   context: StepContext,

@@ -9,14 +9,14 @@ import { findObjection, type GateScope } from './objection.ts';
 
 type GatedObservation<Observation> =
   | { readonly gate: 'closed'; readonly objection: MoveBlocker }
-  /** The gate has just opened. The step continues on its next poll, with its time limits restarted. */
+  /** The check has just stopped blocking the move. The step continues on its next poll, with its time limits restarted. */
   | { readonly gate: 'opening' }
   | { readonly gate: 'open'; readonly observation: Observation };
 
 /** If the assessment takes longer than this, the step observes again, so that it does not act on stale state. */
 const MAX_OBSERVATION_AGE_MS = 4_000;
 
-/** Returns a step that assesses the move again, if its change is the first that users notice. */
+/** Wraps a step in the gate: a final check of whether the move will help, before the first change that users notice. */
 export function withGate<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
   scope: GateScope,
@@ -39,10 +39,10 @@ export function withGate<Observation, Action, Data>(
     );
   };
   const isNoticed = (decision: Decision<Action, Data>, { operation, state }: StepContext): boolean => {
-    // Gate a forced fence even if it stopped nothing, because its end lets the standby's workers start.
+    // Check before a forced `fence` ends, even if it stopped nothing, because the standby's workers start next.
     if (decision.do === 'done') return id === 'fence' && operation.plan.forced && state?.waitEndedAt === undefined;
     if (decision.do !== 'change' || decision.closesRound !== undefined) return false;
-    // In `promote-database`, gate only the writer's move. Users do not notice a new instance in a headless standby.
+    // In `promote-database`, check only before moving the writer. Users do not notice a new instance in the standby.
     return id !== 'promote-database' || decision.changes.some(({ noReturn }) => noReturn);
   };
   const toEvents = (note: Note) => [{ type: 'step-noted', by: `step:${id}`, data: { step: id, note } } as const];

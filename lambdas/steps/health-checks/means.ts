@@ -34,7 +34,7 @@ function toDrillCheck(name: string, outcome: CheckOutcome): DrillStepCheck {
     : createWarningCheck(name, `not checked: ${outcome.notChecked}`);
 }
 
-/** Runs the readiness checks of Muster's permissions and the flag, unless muster.yaml leaves them out. Never rejects. */
+/** Runs the readiness checks of Muster's permissions and the S3 flag, unless muster.yaml disables them. Never rejects. */
 export async function checkMeansInDrill({
   config,
   app,

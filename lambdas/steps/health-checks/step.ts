@@ -26,11 +26,11 @@ const REQUEST_TIMEOUT_MS = 3_000;
 export interface HealthObservation {
   readonly addressProblem: string | undefined;
   readonly responses: readonly { readonly took_ms: number; readonly fault: string | undefined }[];
-  /** Replaces the responses if the load balancer is closed to Muster. */
+  /** The standby's health from other sources. Replaces the responses if the load balancer blocks Muster's requests. */
   readonly closedHealth?: Observed<HealthAnswer>;
-  /** Left out if the application has no switch. */
+  /** The results of `checkSwitchesInDrill`. Omitted if it has nothing to check. */
   readonly switchChecks?: readonly DrillStepCheck[];
-  /** The checks of Muster's own permissions and its access to the flag. */
+  /** The checks of Muster's own permissions and its access to the S3 flag. */
   readonly meansChecks?: readonly DrillStepCheck[];
   /** The scale test is still starting the standby's first tasks. */
   readonly isStandbyStarting?: true;

@@ -34,7 +34,10 @@ type PreflightObservation =
   | { readonly why: undefined; readonly holdReason: string }
   /** Muster cannot observe something that the approval depends on, so the step waits. */
   | { readonly why: undefined; readonly unobservedReason: string }
-  /** `isRenewal` means that the plan still holds but needs a fresh approval: for a failback's move, or after a long wait. */
+  /**
+   * `isRenewal` means that the plan is still valid but needs a fresh approval: before a failback's move, or after a
+   * long wait.
+   */
   | { readonly why: string; readonly topology: Topology; readonly isRenewal?: true }
   | { readonly why: string; readonly topology: undefined };
 
@@ -82,10 +85,10 @@ async function findServingProblem(app: ApplicationConfig): Promise<string | unde
     canReadServices: true,
   });
   const { what, result, detail } = await health.probeHome();
-  // The load balancer is closed to Muster, and its target health is unknown.
+  // The load balancer blocks Muster's requests, and its target health is unknown.
   if (result === 'untold') return undefined;
-  // With `needsWriter`, the health endpoint fails until the writer is home. A silent or fenced load balancer still
-  // counts.
+  // With `needsWriter`, the health endpoint is expected to fail until the writer is home. An unreachable or fenced load
+  // balancer is still a problem.
   if (result === 'failing' && app.verify.needsWriter === true) return undefined;
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }

@@ -12,7 +12,8 @@ const POLL_INTERVAL_S = 3;
 const STEP_ID = 'preflight';
 
 /**
- * Holds an operation of a group until the earlier waves serve users. A pause ends by itself when they do.
+ * Delays a group member's operation until the applications in the group's earlier waves serve users. A pause ends
+ * automatically when they do.
  */
 export async function awaitEarlierWaves(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined> {
   const earlierOperations = await loadEarlierWaveOperations(deps, operation);

@@ -19,13 +19,13 @@ import { type CapacityAction, createCapacityChange, findBoundsAnswer } from '../
 
 interface PrewarmObservation {
   readonly services: readonly Observed<ServiceObserved>[];
-  /** Read only for a headless standby. */
+  /** The standby cluster. Read only if it is headless, that is, normally runs without an instance. */
   readonly cluster?: Observed<ClusterObserved> | undefined;
 }
 
 /**
- * Starts the standby's services, and the instance of a headless standby, while people decide, which saves minutes and does no harm. No step waits for it, and
- * `close` rolls it back if the operation does not happen.
+ * Starts the standby's services while the approval is pending, and adds a database instance if its cluster has none.
+ * That saves minutes and does no harm. No step waits for it, and `close` rolls it back if the move does not happen.
  */
 export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAction> = {
   definition,
@@ -65,7 +65,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
     });
     const { plan } = context.operation;
     const instance = findPlannedInstance(plan, 'before-move');
-    // Create a headless standby's instance early. If it is still missing later, `promote-database` creates it.
+    // Create the standby cluster's missing instance early. If it is still missing later, `promote-database` creates it.
     if (instance !== undefined && cluster?.known === true && cluster.value.instances.length === 0)
       return { do: 'change', changes: [...changes, createInstanceChange(instance, cluster.value, plan.to)] };
     if (changes.length > 0) return { do: 'change', changes };

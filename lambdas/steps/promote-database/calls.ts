@@ -15,7 +15,7 @@ type Context = Pick<StepContext, 'operation' | 'state'>;
 export const getCallMethod = (call: RecordedAct | undefined): MoveMethod | undefined =>
   call?.act.kind === 'move-writer' ? call.act.method : undefined;
 
-/** The newest call of a method that was not refused for good. */
+/** Returns the newest call for a promotion method, ignoring calls that AWS refused permanently. */
 export const findNewestCall = ({ state }: StepStateContext, method: DatabaseMethod): RecordedAct | undefined =>
   state?.acts.findLast((call) => getCallMethod(call) === method);
 

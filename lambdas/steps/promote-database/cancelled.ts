@@ -13,8 +13,8 @@ type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 type CancellationDecision = Extract<Decision<never>, { do: 'pause' | 'cancelled' }>;
 
 /**
- * Seconds without any sign of an accepted call until Muster considers it given up. RDS reads lag behind its writes, and
- * AWS does not document by how much. Muster never repeats the call before that.
+ * Muster treats an accepted call as cancelled if RDS shows no sign of it for this many seconds. RDS reads are
+ * eventually consistent, and AWS documents no limit. Muster never repeats the call before that.
  */
 const ASSUME_CANCELLED_AFTER_S = 120;
 
@@ -65,7 +65,10 @@ export function decideIfOtherMoveCancelled(
   return { do: 'cancelled', cancelled: otherCall.act, why };
 }
 
-/** Finds a switchover that a lost region never answered. Muster has not repeated it since it asked people. */
+/**
+ * Detects a switchover call that got no response from a lost region, and that Muster stopped retrying when it asked
+ * people.
+ */
 function decideIfSwitchoverUnanswered(
   observation: DatabaseObserved,
   context: Context,

@@ -24,7 +24,10 @@ const REFUSAL_RETRY_WINDOW_S = 120;
 /** How long to wait for RDS to list a requested instance. An accepted instance appears much sooner. */
 const INSTANCE_LISTED_WITHIN_S = 180;
 
-/** Returns what to do until a headless standby has an instance that serves, whoever created it. Undefined once it has. Pure. */
+/**
+ * Decides what to do while the standby cluster has no available instance. Returns undefined once it has one, whoever
+ * created it. Pure.
+ */
 export function decideHeadlessInstance(
   { standbyCluster }: DatabaseObserved,
   context: Context,

@@ -99,7 +99,7 @@ export function decideIfCallObstructed(
  */
 const MIN_APPROVAL_REMAINING_S = 30;
 
-/** Returns the open fallback round if it is no longer needed, because the planned call can now be made. */
+/** Returns the pending approval round for the fallback if it is obsolete, because the planned call can now be made. */
 export function findNeedlessFallbackRound(
   plan: DatabasePlan,
   observation: DatabaseObserved,
@@ -113,7 +113,7 @@ export function findNeedlessFallbackRound(
   const canCall =
     isAwaitingLastWrites(context) &&
     findNewestCall(context, 'switchover') === undefined &&
-    // A call that AWS gave up is repeated only after Retry.
+    // A call that AWS cancelled is repeated only after a person presses Retry.
     context.state?.lastCancellation === undefined &&
     oldRegionTasks === 'stopped' &&
     operation.home.fenceLifted === undefined &&

@@ -24,8 +24,8 @@ import { formatReplanRefusal, planAgain } from '../plan-again.ts';
 import { getLongestRound_s } from './stuck.ts';
 
 /**
- * Returns the plan to ask people about when their approval is too old, or home is lost. It observes both regions and
- * plans again. A fallback stays the fallback, because the move that it replaces is still stuck. Only its facts are new.
+ * Observes both regions and returns a new plan to approve, when the approval is too old or home is lost. A fallback
+ * plan keeps its method and only gets new facts, because the move that it replaces is still stuck.
  */
 export async function observeAndReplan(context: StepContext): Promise<RenewalResult> {
   const { configuredApp, operation } = context;

@@ -238,8 +238,8 @@ export function decidePromotion(
     const cancellation = decideIfMoveCancelled(databasePlan, observation.value, call, context);
     if (cancellation !== undefined) return cancellation;
   }
-  // The call was made, but nothing moves yet. The control plane may lag behind its own answer, and would refuse a
-  // second call.
+  // The call was made, but RDS shows no move yet. Its reads are eventually consistent, and it would refuse a second
+  // call.
   if (call !== undefined && canCallStillTakeEffect(call, context)) return waitOrEscalate();
   if (databasePlan.method === 'adopt')
     return {

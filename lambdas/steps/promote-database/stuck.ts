@@ -30,8 +30,9 @@ export const isAwaitingApproval = ({ operation }: Pick<StepContext, 'operation'>
 export const getStuckAfter_s = (app: ApplicationConfig): number => getDatabaseRules(app).stuckAfter_s;
 
 /**
- * Asks people about the declared fallback, in a round of its own, if a move takes too long. If there is no fallback
- * left, it asks whether to wait on. Meanwhile the step continues its checks, and adopts what people do by hand.
+ * Requests a separate approval for the plan's fallback method if the database move takes too long. If no fallback
+ * remains, asks whether to keep waiting. Meanwhile the step keeps polling, and accepts a move that people make
+ * manually.
  */
 export function escalateIfStuck(
   context: Context,
@@ -148,7 +149,7 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
   };
 }
 
-/** Returns how long people can take to approve, with every Extend. */
+/** Returns the longest possible approval time, including all extensions with the Extend button. */
 export const getLongestRound_s = (operation: Operation): number =>
   60 * (getApprovalRule(operation).expires_minutes + MAX_EXTENSIONS * EXTENSION_MINUTES);
 

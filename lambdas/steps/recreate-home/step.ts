@@ -30,7 +30,7 @@ export interface RecreationObservation {
 
 type Context = Pick<StepContext, 'configuredApp' | 'operation' | 'state'>;
 
-/** Recreates home's cluster as a secondary of the writer. Adopts every part that already exists. */
+/** Recreates home's cluster as a secondary of the writer. Reuses any of its resources that already exist. */
 export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHomeData> = {
   definition,
   getTimeLimit_s: (app) => getDatabaseRules(app).homeCreationTimeout_s,

@@ -61,7 +61,10 @@ export function computeLargestLoss(
   };
 }
 
-/** Returns the database's maximum loss. If it relies on home's silence, home must still be silent now. */
+/**
+ * Returns the upper bound of the database's data loss. A bound that assumes an unreachable home applies only if home is
+ * still unreachable.
+ */
 function computeDatabaseLoss(
   operation: Operation,
   promotionData: PromoteDatabaseData | undefined,
@@ -82,9 +85,9 @@ function computeDatabaseLoss(
     latestHomeResponse === 'silent' &&
     !hasHomeAnswered &&
     (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
-  // A data point newer than the silence shows that home was back in between.
+  // A data point from after home became unreachable shows that home recovered in between.
   const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
-  // Without services, only closed listeners keep users from writing.
+  // Without configured services, Muster can stop users' writes only by blocking the load balancer's listeners.
   const canFence = !isStopLeftToPeople(operation) || getApprovedApp(operation)?.fence !== undefined;
   const fencedAt =
     operation.home.reopenedAt ?? (canFence && fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined);

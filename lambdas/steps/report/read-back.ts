@@ -75,7 +75,10 @@ async function observeAddedInstance(app: ApplicationConfig, id: string): Promise
   return client === null ? undefined : findInstance(await client.observeCluster(), id);
 }
 
-/** After a failback, returns how to delete the instance that the move away added, unless it is seen to be gone. */
+/**
+ * After a failback, returns instructions for deleting the instance that the promote added, unless it is known to be
+ * gone.
+ */
 export async function observeAddedInstanceToDos(
   operationsSinceMove: readonly Operation[],
   app: ApplicationConfig,
@@ -91,15 +94,16 @@ export async function observeAddedInstanceToDos(
   ];
 }
 
-/** Whether the region that was left can take over again. */
+/** The state of the source region's database, which decides whether that region can take over again. */
 export interface OldDatabaseState {
   readonly followsWriter: boolean;
   readonly description: string;
 }
 
 /**
- * Returns how the new writer's control plane describes the old side, or undefined if AWS did not answer. After a
- * detach, the old cluster stays in the global cluster as its writer. It is connected, but follows no other cluster.
+ * Returns the old database's state according to RDS in the new writer's region, or undefined if the call failed. After
+ * a detach, the old cluster stays in the global cluster as its writer. It shows as connected, but replicates from no
+ * other cluster.
  */
 export async function observeOldDatabase(plan: Plan, app: ApplicationConfig): Promise<OldDatabaseState | undefined> {
   if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return undefined;

@@ -103,7 +103,7 @@ function getOutcome(operation: Operation): { readonly outcome: OperationOutcome;
 /** What Muster saw at the end of the operation. Fields that it could not read are left out. */
 interface FinalObservation {
   readonly homeResponse: HomeResponse;
-  /** The database of the region that was left. Undefined if there is none, or if Muster could not read it. */
+  /** The source region's database. Undefined if there is none, or if Muster could not read it. */
   readonly oldDatabase: OldDatabaseState | undefined;
   /** In a failback, the operations since the application left home. Otherwise empty. */
   readonly operationsSinceMove: readonly Operation[];
@@ -252,8 +252,8 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
 }
 
 /**
- * Filters the old region's capacity out of the drift of a planned move, which keeps it for the bake. Does not filter if
- * the move stopped that region.
+ * Excludes the source region's capacity from the reported drift, because a planned move keeps it for a while to allow a
+ * quick return. Excludes nothing if the move stopped that region.
  */
 const createNonBakeFilter =
   ({ plan }: Operation) =>
@@ -266,8 +266,8 @@ const createNonBakeFilter =
     !('desired' in after);
 
 /**
- * After a switchover, the old writer follows as a secondary. After a forced move, there is no standby unless Muster
- * sees one.
+ * Returns whether the application still has a standby. After a switchover, the old writer becomes a secondary. After a
+ * forced move, there is no standby unless Muster observes one.
  */
 function getStandbyStatus(
   { plan }: Operation,
@@ -291,10 +291,7 @@ function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation):
   return isOutdated ? null : { lag_s: lag.value.lag_ms / 1000, at: measuredAt };
 }
 
-/**
- * Lists capacity that fell back and was set again, tasks that are still starting, and parts that Muster could not
- * check.
- */
+/** Lists capacity that was scaled in and restored, tasks that are still starting, and parts that Muster could not check. */
 function listVerifyFollowUps(operation: Operation): string[] {
   const {
     starting: startingServices = [],

@@ -26,7 +26,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     const choice = requestEvent?.type === 'operation-requested' ? requestEvent.data.choice : 'proposed';
     const planChoice = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
     const rule = getApprovalRule({ plan: planChoice.plan, request: draft });
-    // Add the veto window, so that people get the full approval time if Muster then puts its automatic promote on hold.
+    // Add the veto window, so that people get the full approval time if Muster then withholds its automatic approval.
     const veto_s = requestEvent?.by === MUSTER_IDENTITY ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
     const deadline = new Date(deps.getNow_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
     return {

@@ -56,7 +56,7 @@ function requireTaskClient(
   return taskClient;
 }
 
-/** Returns the services that the move starts. People may have approved it without some that the target lacks. */
+/** Returns the services that the move starts. The approved plan may exclude services that the target region lacks. */
 const listMovedServices = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>): readonly ServiceConfig[] =>
   app.services.filter((service) => findServiceStartStep(service, operation.plan) !== undefined);
 

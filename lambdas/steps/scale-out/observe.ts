@@ -16,7 +16,7 @@ export type StartingServices = readonly (Observed<ServiceObserved> & { readonly 
 const EXPLAIN_AFTER_S = 75;
 const CALL_TIMEOUT_MS = 5_000;
 
-/** Observes the services that take over, with AWS's reason for each that is late. */
+/** Observes the target region's services, including AWS's reason for any that are slow to start. */
 export async function observeStartingServices(
   context: StepContext,
   previous?: PreviousObservation<StartingServices>,

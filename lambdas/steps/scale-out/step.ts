@@ -64,7 +64,7 @@ export function decideScaleOut(
   for (const [index, service] of app.services.entries()) {
     if (findServiceStartStep(service, operation.plan) !== 'scale-out' || isLeftBehind(service, operation)) continue;
     const target = service.active;
-    // Two regions must not do the same work. So these workers start only after home's had their time to stop.
+    // Workers must not run in both regions, so start these only after `fence` has had time to stop those at home.
     if (isWorkerService(service) && operation.steps.get('fence')?.status !== 'done') {
       waitReasons.push(`${service.name}: workers wait until ${operation.plan.from} is fenced`);
       isAwaitingFence = true;
@@ -124,7 +124,10 @@ const canStartBehindUsers = (service: ServiceConfig, { app, operation: { facts, 
   isWorkerService(service) &&
   !listLoadBalancedServices(app).some(({ name }) => name === service.name);
 
-/** Returns whether people could help: a start fails, or Skip could serve users. A merely slow first task is no stall. */
+/**
+ * Returns whether a person could help: tasks fail to start, or skipping the step could serve users. A first task that
+ * is merely slow does not count.
+ */
 const isStalled = (observations: StartingServices, { app, operation }: StepContext): boolean =>
   app.services.some((service, index) => {
     const observed = observations[index];

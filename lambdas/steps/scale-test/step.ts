@@ -28,7 +28,10 @@ import { type BoundsAction, listBoundsTests, repeatBounds } from './bounds.ts';
 const START_TIMEOUT_S = 10 * 60;
 const BOUNDS_TIMEOUT_S = 20;
 
-/** Tests the bounds, starts a share of what a promote would start, and measures how long that takes. `clean-up` removes it. */
+/**
+ * Tests setting the scaling bounds, starts a fraction of a promote's capacity, and measures how long that takes.
+ * `clean-up` removes the capacity.
+ */
 export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityAction | BoundsAction, DrillStepCheckData> =
   {
     definition,
@@ -59,7 +62,7 @@ export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityActio
       'bounds' in action ? repeatBounds(action, context) : setStandbyCapacity(action, context, definition.id),
   };
 
-/** Returns a service's share: at least one task, and never more than a promote starts. */
+/** Returns a service's test capacity: at least one task, and never more than a promote starts. */
 export function computeCapacityShare({ active }: Pick<ServiceConfig, 'active'>, percent: number): CapacityConfig {
   const desired = Math.min(active.desired, Math.max(1, Math.ceil((active.desired * percent) / 100)));
   return withMinimumAtDesired({ ...active, desired, max: Math.max(active.min, desired) });

@@ -30,7 +30,7 @@ type RotationObservation =
   | { readonly phase: 'unread'; readonly failure: AwsCallFailure }
   | { readonly phase: 'obstructed'; readonly obstacle: string }
   | { readonly phase: 'to-change'; readonly change: PendingChange }
-  /** `isUnconfirmed` means that users are still routed to the standby although it was taken out. */
+  /** `isUnconfirmed` means that users are still routed to the standby although it was taken out of rotation. */
   | { readonly phase: 'changed'; readonly isUnconfirmed: boolean };
 
 const PROBE_TIMEOUT_MS = 3_000;
@@ -117,7 +117,7 @@ function decide(observation: RotationObservation, context: StepContext): Decisio
       : { do: 'pause', why: `${obstacle}, so Muster sends no users there` };
   }
   const waited_s = secondsSince(findChangedAt(operation), now_ms);
-  // Wait for propagation in a put-back too, because a re-enabled health check takes as long to pass.
+  // Also wait when the standby returns to rotation, because a re-enabled health check takes as long to pass.
   if (waited_s < getPropagation_s(app) * (observation.isUnconfirmed ? 2 : 1))
     return {
       do: 'wait',
@@ -158,7 +158,7 @@ const changeRotation: Step<RotationObservation, PendingChange> = {
   perform: (change) => change.apply(),
 };
 
-/** The last step of a take-out and of a put-back. The operation ends with it. */
+/** Takes the standby out of rotation (`take-out`) or returns it (`put-back`), and then ends the operation. */
 export async function setRotation(input: StepInput, deps: PollDependencies): Promise<StepResult> {
   const result = await pollStep(changeRotation, input, deps);
   if (result.status !== 'done') return result;

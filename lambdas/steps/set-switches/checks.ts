@@ -16,7 +16,7 @@ import { getSwitchStepOptions } from '../../drivers/switch-change.ts';
 import { getSwitchDriver, observeSwitches } from '../../drivers/switches.ts';
 import { getTrafficDriver } from '../../traffic/drivers.ts';
 
-/** Returns why a planned move would keep users waiting for a switch after the writer has moved. */
+/** Returns a problem with a `switches` entry that would prolong a planned move's downtime after the writer has moved. */
 export async function findSwitchBlocker(
   app: ApplicationConfig,
 ): Promise<{ readonly why: string; readonly isTransient?: true } | undefined> {
@@ -31,8 +31,8 @@ export async function findSwitchBlocker(
 }
 
 /**
- * Starts a check of each switch, which resolves to a description if the switch was reverted. `app` must be oriented for
- * the move, with `standby` as the target.
+ * Starts a check of each `switches` entry, which resolves to a description if the entry was reverted. `app.standby`
+ * must be the move's target.
  */
 export const startSwitchChecks = (
   app: ApplicationConfig,
@@ -48,7 +48,7 @@ export const startSwitchChecks = (
     ];
   });
 
-/** Checks every switch for a drill, including the traffic strategy's switch. Changes nothing. */
+/** Checks every `switches` entry for a drill, and the traffic strategy's driver if it has one. Changes nothing. */
 export function checkSwitchesInDrill(app: ApplicationConfig): Promise<readonly DrillStepCheck[]> {
   const drivers = [
     ...(app.switches ?? []).map((config) => [config.name, getSwitchDriver(config, app)] as const),

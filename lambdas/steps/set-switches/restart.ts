@@ -22,13 +22,13 @@ import { POLL_INTERVAL_S, setSwitches, waitForEarlierStep } from './step.ts';
 
 interface RestartObservation {
   readonly readings: readonly SwitchReading[];
-  /** Undefined unless the step restarts the target. */
+  /** The target region's services. Undefined unless the step restarts them. */
   readonly services: StartingServices | undefined;
 }
 type RestartDecision = Decision<PendingChange | CapacityAction>;
 
 const ID = setSwitches.definition.id;
-/** How long after setting a switch the step waits for the old tasks to stop, while users wait too. */
+/** How long to wait for the old tasks to stop after a `switches` entry was set. Users are down meanwhile. */
 const STOP_WAIT_S = 130;
 
 /**
@@ -83,7 +83,7 @@ interface Release {
 const findNewestNote = ({ notes }: Operation): Operation['notes'][number] | undefined =>
   notes.findLast(({ note }) => note.kind === 'switch-seen' || note.kind === 'target-released');
 
-/** Returns since when the tasks may start. If another tool sets a switch back, they must stop again. */
+/** Returns since when the target's tasks may start. If another tool reverts a `switches` entry, they must stop again. */
 function findRelease(operation: Operation): Release | undefined {
   const newest = findNewestNote(operation);
   return newest?.note.kind === 'target-released' ? { at: newest.at, unstopped: newest.note.unstopped } : undefined;
@@ -127,7 +127,7 @@ function decideBeforeStart(
   const { changes, unstopped } = planStop(services, context);
   const setAt = findNewestNote(operation)?.at;
   const isWaitOver = setAt !== undefined && secondsSince(setAt, now_ms) >= STOP_WAIT_S;
-  // Do not keep retrying the stop while a switch needs a person, because that would hide the switch's problem.
+  // Stop retrying the scale-in while a `switches` entry needs a person, because retries would hide that problem.
   const isSwitchStuck = switchDecision.do === 'pause' || readings.some(({ result }) => !result.ok);
   const shouldRepeat = setAt !== undefined && !isWaitOver && !isSwitchStuck && unstopped.length > 0;
   const dueChanges = changes.filter((change) => shouldRepeat || !wasChangeTried(change, state));
@@ -161,7 +161,7 @@ function decideStart(
   const decision = decideScaleOut(services, startContext);
   if (decision.do === 'wait') return isWriterMoved(operation) ? decision : waitForEarlierStep(decision.why);
   if (decision.do !== 'done') return decision;
-  // Keep watching the switches until the writer has moved, because the workers start right after this step.
+  // Keep polling `switches` until the writer has moved, because the workers start right after this step.
   if (!isWriterMoved(operation))
     return waitForEarlierStep(`the new ${formatCountNouns(context.app)} wait for their database`);
   if (unstopped.length === 0)

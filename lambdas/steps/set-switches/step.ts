@@ -29,7 +29,10 @@ export const waitForEarlierStep = (why: string): Extract<Decision<never>, { do: 
   ignoresTimeLimit: true,
 });
 
-/** Sets each switch, confirms the new value, and waits until cached copies of the old value have expired. */
+/**
+ * Points each `switches` entry, such as the database's DNS name, to the target region. Confirms the new value, and
+ * waits until cached copies of the old value have expired.
+ */
 export const setSwitches: Step<readonly SwitchReading[], PendingChange> = {
   definition,
   getTimeLimit_s: (_, operation) => TIME_LIMIT_S + getWaitForSteps_s(operation),
@@ -49,7 +52,7 @@ export const setSwitches: Step<readonly SwitchReading[], PendingChange> = {
     if (operation.steps.get('promote-database')?.outcome === 'failed') return { do: 'stop' };
     if (readings.length === 0) return waitForEarlierStep(`${operation.plan.to} is not ready for its users yet`);
     const decisions = readings.flatMap((reading) => decideSwitch(reading, context) ?? []);
-    // One switch that needs people does not hold up the others.
+    // Apply the changes of the other entries even if one entry needs a human decision.
     const changes = decisions.flatMap((decision) => (decision.do === 'change' ? decision.changes : []));
     if (changes.length > 0) return { do: 'change', changes };
     const faults = decisions.flatMap((decision) => (decision.do === 'pause' ? decision.why : []));
@@ -63,7 +66,7 @@ export const setSwitches: Step<readonly SwitchReading[], PendingChange> = {
   perform: (change) => change.apply(),
 };
 
-/** Returns what one switch needs, or undefined if it is set and has settled. */
+/** Returns the next action for one `switches` entry, or undefined if it is set and its old value has expired. */
 function decideSwitch(
   { config, result }: SwitchReading,
   { app, operation, state, now_ms }: StepContext,
@@ -104,7 +107,7 @@ function decideSwitch(
   return { do: 'change', changes: [{ action: pendingChange, act: pendingChange.act, change: pendingChange.change }] };
 }
 
-/** Returns since when every observation has shown the switch set, or undefined if the newest did not. */
+/** Returns since when a `switches` entry has continuously had its new value, or undefined if it does not have it now. */
 function findSetSince({ notes }: Operation, name: string): string | undefined {
   const newest = notes.findLast(({ note }) => note.kind === 'switch-seen' && note.name === name);
   return newest?.note.kind === 'switch-seen' && newest.note.isSet ? newest.at : undefined;

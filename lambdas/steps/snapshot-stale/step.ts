@@ -28,7 +28,7 @@ export interface StaleClusterObservation {
   readonly staleHomeHistory: StaleHomeHistory;
 }
 
-/** Keeps the data that only home's old cluster has. Done only when the snapshot can be restored. */
+/** Snapshots home's old cluster to preserve its unreplicated data. Done only when the snapshot can be restored. */
 export const snapshotStale: Step<StaleClusterObservation, string, StaleSnapshotData> = {
   definition,
   getTimeLimit_s: () => TIME_LIMIT_S,

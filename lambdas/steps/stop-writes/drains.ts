@@ -9,7 +9,7 @@ const CALL_TIMEOUT_MS = 3_000;
 /** The longest acceptable drain. It leaves 180 s of the outage limit for the switchover and the last writes' copy. */
 const MAX_DRAIN_S = MAX_OUTAGE_S - 180;
 
-/** Returns why users would wait for too long until the tasks of the region that is left have stopped. */
+/** Returns a problem if the source region's tasks would take so long to drain that the downtime exceeds its limit. */
 export async function findLongDrainProblem({ app, operation: { plan } }: StepContext): Promise<string | undefined> {
   if (plan.oneRegion === undefined) return undefined;
   const clientOptions = getBestEffortOptions(app, CALL_TIMEOUT_MS);

@@ -26,9 +26,9 @@ const CALL_TIMEOUT_MS = 3_000;
 const MAX_WAIT_S = 15 * 60;
 
 /**
- * Stops everything that writes in the region that is left, and waits until DynamoDB has copied its last writes. No
- * metric proves that. AWS advises to wait for ten times the newest latency (DynamoDB Developer Guide, "Evacuating a
- * Region with global tables"). Users are served until the writer has moved and the new region has its capacity.
+ * Stops everything that writes in the source region, and waits until DynamoDB has replicated its last writes. No metric
+ * proves that. AWS advises waiting for ten times the newest latency (DynamoDB Developer Guide, "Evacuating a Region
+ * with global tables"). Users are served until the writer has moved and the target region has its capacity.
  */
 export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   definition,
@@ -67,7 +67,7 @@ function isWriterMoveDone({ plan, steps }: Operation): boolean {
   return getMoveRules(plan).decidingStep !== 'promote-database' || steps.get('promote-database')?.status === 'done';
 }
 
-/** All services stop, as in the fence of a forced move, and the crons and consumers with them. */
+/** Returns what to stop: all services, schedules and consumers, as in the fence of a forced move. */
 const getStopScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>) => ({
   plan: { ...operation.plan, forced: true },
   app,

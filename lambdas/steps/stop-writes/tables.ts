@@ -19,6 +19,6 @@ export function observeOneRegionTables({
   return observeStores(tables, configuredApp, plan, now_ms, limits);
 }
 
-/** Returns why the region that is left must not stop yet, one sentence for each table. */
+/** Returns why the source region must not be stopped yet, one sentence for each table. */
 export const listTableBlockers = (tables: TableObservations, plan: Plan): readonly string[] =>
   tables.flatMap((table) => (table.known ? (findTableStopBlocker(table.value, plan) ?? []) : table.why));

@@ -31,7 +31,7 @@ import {
 } from './move.ts';
 import { isWriterBackNow } from './writer.ts';
 
-/** The state of the strategy's own switch, and the resolvers' answers. */
+/** The state of the traffic strategy's routing mechanism, and the DNS resolvers' answers. */
 export interface SwitchObservation extends SwitchState {
   readonly routing: Observed<TrafficObserved>;
   /** True if the writer is back in the old region. Checked only right before a change. */
@@ -131,7 +131,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   perform: (change) => change.apply(),
 };
 
-/** Describes where users are still routed. `answer` follows the plan, so `home` is always the region that is left. */
+/** Describes where users are still routed. In `answer`, `home` always means the move's source region. */
 function formatCurrentRouting(
   answer: Exclude<TrafficObserved['answer'], 'standby'>,
   { app, operation }: StepContext,
@@ -164,8 +164,8 @@ function canResolversBeStale({ app, operation, now_ms }: StepContext): boolean {
 }
 
 /**
- * Returns whether other resolvers may still cache the old shared record sets. This goes by time alone, because Muster's
- * own resolvers may have returned the standby even before the change.
+ * Returns whether other resolvers may still cache the old record sets that routed to both regions. Uses only elapsed
+ * time, because Muster's own resolvers may have returned the standby even before the change.
  */
 function maySharedSetsBeCached({ app: { traffic }, operation, now_ms }: StepContext): boolean {
   const acceptedAt = findRecordChangeAcceptedAt(operation);
@@ -212,7 +212,8 @@ const shouldDeferChanges = (observation: SwitchObservation, context: StepContext
 
 /**
  * Without a database, the traffic change decides which region serves, so Muster accepts no abort after it. An abort
- * that comes first keeps users at home. The pin is exempt, because it only holds users that the flag has moved.
+ * that comes first keeps users at home. Pinning the health check is exempt, because it only keeps users where the S3
+ * flag has already routed them.
  */
 const withAbortOrdering = (change: SwitchChange, { operation }: StepContext): StepChange<SwitchChange> =>
   getMoveRules(operation.plan).decidingStep === 'switch-traffic' && !change.isBestEffort

@@ -12,8 +12,8 @@ import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner
 import { observeAndReplan } from '../promote-database/replan.ts';
 
 /**
- * Lifts the fence of the operation that holds it, which it finds in the ledger as the reconciler does. Does nothing if
- * no operation holds one.
+ * Lifts the fence that keeps a region stopped. Finds the operation that owns the fence in the ledger, as the reconciler
+ * does. Does nothing if there is none.
  */
 const endFence: Step<Operation | undefined, Operation> = {
   definition,
@@ -42,7 +42,7 @@ const endFence: Step<Operation | undefined, Operation> = {
   replan: observeAndReplan,
 };
 
-/** The last step of an unfence. The operation ends together with the fence. */
+/** The last step of `/dr unfence`. Lifts the fence, and ends the operation. */
 export async function unfence(input: StepInput, deps: PollDependencies): Promise<StepResult> {
   const result = await pollStep(endFence, input, deps);
   if (result.status !== 'done') return result;

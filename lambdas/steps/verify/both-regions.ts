@@ -12,7 +12,10 @@ export interface BothRegionsVerdict {
   readonly uncheckedPart?: string;
 }
 
-/** Judges both regions after a failback that leaves users in each. The resolvers may lead Muster to only one. Pure. */
+/**
+ * Evaluates each region separately after a failback that leaves both serving, because DNS may route Muster's requests
+ * to only one. Pure.
+ */
 export function evaluateBothRegions(
   regions: Pick<ApplicationConfig, Side>,
   { home, standby }: Readonly<Record<Side, RegionFaults>>,

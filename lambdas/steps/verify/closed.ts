@@ -16,7 +16,10 @@ export async function resolveFront(app: ApplicationConfig, resolvers: readonly s
   return resolveFirstAddress(resolvers, hostname, TIMEOUT_MS).catch(() => undefined);
 }
 
-/** Behind an allow-list, users must be routed to the new region, and its health must not be known to fail. */
+/**
+ * Verifies a move when an allow list blocks Muster's requests: users must be routed to the target region, and that
+ * region must not be known to be unhealthy.
+ */
 export async function findClosedRegionFault(
   context: StepContext,
 ): Promise<{ readonly fault: string | undefined; readonly isTargetFailing?: true }> {

@@ -6,7 +6,7 @@ import { getStepData } from '../../../core/engine/step-data.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import type { GoalObservation } from '../goal-state.ts';
 
-/** Returns what to tell people if a record, a switch or the listener has gone back since its step. No wait repairs that. */
+/** Describes a DNS record, `switches` entry or listener that was reverted after its step. Waiting cannot fix that. */
 export function findReversal(
   { isRoutedBack, goal }: { readonly isRoutedBack?: true; readonly goal: GoalObservation },
   operation: Operation,

@@ -57,7 +57,7 @@ export const readControlState = (
     return response.RoutingControlState;
   });
 
-/** Returns whether users are led to the standby: its control is On, and home's is Off. */
+/** Returns whether users are routed to the standby: its routing control is On, and home's is Off. */
 export async function areControlsSetToStandby(app: AppLocation, traffic: ArcTraffic): Promise<boolean> {
   const [homeState, standbyState] = await Promise.all(
     SIDES.map((side) => readControlState(app, traffic, traffic.controls[side])),

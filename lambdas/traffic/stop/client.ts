@@ -24,7 +24,7 @@ import {
   unpinHealthCheck,
 } from './pin.ts';
 
-/** The pin is only mentioned in the step's result, so reading it must not delay that. */
+/** A short timeout for reading whether the health check is pinned, which only adds a detail to the step's result. */
 const SHORT_PIN_TIMEOUT_MS = 1_000;
 /** When users count as overdue. Route 53's checkers and the resolvers usually follow the flag within two minutes. */
 const USERS_OVERDUE_S = 150;
@@ -34,7 +34,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
   const flagUri = formatFlagUri(flag);
   const flagResource = { kind: 'flag', name: flagUri } as const;
   const healthCheckResource = { kind: 'health-check', name: healthCheckId } as const;
-  // The flag is in the standby's bucket, for both directions.
+  // Returns whether the S3 flag exists. It is in the standby's bucket for both a promote and a failback.
   const hasFlag = ({ configuredApp }: UserMove): Promise<boolean> => isFlagSet(app, configuredApp.standby, flag);
 
   const planPutFlag = ({ configuredApp: { standby: region }, operationId }: UserMove): SwitchState =>
@@ -51,16 +51,16 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       act: { kind: 'pin-health-check', healthCheck: healthCheckId },
       change: { resource: healthCheckResource, region: 'global', before: 'watching', after: 'pinned' },
       isBestEffort: true,
-      // Ignore failures, so that Route 53's control plane cannot delay the step. The reconciler sets the pin later. Use
-      // a shorter timeout if users were moved early, because the step then has nothing else to wait for.
+      // Ignore failures, so that Route 53's control plane cannot delay the step. The reconciler pins the health check
+      // later. Use a shorter timeout if users were moved early, because the step then has nothing else to wait for.
       apply: async () => {
         await tryCall(
           pinHealthCheck(app, healthCheckId, progress.wereUsersRoutedEarly ? SHORT_PIN_TIMEOUT_MS : undefined),
         );
       },
     };
-    // Read the pin only after users have arrived, because an unresponsive Route 53 API would slow every poll. Also read
-    // it if users are overdue, because the health check itself may be holding them at home.
+    // Read the health check's mode only after users have arrived, because an unresponsive Route 53 API would slow every
+    // poll. Also read it if users are overdue, because the health check itself may be keeping them at home.
     const wasPinTried = progress.attemptedActs.some((act) => isSameAct(act, pinChange.act));
     const haveUsersArrived = wasPinTried && (await progress.haveUsersArrived());
     const areUsersOverdue = !haveUsersArrived && (progress.getTimeSinceChangeFrom_s('watching') ?? 0) > USERS_OVERDUE_S;
@@ -79,8 +79,8 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
   }
 
   /**
-   * Plans removing the flag and the pin. This happens only once the writer is home, because AWS does not document a
-   * re-enabled health check's first status (docs/internals/decisions/moves.md, "Failback").
+   * Plans deleting the S3 flag and re-enabling the health check. This happens only once the writer is home, because AWS
+   * does not document a re-enabled health check's first status (docs/internals/decisions/moves.md, "Failback").
    */
   async function observeMoveHome(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const region = move.configuredApp.standby;

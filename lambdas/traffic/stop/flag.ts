@@ -32,7 +32,7 @@ export async function isFlagSet(
   }
 }
 
-/** Deletes the flag. Users move home as soon as the health check sees that. A repeated call has no effect. */
+/** Deletes the S3 flag object. Route 53 routes users home as soon as the health check notices. Idempotent. */
 export async function deleteFlag(
   app: AppAccount,
   region: string,

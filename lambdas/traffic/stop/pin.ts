@@ -56,7 +56,7 @@ export async function countCheckersSeeingFlag(
   return { seesFlag: reports.filter((status) => status.startsWith('Success')).length, checkers: reports.length };
 }
 
-/** Lets the health check watch the flag again. It is unhealthy while the flag exists, and healthy once it is gone. */
+/** Re-enables the health check. It is then unhealthy while the S3 flag exists, and healthy once the flag is deleted. */
 export async function unpinHealthCheck(app: AppAccount, healthCheckId: string): Promise<void> {
   await createRoute53Client(app, ROUTE53_TIMEOUT_MS).send(
     new UpdateHealthCheckCommand({ HealthCheckId: healthCheckId, Disabled: false, Inverted: true }),
