@@ -15,13 +15,13 @@ test('an alias to a load balancer has the prefix dualstack. only for IPv6', () =
   }
 });
 
-test('an alias target that is no load balancer has the same name for IPv4 and IPv6', () => {
+test('an alias target other than a load balancer has the same name for IPv4 and IPv6', () => {
   for (const name of ['d111111abcdef8.cloudfront.net', 'elb.amazonaws.com.example.org']) {
     expect(getAliasTargetName(name, 'AAAA')).toBe(name);
   }
 });
 
-test('there are AAAA records only where muster.yaml says so', () => {
+test('AAAA records are included only with `ipv6: true`', () => {
   expect(listAddressTypes({ ipv6: false })).toEqual(['A']);
   expect(listAddressTypes({ ipv6: true })).toEqual(['A', 'AAAA']);
 });

@@ -17,10 +17,10 @@ const idle = { min: 1, desired: 1, max: 2 };
 const unscaled = { min: undefined, max: undefined };
 
 describe('raising capacity', () => {
-  test('an idle service is set to the active numbers', () => {
+  test('scales an idle service up to its active capacity', () => {
     expect(planCapacityRaise(service(), active)).toEqual(active);
   });
-  test('a service that is already there needs no change', () => {
+  test('does not change a service that already has its active capacity', () => {
     expect(planCapacityRaise(service(active), active)).toBeUndefined();
   });
   test('a service that scaled out further is not lowered', () => {
@@ -30,11 +30,11 @@ describe('raising capacity', () => {
   test('a minimum that would allow scaling in is raised, even if enough tasks run', () => {
     expect(planCapacityRaise(service({ min: 1, desired: 6, max: 24 }), active)).toEqual(active);
   });
-  test('a service without a scaling target gets none', () => {
+  test('scaling up sets only the desired count of a service without auto scaling', () => {
     expect(planCapacityRaise(service(unscaled), active)).toEqual({ ...unscaled, desired: 6 });
     expect(planCapacityRaise(service({ ...unscaled, desired: 6 }), active)).toBeUndefined();
   });
-  test('scaling that is suspended is resumed, once', () => {
+  test('scaling up resumes suspended auto scaling', () => {
     const off = { ...active, suspended: ['ScheduledScalingSuspended'] };
     expect(planCapacityRaise(service(off), active)).toEqual({ ...active, suspended: [] });
     expect(planCapacityRaise(service({ ...active, suspended: [] }), active)).toBeUndefined();
@@ -45,17 +45,17 @@ describe('raising capacity', () => {
     [1, 50, 1],
     [0, 80, 0],
     [10, 100, 10],
-  ])('the needed share of %i tasks at %i percent is %i', (desired, percent, enough) => {
+  ])('the minimum healthy count for %i tasks at %i percent is %i', (desired, percent, enough) => {
     expect(getMinHealthyCount(desired, percent)).toBe(enough);
   });
-  test('raising twice equals raising once', () => {
+  test('scaling up is idempotent', () => {
     const once = planCapacityRaise(service(), active);
     expect(once && planCapacityRaise(service(once), active)).toBeUndefined();
   });
 });
 
 describe('lowering capacity', () => {
-  test('an active service is set to the idle numbers', () => {
+  test('scales an active service down to its idle capacity', () => {
     expect(planCapacityReduction(service(active), idle)).toEqual(idle);
   });
   test('a service that was stopped on purpose is not started', () => {
@@ -66,20 +66,20 @@ describe('lowering capacity', () => {
       max: 2,
     });
   });
-  test('a service without a scaling target gets none', () => {
+  test('scaling down sets only the desired count of a service without auto scaling', () => {
     expect(planCapacityReduction(service({ ...unscaled, desired: 6 }), idle)).toEqual({ ...unscaled, desired: 1 });
   });
-  test('lowering twice equals lowering once', () => {
+  test('scaling down is idempotent', () => {
     const once = planCapacityReduction(service(active), idle);
     expect(once && planCapacityReduction(service(once), idle)).toBeUndefined();
   });
 });
 
 describe('scaling to zero', () => {
-  test('minimum and desired go to 0 and the maximum stays', () => {
+  test('stopping a service sets its minimum and desired count to 0 and keeps its maximum', () => {
     expect(planServiceStop(service(active), ECS_SUSPEND_FLAGS)).toEqual({ min: 0, desired: 0, max: 24 });
   });
-  test('a desired count of 0 under a minimum is not yet zero: scaling would start it again', () => {
+  test('stopping a service lowers its minimum when the desired count is already 0', () => {
     expect(planServiceStop(service({ min: 1, desired: 0, max: 2 }), ECS_SUSPEND_FLAGS)).toEqual({
       min: 0,
       desired: 0,
@@ -94,7 +94,7 @@ describe('scaling to zero', () => {
 
 describe('auto scaling of a stopped service', () => {
   const off = ['DynamicScalingInSuspended', 'DynamicScalingOutSuspended', 'ScheduledScalingSuspended'];
-  test('is suspended, because a scheduled action could otherwise raise the capacity again', () => {
+  test('stopping a service suspends its auto scaling', () => {
     expect(planServiceStop(service({ ...active, suspended: [] }), ECS_SUSPEND_FLAGS)).toEqual({
       min: 0,
       desired: 0,
@@ -108,7 +108,7 @@ describe('auto scaling of a stopped service', () => {
       planServiceStop(service({ min: 0, desired: 0, max: 24, suspended: off }), ECS_SUSPEND_FLAGS),
     ).toBeUndefined();
   });
-  test('of a group is suspended by process name, except the processes that stop instances', () => {
+  test('stopping an Auto Scaling group suspends only the processes that start instances', () => {
     const suspended = planServiceStop(
       service({ ...active, suspended: ['ScheduledActions'] }),
       INSTANCE_STARTING_PROCESSES,
@@ -121,7 +121,7 @@ describe('auto scaling of a stopped service', () => {
     );
     expect(stuck?.suspended).toEqual(suspended);
   });
-  test('is stored as it was', () => {
+  test('a service’s recorded capacity includes its suspended scaling', () => {
     expect(toCapacity(service({ suspended: ['ScheduledScalingSuspended'] })).suspended).toEqual([
       'ScheduledScalingSuspended',
     ]);
@@ -131,7 +131,7 @@ describe('auto scaling of a stopped service', () => {
   });
 });
 
-test('a daemon has no desired count, and is up when it runs on each instance', () => {
+test('a daemon service is never scaled, and is up when it runs on every instance', () => {
   const daemon = service({ ...active, desired: 3, running: 3, healthy: undefined, isDaemon: true });
   expect([
     planServiceStop(daemon, ECS_SUSPEND_FLAGS),
@@ -141,8 +141,8 @@ test('a daemon has no desired count, and is up when it runs on each instance', (
   expect([isServiceUp(daemon, 9), isServiceUp({ ...daemon, running: 2 }, 9)]).toEqual([true, false]);
 });
 
-describe('a service that is up', () => {
-  test('has running tasks, which are also healthy if it has a load balancer', () => {
+describe('isServiceUp', () => {
+  test('a service is up when enough tasks are running and healthy', () => {
     expect(isServiceUp(service({ running: 6, healthy: 6 }), 6)).toBe(true);
     expect(isServiceUp(service({ running: 6, healthy: 5 }), 6)).toBe(false);
     expect(isServiceUp(service({ running: 5, healthy: 6 }), 6)).toBe(false);
@@ -150,7 +150,7 @@ describe('a service that is up', () => {
   });
 });
 
-test('capacity is shown in the same words before and after a change', () => {
+test('formats a capacity as its minimum, desired and maximum counts', () => {
   expect(formatResourceValue(active)).toBe('min 4, desired 6, max 24');
   expect(formatResourceValue({ ...unscaled, desired: 6 })).toBe('desired 6');
   expect(toCapacity(service())).toEqual({ min: 1, desired: 1, max: 2 });

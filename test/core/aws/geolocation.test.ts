@@ -16,6 +16,6 @@ test.each([
   [{ CountryCode: 'PL' }, { CountryCode: 'DE' }, false],
   [{ CountryCode: '*' }, OREGON, false],
   [undefined, undefined, true],
-])('the users of %j fall back to %j: %s', (from, to, hasFallback) => {
+])('decides whether users in the geolocation %j fall back to a record for %j: %s', (from, to, hasFallback) => {
   expect(lacksFallback(toSet(from), [toSet(to)])).toBe(!hasFallback);
 });

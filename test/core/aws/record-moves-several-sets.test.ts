@@ -49,7 +49,7 @@ describe('moving record sets to the standby', () => {
     ['has a fallback at home', [checked(PRIMARY), alias(home, SECONDARY)], false],
     ['has only a page of its type', [checked(weight('site', 1)), page, alias6(standby, weight('site', 1))], true],
   ])(
-    'the standby’s set loses its health check only if a maintenance page backs it up: it %s',
+    'removes the standby record’s health check only if it falls back to a maintenance page: the record %s',
     (_, sets, losesCheck) => {
       expect(planRecordMoves(sets, traffic).some(({ before }) => before === sets[0])).toBe(losesCheck);
     },
@@ -60,10 +60,10 @@ describe('moving record sets to the standby', () => {
     ['A and AAAA', [alias(standby), alias6(standby)], true, []],
     ['only AAAA', [alias6(standby)], false, []],
     ['a weighted A', [alias(standby, weight('a', 1))], true, []],
-  ])('only missing simple sets are made: %s (%#)', (_, sets, ipv6, made) => {
+  ])('creates a simple record set only if it is missing: %s (%#)', (_, sets, ipv6, made) => {
     expect(planRecordMoves(sets, { ...traffic, ipv6 })).toEqual(made.map((after) => ({ after })));
   });
-  test('the description names the old target of each set that existed', () => {
+  test('lists the previous target of each moved record set', () => {
     const moves = [
       { before: alias(home, PRIMARY), after: alias(standby, PRIMARY) },
       { before: cname('old.example.net'), after: cname(standby.target) },
@@ -79,7 +79,7 @@ describe('moving record sets to the standby', () => {
 describe('restoring record sets from the ledger', () => {
   const [before, after] = [alias(home, weight('a', 5)), alias(standby, weight('a', 5))];
   const www = { Name: 'www.example.com' };
-  test('each set of each name gets its own old set', () => {
+  test('restores each of several record sets to its own previous value', () => {
     const oldSets = [before, alias(home, weight('b', 7)), alias6(home, weight('a', 5)), alias(cdn, www)];
     const moves = planRecordMoves(oldSets, { ...traffic, names: [www.Name] });
     const now = moves.map((move) => move.after).toReversed();
@@ -89,11 +89,11 @@ describe('restoring record sets from the ledger', () => {
       },
     );
   });
-  test('the later move counts if one operation moved a set twice', () => {
+  test('uses the later change when one operation moved a record set twice', () => {
     const later = { before: { ...before, Weight: 9 }, after };
     expect(listNewestRecordMoves([[{ before, after }, later]])).toEqual([later]);
   });
-  test('a set that Muster made is pointed home, also after home was rebuilt', () => {
+  test('points a record set that Muster created at home’s current load balancer', () => {
     const made = rebaseMoveOnCurrentHome({ after: alias6(standby) }, cdn, traffic);
     expect(planRecordRestore([made.after], [made], back)).toEqual({
       moves: [{ before: made.after, after: alias6(home) }],
@@ -103,11 +103,11 @@ describe('restoring record sets from the ledger', () => {
     ['one of its type leads home', [alias(home)], false],
     ['only another type leads home', [alias6(home)], true],
     ['the other leads elsewhere', [alias(standby)], true],
-  ])('a deleted set is a fault unless another set replaces it: %s', (_, now, isFault) => {
+  ])('reports a deleted record set unless another one replaces it: %s', (_, now, isFault) => {
     const fault = expect.stringContaining("A 'a' was deleted by hand, it was weight 5");
     expect(planRecordRestore(now, [{ before, after }], back)).toEqual({ moves: [], ...(isFault && { fault }) });
   });
-  test('a changed set is a fault even if another leads home', () => {
+  test('reports a manually changed record set although another one points to home', () => {
     const now = [{ ...after, Weight: 6 }, alias(home, weight('b', 1))];
     expect(planRecordRestore(now, [{ before, after }], back).fault).toMatch(/by hand: weight 5, now weight 6$/);
   });
@@ -119,13 +119,13 @@ describe('restoring record sets from the ledger', () => {
     ['A was changed by hand: no such part, now evaluate target health', alias(standby), alias(standby, evaluating)],
     ['A was changed by hand, in GeoLocation', inCountry('DE'), inCountry('FR')],
     [`A was deleted by hand, it was -> ${standby.target}`, alias(standby), undefined],
-  ])('the fault names only the fields that differ: %s', (says, written, now) => {
+  ])('the error for a manually changed record set names only the differences: %s', (says, written, now) => {
     expect(planRecordRestore(now === undefined ? [] : [now], [{ after: written }], back)).toEqual({
       moves: [],
       fault: `blog.example.com ${says}`,
     });
   });
-  test('sets are equal despite a different order of values or an omitted false', () => {
+  test('record set comparison ignores the order of values and an omitted `false`', () => {
     const withValues = (...values: string[]) => ({ ResourceRecords: values.map((Value) => ({ Value })) });
     expect(isSameRecordSet(withValues('192.0.2.1', '192.0.2.2'), withValues('192.0.2.2', '192.0.2.1'))).toBe(true);
     const AliasTarget = { DNSName: home.target, HostedZoneId: home.zoneId };
@@ -134,14 +134,14 @@ describe('restoring record sets from the ledger', () => {
 });
 
 describe('restoring record sets without the ledger', () => {
-  test('each type is judged alone, and one that leads home stays', () => {
+  test('restores an AAAA record while leaving an A record that already points to home', () => {
     const sets = [alias(home, PRIMARY), alias(standby, SECONDARY), alias6(standby, PRIMARY), alias6(cdn, SECONDARY)];
     expect(planRecordRestore(sets, [], back)).toEqual({ moves: [{ before: sets[2], after: alias6(home, PRIMARY) }] });
   });
   test.each([
     ['a failover pair', [alias(standby, PRIMARY), alias(standby, SECONDARY)]],
     ['a simple set', [alias(home)]],
-  ])('weighted sets are left to people, also beside %s of another type', (_, others) => {
+  ])('does not guess which weighted AAAA record to restore when the A records are %s', (_, others) => {
     const { moves, fault } = planRecordRestore([...others, alias6(standby, weight('a', 1))], [], back);
     expect(moves.filter(({ after }) => after.Type === 'AAAA')).toEqual([]);
     expect(fault).toMatch(/^the ledger does not know which set of blog.example.com led home \(AAAA weight 1 [^,]*$/);
@@ -158,7 +158,7 @@ test.each([
   ],
   ['a static page has weight 0', [alias(cdn, weight('page', 0))], false],
   ['home has weight 1', [alias(home, weight('a', 1))], false],
-])('weights are a fault if they keep all users of a name and type in the standby: %s', (_, sets, isFault) => {
+])('reports DNS weights only if they keep all users in the standby: %s', (_, sets, isFault) => {
   expect(findZeroWeightFault([...sets, alias(standby, weight('b', 100))], [], back)).toEqual(
     isFault ? expect.stringContaining("A 'a' has weight 0 and 'b' has 100") : undefined,
   );

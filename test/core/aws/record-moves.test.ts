@@ -35,7 +35,7 @@ describe('moving record sets to the standby', () => {
     ['geolocation', { GeoLocation: { CountryCode: '*' } }],
     ['geoproximity', { GeoProximityLocation: { AWSRegion: 'us-east-2', Bias: 3 } }],
     ['IP-based', { CidrRoutingConfig: { CollectionId: 'c', LocationName: 'l' } }],
-  ])('a %s set keeps everything but its target and its health check', (_, policy) => {
+  ])('moving a %s record set changes only its target and health check', (_, policy) => {
     const set = alias(home.target, { SetIdentifier: 'home', ...policy });
     const other = alias(standby.target, { SetIdentifier: 'standby', ...policy });
     const after = { ...set, AliasTarget: THERE, HealthCheckId: undefined };
@@ -44,7 +44,7 @@ describe('moving record sets to the standby', () => {
   test.each([
     [{ Failover: 'PRIMARY' }, { Failover: 'SECONDARY' }],
     [{ Weight: 100 }, { Weight: 0 }],
-  ])('a set that a person moved (%o) loses its health check beside a static page, until the failback', (own, other) => {
+  ])('removes the health check of a manually moved record (%o) that falls back to a maintenance page', (own, other) => {
     const site = alias(standby.target, { SetIdentifier: 'site', HealthCheckId: 'h', ...own });
     const page = alias('d1.cloudfront.net', { SetIdentifier: 'page', ...other });
     const moves = planRecordMoves([site, page], traffic);
@@ -55,29 +55,29 @@ describe('moving record sets to the standby', () => {
       { after: { HealthCheckId: 'h', AliasTarget: { DNSName: home.target } } },
     ]);
   });
-  test('the standby’s set keeps its health check beside a third region', () => {
+  test('the standby’s record set keeps its health check when a third region also serves users', () => {
     const own = alias(standby.target, { SetIdentifier: 'us', Weight: 50, HealthCheckId: 'h' });
     const europe = alias('blog.elb.eu-west-1.amazonaws.com', { SetIdentifier: 'eu', Weight: 50 });
     expect(planRecordMoves([own, europe], traffic)).toEqual([]);
   });
-  test('a CNAME keeps its TTL', () => {
+  test('a moved CNAME keeps its TTL', () => {
     const cname = { Name: 'blog.example.com.', Type: 'CNAME', TTL: 30, ResourceRecords: [{ Value: home.target }] };
     expect(planRecordMoves([cname], { ...traffic, ipv6: true })).toEqual([
       { before: cname, after: { ...cname, ResourceRecords: [{ Value: standby.target }] } },
     ]);
   });
-  test('a set for another load balancer at home moves too, but a set for a third region stays', () => {
+  test('moves a record set for any load balancer in the home region, but not in a third region', () => {
     const green = alias('blog-green.elb.us-east-2.amazonaws.com', { Weight: 50, SetIdentifier: 'green' });
     const europe = alias('blog.elb.eu-west-1.amazonaws.com', { Weight: 50, SetIdentifier: 'eu' });
     expect(planRecordMoves([green, europe], traffic).map(({ before }) => before)).toEqual([green]);
   });
-  test('a simple set moves wherever it leads, unless it follows another name of the application', () => {
+  test('moves a simple record set unless it is an alias to another name of the application', () => {
     const cdn = alias('d111111abcdef8.cloudfront.net');
     const www = alias('blog.example.com', { Name: 'www.example.com.' });
     const names = { ...traffic, names: ['WWW.example.com'] };
     expect(planRecordMoves([cdn, www], names).map(({ before }) => before)).toEqual([cdn]);
   });
-  test('addresses become an alias', () => {
+  test('replaces an A record’s IP addresses with an alias to the standby', () => {
     const addresses = { Name: 'blog.example.com.', Type: 'A', TTL: 60, ResourceRecords: [{ Value: '192.0.2.1' }] };
     expect(planRecordMoves([addresses], traffic)[0]?.after).toEqual({
       Name: 'blog.example.com.',
@@ -101,11 +101,11 @@ describe('restoring record sets to home', () => {
   const before = alias(home.target, { Weight: 100, SetIdentifier: 'home' });
   const after = { ...before, AliasTarget: THERE };
   const kept = [{ before, after }];
-  test('the old set is written again, however Route 53 spells the new one', () => {
+  test('restores a record set when Route 53 returns its target in upper case with a trailing dot', () => {
     const answered = { ...after, AliasTarget: { ...THERE, DNSName: `${standby.target.toUpperCase()}.` } };
     expect(planRecordRestore([answered], kept, back)).toEqual({ moves: [{ before: answered, after: before }] });
   });
-  test('nothing is written over a set that leads home', () => {
+  test('does not overwrite a record set that already points to home', () => {
     expect(planRecordRestore([before], kept, back)).toEqual({ moves: [] });
     expect(planRecordRestore([{ ...before, Weight: 5 }], kept, back)).toEqual({ moves: [] });
   });
@@ -114,7 +114,7 @@ describe('restoring record sets to home', () => {
     ['pointed elsewhere', [alias('d1.cloudfront.net', { Weight: 100, SetIdentifier: 'home' })], 'd1.cloudfront.net'],
     ['given another health check', [{ ...after, HealthCheckId: 'h' }], 'health check h'],
     ['deleted', [], 'deleted'],
-  ])('a set that a person has %s is not written, and both versions are named', (_, now, says) => {
+  ])('refuses to overwrite a record set that a person has %s', (_, now, says) => {
     const way = planRecordRestore(now, kept, back);
     expect(way.moves).toEqual([]);
     expect(way.fault).toContain("A 'home'");
@@ -136,7 +136,7 @@ describe('restoring record sets to home', () => {
       fault: expect.stringContaining('weight 2'),
     });
   });
-  test('a PRIMARY that was moved by hand goes home without the standby’s health check, and with any other', () => {
+  test('restoring a manually moved PRIMARY record drops its health check only if that is the standby’s', () => {
     const checkAtHome = (HealthCheckId: string) => {
       const primary = alias(standby.target, { Failover: 'PRIMARY', SetIdentifier: 'a', HealthCheckId });
       const secondary = alias(standby.target, { Failover: 'SECONDARY', SetIdentifier: 'b', HealthCheckId: 'standby' });
@@ -144,22 +144,22 @@ describe('restoring record sets to home', () => {
     };
     expect([checkAtHome('standby'), checkAtHome('home')]).toEqual([[undefined], ['home']]);
   });
-  test('the newest move counts', () => {
+  test('uses the newest recorded change of a record set', () => {
     const newer = { before: { ...before, Weight: 1 }, after: { ...after, Weight: 1 } };
     expect(listNewestRecordMoves([[newer], kept])).toEqual([newer]);
   });
-  test('sets differ by their weight, but not by the case of their name', () => {
+  test('record set comparison detects a changed weight and ignores the name’s case', () => {
     expect(isSameRecordSet(before, { ...before, Weight: 99 })).toBe(false);
     expect(isSameRecordSet(before, { ...before, Name: 'Blog.example.com' })).toBe(true);
   });
 });
 
-describe('after home’s load balancer was rebuilt', () => {
+describe('a rebuilt load balancer in the home region', () => {
   const next = { target: 'next.elb.us-east-1.amazonaws.com', zoneId: 'ZNEXT' };
   const rebuilt = { ...traffic, home: next };
   const kept = { Weight: 100, SetIdentifier: 'home', HealthCheckId: 'hc' };
   const after = { ...alias(standby.target, kept), AliasTarget: THERE };
-  test('the restored set points to the new load balancer, and keeps its other fields', () => {
+  test('a restored alias points to the new load balancer and keeps its other fields', () => {
     const AliasTarget = { DNSName: next.target, HostedZoneId: 'ZNEXT', EvaluateTargetHealth: true };
     const before = alias(home.target, kept);
     expect(rebaseMoveOnCurrentHome({ before, after }, home, rebuilt)).toEqual({
@@ -177,19 +177,19 @@ describe('after home’s load balancer was rebuilt', () => {
   test.each([
     ['led to another load balancer of home', alias('green.elb.us-east-1.amazonaws.com'), rebuilt],
     ['leads to the one of muster.yaml', alias(home.target), traffic],
-  ])('a set is restored unchanged if it %s', (_, before, now) => {
+  ])('a record set is restored unchanged if it %s', (_, before, now) => {
     expect(rebaseMoveOnCurrentHome({ before, after }, home, now)).toEqual({ before, after });
   });
 });
 
-test('a set that force-home.sh pointed home gets its health check back', () => {
+test('restores the health check of a record set that force-home.sh pointed to home', () => {
   const before = alias(home.target, { SetIdentifier: 'home', Failover: 'PRIMARY', HealthCheckId: 'h' });
   const moves = planRecordMoves([before], traffic);
   const bare = moves.map(({ after }) => withRecordTarget(after, home, traffic));
   expect(planRecordRestore(bare, moves, back).moves).toEqual([{ before: bare[0], after: before }]);
 });
 
-describe('after people gave home’s set weight 0', () => {
+describe('a home record set that was manually given weight 0', () => {
   const homeSet = alias(home.target, { SetIdentifier: 'home', Weight: 0, HealthCheckId: 'h' });
   const standbySet = alias(standby.target, { SetIdentifier: 'standby', Weight: 100 });
   const moves = planRecordMoves([homeSet, standbySet], traffic);
@@ -207,7 +207,7 @@ describe('after people gave home’s set weight 0', () => {
     };
     return createRecordClient(back, blog).preview(sets, move);
   };
-  test('the preview of a failback has a fault', async () => {
+  test('the failback preview reports that home’s record set has weight 0', async () => {
     expect((await preview(weigh(0, 100))).fault).toMatch(/'home' has weight 0 .* only the weights/);
     expect(findZeroWeightFault([homeSet, standbySet], [], back)).toContain('only when the writer is at home');
   });
@@ -215,15 +215,18 @@ describe('after people gave home’s set weight 0', () => {
     [100, 0],
     [10, 90],
     [0, 0],
-  ])('the weights %i and %i clear the fault, and are left unchanged', async (Weight, standbyWeight) => {
-    const { fault, setsToDestination } = await preview(weigh(Weight, standbyWeight));
-    expect([fault, setsToDestination]).toEqual([undefined, [{ ...homeSet, Weight }]]);
-  });
-  test('another set with a weight may lead home', () => {
+  ])(
+    'the failback preview accepts and keeps weight %i for home and %i for the standby',
+    async (Weight, standbyWeight) => {
+      const { fault, setsToDestination } = await preview(weigh(Weight, standbyWeight));
+      expect([fault, setsToDestination]).toEqual([undefined, [{ ...homeSet, Weight }]]);
+    },
+  );
+  test('accepts weight 0 when another weighted record set points to home', () => {
     const green = alias(home.target, { SetIdentifier: 'green', Weight: 100 });
     expect(findZeroWeightFault([homeSet, green, standbySet], [], back)).toBeUndefined();
   });
-  test('an early move is still undone', () => {
+  test('a rollback restores the target of a record set that has weight 0', () => {
     expect(planRecordRestore(weigh(0, 100), moves, back)).toEqual({
       moves: [{ before: weigh(0, 100)[0], after: homeSet }],
     });

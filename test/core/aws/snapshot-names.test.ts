@@ -18,17 +18,20 @@ const names = (cluster: string) => [
 ];
 
 describe('the names of snapshots', () => {
-  test.each(['a', 'shop-use1', LONG, 'x'.repeat(63)])('of the cluster %s fit, and stay different', (cluster) => {
-    const all = names(cluster);
-    for (const name of all) expect(name).toMatch(/^[a-z](?!.*--)[a-z0-9-]{0,62}(?<!-)$/);
-    expect(new Set(all).size).toBe(all.length);
-  });
-  test('that fit are not changed', () => {
+  test.each(['a', 'shop-use1', LONG, 'x'.repeat(63)])(
+    'snapshot names for the cluster %s are valid and unique',
+    (cluster) => {
+      const all = names(cluster);
+      for (const name of all) expect(name).toMatch(/^[a-z](?!.*--)[a-z0-9-]{0,62}(?<!-)$/);
+      expect(new Set(all).size).toBe(all.length);
+    },
+  );
+  test('does not shorten a snapshot name that fits the length limit', () => {
     expect(getStaleSnapshotName('shop-use1', 'failback-shop-20261120-2314-7f3a', 1, hashText)).toBe(
       'muster-stale-shop-use1-failback-shop-20261120-2314-7f3a-2',
     );
   });
-  test('match the pattern in the IAM policy, wherever they are truncated', () => {
+  test('a truncated snapshot name still matches the pattern in the IAM policy', () => {
     for (let length = 1; length <= 63; length += 1) {
       const beginning = `muster-stale-${'a-'.repeat(40).slice(0, length).replace(/-$/, 'b')}-`;
       const pattern = getSnapshotNamePattern(beginning);

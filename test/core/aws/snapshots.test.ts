@@ -25,7 +25,7 @@ const idsOf = (all: readonly SnapshotObserved[], since?: string): readonly (stri
   return [rescue?.id, copy?.id];
 };
 
-test('the newest rescue snapshot of the cluster counts, with its own copy', () => {
+test('finds the cluster’s newest rescue snapshot and its copy', () => {
   const copy = (of: SnapshotObserved): SnapshotObserved => seen(getRescueCopyName(of.id, digest), '22');
   expect(idsOf([older, newer])).toEqual([newer.id, undefined]);
   expect(idsOf([newer, older, copy(older)])).toEqual([newer.id, undefined]);
@@ -34,7 +34,7 @@ test('the newest rescue snapshot of the cluster counts, with its own copy', () =
   expect(idsOf([copy(newer)])).toEqual([undefined, getRescueCopyName(newer.id, digest)]);
 });
 
-test('a snapshot with a similar name is no rescue snapshot', () => {
+test('does not mistake a similarly named snapshot for a rescue snapshot', () => {
   const others = [
     'rds:shop-use1-daily',
     `by-hand-${RESCUE_SNAPSHOT_PREFIX}x`,
@@ -57,7 +57,7 @@ test('the rescue snapshot and copy of another cluster are ignored, even if the n
   expect(findRescueSnapshots('Shop-Use1', [older], digest, undefined).rescue).toBe(older);
 });
 
-test('the snapshot of an earlier failover does not count, nor its copy, however late that was made', () => {
+test('ignores the rescue snapshot of an earlier failover and its copy', () => {
   const since = '2026-11-21T00:00:00.000Z';
   const copyOfOlder = (day: string): SnapshotObserved => seen(getRescueCopyName(older.id, digest), day);
   expect(idsOf([copyOfOlder('20')], since)).toEqual([undefined, undefined]);

@@ -13,11 +13,11 @@ const codeDeploy = {
   ],
 };
 
-test('a service under CodeDeploy has its tasks in the group of the primary task set', () => {
+test('lists the primary task set’s target group first for a CodeDeploy service', () => {
   expect(listServiceTargetGroups(codeDeploy)).toEqual(['green', 'blue']);
 });
 
-describe('the groups that a deployment swaps', () => {
+describe('listBlueGreenGroups', () => {
   test.each([
     ['are both named by a blue/green deployment of ECS', { loadBalancers: [pair('blue', 'green')] }, ['blue', 'green']],
     [
@@ -32,5 +32,7 @@ describe('the groups that a deployment swaps', () => {
       { loadBalancers: [{ targetGroupArn: 'new' }] },
       ['new'],
     ],
-  ])('%s', (_, service, groups) => expect(listBlueGreenGroups(service, 'green')).toEqual(groups));
+  ])('a service’s blue and green target groups %s', (_, service, groups) =>
+    expect(listBlueGreenGroups(service, 'green')).toEqual(groups),
+  );
 });

@@ -15,7 +15,7 @@ const at = (iso: string, zone: string) => {
 };
 
 describe('local time', () => {
-  test('skips an hour in spring, and shows one twice in autumn', () => {
+  test('local time skips an hour in spring and repeats one in autumn', () => {
     expect(at('2027-03-28T00:59:00Z', 'Europe/Berlin')).toBe('2027-03-28 01:59');
     expect(at('2027-03-28T01:00:00Z', 'Europe/Berlin')).toBe('2027-03-28 03:00');
     expect(at('2027-10-31T00:30:00Z', 'Europe/Berlin')).toBe('2027-10-31 02:30');
@@ -39,7 +39,7 @@ test('a time zone must be an IANA name, because an offset ignores daylight savin
   expect(['Mars/Olympus', '+02:00', '', 'Lisbon'].filter(isTimeZone)).toEqual([]);
 });
 
-test('days are counted by the calendar, over months, leap days and changes of the clock', () => {
+test('date arithmetic handles month ends, leap days and daylight saving', () => {
   expect(addDays('2028-02-28', 1)).toBe('2028-02-29');
   expect(addDays('2027-01-01', -1)).toBe('2026-12-31');
   expect(countDaysBetween('2027-03-27', '2027-03-29')).toBe(2);
@@ -61,7 +61,7 @@ test('quiet hours may span midnight, and are empty if start and end are equal', 
   expect(isInQuietHours({ from: '09:00', to: '09:00' }, '09:00')).toBe(false);
 });
 
-test('a day has its year only if that differs from today’s', () => {
+test('a formatted date includes the year only if it is not the current year', () => {
   expect(formatDay('2027-01-04', '2026-12-18')).toBe('Monday 4 January 2027');
   expect(formatDay('2027-01-04', '2027-01-01')).toBe('Monday 4 January');
 });

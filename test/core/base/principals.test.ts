@@ -10,10 +10,10 @@ test.each([
   ['a role that enforces its sessions’ names', session('on-call'), undefined],
   ['any other role', session('admin'), 'admin'],
   ['a role that only begins like one', session('on-call-2'), 'on-call-2'],
-])('whether an AWS principal proves a person’s identity: %s', (_, principal, role) => {
+])('decides whether an AWS principal identifies a person: %s', (_, principal, role) => {
   expect(findUnprovenSessionRole(NAMED, principal)).toBe(role);
 });
 
-test('without `rolesWithNamedSessions`, no session of an IAM role proves who it is', () => {
+test('an IAM role session does not identify a person without `rolesWithNamedSessions`', () => {
   expect(findUnprovenSessionRole({}, session('on-call'))).toBe('on-call');
 });

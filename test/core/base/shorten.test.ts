@@ -6,7 +6,7 @@ const CALLER = 'User: arn:aws:sts::111122223333:assumed-role/muster-step-promote
 const GLOBAL = 'arn:aws:rds::111122223333:global-cluster:shop';
 const REFUSED = 'AWS refused to make the cluster shop-usw2 the writer of shop:';
 
-describe('a truncated AWS error keeps its cause', () => {
+describe('shortenKeepingCause', () => {
   test.each([
     [
       `${CALLER} is not authorized to perform: rds:FailoverGlobalCluster on resource: ${GLOBAL} with an explicit deny in a service control policy`,
@@ -24,7 +24,7 @@ describe('a truncated AWS error keeps its cause', () => {
       `The storage of the cluster ${GLOBAL} cannot be opened in this region at the moment because the key arn:aws:kms:us-west-2:111122223333:key/mrk-0shop0database0key is disabled`,
       'the key mrk-0shop0database0key is disabled',
     ],
-  ])('%s', (says, cause) => {
+  ])('a shortened AWS error keeps its cause: %s', (says, cause) => {
     const text = `${REFUSED} AccessDeniedException: ${says}`;
     for (const limit of [160, 200]) {
       const short = shortenKeepingCause(text, limit);
@@ -45,7 +45,7 @@ test('the first sentence of an error omits the error code and names the cause', 
   );
 });
 
-test('a text that fits stays as it is, and a longer one is cut at its end', () => {
+test('truncates a text only if it exceeds the limit', () => {
   expect(shortenKeepingCause('AccessDenied: no', 20)).toBe('AccessDenied: no');
   expect(shortenKeepingCause('the provider says that it is back soon', 20)).toBe('the provider says...');
 });

@@ -9,7 +9,7 @@ test.each([
     '`/dr abort shop` in the channel stops it\nthen `/dr status` in the channel',
   ],
   ['It runs `aws rds describe-db-clusters` in `/dr-files`.', 'It runs `aws rds describe-db-clusters` in `/dr-files`.'],
-])('a reply in a thread says where a command is typed: %j', (text, shown) => {
+])('a thread reply tells users to type slash commands in the channel: %j', (text, shown) => {
   expect(addChannelHint({ text, blocks: [{ type: 'section', text: { type: 'mrkdwn', text } }] })).toEqual({
     text: shown,
     blocks: [{ type: 'section', text: { type: 'mrkdwn', text: shown } }],

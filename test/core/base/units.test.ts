@@ -8,9 +8,9 @@ test.each([
   [1727.338, '1.7 s'],
   [419_368, '6 min 59 s'],
   [Number.NaN, 'unknown'],
-])('%d ms reads as %s', (span_ms, text) => expect(formatMilliseconds(span_ms)).toBe(text));
+])('formats %d ms as %s', (span_ms, text) => expect(formatMilliseconds(span_ms)).toBe(text));
 
-test('a count agrees with its noun', () =>
+test('formats a count with a singular or plural noun', () =>
   expect([0, 1, 18_354].map((count) => formatCount(count, 'write'))).toEqual(['0 writes', '1 write', '18,354 writes']));
 
 test('a duration just below a second is rounded to the next unit', () => {

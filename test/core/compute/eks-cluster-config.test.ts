@@ -3,7 +3,7 @@ import { getEksVariables, listEksClusters, pickClusterConfig } from '../../../co
 import { withDriver } from '../../../sandbox/rehearsal/scenarios/count-drivers.ts';
 import { config, shop } from '../fixture.ts';
 
-test('the driver of a cluster gets its Deployments, and no person, external id or other service', () => {
+test('an EKS driver’s configuration includes only its own cluster’s Deployments', () => {
   const services = shop().services.map((service) => (service.name === 'web' ? withDriver('eks', service) : service));
   const pay = { ...shop(), services, account: { id: '444455556666', externalId: 'a-long-made-up-text' } };
   const whole = { ...config(), applications: { pay, shop: { ...shop(), services } } };

@@ -32,6 +32,6 @@ test.each([
   expect(listControllerWarnings(buildWorkload(owners, annotations)).join()).toMatch(expected);
 });
 
-test('the last manager that wrote the replica count is named, but an uncertain GitOps tool is not', () => {
+test('names the tool that last set the replica count, unless that was Muster', () => {
   expect([['helm'], ['muster']].map((owners) => findManagingTool(buildWorkload(owners)))).toEqual(['Helm', undefined]);
 });

@@ -29,7 +29,7 @@ test.each([
   ['the Job web', ownedBy('Job', 'web')],
   ['the CronJob report', ownedBy('Job', 'report-29970720')],
   ['the StatefulSet cache', ownedBy('StatefulSet', 'cache')],
-])('pods of %s do not delay the fence, and readiness names them once', (name, metadata) => {
+])('pods of %s cause one warning and do not count as the service’s pods', (name, metadata) => {
   expect(observe({ pods: [createPod(metadata), createPod(metadata)] })).toMatchObject({
     present: 0,
     neighbours: [name],
@@ -43,7 +43,7 @@ test.each([
   ['a ReplicaSet and no hash', ownedBy('ReplicaSet', 'old-5d8f')],
   ['a ReplicaSet that is not named after its hash', { ...ownedBy('ReplicaSet', 'old'), labels: HASH }],
   ['an owner of an unknown kind', { ...ownedBy('CloneSet', 'other-5d8f'), labels: HASH }],
-])('a pod with %s keeps the fence unconfirmed, and readiness says so', (_, metadata) => {
+])('a pod with %s counts as the service’s pod and causes a warning', (_, metadata) => {
   expect(observe({ pods: [createPod(metadata)] })).toMatchObject({
     present: 1,
     warnings: [expect.stringContaining('no fence is confirmed')],
@@ -56,17 +56,17 @@ test.each([3, 253])('a Deployment with a name of %i letters recognises its own p
   expect(observe({ deployment: createDeployment({ name }), pods })).toMatchObject({ present: 1, warnings: [] });
 });
 
-test('another workload’s pod is no finding if it has ended or muster.yaml names the workload', () => {
+test('does not warn about another workload’s pod that has finished or is listed in muster.yaml', () => {
   const pods = [createPod(ofDeployment('jobs')), createPod(ownedBy('Job', 'migrate'), { phase: 'Succeeded' })];
   expect(observe({ pods, namedDeployments: ['web', 'jobs'] })).toMatchObject({ present: 0, warnings: [] });
 });
 
-test('another workload’s pod that cannot start is not blamed for a slow start', () => {
+test('another workload’s unschedulable pod does not count as a start failure', () => {
   const pods = [createPod(ofDeployment('other'), { conditions: [{ reason: 'Unschedulable' }] })];
   expect(observe({ pods }, 2).startFailure).toBeUndefined();
 });
 
-test('an Argo Rollout is a problem, found by its pods or by its autoscaler', () => {
+test('detects an unsupported Argo Rollout from its pods or its autoscaler', () => {
   const pods = [createPod({ ...ownedBy('ReplicaSet', 'web-5d8f'), labels: { 'rollouts-pod-template-hash': '5d8f' } })];
   const problems = [expect.stringContaining('Argo Rollouts')];
   expect(observe({ pods })).toMatchObject({ present: 1, problems, warnings: [] });
@@ -80,25 +80,28 @@ test('readiness warns of an operator that owns the Deployment', () => {
 
 const RESTING = service({ min: 0, restingMin: 3, desired: 0, max: 8 });
 
-test('an autoscaler at zero replicas needs no stop, and a start does not lower its minimum', () => {
+test('starting a Deployment from zero replicas does not lower its autoscaler’s minimum', () => {
   expect(planServiceStop(RESTING, [])).toBeUndefined();
   expect(planCapacityRaise(RESTING, { min: 0, desired: 0, max: 8 })).toBeUndefined();
   expect(planCapacityRaise(RESTING, { min: 2, desired: 2, max: 2 })).toEqual({ min: 3, desired: 3, max: 8 });
 });
 
-test('a report does not treat a stopped Deployment as restored just because it has its old bounds', () => {
+test('a stopped Deployment with its original autoscaler bounds does not count as restored', () => {
   expect(isSameResourceValue({ min: 3, desired: 4, max: 8 }, toCapacity(RESTING))).toBe(false);
 });
 
-test.each([{ desired: 1 }, { min: 1 }, { max: 2 }])('a driver’s resting minimum of 3 is refused with %j', (change) => {
-  const answer = { desired: 0, ready: 0, present: 0, min: 0, max: 8, restingMin: 3 };
-  expect([answer, { ...answer, ...change }].map((one) => v.is(COUNT_OBSERVATION_FORMAT.schema, one))).toEqual([
-    true,
-    false,
-  ]);
-});
+test.each([{ desired: 1 }, { min: 1 }, { max: 2 }])(
+  'rejects a driver response that combines `restingMin: 3` with %j',
+  (change) => {
+    const answer = { desired: 0, ready: 0, present: 0, min: 0, max: 8, restingMin: 3 };
+    expect([answer, { ...answer, ...change }].map((one) => v.is(COUNT_OBSERVATION_FORMAT.schema, one))).toEqual([
+      true,
+      false,
+    ]);
+  },
+);
 
-test('Flagger’s copy of a Deployment is a problem and delays the fence, unless muster.yaml names it', () => {
+test('reports Flagger’s primary Deployment as a problem unless muster.yaml lists it', () => {
   const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web-primary' }, maxReplicas: 4 };
   const scaledBy = (metadata: object) => ({
     primaryAutoscalers: [v.parse(AutoscalerSchema, { metadata: { name: 'web-primary', ...metadata }, spec })],

@@ -47,7 +47,7 @@ test.each<[key: string, fix: string, services: readonly object[]]>([
   });
 });
 
-test('one service names the vpc for its cluster, one driver serves several services, and each knows its application', () => {
+test('accepts services that share a cluster’s `vpc` setting or a custom driver', () => {
   const result = parseWith(WEB, { ...JOBS, home: { ...JOBS.home, vpc: undefined } }, OWN, {
     ...OWN,
     name: 'mail',
@@ -56,7 +56,7 @@ test('one service names the vpc for its cluster, one driver serves several servi
   expect(services).toMatchObject(Array.from({ length: 4 }, () => ({ application: 'pay' })));
 });
 
-test('the functions of long cluster names fit Lambda’s limit, and differ', () => {
+test('function names for long cluster names are unique and fit Lambda’s limit', () => {
   const [one, other] = ['a', 'b'].map((end) => getEksFunctions(`${'x'.repeat(99)}${end}`).observe);
   expect([one?.length, one === other]).toEqual([64, false]);
 });
@@ -64,12 +64,12 @@ test('the functions of long cluster names fit Lambda’s limit, and differ', () 
 test.each([
   ['eks-role.yaml', true],
   ['eks-role-read-only.yaml', false],
-])('readiness prints the Role of %s', (file, mayScale) => {
+])('the printed access commands contain the Kubernetes Role from %s', (file, mayScale) => {
   const [role] = parseAllDocuments(readFileSync(`examples/drivers/${file}`, 'utf8'));
   expect(formatAccessCommands('eu-west-1', 'main', 'pay', mayScale)).toContain(JSON.stringify(role?.toJS()));
 });
 
-test('before a deployment, a missing driver is no failure', async () => {
+test('a missing EKS driver does not fail readiness before Muster is deployed', async () => {
   const result = parseWith(WEB);
   const { applications: fleet } = result.ok ? result.value.config : expect.unreachable();
   const read = () => Promise.reject(new ReadError('absent', 'function', 'it does not exist', 'deploy it'));
@@ -92,12 +92,12 @@ const describePods = (replicas: number, ...statuses: readonly object[]) =>
     pods: statuses.map((status) => v.parse(PodSchema, { status })),
   });
 
-test('every pod that has not ended is present, and an autoscaler without replicas has no minimum', () => {
+test('counts Running, Pending and Unknown pods as present', () => {
   const phases = ['Running', 'Pending', 'Unknown', 'Succeeded', 'Failed'].map((phase) => ({ phase }));
   expect(describePods(0, ...phases)).toMatchObject({ desired: 0, ready: 0, present: 3, min: 0, max: 3 });
 });
 
-test('a start fails if a pod waits for an unusual reason', () => {
+test('reports ImagePullBackOff as a start failure, but not ContainerCreating', () => {
   const waiting = (reason: string) => ({ containerStatuses: [{ state: { waiting: { reason, message: 'web:2' } } }] });
   expect(describePods(2, waiting('ContainerCreating')).startFailure).toBeUndefined();
   expect(describePods(2, waiting('ImagePullBackOff')).startFailure).toBe('ImagePullBackOff: web:2');

@@ -31,7 +31,7 @@ test('every application can live in another account', () => expect(problemsOf(el
 test.each([
   [THERE.id, []],
   [OWN, ['applications.shop.fence.listeners.0']],
-])('a listener of the fence in account %s is valid, with warnings for %j', (account, keys) => {
+])('accepts a `fence.listeners` ARN in account %s, with warnings for %j', (account, keys) => {
   const read = parseConfig(
     elsewhere(({ applications: { shop } }) => {
       shop.fence = { listeners: [elb(account).replace(STANDBY, shop.home)] };
@@ -99,10 +99,13 @@ test.each(cases)('an invalid account setting is refused with its key and fix: %s
 describe('an external id', () => {
   const withId = (externalId: unknown): readonly string[] =>
     problemsOf(elsewhere((r) => (r.applications.shop.account.externalId = externalId))).map((one) => one.fix);
-  test.each(['x', 'with space', 'ü-7f3a', 'a'.repeat(1225)])('is refused if STS would reject it: %s', (id) => {
-    expect(withId(id).join()).toMatch(/2 to 1224 letters/);
-  });
-  test.each(['ab', 'A.b_c+d=e,f@g:h/i-0', 'a'.repeat(1224)])('is accepted if STS accepts it: %s', (id) => {
+  test.each(['x', 'with space', 'ü-7f3a', 'a'.repeat(1225)])(
+    'rejects an external id that STS would reject: %s',
+    (id) => {
+      expect(withId(id).join()).toMatch(/2 to 1224 letters/);
+    },
+  );
+  test.each(['ab', 'A.b_c+d=e,f@g:h/i-0', 'a'.repeat(1224)])('accepts an external id that STS accepts: %s', (id) => {
     expect(withId(id).join()).not.toMatch(/2 to 1224 letters/);
   });
 });
@@ -137,14 +140,14 @@ test('the same name in another account is a different resource', () => {
   );
 });
 
-test('each resource belongs to one account', () => {
+test('filters the configured applications by AWS account', () => {
   const mixed = inAnotherAccount(config());
   expect(Object.keys(filterConfigByAccount(mixed, undefined).applications)).toEqual(['blog']);
   expect(Object.keys(filterConfigByAccount(mixed, ELSEWHERE.id).applications)).toEqual(['shop']);
   expect(listOtherAccounts(mixed)).toEqual([ELSEWHERE]);
 });
 
-test('no role’s name is longer than IAM takes, in the region with the longest name', () => {
+test('role names fit IAM’s length limit in the region with the longest name', () => {
   const names = MAIN_FUNCTIONS.map(({ name }) => getFunctionRoleName(`muster-${name}`, 'ap-southeast-1'));
   expect(Math.max(...names.map((name) => name.length))).toBeLessThanOrEqual(64);
 });

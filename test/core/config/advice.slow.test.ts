@@ -29,7 +29,7 @@ test.each([
   ['rarer keys', RARER_KEYS],
   ['a replica', readExample('replica')],
   ['no servers', readExample('serverless')],
-])('in a file with %s, the example for each missing key makes it valid again', { timeout: 120_000 }, (_, text) => {
+])('the example in each missing-key error fixes a file with %s', { timeout: 120_000 }, (_, text) => {
   const whole = parseDocument(text);
   // It names people, who are among the missing keys.
   whole.delete('drills');

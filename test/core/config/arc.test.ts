@@ -18,7 +18,7 @@ const problemsOf = (endpoints: readonly string[], home = control('a'), standby =
   return read.ok ? [] : read.failure.map((problem) => formatConfigProblem(problem));
 };
 
-test('routing controls need five endpoints and a control of its own for each region', () => {
+test('accepts ARC settings with five endpoints and one routing control per region', () => {
   expect(problemsOf(ENDPOINTS)).toEqual([]);
 });
 
@@ -31,11 +31,11 @@ test.each([
   ['one endpoint twice', problemsOf([...ENDPOINTS.slice(1), ENDPOINTS[1] ?? '']), /traffic\.endpoints .* each once/],
   ['no endpoint of a cluster', problemsOf([...ENDPOINTS.slice(1), 'x']), /traffic\.endpoints\.4 is "x": write/],
   ['one control twice', problemsOf(ENDPOINTS, control('a'), control('a')), /:\d+: .*traffic\.controls\.standby .* own/],
-])('%s fails the build with key, line and fix', (_, problems, says) => {
+])('rejects ARC settings with %s', (_, problems, says) => {
   expect(problems).toContainEqual(expect.stringMatching(says));
 });
 
-test('one control twice in an application is one error', () => {
+test('reports one error when both regions use the same routing control', () => {
   expect(problemsOf(ENDPOINTS, control('a'), control('a'))).toHaveLength(1);
 });
 
@@ -44,22 +44,25 @@ test.each([
   ['a', 'd', ['error applications.blog.traffic.controls.home']],
   ['b', 'd', ['warning applications.blog.traffic.controls.home']],
   ['c', 'a', ['warning applications.blog.traffic.controls.standby']],
-])('beside an application with the controls a and b, one with %s and %s gets %j', (home, standby, expected) => {
-  const raw = parse(YAML.replace('strategy: record', 'strategy: arc'));
-  const { shop, blog } = raw.applications;
-  const arc = { ...blog.traffic, endpoints: ENDPOINTS };
-  const { record, home: shopHome, standby: shopStandby } = shop.traffic;
-  shop.traffic = {
-    ...arc,
-    record,
-    home: shopHome,
-    standby: shopStandby,
-    controls: { home: control('a'), standby: control('b') },
-  };
-  blog.traffic = { ...arc, controls: { home: control(home), standby: control(standby) } };
-  const read = parseConfig(stringify(raw));
-  const found = read.ok
-    ? findConfigWarnings(read.value.config).map(({ path }) => `warning ${path.join('.')}`)
-    : read.failure.map(({ key }) => `error ${key}`);
-  expect(found).toEqual(expected);
-});
+])(
+  'when one application uses the routing controls a and b, another that uses %s and %s gets %j',
+  (home, standby, expected) => {
+    const raw = parse(YAML.replace('strategy: record', 'strategy: arc'));
+    const { shop, blog } = raw.applications;
+    const arc = { ...blog.traffic, endpoints: ENDPOINTS };
+    const { record, home: shopHome, standby: shopStandby } = shop.traffic;
+    shop.traffic = {
+      ...arc,
+      record,
+      home: shopHome,
+      standby: shopStandby,
+      controls: { home: control('a'), standby: control('b') },
+    };
+    blog.traffic = { ...arc, controls: { home: control(home), standby: control(standby) } };
+    const read = parseConfig(stringify(raw));
+    const found = read.ok
+      ? findConfigWarnings(read.value.config).map(({ path }) => `warning ${path.join('.')}`)
+      : read.failure.map(({ key }) => `error ${key}`);
+    expect(found).toEqual(expected);
+  },
+);

@@ -145,14 +145,14 @@ const oneSide = (path: string): string => path.replace(/\.(\d+)/g, '[]').replace
 describe('an ARN in place of a resource name', () => {
   const named = parseConfig(written('name'));
 
-  test('is the same as the name, in every key', () => {
+  test('an ARN and a resource name parse to the same configuration', () => {
     expect(named).toMatchObject({ ok: true });
     const asArns = parseConfig(written('arn'));
     expect(asArns).toMatchObject({ ok: true });
     expect(asArns).toEqual(named);
   });
 
-  test.each(OTHER_STRATEGIES)('is equivalent to the name in %s with %j', (file, traffic, rows) => {
+  test.each(OTHER_STRATEGIES)('an ARN is equivalent to a resource name in %s with %j', (file, traffic, rows) => {
     const [asNames, asArns] = ([1, 2] as const).map((column) => {
       const raw = parse(readFileSync(new URL(`../../../examples/configs/${file}`, import.meta.url), 'utf8'));
       const [app = { traffic: {} }] = Object.values<{ traffic: object }>(raw.applications);
@@ -164,7 +164,7 @@ describe('an ARN in place of a resource name', () => {
     expect(asArns).toEqual(asNames);
   });
 
-  test('is covered by these tests for every key that takes an AWS name', () => {
+  test('the ARN tests cover every key that takes an AWS resource name', () => {
     const kinds = new Map(texts(ConfigSchema as unknown as Schema).map(([path, kind]) => [path, kind]));
     const ofAws = [...kinds].filter(([, kind]) => kind !== 'other' && kind !== 'region').map(([path]) => oneSide(path));
     const tried = [...NAMED, ...OTHER_STRATEGIES.flatMap(([, , rows]) => rows)].map(
@@ -175,7 +175,7 @@ describe('an ARN in place of a resource name', () => {
     );
   });
 
-  test('is refused where it is of another region, account, cluster or kind', () => {
+  test('rejects an ARN with the wrong region, account, cluster or resource type', () => {
     const wrong: readonly (readonly [path: string, arn: string, fix: RegExp])[] = [
       [
         'services.0.home.cluster',
@@ -207,7 +207,7 @@ describe('an ARN in place of a resource name', () => {
   });
 });
 
-test('host names are read as Route 53 shows them: with a last dot, and dualstack. before a load balancer', () => {
+test('accepts host names with a trailing dot or a `dualstack.` prefix', () => {
   const { shop, blog } = parse(YAML).applications;
   const hosts = [shop, blog].flatMap(({ traffic }) => [traffic.home.target, traffic.standby.target]);
   const asShown = hosts.reduce((yaml, host) => yaml.replace(host, `dualstack.${host}.`), YAML);

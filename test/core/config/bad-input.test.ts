@@ -105,11 +105,11 @@ const SLIPS: readonly (readonly [what: string, from: string, to: string, says: s
   ],
 ];
 
-describe('a mistake gives exactly one error, with its line, its value and the fix', () => {
+describe('mistakes in muster.yaml', () => {
   const yaml = SLIPS.reduce((text, [, from, to]) => changed(text, from, to), YAML);
   const problems = problemsOf(parseConfig(yaml));
 
-  test.each(SLIPS)('%s', (_, __, to, says) => {
+  test.each(SLIPS)('reports a mistake with its line, value and fix: %s', (_, __, to, says) => {
     const text = to.split('\n')[0] ?? '';
     expect(problems).toContain(`muster.yaml:${lineOf(yaml, text)}: ${says}`);
   });
@@ -121,15 +121,18 @@ describe('a mistake gives exactly one error, with its line, its value and the fi
   });
 });
 
-test.each(['https://<host>/healthz', 'https://shop.example.com:port/'])('the address %s is refused', (url) => {
-  const yaml = YAML.replace(/healthUrl: \S+/, `healthUrl: ${url}`);
-  expect(problemsOf(parseConfig(yaml))).toEqual([expect.stringMatching(/healthUrl .*correct its host or port/)]);
-});
+test.each(['https://<host>/healthz', 'https://shop.example.com:port/'])(
+  'rejects the malformed health URL %s',
+  (url) => {
+    const yaml = YAML.replace(/healthUrl: \S+/, `healthUrl: ${url}`);
+    expect(problemsOf(parseConfig(yaml))).toEqual([expect.stringMatching(/healthUrl .*correct its host or port/)]);
+  },
+);
 
 test.each([
   ['applications', 'blog', 'prototype'],
   ['people', 'chen', 'constructor'],
-])('in %s, %s cannot be called %s, and is not dropped silently', (section, name, reservedName) => {
+])('in `%s`, rejects renaming %s to the reserved name %s', (section, name, reservedName) => {
   const yaml = changed(YAML, `\n  ${name}:`, `\n  ${reservedName}:`);
   expect(problemsOf(parseConfig(yaml))).toContainEqual(
     expect.stringMatching(new RegExp(`${section}.${reservedName} .*choose another name`)),

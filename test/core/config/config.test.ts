@@ -17,7 +17,7 @@ const whole = parseDocument(FULL);
 /** What the second application repeats of the first is tried once. */
 const all = nodesOf(whole).filter(({ path }) => path[1] !== 'plain' || path[2] === 'traffic' || path[2] === 'database');
 
-test('the example is valid, and so is one with every optional key', () => {
+test('the example configuration is valid with and without all optional keys', () => {
   expect(problemsOf(YAML)).toEqual([]);
   expect(problemsOf(FULL)).toEqual([]);
   expect(all.length).toBeGreaterThan(120);
@@ -26,29 +26,35 @@ test('the example is valid, and so is one with every optional key', () => {
 /** A number of its own for each node, so that its line can be found. */
 const markAt = (path: Path): number => MARK + all.findIndex((node) => named(node.path) === named(path));
 
-describe('a wrong value is named with its key, value, line and fix', () => {
+describe('invalid values', () => {
   const mistake = mistakes(whole, all, (document, path) => void document.setIn(path, markAt(path)));
-  test.each(all.map(({ path }) => [named(path), markAt(path)] as const))('%s', (key, mark) => {
-    const { yaml, problem } = mistake(key);
-    expect(problem).toMatchObject({ key, value: String(mark), line: lineOf(yaml, mark) });
-    expect(problem?.fix).toMatch(OWN_WORDS);
-  });
+  test.each(all.map(({ path }) => [named(path), markAt(path)] as const))(
+    'reports an invalid value of %s with its line and fix',
+    (key, mark) => {
+      const { yaml, problem } = mistake(key);
+      expect(problem).toMatchObject({ key, value: String(mark), line: lineOf(yaml, mark) });
+      expect(problem?.fix).toMatch(OWN_WORDS);
+    },
+  );
 });
 
-describe('a string in place of a number or boolean is reported', () => {
+describe('strings in place of numbers or booleans', () => {
   const unlike = all.filter(({ kind, value }) => kind === 'value' && typeof value !== 'string');
   const mistake = mistakes(whole, unlike, (document, path) => void document.setIn(path, `word ${markAt(path)}`));
-  test.each(unlike.map(({ path }) => [named(path), `word ${markAt(path)}`] as const))('%s', (key, word) => {
-    const { yaml, problem } = mistake(key);
-    expect(problem).toMatchObject({ key, value: `"${word}"`, line: lineOf(yaml, word) });
-    expect(problem?.fix).toMatch(OWN_WORDS);
-  });
+  test.each(unlike.map(({ path }) => [named(path), `word ${markAt(path)}`] as const))(
+    'rejects a string as the value of %s',
+    (key, word) => {
+      const { yaml, problem } = mistake(key);
+      expect(problem).toMatchObject({ key, value: `"${word}"`, line: lineOf(yaml, word) });
+      expect(problem?.fix).toMatch(OWN_WORDS);
+    },
+  );
 });
 
-describe('an empty string is reported', () => {
+describe('empty strings', () => {
   const texts = all.filter(({ kind, value }) => kind === 'value' && typeof value === 'string');
   const mistake = mistakes(whole, texts, (document, path) => void document.setIn(path, ''));
-  test.each(texts.map(({ path }) => named(path)))('%s', (key) => {
+  test.each(texts.map(({ path }) => named(path)))('rejects an empty string as the value of %s', (key) => {
     const { problem } = mistake(key);
     expect(problem).toMatchObject({ key, value: '""' });
     expect(problem?.fix).toMatch(OWN_WORDS);
@@ -56,35 +62,38 @@ describe('an empty string is reported', () => {
   });
 });
 
-describe('a missing key is reported by name, on the line of its parent', () => {
+describe('missing keys', () => {
   const optional =
     /\.(services|ttl_s|zoneId|resolvers|interval_s|threshold|account|prewarm|restartTasks|listener|fence|workers|worker|approver|targetGroupArn|stuckAfter_minutes|writesThrough|writeUrl|inARow|every_s|within_minutes|alarms|bus|group|requesterCounts|expires_minutes|page_minutes|approverGroup|prewarmKept_minutes|infrastructureCode|variables|plans|drill|smokeTests|contains|within_ms)$|\.drill\.record$|\.variables\.\w+$|^paging$|^deployment\b|^approvals(\.\w+|\.promote\.people)?$|^drills\b|^people\.(dee|\w+\.(slack|aws))\b|^(people|applications)\.\w+$/;
   const keys = all.filter(({ path }) => typeof path.at(-1) === 'string');
   const needed = keys.filter(({ path }) => !optional.test(named(path)) || named(path).endsWith('home.group'));
 
-  test('most keys are needed', () => expect(needed.length).toBeGreaterThan(90));
+  test('the full example has more than 90 required keys', () => expect(needed.length).toBeGreaterThan(90));
 
   const isGroup = (path: Path): boolean => path.at(-1) === 'group' && path.includes('workers');
   const asked = needed.filter(({ path }) => !isGroup(path));
   const mistake = mistakes(whole, asked, (document, path) => void document.deleteIn(path));
-  test.each(asked.map(({ path }) => [named(path), path] as const))('%s', (key, path) => {
-    const { problem } = mistake(key);
-    expect(problem).toMatchObject({ key, value: '(missing)' });
-    expect(problem?.fix).toMatch(OWN_WORDS);
-    if (path.length > 1) expect(problem?.line).toBeGreaterThan(0);
-    if (!['kind', 'strategy'].includes(String(path.at(-1))))
-      expect(problem?.fix).toContain(`such as \`${path.at(-1)}: `);
-  });
+  test.each(asked.map(({ path }) => [named(path), path] as const))(
+    'reports the missing key %s with a fix',
+    (key, path) => {
+      const { problem } = mistake(key);
+      expect(problem).toMatchObject({ key, value: '(missing)' });
+      expect(problem?.fix).toMatch(OWN_WORDS);
+      if (path.length > 1) expect(problem?.line).toBeGreaterThan(0);
+      if (!['kind', 'strategy'].includes(String(path.at(-1))))
+        expect(problem?.fix).toContain(`such as \`${path.at(-1)}: `);
+    },
+  );
 });
 
-describe('a key that Muster does not know is refused', () => {
+describe('unknown keys', () => {
   const records = ['people', 'applications', 'applications.shop.infrastructureCode.variables'];
   const maps = all.filter(({ kind, path }) => kind === 'map' && !records.includes(named(path)));
   const mistake = mistakes(whole, maps, (document, path) => {
     document.setIn([...path, `sevrices${markAt(path)}`], 'x');
     return `${named(path)}.sevrices${markAt(path)}`;
   });
-  test.each(maps.map(({ path }) => [named(path), path] as const))('in %s', (key, path) => {
+  test.each(maps.map(({ path }) => [named(path), path] as const))('rejects an unknown key in %s', (key, path) => {
     const { yaml, problem } = mistake(`${key}.sevrices${markAt(path)}`);
     expect(problem?.fix).toMatch(/^remove this key/);
     expect(problem?.line).toBe(lineOf(yaml, `sevrices${markAt(path)}`));
@@ -239,7 +248,7 @@ describe('keys that contradict one another', () => {
     ],
     ['no application at all', (r) => (r.applications = {}), 'applications', /at least one/],
   ];
-  test.each(cases)('%s', (_, change, key, fix) => {
+  test.each(cases)('rejects contradictory settings: %s', (_, change, key, fix) => {
     const raw = parse(FULL);
     change(raw);
     const problems = problemsOf(stringify(raw));
@@ -250,14 +259,14 @@ describe('keys that contradict one another', () => {
   });
 });
 
-test('a problem reads as one line that an editor can jump to', () => {
+test('formats a configuration error as one line that starts with file and line number', () => {
   const [problem] = problemsOf(YAML.replace('home: us-east-1', 'home: mars'));
   expect(problem === undefined ? '' : formatConfigProblem(problem)).toBe(
     `muster.yaml:${lineOf(YAML, 'home: us-east-1')}: applications.shop.home is "mars": write an AWS region, such as 'us-west-2'`,
   );
 });
 
-test('all problems are listed at once', () => {
+test('reports all configuration errors at once', () => {
   const yaml = YAML.replace('version: 1', 'version: 2')
     .replace('ttl_s: 60', 'ttl_s: 6000')
     .replace('inARow: 3', 'inARow: 0');
@@ -288,7 +297,7 @@ test.each([
 });
 
 test.each(['*', 'jobs/*', 'jo?s/a', 'arn:aws:iam::111122223333:role/*', '/a', 'jobs/', 'a b', 'x'.repeat(65)])(
-  'a role is named in full, never as the pattern %s',
+  'rejects the wildcard or malformed role name %s',
   (roleName) => {
     const path = ['applications', 'shop', 'workers', 1, 'home', 'roleName'];
     const document = whole.clone();
@@ -297,7 +306,7 @@ test.each(['*', 'jobs/*', 'jo?s/a', 'arn:aws:iam::111122223333:role/*', '/a', 'j
   },
 );
 
-test('RDS identifiers are folded to lower case, as RDS stores them; also where they must differ', () => {
+test('converts RDS identifiers to lower case before comparing them', () => {
   const written = (home: string) => {
     const raw = parse(YAML);
     Object.assign(raw.applications.shop.database, { globalCluster: 'Shop', home, standby: 'Shop-USW2' });

@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { config, shop } from '../fixture.ts';
 
 /** Written out, not derived: what holds where muster.yaml says nothing, since safety hangs on it. */
-describe('missing settings have safe defaults', () => {
+describe('configuration defaults', () => {
   const approvals = (written: object) =>
     config((raw) => {
       raw['approvals'] = written;
     }).approvals;
 
-  test('two people must approve, and the request of an approver counts for a promote but not for a deletion', () => {
+  test('by default two approvals are required, and the requester counts except for deletions', () => {
     expect(approvals({})).toEqual({
       promote: { people: 2, requesterCounts: true, expires_minutes: 15, valid_minutes: 30, page_minutes: [3, 7] },
       delete: { people: 2, requesterCounts: false, expires_minutes: 15, valid_minutes: 30, page_minutes: [3, 7] },
@@ -29,18 +29,18 @@ describe('missing settings have safe defaults', () => {
     expect(config().people['dee']).toMatchObject({ approver: false });
   });
 
-  test('the standby is pre-warmed and set back after an hour, and no task is replaced', () => {
+  test('by default the standby is pre-warmed for an hour and tasks are not restarted', () => {
     const app = shop();
     expect(app).toMatchObject({ prewarm: true, prewarmKept_minutes: 60, restartTasks: false, workers: [] });
     expect(app.listener).toBeUndefined();
   });
 
-  test('a service runs in both regions, and is no worker', () => {
+  test('a service is not a worker by default', () => {
     expect(shop().services.map((one) => (one.kind === 'ecs' ? one.worker : undefined))).toEqual([false, false]);
   });
 });
 
-test('a worker must be identified in both regions', () => {
+test('a worker’s event bus and schedule group default to `default`', () => {
   const workers = shop(
     config((raw) => {
       raw.applications.shop['workers'] = [

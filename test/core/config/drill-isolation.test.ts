@@ -8,7 +8,7 @@ const list = (count: number, start: string): string => Array.from({ length: coun
 const withKey = (isolate: string): string => YAML.replace('    drill:\n', `    drill:\n      isolate: ${isolate}\n`);
 const ELSEWHERE = '    account: { id: "222233334444", externalId: abc }\n    drill:\n';
 
-test('six subnets, five alarms and 30 minutes are accepted', () => {
+test('`drill.isolate` accepts six subnets, five alarms and 30 minutes', () => {
   const text = withKey(`{ subnets: [${list(6, 'subnet-0a1b2c3')}], for_minutes: 30 }`);
   expect(parseConfig(text.replace(ALARMS, `alarms: [${list(5, 'a')}]`)).ok).toBe(true);
 });
@@ -22,7 +22,7 @@ test.each([
   ['a subnet twice', withKey('{ subnets: [subnet-0a1b2c3d, subnet-0a1b2c3d] }'), 'drill.isolate.subnets', 'once'],
   ['a pattern', withKey('{ subnets: ["subnet-*"] }'), 'drill.isolate.subnets', "a subnet's id"],
   ['31 minutes', withKey(ONE.replace(' }', ', for_minutes: 31 }')), 'drill.isolate.for_minutes', '1 to 30'],
-])('%s is refused with line, key and fix', (_, text, key, fix) => {
+])('rejects `drill.isolate` with %s', (_, text, key, fix) => {
   const parsed = parseConfig(text);
   const line = text.split('\n').findIndex((row) => row.includes(key === 'verify.alarms' ? 'alarms: [a' : 'isolate:'));
   expect(parsed.ok ? [] : parsed.failure).toContainEqual(

@@ -10,7 +10,7 @@ function wrong(drills: object): readonly (readonly [string, string])[] {
   return result.ok ? [] : result.failure.map(({ key, fix }) => [key, fix] as const);
 }
 
-test('by default people are reminded every 90 days, by day, and the approvers take turns', () => {
+test('by default drills are due every 90 days and rotate among the approvers', () => {
   const written = config((raw) => {
     delete raw['drills'];
   });
@@ -23,7 +23,7 @@ test('by default people are reminded every 90 days, by day, and the approvers ta
   expect(getRota(written, 'shop')).toEqual(['ana', 'bo', 'chen']);
 });
 
-test('an application’s own approvers take turns, unless the file has a rota', () => {
+test('drills rotate among an application’s own approvers unless `rota` is set', () => {
   const listRota = (drills: object) =>
     getRota(
       config((raw) => {
@@ -35,7 +35,7 @@ test('an application’s own approvers take turns, unless the file has a rota', 
   expect([listRota({}), listRota({ rota: ['dee'] })]).toEqual([['ana', 'chen'], ['dee']]);
 });
 
-test('an application can have an interval of its own', () => {
+test('an application can override the drill interval', () => {
   const written = config((raw) => {
     raw.applications.shop['rehearseEvery_days'] = 30;
   });
@@ -43,7 +43,7 @@ test('an application can have an interval of its own', () => {
   expect(getRehearsalInterval(written, 'blog').every_days).toBe(90);
 });
 
-describe('an invalid drill setting is refused with its fix', () => {
+describe('invalid drill settings', () => {
   test.each([
     ['an unknown time zone', { timeZone: 'Mars/Olympus' }, 'drills.timeZone', /IANA/],
     ['an offset, which has no summer time', { timeZone: '+02:00' }, 'drills.timeZone', /Europe\/Lisbon/],
@@ -52,7 +52,7 @@ describe('an invalid drill setting is refused with its fix', () => {
     ['a person who has left', { rota: ['ana', 'eve'] }, 'drills.rota.1', /people/],
     ['a name that every object inherits', { rota: ['constructor'] }, 'drills.rota.0', /people/],
     ['a person who is listed twice', { rota: ['ana', 'bo', 'ana'] }, 'drills.rota.2', /twice/],
-  ])('%s', (_, drills, key, fix) => {
+  ])('rejects drill settings with %s', (_, drills, key, fix) => {
     expect(wrong(drills)).toEqual([[key, expect.stringMatching(fix)]]);
   });
 });

@@ -19,7 +19,7 @@ test('`database: none` is short for `kind: none`', () => {
   expect(result).toMatchObject({ value: { config: { applications: { shop: { database: { kind: 'none' } } } } } });
 });
 
-test('any other database kind given as a string gets an error that asks for its keys', () => {
+test('`database: aurora-global` gets an error that asks for the missing keys', () => {
   const text = changed((raw) => Object.assign(raw.applications.shop, { database: 'aurora-global' }));
   expect(problemsOf(text)).toContain('database.maxLoss_s is (missing): add this key, such as `maxLoss_s: 30`');
 });

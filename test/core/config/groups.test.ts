@@ -10,7 +10,7 @@ const LINE = EXAMPLE.split('\n').length + 1;
 const parse = (groups: string) => parseConfig(`${EXAMPLE}groups:\n  ${groups}\n`);
 
 describe('groups in muster.yaml', () => {
-  it('are lists of waves, and an application may be in several', () => {
+  it('parses a group as a list of waves, and allows an application in several groups', () => {
     const config = requireValidConfig(parse('all: [[shop], [blog]]\n  front: [[shop, blog]]'), 'muster.yaml');
     expect(findWaves(config, 'all')).toEqual([['shop'], ['blog']]);
     expect(findWaves(config, 'constructor')).toBeUndefined();
@@ -29,7 +29,7 @@ describe('groups in muster.yaml', () => {
     ['shop: [[blog]]', /groups\.shop .*an application has this one/],
     ['all: [[all]]', /groups\.all\.0\.0 .*this is a group/],
     ['self-test: [[blog]]', /groups\.self-test .*another name/],
-  ])('refuses %s with file, line, key and fix', (groups, expected) => {
+  ])('rejects the group %s with its line and fix', (groups, expected) => {
     const result = parse(groups);
     const problems = (result.ok ? [] : result.failure).map((problem) => formatConfigProblem(problem));
     expect(problems).toEqual([expect.stringMatching(expected)]);

@@ -52,7 +52,7 @@ const withAurora = (name: string, more: object = {}): object => ({
   },
 });
 
-test.each(['watch', 'Observe', 'off', '', null, false, 0])('the mode %j is an error, and never means move', (mode) => {
+test.each(['watch', 'Observe', 'off', '', null, false, 0])('rejects the invalid mode %j', (mode) => {
   expect(check({ mode }).errors).toEqual([expect.stringMatching(/^mode:.* -> .*observe/)]);
 });
 
@@ -78,15 +78,15 @@ test.each<[RegExp, object, object?]>([
     { mode: 'observe', database: REPLICA },
     { database: { ...REPLICA, standby: 'other' } },
   ],
-])('a contradiction is an error with its line and its fix: %s', (error, shop, blog = {}) => {
+])('rejects a contradictory `mode` or `mayDelete` setting: %s', (error, shop, blog = {}) => {
   expect(check(shop, blog).errors).toEqual([expect.stringMatching(error)]);
 });
 
-test.each([true, false])('observe accepts recordsInStack: %s, and armed: false', (recordsInStack) => {
+test.each([true, false])('`mode: observe` accepts `recordsInStack: %s` with `armed: false`', (recordsInStack) => {
   expect(check({ mode: 'observe', armed: false, traffic: { ...STOP_TRAFFIC, recordsInStack } }).errors).toEqual([]);
 });
 
-test('a group with an application below move gets a warning', () => {
+test('warns when a group includes an application with `mode: drill`', () => {
   expect(check({ mode: 'drill' }, {}, { groups: { both: [['blog', 'shop']] } }).warnings).toEqual([
     expect.stringMatching(/^- shop -> .*leaves it out/),
   ]);

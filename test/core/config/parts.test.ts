@@ -6,7 +6,7 @@ const deployed = computeConfigStamp(config());
 const changed = (change: Parameters<typeof config>[0]): readonly string[] | undefined =>
   listChangedSections(deployed, config(change));
 
-test('only changes since the deployment are named', () => {
+test('lists the configuration sections that changed since the deployment', () => {
   expect(changed(() => undefined)).toEqual([]);
   expect(
     changed((raw) => {

@@ -20,12 +20,12 @@ test.each([
   ['one that is Ana’s', 'arn:aws:iam::111122223333:user/ana', /already ana's/],
   ['a session whose name anybody may choose', ROLE, /anyone who may assume admin can choose the name of the session/],
   ['a role in the place of a person', 'arn:aws:iam::111122223333:role/admin', /get-caller-identity/],
-])('an identity in AWS is refused: %s', (_, principal, fix) => {
+])('rejects an invalid AWS identity for a person: %s', (_, principal, fix) => {
   expect(problemsOf([principal])).toEqual([
     expect.objectContaining({ key: 'people.chen.aws.0', fix: expect.stringMatching(fix) }),
   ]);
 });
 
-test('a role session is accepted as an identity if muster.yaml says that the role enforces session names', () => {
+test('accepts a role session as an identity if the role is in `rolesWithNamedSessions`', () => {
   expect(problemsOf([ROLE], { rolesWithNamedSessions: ['admin'] })).toEqual([]);
 });

@@ -12,7 +12,7 @@ const problemsOf = (yaml: string): Readonly<Record<string, string>> => {
   return result.ok ? {} : Object.fromEntries(result.failure.map(({ key, fix }) => [key, fix]));
 };
 
-test('the regions are those that the CDK knows, but for isolated ones', () => {
+test('the region list matches the CDK’s, excluding isolated partitions', () => {
   const known = RegionInfo.regions.filter(({ partition = '' }) => !partition.startsWith('aws-iso'));
   expect([...REGIONS].sort()).toEqual(known.map(({ name }) => name).sort());
   const partitions = known.map(({ name, partition = '' }) => [name, partition.replace(/^aws-/, '')]);
@@ -22,7 +22,7 @@ test('the regions are those that the CDK knows, but for isolated ones', () => {
 describe('a region that Muster does not know', () => {
   const yaml = moved('eu-north-7', STANDBY);
 
-  test('is refused in every key, with the nearest one and how to admit it', () => {
+  test('rejects an unknown region and suggests the closest name', () => {
     const fix =
       "there is no such region: did you mean 'eu-north-1'? If AWS has it by now, add 'newRegions: [eu-north-7]' at the top.";
     expect(problemsOf(yaml)).toEqual({
@@ -32,7 +32,7 @@ describe('a region that Muster does not know', () => {
     });
   });
 
-  test('is admitted by newRegions', () => {
+  test('accepts an unknown region that is listed in `newRegions`', () => {
     expect(problemsOf(`newRegions: [eu-north-7]\n${yaml}`)).toEqual({});
   });
 });
@@ -43,11 +43,11 @@ test.each(['us-gov-east-1', 'cn-northwest-1'])('the standby cannot be %s: it has
   expect(problems['applications.shop.standby']).toMatch(`Lambda has no function URLs in ${standby}`);
 });
 
-test('home and standby are in one partition', () => {
+test('rejects home and standby regions in different partitions', () => {
   expect(problemsOf(moved('us-gov-west-1', STANDBY))['applications.shop.home']).toMatch(/different partitions/);
 });
 
-test('a standby without function URLs needs the entrance api-gateway', () => {
+test('a standby region without function URLs requires `entrance: api-gateway`', () => {
   const yaml = moved('eu-central-1', 'eu-central-2');
   expect(problemsOf(yaml)['applications.shop.standby']).toMatch('set deployment.entrance to api-gateway');
   expect(problemsOf(yaml.replace(/^deployment:.*/m, '$&\n  entrance: api-gateway'))).toEqual({});

@@ -31,7 +31,7 @@ test.each([
   'headers: 1234',
   'headers: {}',
   'headers:\nX-Hush: hush',
-])('%j gets one error, which shows no value', (lines) => {
+])('rejects %j without showing the header values', (lines) => {
   expect(listErrors(withVerifyLines(lines))).toEqual([
     "applications.shop.verify.headers is (not shown): write `headers: { secret: NAME }`, and store the headers in the standby's Secrets Manager",
   ]);
@@ -48,7 +48,7 @@ test.each<readonly [string, string]>([
   ['a wrong escape', withVerifyLines('headers: { X-Hush: "\\Uhush1234" }')],
   ['a name that is there twice', withVerifyLines('headers:\n  X-Hush: a\n  X-Hush: b')],
   ['typographic quotation marks', withVerifyLines('headers: { secret: “hush” }')],
-])('headers with %s appear in no error', (_, yaml) => {
+])('errors do not reveal header values in a file with %s', (_, yaml) => {
   const errors = listErrors(yaml).join('\n');
   expect(errors).toContain('(not shown)');
   expect(errors).not.toMatch(/hush/i);
@@ -60,7 +60,7 @@ test.each(['healthUrl', 'writeUrl'])('verify.headers refuses an unencrypted %s',
   ]);
 });
 
-test('verify.headers refuses a secret of Muster itself', () => {
+test('verify.headers refuses one of Muster’s own secrets', () => {
   expect(listErrors(withVerifyLines('headers: { secret: muster/slack-signing-secret }'))).toEqual([
     expect.stringContaining('a secret of their own'),
   ]);

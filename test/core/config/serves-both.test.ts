@@ -34,11 +34,9 @@ test.each<[string, Path, unknown]>([
     ['other'],
     parseDocument(EXAMPLE.replaceAll('cart', 'other')).toJS().applications.other,
   ],
-])('with serves: both, an invalid %s is refused', (key, path, value) =>
-  expect(listRefusedKeys(path, value)).toContain(key),
-);
+])('`serves: both` rejects an invalid %s', (key, path, value) => expect(listRefusedKeys(path, value)).toContain(key));
 
-test('serves: both refuses any strategy other than record', () => {
+test('`serves: both` rejects the traffic strategy `stop`', () => {
   const document = parseDocument(YAML);
   document.setIn(['applications', 'shop', 'serves'], 'both');
   expect(problemsOf(String(document)).map(({ key }) => key)).toContain('applications.shop.traffic.strategy');

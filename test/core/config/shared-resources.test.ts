@@ -77,15 +77,12 @@ test.each<[string, Change, string, RegExp, string?]>([
     'drill.buckets.0.home',
     /may miss what it writes there\. Replicate/,
   ],
-])(
-  '%s that two applications share gets a warning with both keys, the harm and the fix',
-  (_, change, key, says, first = key) => {
-    const warnings = warningsOf(change);
-    expect(warnings).toEqual([expect.stringContaining(`applications.other.${key} is `)]);
-    expect(warnings[0]).toContain(`applications.shop.${first} names it too.`);
-    expect(warnings[0]).toMatch(says);
-  },
-);
+])('warns when two applications share %s', (_, change, key, says, first = key) => {
+  const warnings = warningsOf(change);
+  expect(warnings).toEqual([expect.stringContaining(`applications.other.${key} is `)]);
+  expect(warnings[0]).toContain(`applications.shop.${first} names it too.`);
+  expect(warnings[0]).toMatch(says);
+});
 
 test.each<[string, Change, string, string]>([
   ['listener', (shop, other) => (other.fence = shop.fence), 'fence.listeners.0', 'fence.listeners.0'],
@@ -98,7 +95,7 @@ test.each<[string, Change, string, string]>([
     'traffic.home.target',
     'traffic.home.target',
   ],
-])('a fenced application without target groups gets a warning if it shares a %s', (_, share, key, others) => {
+])('warns when an application with `fence.listeners` and no target groups shares a %s', (_, share, key, others) => {
   const warnings = warningsOf((shop, other) => {
     shop.fence = { listeners: [LISTENER] };
     for (const service of shop.services) delete service.home.targetGroupArn;

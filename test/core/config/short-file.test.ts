@@ -11,7 +11,7 @@ function load(text: string) {
   return { ...result.value, app: result.value.config.applications['api'] };
 }
 
-test('a short file gets its defaults, and no warning', () =>
+test('a minimal muster.yaml gets default values without warnings', () =>
   expect(load(FILE)).toMatchObject({
     warnings: [],
     config: { people: { mia: { slack: ['U01MIA'] } } },
@@ -24,7 +24,7 @@ test.each([
   ['web-1.elb.eu-west-1.amazonaws.com', 'Z2IFOLAFXWLO4F'],
   ['d111.cloudfront.net', 'Z2FDTNDATAQYW2'],
   ['web-1.elb.eu-west-1.amazonaws.com, zoneId: Z0WRITTEN', 'Z0WRITTEN'],
-])('the zone of %s is %s', (target, zoneId) =>
+])('the hosted zone id of the target %s is %s', (target, zoneId) =>
   expect(load(withHome(target))).toMatchObject({ warnings: [], app: { traffic: { home: { zoneId } } } }),
 );
 
@@ -33,7 +33,7 @@ test('the hosted zone is required if it cannot be derived from the target’s na
     { key: 'applications.api.traffic.home.zoneId', value: '(missing)', fix: expect.stringContaining('hostedZoneId') },
   ]));
 
-test('a zone of another region keeps its value, with a warning', () =>
+test('warns about a `zoneId` that belongs to another region', () =>
   expect(load(withHome('web-1.eu-west-1.elb.amazonaws.com, zoneId: Z35SXDOTRQ7X7K'))).toMatchObject({
     app: { traffic: { home: { zoneId: 'Z35SXDOTRQ7X7K' } } },
     warnings: [{ fix: expect.stringMatching(/belongs to us-east-1.*Z32O12XQLNTSW2/) }],
@@ -42,7 +42,7 @@ test('a zone of another region keeps its value, with a warning', () =>
 test('`armed: false` is equivalent to omitting the key', () =>
   expect(load(`${FILE}    armed: false\n`)).toStrictEqual(load(FILE)));
 
-test('a flat group is one wave, and a mistake is named where it was typed', () => {
+test('parses a flat list of applications as a group with one wave', () => {
   expect(load(`${FILE}groups: { all: [api] }`).config.groups).toEqual({ all: [['api']] });
   expect(problemsOf(`${FILE}groups: { all: [${Array(500).fill('api')}] }`)).toMatchObject([
     { key: 'groups.all.1', fix: expect.stringContaining('498 later places') },

@@ -8,7 +8,7 @@ const [ACCELERATOR, NAME] = [read('accelerator'), read('database-name')];
 const FUNCTION_SWITCH = '      - { kind: function, name: uploads, function: { observe: look, set: turn } }\n';
 const addSwitch = (line: string): string => NAME.replace('    switches:\n', `$&${line}`);
 
-test('the parser adds the application’s name and regions to a team’s switch', () => {
+test('the parser adds the application’s name and regions to a custom switch function', () => {
   const result = parseConfig(addSwitch(FUNCTION_SWITCH));
   expect(result.ok && result.value.config.applications['tasks']?.switches?.[0]).toMatchObject({
     function: { observe: 'look', set: 'turn', application: 'tasks', regions: ['eu-west-1', 'eu-central-1'] },

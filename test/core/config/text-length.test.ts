@@ -7,7 +7,7 @@ const EXAMPLE = readFileSync('examples/configs/aurora.yaml', 'utf8');
 test.each([
   ['people.mia.name', 'Mia Berg', 900],
   ['applications.store.verify.healthUrl', 'https://store.example.com/health', 16_000],
-])('%s may be long, but not a megabyte', (key, text, allowedLength) => {
+])('%s accepts a long value but rejects one of a megabyte', (key, text, allowedLength) => {
   const parsePadded = (length: number) => parseConfig(EXAMPLE.replace(text, text.padEnd(length, 'x')));
   expect(parsePadded(allowedLength).ok).toBe(true);
   expect(parsePadded(1_000_000)).toMatchObject({

@@ -14,7 +14,7 @@ function warningsOf(change: (shop: Raw, file: Raw) => void): readonly string[] {
   return result.value.warnings.map((warning) => formatConfigProblem(warning));
 }
 
-test('the example has no warning', () => expect(warningsOf(() => undefined)).toEqual([]));
+test('the example configuration produces no warnings', () => expect(warningsOf(() => undefined)).toEqual([]));
 
 test('typographic quotation marks around a value get a warning, because they become part of it', () => {
   const warnings = warningsOf((shop) => {

@@ -17,7 +17,7 @@ const TEAM = lineOf(YAML, 'team_id');
 const ANA = lineOf(YAML, 'Ana Souza');
 const bytes = (text: string, encoding: BufferEncoding = 'utf8'): Buffer => Buffer.from(text, encoding);
 
-describe('the file as it was saved', () => {
+describe('file encodings', () => {
   const named = changed('Ana Souza', 'José Souza');
   const expected = parseConfig(named);
 
@@ -29,29 +29,29 @@ describe('the file as it was saved', () => {
     ['UTF-16 without a mark', bytes(named, 'utf16le')],
     ['Windows line ends', bytes(named.replaceAll('\n', '\r\n'))],
     ['line ends of an old Mac', bytes(named.replaceAll('\n', '\r'))],
-  ])('%s is read', (_, file) => {
+  ])('reads a file saved with %s', (_, file) => {
     expect(expected).toMatchObject({ ok: true, value: { config: { people: { ana: { name: 'José Souza' } } } } });
     expect(parseConfig(file)).toEqual(expected);
   });
 
-  test('Windows-1252 is refused with the line, never read with a replacement character', () => {
+  test('rejects a Windows-1252 file and names the unreadable line', () => {
     expect(problemsOf(parseConfig(bytes(named, 'latin1')))).toEqual([
       `muster.yaml:${ANA}: 'name: Jos\ufffd Souza' has a character that cannot be read: save the file as UTF-8`,
     ]);
   });
 
-  test('a replacement character left by another program gets an error that asks to retype it', () => {
+  test('rejects a Unicode replacement character and asks to retype it', () => {
     const [problem] = problemsOf(parseConfig(bytes(changed('Ana Souza', 'Jos\ufffd Souza'))));
     expect(problem).toMatch(new RegExp(`^muster\\.yaml:${ANA}: .* type it again`));
   });
 });
 
-describe('a file that is no configuration', () => {
+describe('empty or malformed files', () => {
   test.each([
     ['nothing', ''],
     ['comments', '# my file\n\n'],
     ['a document marker', '---\n'],
-  ])('%s: the file is empty', (_, yaml) => {
+  ])('reports a file as empty when it contains %s', (_, yaml) => {
     expect(problemsOf(parseConfig(yaml))).toEqual(["muster.yaml: the file is empty: 'npx muster init' writes one"]);
   });
 
@@ -67,7 +67,7 @@ describe('a file that is no configuration', () => {
     ['a merge conflict', `<<<<<<< HEAD\n${YAML}`, 1, /resolve the merge conflict/],
     ['a second document', `${YAML}---\nversion: 1\n`, YAML.split('\n').length, /a second document begins here$/],
   ];
-  test.each(broken)('%s is one problem with its line and the fix', (_, yaml, line, fix) => {
+  test.each(broken)('reports malformed YAML as one error with its line and fix: %s', (_, yaml, line, fix) => {
     const result = parseConfig(yaml);
     expect(result).toMatchObject({ ok: false, failure: [{ line, fix: expect.stringMatching(fix) }] });
   });
@@ -77,7 +77,7 @@ describe('anchors, aliases and merge keys', () => {
   const IDLE = 'idle: { min: 0, desired: 0, max: 2 }';
   const anchored = changed('idle: { min: 1, desired: 1, max: 2 }', 'idle: &small { min: 1, desired: 1, max: 2 }');
 
-  test('a misspelt alias is named with its line and the anchor that was meant', () => {
+  test('reports a misspelt YAML alias and suggests the closest anchor', () => {
     const yaml = changed(IDLE, 'idle: *smal', anchored);
     expect(problemsOf(parseConfig(yaml))).toEqual([
       `muster.yaml:${lineOf(yaml, '*smal')}: there is no anchor &smal before *smal: did you mean *small?`,
@@ -104,7 +104,7 @@ describe('anchors, aliases and merge keys', () => {
     expect(idle).toEqual({ min: 1, desired: 2, max: 2 });
   });
 
-  test('a wrong value that was merged is named with the line on which it was written', () => {
+  test('reports an invalid merged value at the line of its anchor', () => {
     const wrong = changed('idle: { min: 1, desired: 1, max: 2 }', 'idle: &small { min: one, desired: 1, max: 2 }');
     const problems = problemsOf(parseConfig(changed(IDLE, 'idle: { <<: *small, desired: 2 }', wrong)));
     const line = `muster.yaml:${lineOf(wrong, '&small')}:`;
@@ -112,7 +112,7 @@ describe('anchors, aliases and merge keys', () => {
   });
 });
 
-test('a key that is there twice is named with both lines', () => {
+test('reports a duplicate key with both line numbers', () => {
   const yaml = changed('    database:', '    home: us-east-2\n    database:');
   const [first, second] = [lineOf(yaml, 'home: us-east-1'), lineOf(yaml, 'home: us-east-2')];
   expect(problemsOf(parseConfig(yaml))).toEqual([
@@ -120,7 +120,7 @@ test('a key that is there twice is named with both lines', () => {
   ]);
 });
 
-test('an account that begins with a zero is never read as another number', () => {
+test('rejects an unquoted account id with a leading zero', () => {
   const yaml = `account: 012345678901\n${YAML}`;
   expect(problemsOf(parseConfig(yaml))).toEqual([
     "muster.yaml:1: account is 012345678901: write an AWS account's id: 12 digits, in quotation marks",

@@ -14,9 +14,9 @@ const Bucket = 'arn:aws:s3:::photos-usw2';
 
 describe('the replication verdict on a bucket', () => {
   test.each<[string, Partial<BucketObserved>, keeps: string, hasAll: string]>([
-    ['with nothing on its way', {}, 'yes', 'yes'],
-    ['with an object on its way', { metrics: metrics({ pendingObjects: [at(1), at(0)] }) }, 'yes', 'no'],
-    ['with one a minute ago', { metrics: metrics({ pendingObjects: [at(0), at(1)] }) }, 'yes', 'no'],
+    ['with no pending object', {}, 'yes', 'yes'],
+    ['with a pending object', { metrics: metrics({ pendingObjects: [at(1), at(0)] }) }, 'yes', 'no'],
+    ['with a pending object a minute ago', { metrics: metrics({ pendingObjects: [at(0), at(1)] }) }, 'yes', 'no'],
     ['with one data point', { metrics: metrics({ pendingObjects: [at(0)] }) }, 'yes', 'unknown'],
     [
       'that is 16 minutes behind',
@@ -50,13 +50,13 @@ describe('the replication verdict on a bucket', () => {
       'unknown',
       'unknown',
     ],
-  ])('%s', (_, change, keeps, hasAll) => {
+  ])('evaluates the replication of a bucket %s', (_, change, keeps, hasAll) => {
     expect(evaluateBucketReplication(bucket(change), way).follows).toBe(keeps);
     expect(evaluateBucketReplication(bucket(change), way, true).follows).toBe(hasAll);
   });
 });
 
-test('a planned move says how far a bucket is behind, as S3 measured it', () => {
+test('a planned move estimates a bucket’s data loss from S3’s replication latency', () => {
   const behind = bucket({ metrics: metrics({ latency_s: [at(960, 60)] }) });
   expect(estimateBucketLoss(behind, { ...way, isForced: false })).toMatchObject({ loss: 'up-to', rpo_s: 1_020 });
   expect(estimateBucketLoss(bucket({ rules: known([]) }), { ...way, isForced: false })).toMatchObject({
@@ -67,25 +67,25 @@ test('a planned move says how far a bucket is behind, as S3 measured it', () => 
 describe('a bucket’s data loss when home is lost', () => {
   const lost = (change: Partial<BucketObserved>) => estimateBucketLoss(bucket(change), { ...way, isForced: true });
 
-  test('is the age of the newest data point and the largest lag, whatever the newest value shows', () => {
+  test('a bucket’s loss bound is the largest lag plus the age of the newest data point', () => {
     expect(lost({ metrics: metrics({ latency_s: [at(0, 70), at(45, 130)] }) })).toMatchObject({
       loss: 'up-to',
       rpo_s: 115,
     });
   });
-  test('is that of its slowest rule', () => {
+  test('a bucket’s loss bound comes from its slowest replication rule', () => {
     const slow = { latency_s: [at(200, 100)], pendingObjects: [] };
     const fast = { latency_s: [at(4, 100)], pendingObjects: [] };
     expect(lost({ metrics: known([fast, slow]) }).rpo_s).toBe(300);
   });
-  test('is not measured if one of its rules has no metrics', () => {
+  test('a bucket’s loss is not measured if one replication rule has no metrics', () => {
     const unmeasuredRule = { Priority: 2, Filter: { Prefix: 'a/' }, Destination: { Bucket } };
     expect(lost(rules({}, unmeasuredRule))).toMatchObject({
       loss: 'not-measured',
       how: expect.stringContaining('Metrics: { Status: Enabled }'),
     });
   });
-  test('is not measured without metrics, and the setting is named', () => {
+  test('names the setting to enable when a bucket has no replication metrics', () => {
     expect(lost({ metrics: known([]) })).toMatchObject({ loss: 'not-measured', rpo_s: null });
     expect(lost({ metrics: known([]) }).how).toContain('Metrics: { Status: Enabled }');
   });
@@ -124,7 +124,7 @@ describe('objects that the replication rules exclude', () => {
       undefined,
     ],
     ['no deletions', rules({ DeleteMarkerReplication: { Status: 'Disabled' } }), ['deletions']],
-  ])('if they copy %s', (_, change, kinds) => {
+  ])('checks for unreplicated objects when the rules copy %s', (_, change, kinds) => {
     for (const isForced of [true, false]) {
       const found = estimateBucketLoss(bucket(change), { ...way, isForced });
       expect(found.faults?.map(({ kind }) => kind)).toEqual(kinds);
@@ -138,13 +138,16 @@ describe('a previously recorded replication fault', () => {
   const lossWith = (kind: 'failed' | 'kms', change: Partial<BucketObserved>) =>
     estimateBucketLoss(bucket(change), { ...way, isForced: true }, [{ kind, says: 'as the watch saw' }]);
 
-  test.each(['failed', 'kms'] as const)('counts while home is lost: %s', (kind) => {
-    expect(lossWith(kind, lost)).toMatchObject({ loss: 'not-measured', how: 'as the watch saw' });
-  });
-  test('of a rule ends when the rule is right', () => {
+  test.each(['failed', 'kms'] as const)(
+    'a recorded `%s` replication fault still applies while the home region is down',
+    (kind) => {
+      expect(lossWith(kind, lost)).toMatchObject({ loss: 'not-measured', how: 'as the watch saw' });
+    },
+  );
+  test('a recorded KMS fault clears once the replication rule is fixed', () => {
     expect(lossWith('kms', {}).loss).toBe('up-to');
   });
-  test('of failed copies is cleared by a batch job, and not by the expiry of CloudWatch’s metrics', () => {
+  test('a recorded failure to copy objects clears only after a batch replication job', () => {
     expect(lossWith('failed', {}).loss).toBe('not-measured');
     expect(lossWith('failed', { failedCopies: failed(0, true) }).loss).toBe('up-to');
   });

@@ -28,17 +28,17 @@ test.each([
   ['db.r7g.large', 128, 'db.r7g.8xlarge'],
   ['db.x2g.large', 128, 'db.x2g.4xlarge'],
   ['db.t4g.medium', 10, 'db.r6g.xlarge'],
-])('a %s beside %s ACU becomes a %s', (name, maxAcu, wanted) =>
+])('resizes a %s to match %s ACU by choosing %s', (name, maxAcu, wanted) =>
   expect(chooseProvisionedClass({ class: name }, { class: 'db.serverless', maxAcu })).toBe(wanted),
 );
 
-test('the command for a headless cluster is complete, and has home’s size', () => {
+test('the create-db-instance command for a headless cluster uses home’s instance class', () => {
   expect(formatFirstInstanceCommand('us-west-2', 'shop', 'aurora-mysql', { class: 'db.r7g.4xlarge' })).toBe(
     'aws rds create-db-instance --region us-west-2 --db-cluster-identifier shop --db-instance-identifier shop-1 --engine aurora-mysql --db-instance-class db.r7g.4xlarge',
   );
 });
 
-describe('a promote', () => {
+describe('standby instance sizing in a promote', () => {
   const withoutKey = shop().database as AuroraConfig;
   const withKey = { ...withoutKey, addInstance: { class: 'db.r6g.2xlarge' } };
   const own = (name: string) => ({ id: 'own', status: 'available', size: { class: name } });
@@ -62,14 +62,14 @@ describe('a promote', () => {
     expect(plan(withKey, instances, home).planFields.addInstance?.when).toBe(when),
   );
 
-  test('promises no wait for an instance that is there', () => {
+  test('the plan announces no wait when the added instance is already available', () => {
     expect(plan(withKey, [musters('available')])).toMatchObject({
       planFields: { addInstance: { isPresent: true } },
       notices: [],
     });
   });
 
-  test('warns of less memory than at home, and adds no instance without addInstance', () => {
+  test('warns when the standby’s instance has less memory than home’s', () => {
     expect(plan(withoutKey, [own('db.r6g.large')], 'db.x2g.large')).toEqual({
       planFields: {},
       notices: [expect.stringMatching(/has 16 GiB \(db.r6g.large\) of memory, and home’s has 32 GiB/)],
@@ -88,7 +88,7 @@ test.each([
   expect(JSON.stringify(parseConfig(stringify(raw)))).toContain(fix);
 });
 
-test('a promote to a headless standby without addInstance is refused, and names the command and that key', () => {
+test('refuses to promote a headless standby cluster without `addInstance`', () => {
   const cluster = {
     arn: STANDBY_CLUSTER,
     status: 'available',

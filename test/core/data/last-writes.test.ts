@@ -14,18 +14,18 @@ test.each([
   ['five minutes if CloudWatch does not answer', known(table({ metrics: unknown('no answer') })), 300],
   ['five minutes if the table was not read', unknown('no answer'), 300],
   ['no time in a strongly consistent table', known(table({ description: known(STRONG) })), 0],
-])('the last writes are copied within %s', (_, seen, expected) => {
+])('the wait for a table’s last writes to replicate is %s', (_, seen, expected) => {
   expect(getReplicationDrainTime_s(seen)).toBe(expected);
 });
 
-test('a region goes on serving users while a table is behind, or was a moment ago', () => {
+test('current or recent table replication lag blocks stopping a region', () => {
   expect(findTableStopBlocker(latency([800, 60]), way)).toBeUndefined();
   expect(findTableStopBlocker(latency([45_000, 60]), way)).toMatch(/45 s/);
   expect(findTableStopBlocker(latency([800, 60], [45_000, 120]), way)).toMatch(/45/);
   expect(findTableStopBlocker(table({ metrics: unknown('AccessDenied') }), way)).toMatch(/AccessDenied/);
 });
 
-test('a latency counts for ten minutes, and keeps the region serving from 30 s on', () => {
+test('a table latency of 30 s or more in the last ten minutes blocks stopping a region', () => {
   const drainTimes_s = [600, 601].map((age_s) => getReplicationDrainTime_s(known(latency([5_000, age_s]))));
   expect(drainTimes_s).toEqual([50, 10]);
   expect(findTableStopBlocker(latency([800, 60], [29_999, 300]), way)).toBeUndefined();

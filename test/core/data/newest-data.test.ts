@@ -72,11 +72,11 @@ test.each<[string, string, State]>([
   ['the tag was removed', 'disputed', { lastWriter: FAILED_BACK }],
   ['a later replica was promoted by hand', 'unproven', { lastWriter: FAILED_BACK, standby: NEW }],
   ['Muster never moved it', 'unproven', {}],
-])('which database has the newest data if %s: %s', (_, holder, state) => {
+])('finds which database has the newest data when %s: %s', (_, holder, state) => {
   expect(findNewestData(APP, observe(state)).holder).toBe(holder);
 });
 
-test('no deletion is advised without the ledger', () => {
+test('the standby database is not considered safe to delete when the ledger is unreadable', () => {
   const facts = { ...observe({ standby: TAGGED }), home: { verdict: 'healthy' } };
   expect(isStandbyDisposable(APP, facts)).toBe(true);
   expect(isStandbyDisposable(APP, { ...facts, isLedgerUnread: true })).toBe(false);
@@ -93,7 +93,7 @@ test.each<[string, Side, State, RegExp]>([
   ['keep shop-usw2', 'standby', { source: 'home' }, /nothing to choose/],
   ['keep shop-usw2', 'standby', { standby: TAGGED, home: 'gone' }, /remove-tags-from-resource/],
 ])(
-  'the reason "%s" is checked as a choice between disputed databases in a move to %s (%#)',
+  'checks whether the reason "%s" chooses which database to keep in a move to %s (%#)',
   (reason, side, state, expected) => {
     const facts = { ...observe(state), keptDatabase: parseKeptDatabase(APP, reason) };
     expect(JSON.stringify(settleDispute(APP, facts, side))).toMatch(expected);

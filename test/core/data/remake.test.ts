@@ -45,21 +45,22 @@ const WHOLE: RegionCapabilities = {
 const fault = (change: Partial<RegionCapabilities> = {}) =>
   findRecreateBlocker(shape, '16.6', 'us-east-1', { ...WHOLE, ...change });
 
-describe('a cluster can be recreated', () => {
-  test('if the region offers everything that the cluster needs', () => expect(fault()).toBeUndefined());
+describe('checks before recreating a cluster', () => {
+  test('a cluster can be recreated if the region offers everything that it needs', () =>
+    expect(fault()).toBeUndefined());
   test.each<[string, Partial<RegionCapabilities>, RegExp]>([
-    ['not in a region without the engine version', { parameterGroupFamily: undefined }, /aurora-postgresql 16\.6/],
-    ['not in a region without the instance class', { instanceOffers: [] }, /db\.r6g\.large/],
-    ['not without its subnet group', { existingGroups: WHOLE.existingGroups.slice(1) }, /private/],
-    ['not without its parameter group', { existingGroups: WHOLE.existingGroups.slice(0, 1) }, /shop-16/],
+    ['in a region without the engine version', { parameterGroupFamily: undefined }, /aurora-postgresql 16\.6/],
+    ['in a region without the instance class', { instanceOffers: [] }, /db\.r6g\.large/],
+    ['without its subnet group', { existingGroups: WHOLE.existingGroups.slice(1) }, /private/],
+    ['without its parameter group', { existingGroups: WHOLE.existingGroups.slice(0, 1) }, /shop-16/],
     [
-      'not with the parameter group of an older engine',
+      'with the parameter group of an older engine',
       { parameterGroupFamily: 'aurora-postgresql17' },
       /shop-16.*aurora-postgresql16/,
     ],
-    ['not with a key that is disabled', { keyStates: { 'key-1': 'Disabled' } }, /key-1 is Disabled/],
-  ])('%s', (_, change, says) => expect(fault(change)).toMatch(says));
-  test('with each class and group checked once, and no default group', () => {
+    ['with a key that is disabled', { keyStates: { 'key-1': 'Disabled' } }, /key-1 is Disabled/],
+  ])('a cluster cannot be recreated %s', (_, change, says) => expect(fault(change)).toMatch(says));
+  test('lists a cluster’s required instance classes and non-default groups without duplicates', () => {
     expect(listInstanceClasses(shape)).toEqual(['db.r6g.large']);
     expect(listRequiredGroups(shape)).toEqual([
       { kind: 'subnet', name: 'private' },
@@ -83,7 +84,7 @@ test.each<[string, object, InstanceOffer & VersionOffer]>([
   ['Performance Insights', { EnablePerformanceInsights: true }, { SupportsPerformanceInsights: false }],
   ['network type DUAL', { NetworkType: 'DUAL' }, { SupportedNetworkTypes: ['IPV4'] }],
   ['zone us-east-1e', { AvailabilityZone: 'us-east-1e' }, { AvailabilityZones: [{ Name: 'us-east-1a' }] }],
-])('a deletion is held up only if RDS says that it does not offer %s', (words, settings, offer) => {
+])('blocks deleting a database when RDS does not offer %s for its replacement', (words, settings, offer) => {
   const DBInstanceClass = 'db.r6g.large';
   const wanted = { ...shape, instances: [{ DBInstanceClass, ...settings }] };
   const offers = { versionOffer: offer, instanceOffers: [{ DBInstanceClass, ...offer }] };
@@ -94,14 +95,14 @@ test.each<[string, object, InstanceOffer & VersionOffer]>([
 test.each([
   [{ PerformanceInsightsKMSKeyId: 'key-2' }, 'its key key-2 is Disabled'],
   [{ OptionGroupName: 'audit' }, 'the option group audit is for version 15'],
-])('a deletion is held up by %j', (settings, words) => {
+])('blocks deleting a database that could not be recreated with %j', (settings, words) => {
   const wanted = { ...shape, instances: [{ ...shape.instances[0], ...settings }] };
   const existingGroups = [...WHOLE.existingGroups, { kind: 'option', name: 'audit', majorVersion: '15' } as const];
   const keyStates = { ...WHOLE.keyStates, 'key-2': 'Disabled' };
   expect(findRecreateBlocker(wanted, '16.6', 'us-east-1', { ...WHOLE, existingGroups, keyStates })).toContain(words);
 });
 
-test('a key whose primary region is changing holds up no deletion', () => {
+test('a KMS key in the state `Updating` does not block deleting a database', () => {
   expect(fault({ keyStates: { 'key-1': 'Updating' } })).toBeUndefined();
 });
 
@@ -110,16 +111,19 @@ test.each([
   [false, ['us-east-1b', 'us-east-1c'], false],
   [true, ['us-east-1b', 'us-east-1c'], true],
   [true, ['us-east-1a', 'us-east-1b'], false],
-])('with Multi-AZ %s and a class that is offered in %j, a deletion is held up: %s', (MultiAZ, offered, isHeld) => {
-  const DBInstanceClass = 'db.r6g.large';
-  const wanted = { ...shape, instances: [{ DBInstanceClass, MultiAZ }] };
-  const blocker = findRecreateBlocker(wanted, '16.6', 'us-east-1', {
-    ...WHOLE,
-    instanceOffers: [{ DBInstanceClass, AvailabilityZones: offered.map((Name) => ({ Name })) }],
-    existingGroups: WHOLE.existingGroups.map((group) => ({ ...group, zones: ['us-east-1a', 'us-east-1b'] })),
-  });
-  expect(blocker).toEqual(isHeld ? expect.stringContaining('subnet group (us-east-1a, us-east-1b)') : undefined);
-});
+])(
+  'decides whether Multi-AZ %s with an instance class offered in %j blocks a deletion: %s',
+  (MultiAZ, offered, isHeld) => {
+    const DBInstanceClass = 'db.r6g.large';
+    const wanted = { ...shape, instances: [{ DBInstanceClass, MultiAZ }] };
+    const blocker = findRecreateBlocker(wanted, '16.6', 'us-east-1', {
+      ...WHOLE,
+      instanceOffers: [{ DBInstanceClass, AvailabilityZones: offered.map((Name) => ({ Name })) }],
+      existingGroups: WHOLE.existingGroups.map((group) => ({ ...group, zones: ['us-east-1a', 'us-east-1b'] })),
+    });
+    expect(blocker).toEqual(isHeld ? expect.stringContaining('subnet group (us-east-1a, us-east-1b)') : undefined);
+  },
+);
 
 test.each([
   [{ DBInstances: 2 }, { DBInstances: 1 }, /instances in us-east-1 .* by 1\./],

@@ -63,13 +63,13 @@ const plan = (verdict: HomeVerdict, database: DatabaseObserved, more: Partial<To
   planPromote('shop', APP, topology(verdict, { database: known(database), ...more }), choice);
 
 describe('a read replica’s data loss', () => {
-  test('takes the newest valid point, and the largest value of the 30 minutes before it', () => {
+  test('a replica’s lag bound is the largest value in the 30 minutes before the newest valid data point', () => {
     const lag = toLossBoundingLag(points(-1, 2, 40, ...Array(30).fill(1), 900));
     expect(lag).toEqual(known({ age_s: 120, lag_ms: 40_000, newest_ms: 2_000 }));
     expect(toLossBoundingLag(points(-1, -1)).known).toBe(false);
   });
 
-  test('ignores the zeros that MySQL shows after home fell silent', () => {
+  test('ignores MySQL’s zero lag values after the home region stops responding', () => {
     const lagPoints = points(...Array(50).fill(0), 200, 200);
     const result = plan('lost', observed(REPLICA, lagPoints), { since: { homeLost: later(-50.5 * 60) } });
     // From the point before the silence until the end of the check that found it.
@@ -77,7 +77,7 @@ describe('a read replica’s data loss', () => {
   });
 });
 
-test('only a lag above 0 proves that a silent home still writes', () => {
+test('only a lag above 0 proves that an unreachable home region still writes', () => {
   const provesWrite = (lag_s: number) =>
     hasReplicatedWriteAfter(later(-300), toLossBoundingLag(points(lag_s, 900)), START);
   expect([0, 2, 400].map(provesWrite)).toEqual([false, true, false]);
@@ -99,28 +99,28 @@ describe('a planned move', () => {
     expect(findObstacle(observed(instance, lags), later(-150)) === undefined).toBe(isDue);
   });
 
-  test('counts a lag above 0 as the age of the last write that is applied', () => {
+  test('derives the time of the last applied write from the replica’s lag', () => {
     const lags = [points(20), points(-1, 5), points(280, 1), points(-1), []];
     expect(lags.map((lag) => findAppliedUntil_ms(lag, 1_000_000))).toEqual([920_000, 875_000, 879_000, 0, 0]);
   });
 
-  test('takes an empty replication slot as the proof for PostgreSQL alone', () => {
+  test('an empty replication slot proves that a replica has caught up only for PostgreSQL', () => {
     const replicatedUntil_ms = (instance: RdsInstance) =>
       findReplicatedUntil_ms(instance, points(280), points(0), 1_000_000);
     expect([replicatedUntil_ms(POSTGRES), replicatedUntil_ms(REPLICA)]).toEqual([940_000, 0]);
   });
 
-  test('asks to approve a forced move if the fence is not confirmed', () => {
+  test('a planned replica move falls back to a forced promotion if home is not confirmed stopped', () => {
     expect(findObstacle(observed(REPLICA, points(0)), undefined)).toMatchObject({ isPermanent: true });
     expect(result.ok && getMoveRules(result.value.plan).fallback?.method).toBe('detach');
   });
 
-  test('says that the failback takes hours', () => {
+  test('the plan to promote a replica warns that the failback takes hours', () => {
     expect(result.ok && result.value.facts.warnings?.join()).toContain('hours');
   });
 });
 
-test('an idle PostgreSQL replica follows although it reports minutes of lag', () => {
+test('an idle PostgreSQL replica counts as healthy although it reports minutes of lag', () => {
   expect(findReplicationProblem(POSTGRES, points(290, 230), 60)).toBeUndefined();
   expect(findReplicationProblem(REPLICA, points(290, 230), 60)?.says).toContain('behind');
   expect(findReplicationProblem(REPLICA, points(290, 230, 0), 60)?.isNew).toBe(true);
@@ -171,7 +171,7 @@ test.each<[string, HomeVerdict, DatabaseObserved, string]>([
 const TAGGED = { ...PROMOTED, TagList: [{ Key: SUCCESSOR_TAG, Value: HOME_ARN }] };
 
 test.each<HomeVerdict>(['healthy', 'impaired', 'lost'])(
-  'a promote prints the commands that delete a stale standby only if it is tagged and home is healthy: %s',
+  'advises deleting a stale standby only if it is tagged and home is healthy (home is %s)',
   (verdict) => {
     for (const instance of [PROMOTED, TAGGED]) {
       const text = JSON.stringify(plan(verdict, observed(instance, [{ value: 1, age_s: 7_200 }])));
@@ -182,7 +182,7 @@ test.each<HomeVerdict>(['healthy', 'impaired', 'lost'])(
   },
 );
 
-test('a promote never advises deleting a tagged instance while users are sent to it', () => {
+test('never advises deleting an instance tagged as stale while users are routed to it', () => {
   const { traffic } = topology('healthy');
   const inStandby = traffic.known ? known({ ...traffic.value, answer: 'standby' as const }) : traffic;
   const result = plan('healthy', observed(TAGGED), { traffic: inStandby });
@@ -204,7 +204,7 @@ test.each([
   expect(await verdicts(getReadinessCheck('read-replica'), answers, APP)).toEqual(expected);
 });
 
-test('a replica promoted long ago is adopted if DNS points to it, unless routing depends on location', () => {
+test('accepts a long-promoted replica as the writer if DNS points to it, except with latency routing', () => {
   const traffic = known({ answer: 'standby', addresses: [] } as const);
   const facts = topology('healthy', { database: known(observed(PROMOTED, [])), traffic });
   const byLatency = {
@@ -217,7 +217,7 @@ test('a replica promoted long ago is adopted if DNS points to it, unless routing
   });
 });
 
-test('a replica that a person has promoted is adopted', () => {
+test('the plan accepts a manually promoted replica as the new writer', () => {
   expect(plan('lost', observed(PROMOTED))).toMatchObject({
     value: { plan: { forced: true, database: { method: 'adopt' } } },
   });
@@ -229,7 +229,7 @@ test.each<[RdsInstance, number, readonly string[]]>([
   [BROKEN, 1, ['fail: RDS reports its replication as "error"']],
   [PROMOTED, 1, ['fail: it is no read replica', 'pass']],
   [{ ...REPLICA, Engine: 'oracle-ee' }, 1, ['fail: unsupported']],
-])('readiness judges the replica and its lag (%#)', async (standby, lag_s, expected) => {
+])('readiness checks a read replica’s status and lag (%#)', async (standby, lag_s, expected) => {
   const answers = {
     'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
       DBInstances: [region === STANDBY ? standby : { DBInstanceArn: HOME_ARN }],
@@ -248,7 +248,7 @@ test.each<[string, RdsInstance, string, RegExp]>([
     /^nothing, if it was moved/,
   ],
   ['tells nothing', {}, 'fail', /^see \/dr status first/],
-])('doctor neither replaces nor resizes a promoted replica while home %s', async (_, home, verdict, fix) => {
+])('`doctor` does not advise replacing or resizing a promoted replica while home %s', async (_, home, verdict, fix) => {
   const answers = {
     'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
       DBInstances: [
@@ -264,13 +264,13 @@ test.each<[string, RdsInstance, string, RegExp]>([
   ]);
 });
 
-test('the placement shows whether the other region’s database follows the writer', () => {
+test('detects when the writer has no replica in the other region', () => {
   const followed = { ...PROMOTED, ReadReplicaDBInstanceIdentifiers: [HOME_ARN ?? ''] };
   const placements = [REPLICA, followed, PROMOTED].map((instance) => toWriterPlacement(observed(instance), APP));
   expect(placements.map(({ hasNoFollower }) => hasNoFollower)).toEqual([undefined, undefined, true]);
 });
 
-test('the runbook sends people to its own sections where no script makes the move', () => {
+test('the runbook refers to its manual steps for moves that have no script', () => {
   const page = renderRunbookPage('shop', APP);
   expect(page).not.toMatch(/switchover|failback\.sh/);
   for (const title of ['By hand, planned', 'The way home']) {
@@ -279,7 +279,7 @@ test('the runbook sends people to its own sections where no script makes the mov
   }
 });
 
-test('a failback that finds the writer at home does not know what was lost', () => {
+test('a failback reports unknown data loss when the writer is already at home', () => {
   const homeDatabase = known(observed({ ...PROMOTED, DBInstanceArn: HOME_ARN }));
   const unseen = { traffic: unknown('not asked'), homeServices: [] };
   const facts = {
@@ -293,7 +293,7 @@ test('a failback that finds the writer at home does not know what was lost', () 
   });
 });
 
-test.each([HOME, STANDBY])('readiness names a master password that RDS manages in %s', async (managedIn) => {
+test.each([HOME, STANDBY])('readiness warns about an RDS-managed master password in %s', async (managedIn) => {
   const answers = {
     'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
       DBInstances: [{ ...PROMOTED, ...(region === managedIn && { MasterUserSecret: { SecretArn: 'arn:secret' } }) }],
@@ -305,7 +305,7 @@ test.each([HOME, STANDBY])('readiness names a master password that RDS manages i
   ]);
 });
 
-test('a failback warns of what a replica at home lacks', () => {
+test('a failback warns about settings that home’s replica lacks', () => {
   const DBParameterGroups = [{ DBParameterGroupName: 'team', ParameterApplyStatus: 'pending-reboot' }];
   const home = {
     ...REPLICA,
@@ -328,7 +328,7 @@ test('a failback warns of what a replica at home lacks', () => {
   ]);
 });
 
-test('a promote does not advise waiting for a copy whose source is lost', () => {
+test('does not advise waiting for a replica’s creation when its source region is down', () => {
   const copying = observed({ ...REPLICA, DBInstanceStatus: 'creating' }, []);
   expect(plan('lost', copying)).toMatchObject({
     ok: false,

@@ -35,27 +35,43 @@ describe('a bucket', () => {
     ['that is behind, and whose rules are unknown', { ...lags([at(901)]), rules: unread }, 'no'],
     ['of unknown encryption, whose rules all copy KMS objects', { ...rules(kms), usesKms: unread }, 'yes'],
     ['of unknown encryption, of whose rules one does', { ...rules(kms, under('x/')), usesKms: unread }, 'unknown'],
-  ])('is judged on whether replication keeps up: one %s', (_, change, follows) => {
+  ])('decides whether replication keeps up for a bucket %s', (_, change, follows) => {
     expect(evaluateBucketReplication(bucket(change), way).follows).toBe(follows);
   });
 
   test.each<[string, Partial<BucketObserved>, string]>([
-    ['if objects waited only before the last two data points', pending([at(0), at(0, 120), at(9, 180)]), 'yes'],
-    ['if the newer data point is 7 minutes old', pending([at(0, 420), at(0, 480)]), 'yes'],
-    ['perhaps, if it is older', pending([at(0, 421), at(0, 481)]), 'unknown'],
-    ['perhaps, if one rule has only one data point', pending([at(0), at(0, 120)], [at(0)]), 'unknown'],
-    ['if only the metric of a removed rule has stopped', pending([at(0), at(0, 120)], [at(0, 600), at(0, 660)]), 'yes'],
     [
-      'perhaps, if the metric of one of its two rules has stopped',
+      'is fully replicated if objects waited only before the last two data points',
+      pending([at(0), at(0, 120), at(9, 180)]),
+      'yes',
+    ],
+    ['is fully replicated if the newer data point is 7 minutes old', pending([at(0, 420), at(0, 480)]), 'yes'],
+    [
+      'has an unknown backlog if the newest data point is over 7 minutes old',
+      pending([at(0, 421), at(0, 481)]),
+      'unknown',
+    ],
+    ['has an unknown backlog if one rule has only one data point', pending([at(0), at(0, 120)], [at(0)]), 'unknown'],
+    [
+      'is fully replicated if only the metric of a removed rule has stopped',
+      pending([at(0), at(0, 120)], [at(0, 600), at(0, 660)]),
+      'yes',
+    ],
+    [
+      'has an unknown backlog if the metric of one of its two rules has stopped',
       { ...rules({}, under('x/')), ...pending([at(0), at(0, 120)], [at(0, 600), at(0, 660)]) },
       'unknown',
     ],
-    ['not, if an object of the second rule waits', pending([at(0), at(0, 120)], [at(0), at(1, 120)]), 'no'],
-  ])('is judged on whether replication is complete %s', (_, change, follows) => {
+    [
+      'is not fully replicated if an object of the second rule waits',
+      pending([at(0), at(0, 120)], [at(0), at(1, 120)]),
+      'no',
+    ],
+  ])('a bucket %s', (_, change, follows) => {
     expect(evaluateBucketReplication(bucket(change), way, true).follows).toBe(follows);
   });
 
-  test('without metrics gets advice on enabling them at the source', () => {
+  test('advises enabling replication metrics on a source bucket that has none', () => {
     expect(evaluateBucketReplication(bucket(lags()), way)).toMatchObject({
       fix: expect.stringContaining('put-bucket-replication --region us-east-1 --bucket a '),
     });
@@ -66,20 +82,20 @@ describe('a bucket', () => {
     ['an unknown time if every lag is 0', lags([at(0), at(0, 120)], [at(0)]), null],
     ['a bounded time if it once showed a lag', lags([at(0), at(5, 120)]), 65],
     ['a bounded time if another rule shows one', lags([at(0)], [at(5)]), 65],
-  ])('whose region may be long lost loses %s', (_, change, rpo_s) => {
+  ])('after a possibly long outage, a bucket’s data loss spans %s', (_, change, rpo_s) => {
     expect(estimateBucketLoss(bucket(change), { ...way, isForced: true, mayOutagePredateMetrics: true }).rpo_s).toBe(
       rpo_s,
     );
   });
 
-  test('has no measured loss if its only rule has published no lag', () => {
+  test('a bucket’s loss is not measured if its only rule has published no lag', () => {
     expect(estimateBucketLoss(bucket(lags([])), { ...way, isForced: true })).toMatchObject({
       loss: 'not-measured',
       rpo_s: null,
     });
   });
 
-  test('that keeps deleted objects has no loss bound, but reports the state of new objects', () => {
+  test('a bucket that does not replicate deletions reports a loss bound only for new objects', () => {
     const lose = (change: Partial<BucketObserved>) =>
       estimateBucketLoss(bucket({ ...rules(keepsDeleted), ...change }), { ...way, isForced: true });
     expect(lose({ metrics: metrics() })).toMatchObject({
@@ -89,7 +105,7 @@ describe('a bucket', () => {
     expect(lose({ metrics: unread }).how).toMatch(/New objects: AccessDenied$/);
   });
 
-  test('admits that it does not know of failed copies', () => {
+  test('a bucket’s loss estimate says when the count of failed copies is unavailable', () => {
     const how = (failedCopies: BucketObserved['failedCopies']) =>
       estimateBucketLoss(bucket({ failedCopies }), { ...way, isForced: true }).how;
     expect(how(unread)).toContain('only us-east-1 knows whether copies failed');
@@ -107,7 +123,7 @@ describe('a bucket’s replication faults', () => {
     ['with KMS objects in only one rule', { ...rules(kms, under('x/')), usesKms: known(true) }, ['kms']],
     ['with deletions in only one rule', rules({}, { ...under('x/'), ...keepsDeleted }), ['deletions']],
     ['with a failure and a gap', { ...rules(keepsDeleted), failedCopies: failed(1, true) }, ['failed', 'deletions']],
-  ])('%s', (_, change, kinds) => {
+  ])('lists the faults of replication %s', (_, change, kinds) => {
     expect(listCopyFaults(bucket(change)).map(({ kind }) => kind)).toEqual(kinds);
   });
 
@@ -120,16 +136,21 @@ describe('a bucket’s replication faults', () => {
       rules(...['v', 'w', 'x', 'y', 'z'].map(under)),
       'only objects under v or under w or under x or in 2 more parts are copied to b',
     ],
-  ])('name the objects that the rules do or do not select (%#)', (change, says) => {
+  ])('a replication fault says which objects the rules copy (%#)', (change, says) => {
     expect(listCopyFaults(bucket(change))).toEqual([{ kind: 'unselected', says }]);
   });
 
   test.each([
     ['kms', ['kms']],
     ['archive', []],
-  ] as const)('assume KMS for an unknown encryption only after an earlier KMS fault: %s', (kind, kinds) => {
-    expect(listCopyFaults(bucket({ usesKms: unread }), [{ kind, says: '' }]).map((fault) => fault.kind)).toEqual(kinds);
-  });
+  ] as const)(
+    'assumes that an unreadable encryption setting is KMS only after an earlier KMS fault: %s',
+    (kind, kinds) => {
+      expect(listCopyFaults(bucket({ usesKms: unread }), [{ kind, says: '' }]).map((fault) => fault.kind)).toEqual(
+        kinds,
+      );
+    },
+  );
 });
 
 describe('the replication verdict on a table', () => {
@@ -137,31 +158,35 @@ describe('the replication verdict on a table', () => {
   const replicas = (...list: (typeof third)[]) => ({ description: known({ ...ACTIVE, replicas: list }) });
   const measured = (latency: MetricPoint[], writes: MetricPoint[]) => ({ metrics: known({ latency, writes }) });
   test.each<[string, Partial<TableObserved>, string]>([
-    ['does not follow with a replica only in a third region', replicas(third), 'no'],
-    ['follows whatever a third region does', replicas({ ...third, status: 'CREATING' }, ...ACTIVE.replicas), 'yes'],
-    ['follows while it is updated', { description: known({ ...ACTIVE, status: 'UPDATING' }) }, 'yes'],
+    ['is out of sync with a replica only in a third region', replicas(third), 'no'],
+    ['is in sync whatever a third region does', replicas({ ...third, status: 'CREATING' }, ...ACTIVE.replicas), 'yes'],
+    ['is in sync while it is updated', { description: known({ ...ACTIVE, status: 'UPDATING' }) }, 'yes'],
     [
-      'follows without metrics if it is strongly consistent',
+      'is in sync without metrics if it is strongly consistent',
       { description: known({ ...ACTIVE, isStronglyConsistent: true }), metrics: unread },
       'yes',
     ],
-    ['follows if its data points show no write', measured([], [at(0)]), 'yes'],
-    ['does not follow if a write before them has no latency', measured([], [at(0), at(1, 120)]), 'no'],
-    ['follows just under half a minute behind', measured([at(29_999), at(60_000, 120)], [at(1)]), 'yes'],
-    ['follows if the latency is 3 minutes older than the last write', measured([at(900, 240)], [at(1)]), 'yes'],
-    ['does not follow if it is older', measured([at(900, 241)], [at(1), at(1, 241)]), 'no'],
-  ])('%s', (_, change, follows) => {
+    ['is in sync if its data points show no write', measured([], [at(0)]), 'yes'],
+    ['is out of sync if an earlier write has no latency', measured([], [at(0), at(1, 120)]), 'no'],
+    ['is in sync just under half a minute behind', measured([at(29_999), at(60_000, 120)], [at(1)]), 'yes'],
+    ['is in sync if the latency is 3 minutes older than the last write', measured([at(900, 240)], [at(1)]), 'yes'],
+    [
+      'is out of sync if the latency is over 3 minutes older than the last write',
+      measured([at(900, 241)], [at(1), at(1, 241)]),
+      'no',
+    ],
+  ])('a table’s replica %s', (_, change, follows) => {
     expect(evaluateTableReplication(table(change), way).follows).toBe(follows);
   });
 
   const carts = { kind: 'dynamodb-table', name: 'carts' } as const;
   const files = { kind: 's3-bucket', home: 'carts', standby: 'carts-usw2' } as const;
-  test('requires stopping the old region only with `writes: one-region`', () => {
+  test('a table requires stopping the old region only with `writes: one-region`', () => {
     expect(listSingleWriterTables({ data: [carts, files, { ...carts, name: 'bills', writes: 'one-region' }] })).toEqual(
       ['bills'],
     );
   });
-  test('is distinct from a bucket of the same name', () => {
+  test('a table and a bucket with the same name are separate data stores', () => {
     expect(listStores({ data: [carts, files] })).toEqual([carts, files]);
   });
 });

@@ -15,11 +15,11 @@ const lost = (loss: StoreLoss['loss'], rpo_s: number | null, name = 'carts'): St
 });
 
 describe('the stores of an application', () => {
-  test('are unknown without a key, and none if the list is empty', () => {
+  test('a missing `data` key means unknown data stores, and an empty list means none', () => {
     expect(findDeclaredStores({})).toBeUndefined();
     expect(findDeclaredStores({ data: [] })).toEqual([]);
   });
-  test('are those of `data` and of `drill`, each once', () => {
+  test('lists the data stores from `data` and `drill` without duplicates', () => {
     const drill = {
       smokeTests: [],
       tables: ['carts', 'bills'],
@@ -40,7 +40,7 @@ describe('the largest loss', () => {
     ['one of two measured', undefined, [lost('not-measured', null), lost('up-to', 90)], known(90)],
     ['a database without a figure', unknown('no lag'), [lost('up-to', 90)], unknown('no lag')],
     ['a database that lost more', known(120), [lost('up-to', 90)], known(120)],
-  ] as const)('%s', (_, database, stores, expected) => {
+  ] as const)('computes the largest data loss for %s', (_, database, stores, expected) => {
     expect(getLargestLoss_s(database, stores)).toEqual(expected);
   });
 });

@@ -5,21 +5,41 @@ import { estimateTableLoss, evaluateTableReplication } from '../../../core/data/
 import { ACTIVE, at, table } from './tables.ts';
 
 const way = { from: 'us-east-1', to: 'us-west-2' };
-describe('whether a table’s replication keeps up', () => {
+describe('evaluateTableReplication', () => {
   test.each<[string, Partial<TableObserved>, string, RegExp]>([
-    ['while it is a second behind', {}, 'yes', /^900 ms behind/],
-    ['while nothing is written', { metrics: known({ latency: [], writes: [] }) }, 'yes', /nothing was written/],
-    ['not half a minute behind', { metrics: known({ latency: [at(30_000)], writes: [] }) }, 'no', /30 s behind/],
-    ['not without a latency beside writes', { metrics: known({ latency: [], writes: [at(3)] }) }, 'no', /measures no/],
+    ['keeps up while it is a second behind', {}, 'yes', /^900 ms behind/],
     [
-      'not if the latency stopped and the writes did not',
+      'keeps up while nothing is written',
+      { metrics: known({ latency: [], writes: [] }) },
+      'yes',
+      /nothing was written/,
+    ],
+    [
+      'is unhealthy when half a minute behind',
+      { metrics: known({ latency: [at(30_000)], writes: [] }) },
+      'no',
+      /30 s behind/,
+    ],
+    [
+      'is unhealthy if writes have no latency metric',
+      { metrics: known({ latency: [], writes: [at(3)] }) },
+      'no',
+      /measures no/,
+    ],
+    [
+      'is unhealthy if the latency stopped and the writes did not',
       { metrics: known({ latency: [at(900, 1_200)], writes: [at(3)] }) },
       'no',
       /measures no replication/,
     ],
-    ['not while its replica is made', { description: known({ ...ACTIVE, status: 'CREATING' }) }, 'no', /CREATING/],
     [
-      'not if the other replica is locked out',
+      'is unhealthy while its replica is made',
+      { description: known({ ...ACTIVE, status: 'CREATING' }) },
+      'no',
+      /CREATING/,
+    ],
+    [
+      'is unhealthy if the other replica is locked out',
       {
         description: known({
           ...ACTIVE,
@@ -30,20 +50,20 @@ describe('whether a table’s replication keeps up', () => {
       /us-east-1 is INACCESSIBLE/,
     ],
     [
-      'not without a replica',
+      'is unhealthy without a replica',
       { description: unknown('none', 'ResourceNotFoundException') },
       'no',
       /all of its data stays/,
     ],
     [
-      'not as another table of that name',
+      'is unhealthy if an unrelated table has the same name',
       { description: known({ ...ACTIVE, replicas: [] }) },
       'no',
       /no replica of the one/,
     ],
-    ['perhaps, if AWS is silent', { description: unknown('no answer in 3 s') }, 'unknown', /no answer/],
-    ['perhaps, without metrics', { metrics: unknown('AccessDenied') }, 'unknown', /AccessDenied/],
-  ])('%s', (_, change, expected, says) => {
+    ['is unknown if AWS does not respond', { description: unknown('no answer in 3 s') }, 'unknown', /no answer/],
+    ['is unknown without metrics', { metrics: unknown('AccessDenied') }, 'unknown', /AccessDenied/],
+  ])('a table’s replication %s', (_, change, expected, says) => {
     const found = evaluateTableReplication(table(change), way);
     expect(found.follows).toBe(expected);
     expect(found.says).toMatch(says);
@@ -58,12 +78,12 @@ test('when home is lost, only a strongly consistent table loses no data', () => 
   expect(estimateTableLoss(table(), { ...way, isForced: false })).toMatchObject({ loss: 'none' });
 });
 
-test('a planned move of a table that is behind loses up to its latency and the age of that figure', () => {
+test('a lagging table’s loss bound in a planned move is its latency plus the data point’s age', () => {
   const behind = table({ metrics: known({ latency: [at(45_000, 120)], writes: [at(3)] }) });
   expect(estimateTableLoss(behind, { ...way, isForced: false })).toMatchObject({ loss: 'up-to', rpo_s: 165 });
 });
 
-test('strong consistency proves nothing of a table that is no replica of home’s', () => {
+test('a strongly consistent table without replicas has an unmeasured loss', () => {
   const stranger = table({ description: known({ ...ACTIVE, isStronglyConsistent: true, replicas: [] }) });
   expect(estimateTableLoss(stranger, { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });
 });

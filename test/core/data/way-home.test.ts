@@ -62,13 +62,13 @@ describe('the state in which a failback begins', () => {
     ['home gave no answer about its cluster', atHome({ standbyCluster: unknown('TimeoutError') }), 'unreachable'],
     ['home’s RDS gave no answer', { homeDatabase: unknown('no answer within 3 s') }, 'unreachable'],
     ['the active database cannot be seen', { database: unknown('AccessDenied') }, 'unreachable'],
-  ])('%s', (_, change, state) => {
+  ])('classifies home’s database before a failback when %s', (_, change, state) => {
     expect(evaluateHomeDatabase(shop() as AuroraApp, seenForHome(change)).state).toBe(state);
   });
 });
 
 describe('the plan of a failback', () => {
-  test('moves the writer by a switchover called in the standby region, without data loss', () => {
+  test('a failback moves the writer with a lossless switchover called in the standby region', () => {
     const { plan, facts } = plannedHome();
     expect(plan).toMatchObject({ kind: 'failback', from: STANDBY, to: HOME, forced: false, maxLoss_s: 0 });
     expect(plan.database).toEqual({
@@ -82,20 +82,20 @@ describe('the plan of a failback', () => {
     expect(facts.expectedLoss_s).toEqual(known(0));
     expect(plan.capacity.map(({ desired }) => desired)).toEqual(shop().services.map(({ active }) => active.desired));
   });
-  test('adopts a writer that is home while users are not', () => {
+  test('a failback skips the switchover when the writer is already at home', () => {
     expect(plannedHome(WRITES_AT_HOME).plan.database).toMatchObject({ method: 'adopt', writerArn: HOME_CLUSTER });
     expect(plannedHome(WRITES_AT_HOME).facts.expectedLoss_s.known).toBe(false);
   });
-  test('has no database to move where the application has none', () => {
+  test('a failback plans no database move for an application without a database', () => {
     const app = { ...shop(), database: { kind: 'none' } as const };
     expect(plannedHome({ database: undefined }, app).plan.database).toEqual({ method: 'none' });
   });
-  test('deletes nothing that does not exist, and names what is stale', () => {
+  test('a failback plans to delete home’s stale cluster only if it exists', () => {
     const stale = { ...both(APART), ...atHome({ members: APART, standbyCluster: cluster({ id: 'cluster-OLD' }) }) };
     expect(plannedHome(gone).plan.database).toMatchObject({ targetArn: HOME_CLUSTER, rebuild: { stale: null } });
     expect(plannedHome(stale).plan.database).toMatchObject({ rebuild: { stale: { id: 'cluster-OLD' } } });
   });
-  test('names the endpoint that the application needs after a detach', () => {
+  test('a failback after a detach says that the application must use the global writer endpoint', () => {
     const alone = known({
       arn: STANDBY_CLUSTER,
       status: 'available',
@@ -124,15 +124,15 @@ describe('the plan of a failback', () => {
       { database: known(moved({ status: 'switching-over', failover: { status: 'switching-over', toArn: THIRD } })) },
       'database-not-ready',
     ],
-  ])('is refused if %s', (_, change, code) => {
+  ])('a failback is refused if %s', (_, change, code) => {
     const result = planFailback('shop', shop(), seenForHome(change));
     expect(result.ok ? 'a plan' : result.failure.code).toBe(code);
   });
-  test('adopts an application that people have moved home by hand', () => {
+  test('a failback accepts an application that was already moved home manually', () => {
     const seen = seenForHome({ ...WRITES_AT_HOME, ...led, homeServices: full, intendedRegion: 'us-west-2' });
     expect(planFailback('shop', shop(), seen)).toMatchObject({ value: { plan: { database: { method: 'adopt' } } } });
   });
-  test('allows a switchover to home that has already begun', () => {
+  test('a failback accepts a switchover to home that has already begun', () => {
     const failover = { status: 'switching-over', toArn: HOME_CLUSTER };
     const begun = { database: known(moved({ status: 'switching-over', failover })) };
     expect(plannedHome(begun).plan.database).toMatchObject({ method: 'switchover', targetArn: HOME_CLUSTER });
@@ -141,7 +141,7 @@ describe('the plan of a failback', () => {
     ['users are not', { homeServices: full }],
     ['some users are not', { homeServices: full, traffic: known({ answer: 'mixed', addresses: [] }) }],
     ['a service is not whole', { ...led, homeServices: [...full.slice(1), RUNNING] }],
-  ])('exists while the writer is home and %s', (_, change) => {
+  ])('a failback is still planned when the writer is at home but %s', (_, change) => {
     expect(plannedHome({ ...WRITES_AT_HOME, ...change }).plan.database.method).toBe('adopt');
   });
 });

@@ -15,7 +15,7 @@ const INVALID = {
   failure: { kind: 'failing', detail: expect.stringContaining('look gave no valid answer') },
 };
 
-test('unknown fields and nulls are dropped, and texts become one clean line', () => {
+test('parsing a driver response drops unknown fields, nulls and control characters', () => {
   const answer = { ...COUNTS, min: null, max: null, error: null, colour: 'red', warnings: ['a\n\u001b[2Jb', ' '] };
   expect(parse(answer)).toEqual({ ok: true, value: { ...COUNTS, warnings: ['a [2Jb'] } });
 });
@@ -35,9 +35,9 @@ test.each([
   { ...COUNTS, problems: 'one' },
   { ...COUNTS, error: 'broken' },
   { error: { kind: 'sleepy' } },
-])('the driver response %j is a failure, and not a count', (answer) => expect(parse(answer)).toEqual(INVALID));
+])('rejects the malformed driver response %j', (answer) => expect(parse(answer)).toEqual(INVALID));
 
-test('a driver’s failure keeps its kind, even if the response also has counts', () => {
+test('an error in a driver response takes precedence over its counts', () => {
   expect(parse({ ...COUNTS, error: { kind: 'silent', detail: 'the cluster' } })).toEqual({
     ok: false,
     failure: { kind: 'silent', detail: 'look got no answer: the cluster' },
@@ -52,7 +52,7 @@ test('a driver’s exception is reported as a failure with its message', () => {
   });
 });
 
-test('a switch names each of its regions once, and no third', () => {
+test('a switch driver’s response may name only the application’s two regions', () => {
   const format = createSwitchObservationFormat(['a', 'b']);
   expect(parse({ leadsTo: ['b', 'a', 'b'] }, format)).toEqual({ ok: true, value: { leadsTo: ['a', 'b'] } });
   expect(parse({ leadsTo: ['c'] }, format)).toEqual(INVALID);

@@ -22,7 +22,7 @@ test.each<[TrafficObserved['answer'], string[] | undefined, object | undefined]>
   ['neither', [STANDBY], { answer: 'standby', isIncomplete: true }],
   ['neither', [], { answer: 'neither' }],
   ['neither', undefined, undefined],
-])('the region header %s is combined with a switch that leads to %j', (answer, leadsTo, expected) => {
+])('locates users when the region header says %s and the traffic switch points to %j', (answer, leadsTo, expected) => {
   const combined = combineWithSwitch(
     known({ answer, addresses: [] }),
     leadsTo ? known({ leadsTo }) : unknown('silent'),
@@ -34,7 +34,7 @@ test.each<[TrafficObserved['answer'], string[] | undefined, object | undefined]>
 test.each([
   ['failing', { known: true, value: [] }],
   ['ok', { known: false }],
-] as const)('without a region header, the users’ location depends on their health check: %s', (result, dns) => {
+] as const)('without a region header, locating users depends on the health endpoint’s result: %s', (result, dns) => {
   const parsed = parseConfig(
     readFileSync(new URL('../../../examples/configs/accelerator.yaml', import.meta.url), 'utf8'),
   );
@@ -52,7 +52,7 @@ describe('Global Accelerator’s endpoint groups', () => {
     EndpointDescriptions: [{ Weight, HealthState: 'HEALTHY' }],
   });
 
-  test('lead to each region whose dial is above 0', () => {
+  test('an accelerator routes to each region whose traffic dial is above 0', () => {
     expect(evaluateEndpointGroups({ home: group(HOME, 100), standby: group(STANDBY, 5) }, REGIONS)).toEqual({
       dials: { [HOME]: 100, [STANDBY]: 5 },
       leadsTo: [HOME, STANDBY],
@@ -67,7 +67,7 @@ describe('Global Accelerator’s endpoint groups', () => {
     ['UNHEALTHY', 'HEALTHY', 0, { answer: 'mixed' }],
     ['HEALTHY', 'UNHEALTHY', 1, { answer: 'standby', isAgainstSwitch: true }],
   ])(
-    'with home %s, and the open standby %s at the weight %i, its header means %o',
+    'with home %s and the standby %s at weight %i, a response from the standby locates users as %o',
     (homeState, HealthState, Weight, expected) => {
       const home = { ...group(HOME, 0), EndpointDescriptions: [{ HealthState: homeState }] };
       const standby = { ...group(STANDBY, 100), EndpointDescriptions: [{ HealthState, Weight }] };
@@ -87,20 +87,23 @@ describe('Global Accelerator’s endpoint groups', () => {
       { answer: 'standby', addresses: [], isIncomplete: true },
     ],
     ['a name that leads past them wins', 100, { answer: 'home' }, { answer: 'home', isAgainstSwitch: true }],
-  ])('show where users are without a region header: %s', (_, dial_percent, resolved, expected) => {
-    const observed = known(
-      evaluateEndpointGroups({ home: group(HOME, 0), standby: group(STANDBY, dial_percent) }, REGIONS),
-    );
-    const addresses = ['192.0.2.1'];
-    expect(combineWithSwitch(known({ answer: 'neither', addresses, ...resolved }), observed, REGIONS, false)).toEqual(
-      known({ addresses, ...expected }),
-    );
-  });
-  test('are a fault if home and standby are swapped', () => {
+  ])(
+    'locates users from the endpoint groups when there is no region header: %s',
+    (_, dial_percent, resolved, expected) => {
+      const observed = known(
+        evaluateEndpointGroups({ home: group(HOME, 0), standby: group(STANDBY, dial_percent) }, REGIONS),
+      );
+      const addresses = ['192.0.2.1'];
+      expect(combineWithSwitch(known({ answer: 'neither', addresses, ...resolved }), observed, REGIONS, false)).toEqual(
+        known({ addresses, ...expected }),
+      );
+    },
+  );
+  test('reports an error when the home and standby endpoint groups are swapped', () => {
     const observed = evaluateEndpointGroups({ home: group(STANDBY, 0), standby: group(HOME, 100) }, REGIONS);
     expect(findSwitchFault(observed)).toContain('correct traffic.endpointGroups');
   });
-  test('report a missing weighted endpoint at home as a problem that does not block a move', () => {
+  test('a home endpoint with weight 0 is reported but does not block a move', () => {
     const observed = evaluateEndpointGroups({ home: group(HOME, 100, 0), standby: group(STANDBY, 0) }, REGIONS);
     expect([observed.problems, findSwitchFault(observed)]).toEqual([
       [expect.stringContaining('weight above 0')],
@@ -115,7 +118,7 @@ describe('a DNS name as a switch', () => {
   test.each([
     [30, []],
     [300, [expect.stringContaining('TTL of 300 s')]],
-  ])('with a TTL of %i s settles a minute after it', (TTL, warnings) => {
+  ])('a DNS switch with a TTL of %i s takes the TTL plus a minute to settle', (TTL, warnings) => {
     const set = cname(`${DATABASE_NAME.standby.toUpperCase()}.`, { TTL });
     expect(evaluateNameRecord(DATABASE_NAME, [set], REGIONS)).toEqual({
       leadsTo: [STANDBY],
@@ -129,7 +132,7 @@ describe('a DNS name as a switch', () => {
     ['has a routing policy', [cname(DATABASE_NAME.home, { SetIdentifier: 'a', Weight: 1 })]],
     ['is an A record', [cname('192.0.2.1', { Type: 'A' })]],
     ['leads to other.example.com', [cname('other.example.com')]],
-  ])('that %s is not overwritten', (why, sets) => {
+  ])('refuses to overwrite a DNS name that %s', (why, sets) => {
     expect(findSwitchFault(evaluateNameRecord(DATABASE_NAME, sets, REGIONS))).toContain(why);
   });
 });

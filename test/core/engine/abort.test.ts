@@ -44,11 +44,11 @@ test.each([
   ['two tries of a withdrawn call', [pass(FAILOVER), pass(FAILOVER), withdraw(FAILOVER)], true],
   ['one of two calls was withdrawn', [pass(FAILOVER), pass(DETACH), withdraw(FAILOVER)], false],
   ['a withdrawn call was made again', [pass(FAILOVER), withdraw(FAILOVER), pass(FAILOVER)], false],
-])('whether an abort counts after %s', (_, before, isAccepted) => {
+])('decides whether an abort is accepted after %s', (_, before, isAccepted) => {
   expect(foldAll(...before, abortBy('bo')).abort !== undefined).toBe(isAccepted);
 });
 
-test('an abort that came too late does not count once the call is withdrawn', () => {
+test('an abort after an irreversible call stays rejected when that call is withdrawn', () => {
   expect(foldAll(pass(FAILOVER), abortBy('bo'), withdraw(FAILOVER)).abort).toBeUndefined();
 });
 
@@ -73,6 +73,6 @@ test.each([
   [0, [pass(FAILOVER), withdraw(FAILOVER)]],
   [1, [pass(FAILOVER), withdraw(FAILOVER), pass(FAILOVER), withdraw(FAILOVER), pass(FAILOVER)]],
   [2, [pass(FAILOVER), pass(DETACH), withdraw(DETACH), pass(FAILOVER)]],
-])('only the tries of a call since its own last withdrawal count: %i', (count, events) => {
+])('counts %i attempts of an irreversible call since its last withdrawal', (count, events) => {
   expect(countNoReturnEntries(createStream(events), FAILOVER)).toBe(count);
 });

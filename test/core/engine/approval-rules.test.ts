@@ -61,20 +61,20 @@ describe('the approval rule', () => {
     [1, 2],
     [2, 2],
     [3, 3],
-  ])('of %i for a move asks %i people other than the requester for a deletion', (people, expected) => {
+  ])('when a move needs %i approvals, a deletion needs %i besides the requester', (people, expected) => {
     expect(getRule(DELETION, withRule({ people }))).toMatchObject({ people: expected, requesterCounts: false });
   });
-  test('is shown as a warning if one person decides', () => {
+  test('warns when the approval rule lets one person decide', () => {
     expect(formatSingleApproverWarning({ ...TERMS.rule, people: 1 })).toMatch(/ALONE.*the requester counts/);
     expect(formatSingleApproverWarning(TERMS.rule)).toBeUndefined();
   });
-  test('needs two people to choose a database, however long the request has waited', () => {
+  test('choosing which database to keep always needs two approvers', () => {
     if (PLAN.database.method === 'none') expect.unreachable();
     const plan = { ...PLAN, database: { ...PLAN.database, choice: { kept: 'a', givenUp: 'b' } } };
     expect(getRule(plan, withRule({ people: 1 })).people).toBe(2);
     expect(getRule(plan, withRule({ alone_after_minutes: 10 }))).not.toHaveProperty('alone_after_minutes');
   });
-  test('for deletions holds in the round about a deletion, and in no other', () => {
+  test('the deletion rule applies only to the approval round about a deletion', () => {
     const deletion = { ...TERMS.rule, people: 3 };
     const operation = request([APPROVED, ask(2, 70, { plan: DELETION })], [BO], { ...TERMS, deletion });
     expect(getApprovalRule(operation)).toEqual(deletion);
@@ -85,7 +85,7 @@ describe('the approval rule', () => {
     ['unfence', 0, { people: 1, requesterCounts: true }],
     ['unfence', null, { people: 2, requesterCounts: false }],
     ['promote', 0, { people: 2, requesterCounts: false }],
-  ] as const)('is eased only for an unfence without risk: %s, loss %s', (kind, maxLoss_s, expected) => {
+  ] as const)('only a lossless unfence gets a relaxed approval rule: %s, loss %s', (kind, maxLoss_s, expected) => {
     expect(getRule({ ...PLAN, kind, maxLoss_s }, withRule({ requesterCounts: false }))).toMatchObject(expected);
   });
 });
@@ -95,19 +95,19 @@ describe('the request as a vote', () => {
     ['after an unanswered round about the same plan', [decide(1, 'expired', 60), ask(2, 70)], true],
     ['once it was part of an approval', [APPROVED, ask(2, 70)], false],
     ['for another plan', [decide(1, 'expired', 60), ask(2, 70, { planHash: 'other' })], false],
-  ])('%s', (_, events, isCounted) => {
+  ])('decides whether the request counts as the requester’s vote %s', (_, events, isCounted) => {
     const operation = request(events);
     const remaining = listRemainingApprovers(createVotingContext(CONFIG, operation), getLastRound(operation));
     expect(count(operation)).toMatchObject({ state: 'pending', approverIds: isCounted ? ['ana'] : [] });
     expect(judge(operation, 'U0ANA')).toBe(isCounted ? 'requester-does-not-count' : 'accepted');
     expect(remaining.map(({ id }) => id)).toEqual(isCounted ? ['bo', 'chen'] : ['ana', 'bo', 'chen']);
   });
-  test('is enough where one person decides, unless the requester does not count', () => {
+  test('the request alone satisfies a one-person rule unless `requesterCounts` is false', () => {
     expect(count(request([], [], withRule({ people: 1 })))).toEqual({ state: 'approved', by: ['ana'], at: later(6) });
     const strict = request([], [], withRule({ people: 1, requesterCounts: false }));
     expect([count(strict).state, judge(strict, 'U0ANA')]).toEqual(['pending', 'requester-does-not-count']);
   });
-  test('starts nothing early if the requester is no approver', () => {
+  test('a request counts as a vote only if the requester is an approver', () => {
     expect(canRequestCount(CONFIG, request())).toBe(true);
     expect(canRequestCount(CONFIG, fold(opening(PLAN, FACTS, 'dee')))).toBe(false);
   });
@@ -115,7 +115,7 @@ describe('the request as a vote', () => {
 
 describe('a vote', () => {
   test.each(['extend', 'retry', 'skip'] as const)(
-    'to %s is not an approval, and the voter can still approve',
+    'a vote to %s is not an approval, and the voter can still approve',
     (choice) => {
       const operation = request([], [vote('bo', choice, 50, PLAN)]);
       const remaining = listRemainingApprovers(createVotingContext(CONFIG, operation), getLastRound(operation));
@@ -123,27 +123,27 @@ describe('a vote', () => {
       expect(remaining.map(({ id }) => id)).toEqual(['bo', 'chen']);
     },
   );
-  test('may extend a request twice, which leaves approving possible', () => {
+  test('a request can be extended at most twice', () => {
     const extend = (seconds: number) => vote('bo', 'extend', seconds, PLAN);
     const twice = request([], [extend(50), extend(51)]);
     expect(judge(request([], [extend(50)]), 'U0BO', { choice: 'extend' })).toBe('accepted');
     expect([judge(twice, 'U0BO', { choice: 'extend' }), judge(twice, 'U0BO')]).toEqual(['extended-enough', 'accepted']);
   });
-  test('of a third person is accepted where three must approve', () => {
+  test('accepts a third person’s vote when three approvals are required', () => {
     expect(judge(request([], [BO], withRule({ people: 3 })), 'U0CHEN')).toBe('accepted');
   });
   test.each([
     ['approved', 'already-decided'],
     ['expired', 'request-expired'],
     ['not-needed', 'request-not-needed'],
-  ] as const)('is refused in a round that was recorded as %s, whatever its votes say', (outcome, code) => {
+  ] as const)('refuses a vote in a round that is already recorded as %s', (outcome, code) => {
     expect(judge(request([decide(1, outcome, 60)]), 'U0CHEN')).toBe(code);
   });
-  test('is refused after an abort, and in an earlier round', () => {
+  test('refuses a vote after an abort or for an earlier round', () => {
     expect(judge(request([], [vote('bo', 'abort', 50, PLAN)]), 'U0CHEN')).toBe('already-decided');
     expect(judge(request([APPROVED, ask(2, 70)], [BO]), 'U0CHEN', { round: 1 })).toBe('request-outdated');
   });
-  test('to decline a later question is possible past the point of no return, where an abort is not', () => {
+  test('an approver can decline a later request after the point of no return, but cannot abort', () => {
     const moved = { ...request([APPROVED, ask(2, 70)], [BO]), noReturn: NO_RETURN };
     expect(judge(moved, 'U0CHEN', { choice: 'decline' })).toBe('accepted');
     expect([checkCanStop(moved, 'decline'), checkCanStop(moved, 'abort')?.code]).toEqual([undefined, 'past-no-return']);
@@ -157,31 +157,31 @@ describe('a solo approver', () => {
   const ALONE = { choice: 'approve-alone' } as const;
 
   test.each([
-    ['the first question', [], 306],
+    ['the first request', [], 306],
     [
-      'the first of three unanswered',
+      'the first of three unanswered requests',
       [decide(1, 'expired', 60), ask(2, 70), decide(2, 'expired', 80), ask(3, 90)],
       306,
     ],
-    ['the question after an approval', [APPROVED, ask(2, 70), decide(2, 'expired', 80), ask(3, 90)], 370],
-    ['the question after the last answer', [APPROVED, ask(2, 70), decide(2, 'declined', 80), ask(3, 90)], 390],
-  ])('waits from %s', (_, events, allowed_s) => {
+    ['the request after an approval', [APPROVED, ask(2, 70), decide(2, 'expired', 80), ask(3, 90)], 370],
+    ['the request after the last answer', [APPROVED, ask(2, 70), decide(2, 'declined', 80), ask(3, 90)], 390],
+  ])('the waiting period for a solo approval starts at %s', (_, events, allowed_s) => {
     const operation = request(events, [], SOLO);
     expect(judge(operation, 'U0BO', ALONE, allowed_s - 1)).toBe('alone-too-early');
     expect(judge(operation, 'U0BO', ALONE, allowed_s)).toBe('accepted');
   });
-  test('has the same waiting period when the votes are recounted later', () => {
+  test('a later round does not change an earlier round’s waiting period for solo approval', () => {
     const operation = request([APPROVED, ask(2, 70)], [], SOLO);
     expect(operation.rounds.map((round) => getSoloApprovalAllowedAt(SOLO.rule, operation, round))).toEqual([
       later(306),
       later(370),
     ]);
   });
-  test('is recorded as the only approver', () => {
+  test('a solo approval records that voter as the only approver', () => {
     const alone = request([], [vote('bo', 'approve-alone', 306, PLAN)], SOLO);
     expect(count(alone)).toEqual({ state: 'approved', by: ['bo'], at: later(306) });
   });
-  test('needs the confirmation of this round', () => {
+  test('refuses a solo approval with another round’s nonce', () => {
     expect(judge(request([], [], SOLO), 'U0BO', { ...ALONE, nonce: 'another' }, 306)).toBe('request-outdated');
   });
   test.each([
@@ -189,7 +189,7 @@ describe('a solo approver', () => {
     ['too early, not even as a second vote', 'bo', 305, SOLO, 'pending'],
     ['without being an approver', 'dee', 306, SOLO, 'pending'],
     ['where muster.yaml does not allow it', 'bo', 306, TERMS, 'pending'],
-  ])('who votes %s', (_, identity, seconds, terms, state) => {
+  ])('decides whether to count a solo vote that is cast %s', (_, identity, seconds, terms, state) => {
     expect(count(request([], [vote(identity, 'approve-alone', seconds, PLAN)], terms)).state).toBe(state);
   });
   test.each([
@@ -197,7 +197,7 @@ describe('a solo approver', () => {
     ['approved', ['chen'], undefined],
     ['approved', ['bo', 'chen'], undefined],
     ['declined', ['bo'], undefined],
-  ] as const)('is named only if that vote decided: %s by %j', (outcome, by, expected) => {
+  ] as const)('names a solo approver only if that vote decided the round: %s by %j', (outcome, by, expected) => {
     const votes = [vote('chen', 'approve', 300, PLAN), vote('bo', 'approve-alone', 306, PLAN)];
     expect(findSoloVote(getLastRound(request([decide(1, outcome, 310, by)], votes)))?.identity).toBe(expected);
   });
@@ -208,11 +208,11 @@ describe('a solo approver', () => {
     ['one failed in the unanswered round before', [failPage(1, 1, 9), decide(1, 'expired', 60), ask(2, 70)], true],
     ['one went out in that round', [page(1, 1, 9), decide(1, 'expired', 60), ask(2, 70), failPage(2, 1, 71)], false],
     ['one went out only for an answered round', [page(1, 1, 9), APPROVED, ask(2, 70), failPage(2, 1, 71)], true],
-  ])('is barred only if every page failed: %s', (_, events, isBarred) => {
+  ])('solo approval is blocked only if every attempt to page the approvers failed: %s', (_, events, isBarred) => {
     expect(haveAllPagesFailed([request(events)])).toBe(isBarred);
   });
   const lossless = planned('healthy').plan;
-  test('types the region even for a plan that two people approve with a click', () => {
+  test('a solo approver must type the region to confirm a lossless plan', () => {
     expect(getRequiredConfirmation('approve', lossless)).toBeUndefined();
     expect(getRequiredConfirmation('approve-alone', lossless)?.expectedText).toBe(STANDBY);
     expect(getRequiredConfirmation('approve', PLAN)?.expectedText).toBe(STANDBY);
@@ -226,7 +226,7 @@ test.each([
   ['us-west', 'typed-mismatch'],
   ['us-west-22', 'typed-mismatch'],
   ['', 'typed-mismatch'],
-])('the typed confirmation must be the whole name: %j', (input, code) => {
+])('the typed confirmation must match the full region name: %j', (input, code) => {
   const confirmation = getRequiredConfirmation('approve', PLAN);
   if (confirmation === undefined) throw new Error('a forced move asks for its region');
   expect(checkTypedConfirmation(input, confirmation)?.code).toBe(code);
@@ -247,18 +247,18 @@ describe('a Retry or Skip of a paused step', () => {
       'accepted',
       'requester-not-alone',
     ],
-  ])('by the requester, where %s', (_, terms, decision, cast, retry, skip) => {
+  ])('decides whether the requester may retry or skip a step when %s', (_, terms, decision, cast, retry, skip) => {
     const operation = request([decision, pause('verify')], [cast], terms);
     expect([judge(operation, 'U0ANA', RETRY), judge(operation, 'U0ANA', SKIP)]).toEqual([retry, skip]);
   });
-  test('needs a step that is still paused', () => {
+  test('refuses Skip for a step that has already resumed', () => {
     const resumed = timed({ type: 'step-resumed', by: 'bo', data: { ...RETRY, by: 'bo' } }, 90);
     expect(judge(request([APPROVED, pause('verify'), resumed], [BO]), 'U0BO', SKIP)).toBe('nothing-to-decide');
   });
   test.each([
     ['U0ANA', [], /Bo Larsen, Chen Wei/, /Ana/],
     ['U0BO', [vote('chen', 'retry', 90, PLAN, { step: 'verify' })], /retried.*Chen Wei|Chen Wei.*retried/, /skipped/],
-  ])('that is refused names who can decide, or who did: %s', (slackUser, votes, said, unsaid) => {
+  ])('a refused Skip by %s names who can decide or who already did', (slackUser, votes, said, unsaid) => {
     const ballot = createVotingContext(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]));
     const result = evaluateVote(ballot, { ...SKIP, slackUser, round: 1, nonce: NONCE, reason: 'seen' }, later(200));
     const text = result.accepted ? '' : `${result.refusal.sentence} ${result.refusal.next}`;
@@ -267,13 +267,13 @@ describe('a Retry or Skip of a paused step', () => {
   });
 });
 
-describe('the gate', () => {
+describe('the approval check before each step', () => {
   const pass = (operation: Operation, step: StepId) => evaluateGate(CONFIG, operation, step, later(600)).do;
 
-  test('blocks any plan other than the approved one', () => {
+  test('blocks a step when the plan differs from the approved one', () => {
     expect(pass({ ...request([APPROVED], [BO]), planHash: 'other' }, 'fence')).toBe('stop');
   });
-  test('counts the votes of the newest approval, and not those of an earlier one', () => {
+  test('a step needs a quorum in the latest approval round', () => {
     const events = [APPROVED, ask(2, 70), decide(2, 'approved', 90, ['ana', 'bo'])];
     const votes = ['bo', 'ana'].map((identity) => vote(identity, 'approve', 80, PLAN, { round: 2 }));
     expect(pass(request(events, [BO, ...votes.slice(0, 1)]), 'fence')).toBe('stop');
@@ -284,7 +284,7 @@ describe('the gate', () => {
     expect([pass(aborted, 'fence'), hasQuorum(CONFIG, aborted)]).toEqual(['stop', true]);
     expect(pass(aborted, 'close')).toBe('run');
   });
-  test('stops a failed step again, also past the point of no return', () => {
+  test('a failed step stays stopped after the point of no return', () => {
     const failed = timed(
       { type: 'step-done', by: 'muster', data: { step: 'fence', outcome: 'failed', detail: '' } },
       90,
@@ -294,10 +294,10 @@ describe('the gate', () => {
   test.each([
     ['not-needed', 'run'],
     ['expired', 'stop'],
-  ] as const)('judges preflight by the last question that mattered: a later one was %s', (outcome, expected) => {
+  ] as const)('decides whether preflight runs when a later approval request ended as %s', (outcome, expected) => {
     expect(pass(request([APPROVED, ask(2, 70), decide(2, outcome, 80)], [BO]), 'preflight')).toBe(expected);
   });
-  test('follows the first Retry or Skip of an approver, and no other vote', () => {
+  test('a paused step follows the first Retry or Skip by an approver', () => {
     const cast = (identity: string, choice: 'extend' | 'retry' | 'skip', seconds: number) =>
       vote(identity, choice, seconds, PLAN, { step: 'verify' });
     const votes = [
@@ -312,7 +312,7 @@ describe('the gate', () => {
   test.each([
     ['verify', undefined],
     ['check-database', later(500)],
-  ] as const)('ends a pause past the point of no return only if the step has a timeout: %s', (step, deadline) => {
+  ] as const)('after the point of no return, a pause expires only if its step has a timeout: %s', (step, deadline) => {
     const state = request([APPROVED, pause(step)], [BO]).steps.get(step);
     if (state === undefined) throw new Error('the step has paused');
     expect(getPauseDeadline({ noReturn: NO_RETURN }, state)).toBe(deadline);

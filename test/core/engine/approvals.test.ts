@@ -45,21 +45,21 @@ function state(operation: Operation, at = later(100), by = rule(), of = CONFIG) 
 }
 
 describe('the quorum', () => {
-  test('the request of an approver counts as a vote: one more is missing', () => {
+  test('an approver’s request counts as the first vote', () => {
     expect(state(asked())).toEqual({ state: 'pending', approverIds: ['ana'], missingCount: 1 });
   });
-  test('a second approver completes it', () => {
+  test('a second approver completes the quorum', () => {
     const votes = asked(vote('bo', 'approve', 50, plan));
     expect(state(votes)).toEqual({ state: 'approved', by: ['ana', 'bo'], at: later(50) });
   });
-  test('the request of a person who is no approver does not count', () => {
+  test('a request by a non-approver does not count as a vote', () => {
     const of = (...votes: Parameters<typeof fold>[1] & object) => fold(opening(plan, facts, 'dee'), votes);
     expect(state(of(vote('bo', 'approve', 50, plan)))).toMatchObject({ state: 'pending', missingCount: 1 });
     expect(state(of(vote('bo', 'approve', 50, plan), vote('chen', 'approve', 51, plan)))).toMatchObject({
       by: ['bo', 'chen'],
     });
   });
-  test('one person is one vote, however often they vote', () => {
+  test('repeated votes by one person count once', () => {
     const twice = asked(vote('ana', 'approve', 40, plan), vote('ana', 'approve', 50, plan));
     expect(state(twice)).toMatchObject({ state: 'pending', approverIds: ['ana'] });
   });
@@ -69,18 +69,18 @@ describe('the quorum', () => {
     });
     expect(state(asked(vote('bo', 'approve', 50, plan)), later(100), rule(), less).state).toBe('pending');
   });
-  test('if the requester does not count, two others are needed', () => {
+  test('two other approvers are needed when `requesterCounts` is false', () => {
     const strict = rule({ requesterCounts: false });
     const one = asked(vote('ana', 'approve', 40, plan), vote('bo', 'approve', 50, plan));
     expect(state(one, later(100), strict)).toMatchObject({ state: 'pending', approverIds: ['bo'], missingCount: 1 });
     const two = asked(vote('bo', 'approve', 50, plan), vote('chen', 'approve', 55, plan));
     expect(state(two, later(100), strict)).toMatchObject({ state: 'approved', by: ['bo', 'chen'] });
   });
-  test('one decline ends it', () => {
+  test('a single decline rejects the request', () => {
     const declined = asked(vote('chen', 'decline', 50, plan, { reason: 'home is back' }));
     expect(state(declined)).toEqual({ state: 'declined', by: ['chen'], reason: 'home is back' });
   });
-  test('an accepted decline decides, even if it stands after the last approval', () => {
+  test('an accepted decline overrides an approving vote in either order', () => {
     const no = vote('chen', 'decline', 50, plan);
     const yes = vote('bo', 'approve', 50, plan);
     expect(state(asked(no, yes)).state).toBe('declined');
@@ -96,18 +96,18 @@ describe('the quorum', () => {
     const votes = [vote('bo', 'approve', 50, plan), vote('chen', 'decline', 70, plan)];
     expect(state(fold([...opening(plan, facts), timed(decided, 60)], votes)).state).toBe('approved');
   });
-  test('it expires after its deadline and not on it', () => {
+  test('a request expires only after its deadline has passed', () => {
     expect(state(asked(), later(900)).state).toBe('pending');
     expect(state(asked(), later(901)).state).toBe('expired');
   });
-  test('it does not expire once it is complete', () => {
+  test('an approved request does not expire', () => {
     expect(state(asked(vote('bo', 'approve', 50, plan)), later(9000)).state).toBe('approved');
   });
   test('an abort overrides an approval', () => {
     const aborted = asked(vote('bo', 'approve', 50, plan), vote('chen', 'abort', 60, plan, { reason: 'wrong one' }));
     expect(state(aborted)).toEqual({ state: 'aborted', by: ['chen'], reason: 'wrong one' });
   });
-  test('the requester must vote again about another plan', () => {
+  test('the requester must vote again when the plan changes', () => {
     const fresh = { ...plan, maxLoss_s: 900 };
     const again: NewEvent = {
       type: 'approval-asked',
@@ -137,24 +137,25 @@ describe('a vote', () => {
     return judgement.accepted ? `accepted: ${judgement.identity.id}` : judgement.refusal.code;
   };
 
-  test('of another approver is accepted', () => expect(judged(asked(), request('U0BO'))).toBe('accepted: bo'));
-  test('from an unlisted account is refused', () => expect(judged(asked(), request('U0EVE'))).toBe('not-listed'));
-  test('from a person who is no approver is refused', () =>
+  test('accepts a vote from a second approver', () => expect(judged(asked(), request('U0BO'))).toBe('accepted: bo'));
+  test('refuses a vote from an unlisted Slack account', () =>
+    expect(judged(asked(), request('U0EVE'))).toBe('not-listed'));
+  test('refuses a vote from a person who is not an approver', () =>
     expect(judged(asked(), request('U0DEE'))).toBe('not-an-approver'));
-  test.each(['U0ANA', 'U0ANA2'])('of the requester, from the account %s, is refused', (account) =>
+  test.each(['U0ANA', 'U0ANA2'])('refuses the requester’s vote from their Slack account %s', (account) =>
     expect(judged(asked(), request(account))).toBe('requester-does-not-count'),
   );
-  test('from a person who has already voted is refused', () => {
+  test('refuses a second vote from the same person', () => {
     const wanting = rule({ people: 3 });
     expect(judged(asked(vote('bo', 'approve', 50, plan)), request('U0BO'), later(100), wanting)).toBe('already-voted');
   });
-  test('that comes after the quorum is refused', () =>
+  test('refuses a vote after the quorum is reached', () =>
     expect(judged(asked(vote('bo', 'approve', 50, plan)), request('U0CHEN'))).toBe('already-decided'));
-  test('that comes after a decline is refused', () =>
+  test('refuses a vote after a decline', () =>
     expect(judged(asked(vote('bo', 'decline', 50, plan)), request('U0CHEN'))).toBe('already-decided'));
-  test('that comes after the deadline is refused', () =>
+  test('refuses a vote after the deadline', () =>
     expect(judged(asked(), request('U0BO'), later(901))).toBe('request-expired'));
-  test('for a request that expired before a second one is refused with that reason', () => {
+  test('refuses a vote for an expired request that has been renewed', () => {
     const decision = { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } } as const;
     const again = { round: 2, planHash: 'x', deadline: later(1800), why: null, nonce: NONCE } as const;
     const renewed = fold([
@@ -164,19 +165,19 @@ describe('a vote', () => {
     ]);
     expect(judged(renewed, request('U0BO'), later(910))).toBe('request-renewed');
   });
-  test('from the button of another round is refused', () =>
+  test('refuses a vote from another round’s button', () =>
     expect(judged(asked(), request('U0BO', { round: 2 }))).toBe('request-outdated'));
   test.each([
     ['without', undefined],
     ['with another round’s', 'f3a1c9aa-7a30-4f0e-9d4e-0f9a2f6c1d10'],
-  ])('to approve %s nonce is refused: it was not given in the confirmation of this round', (_, nonce) =>
+  ])('refuses an approval %s nonce', (_, nonce) =>
     expect(judged(asked(), request('U0BO', { nonce }))).toBe('request-outdated'),
   );
 
-  describe('to stop', () => {
+  describe('Decline and Abort', () => {
     const stop = (who: string, choice: 'decline' | 'abort') => request(who, { choice, nonce: undefined });
     const call = { step: 'promote-database', act: FAILOVER, noReturn: true } as const;
-    test('is accepted from any approver and from the requester, and from no other person', () => {
+    test('only approvers and the requester can decline or abort', () => {
       const dees = fold(opening(plan, facts, 'dee'));
       for (const choice of ['decline', 'abort'] as const) {
         expect(judged(asked(), stop('U0ANA', choice))).toBe('accepted: ana');
@@ -186,7 +187,7 @@ describe('a vote', () => {
       }
       expect(judged(dees, request('U0DEE'))).toBe('not-an-approver');
     });
-    test('by a late decline says that Abort is still possible, as long as it is', () => {
+    test('the refusal of a late decline suggests Abort while that is still possible', () => {
       expect(judged(approvedOperation(), stop('U0CHEN', 'decline'))).toBe('declined-too-late');
       const late = evaluateVote(
         { config: CONFIG, rule: rule(), operation: approvedOperation() },
@@ -199,25 +200,25 @@ describe('a vote', () => {
     });
   });
 
-  describe('to abort', () => {
+  describe('Abort', () => {
     const abort = request('U0CHEN', { choice: 'abort' });
     const call = { step: 'promote-database', act: FAILOVER, noReturn: true } as const;
-    test('is accepted before and after the approval', () => {
+    test('accepts an abort before and after the approval', () => {
       expect(judged(asked(), abort)).toBe('accepted: chen');
       expect(judged(approvedOperation(), abort)).toBe('accepted: chen');
     });
-    test('is refused from the first irreversible call on', () => {
+    test('refuses an abort after the first irreversible call', () => {
       const called = approvedOperation([timed({ type: 'step-acting', by: 'step:promote-database', data: call }, 80)]);
       expect(judged(called, abort)).toBe('past-no-return');
     });
-    test('is refused if the plan found the writer already moved', () => {
+    test('refuses an abort if the writer had already moved at planning time', () => {
       const there = planned('lost', { topology: { database: known(database({ members: members('standby') })) } });
       const operation = fold(opening(there.plan, there.facts));
       expect(judged(operation, abort)).toBe('past-no-return');
       const refusal = evaluateVote(createVotingContext(config(), operation), abort, later(30));
       expect(refusal.accepted ? '' : refusal.refusal.sentence).toContain(STANDBY);
     });
-    test('is refused once the writer was seen in the target region, and not before', () => {
+    test('refuses an abort once the writer is observed in the target region', () => {
       const underWay = planned('lost', { topology: { database: known(database({ status: 'failing-over' })) } });
       const look = { step: 'promote-database', movement: 'settled', says: '' } as const;
       const seen = (writer: string) =>
@@ -226,14 +227,14 @@ describe('a vote', () => {
       expect(judged(approvedOperation([seen('us-east-1')], underWay), abort)).toBe('accepted: chen');
       expect(judged(approvedOperation([seen('us-west-2')], underWay), abort)).toBe('past-no-return');
     });
-    test('is refused when the operation has ended', () => {
+    test('refuses an abort after the operation has ended', () => {
       const ended = { outcome: 'succeeded', why: '' } as const;
       const over = approvedOperation([timed({ type: 'operation-ended', by: 'step:report', data: ended }, 400)]);
       expect(judged(over, abort)).toBe('operation-over');
     });
   });
 
-  describe('to retry or skip a step', () => {
+  describe('Retry and Skip', () => {
     const paused = (step: 'verify' | 'promote-database' | 'preflight') =>
       approvedOperation([
         timed(
@@ -242,16 +243,16 @@ describe('a vote', () => {
         ),
       ]);
     const choose = (choice: 'retry' | 'skip', step: VoteRequest['step']) => request('U0BO', { choice, step });
-    test('is accepted for the step that is paused', () => {
+    test('accepts Retry and Skip for a paused step', () => {
       expect(judged(paused('verify'), choose('retry', 'verify'))).toBe('accepted: bo');
       expect(judged(paused('verify'), choose('skip', 'verify'))).toBe('accepted: bo');
     });
-    test.each([undefined, '', 'another'])('is refused without the nonce of this very pause: %j', (nonce) => {
+    test.each([undefined, '', 'another'])('refuses Retry and Skip with the wrong nonce %j', (nonce) => {
       for (const choice of ['retry', 'skip'] as const) {
         expect(judged(paused('verify'), { ...choose(choice, 'verify'), nonce })).toBe('decision-outdated');
       }
     });
-    test('is refused with the nonce of a pause that was decided since', () => {
+    test('refuses Retry with the nonce of an earlier pause', () => {
       const pause = (seconds: number, nonce: string) =>
         timed(
           { type: 'step-paused', by: 'step:verify', data: { step: 'verify', why: 'no', deadline: later(9000), nonce } },
@@ -266,7 +267,7 @@ describe('a vote', () => {
       expect(judged(again, choose('retry', 'verify'))).toBe('decision-outdated');
       expect(judged(again, { ...choose('retry', 'verify'), nonce: 'a newer one' })).toBe('accepted: bo');
     });
-    test('is refused once another decision waits for the step, because only the first has an effect', () => {
+    test('refuses a second decision about the same pause', () => {
       const data = { step: 'verify', why: 'no', deadline: later(9000), nonce: NONCE } as const;
       const pause = timed({ type: 'step-paused', by: 'step:verify', data }, 80);
       const decided = (seconds: number) =>
@@ -274,11 +275,11 @@ describe('a vote', () => {
       expect(judged(decided(85), choose('skip', 'verify'))).toBe('already-decided');
       expect(judged(decided(70), choose('skip', 'verify'))).toBe('accepted: bo');
     });
-    test('is refused for a step that is not paused', () => {
+    test('refuses Retry for a step that is not paused', () => {
       expect(judged(paused('verify'), choose('retry', 'scale-out'))).toBe('nothing-to-decide');
       expect(judged(paused('verify'), choose('retry', undefined))).toBe('nothing-to-decide');
     });
-    test('needs another approver than the requester, except to skip a step that only costs time', () => {
+    test('the requester cannot retry or skip a critical step alone', () => {
       const own = (choice: 'retry' | 'skip', step: VoteRequest['step']) => request('U0ANA', { choice, step });
       const pausedAt = (step: StepId) =>
         approvedOperation([
@@ -297,7 +298,7 @@ describe('a vote', () => {
       expect(judged(pausedAt('restart-tasks'), own('skip', 'restart-tasks'))).toBe('accepted: ana');
       expect(judged(pausedAt('verify'), request('U0ANA', { choice: 'abort' }))).toBe('accepted: ana');
     });
-    test('is for the requester where one approval is enough', () => {
+    test('the requester can retry a step when one approval is enough', () => {
       const one = config((raw) => Object.assign(raw['approvals'] as object, { promote: { people: 1 } }));
       const judgement = evaluateVote(
         { config: one, rule: one.approvals.promote, operation: paused('verify') },
@@ -307,7 +308,7 @@ describe('a vote', () => {
       expect(judgement.accepted).toBe(true);
     });
     test.each([{ isWriterBack: true }, { isAfterInterruption: true }] as const)(
-      'to skip is refused if the pause holds every step: %j',
+      'refuses Skip for a pause that blocks all steps: %j',
       (cause) => {
         const data = { step: 'fence', why: 'no', deadline: later(9000), nonce: NONCE, ...cause } as const;
         const held = approvedOperation([timed({ type: 'step-paused', by: 'step:fence', data }, 80)]);
@@ -315,7 +316,7 @@ describe('a vote', () => {
         expect(judged(held, choose('retry', 'fence'))).toBe('accepted: bo');
       },
     );
-    test('to skip the database, or the check before the first change, is refused', () => {
+    test('refuses to skip the database promotion or preflight', () => {
       expect(judged(paused('promote-database'), choose('skip', 'promote-database'))).toBe('skip-not-allowed');
       expect(judged(paused('preflight'), choose('skip', 'preflight'))).toBe('skip-not-allowed');
       expect(judged(paused('promote-database'), choose('retry', 'promote-database'))).toBe('accepted: bo');
@@ -325,17 +326,17 @@ describe('a vote', () => {
 
 describe('a Slack account', () => {
   const account = { userId: 'U0BO', teamIds: ['T0MUSTER1'], isDeactivated: false, isBot: false, isGuest: false };
-  test('that is active, in the team and owned by a person is accepted', () =>
+  test('accepts an active human Slack account in the configured workspace', () =>
     expect(checkSlackAccount(CONFIG, account)).toBeUndefined());
   test.each([
     ['of another team', { teamIds: ['T0OTHER'] }, 'wrong-team'],
     ['that was deactivated', { isDeactivated: true }, 'guest-or-bot'],
     ['of a bot', { isBot: true }, 'guest-or-bot'],
     ['of a guest', { isGuest: true }, 'guest-or-bot'],
-  ])('%s is refused', (_, change, code) => {
+  ])('refuses a Slack account %s', (_, change, code) => {
     expect(checkSlackAccount(CONFIG, { ...account, ...change })?.code).toBe(code);
   });
-  test('does not give its owner a second vote', () => {
+  test('two Slack accounts of one person resolve to the same identity', () => {
     expect(findIdentity(CONFIG, 'U0ANA')?.id).toBe('ana');
     expect(findIdentity(CONFIG, 'U0ANA2')?.id).toBe('ana');
     expect(findIdentity(CONFIG, 'constructor')).toBeUndefined();
@@ -349,14 +350,14 @@ test.each([
   ['approver', 'ana', undefined],
   ['approver', 'dee', 'not-an-approver'],
   ['approver', 'stranger', 'not-listed'],
-] as const)('the role %s: %s is refused as %s', (role, who, code) => {
+] as const)('checking the role `%s` for %s gives the refusal code %s', (role, who, code) => {
   const person = findIdentity(CONFIG, `U0${who.toUpperCase()}`);
   const answer = checkRole(CONFIG, role, person);
   expect(answer.ok ? undefined : answer.failure.code).toBe(code);
   if (code === undefined) expect(answer.ok && answer.value).toBe(person);
 });
 
-test('an operation uses the rule of its kind, or else the rule for promote', () => {
+test('an operation without its own approval rule uses the rule for promote', () => {
   const selfTest = createSelfTestPlan('us-west-2');
   const rules = getOperationConfig(CONFIG, 'self-test-20261121-0917-7f3a');
   expect(

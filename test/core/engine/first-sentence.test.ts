@@ -15,6 +15,6 @@ test.each([
     'the target was shop-usw2, and is gone',
   ],
   ['web 1.2.3 (of yesterday (UTC)) runs there: one task', 'web 1.2.3 runs there'],
-])('the first sentence of "%s" is short, and still names the problem', (text, short) => {
+])('shortens the error "%s" to its first sentence without full ARNs', (text, short) => {
   expect(quoteFirstSentence(text, 80)).toBe(short);
 });

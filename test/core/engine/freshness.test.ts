@@ -7,7 +7,7 @@ import { approvedOperation, config, fold, later, opening, planned, START, timed 
 const at = (seconds: number): number => Date.parse(later(seconds));
 const from = planned();
 
-test('an approval is valid for the configured time, counted from the older of approval and facts', () => {
+test('an approval’s validity counts from the approval or the plan’s observations, whichever is older', () => {
   // The facts are of second 0, the approval of second 60.
   expect(from.facts.observedAt).toBe(START);
   expect(findStaleApprovalReason(approvedOperation(), 30, at(1_799))).toBeUndefined();
@@ -15,7 +15,7 @@ test('an approval is valid for the configured time, counted from the older of ap
   expect(findStaleApprovalReason(approvedOperation(), 40, at(1_800))).toBeUndefined();
 });
 
-test('the check after the approval renews the facts', () => {
+test('preflight refreshes the observations that limit an approval’s validity', () => {
   const checked = approvedOperation([ended('preflight', 100)]);
   expect(findStaleApprovalReason(checked, 30, at(1_859))).toBeUndefined();
   expect(findStaleApprovalReason(checked, 30, at(1_860))).toMatch(/30 minutes/);

@@ -17,20 +17,20 @@ const go = (operation: ReturnType<typeof fold>, step: StepId, at = later(100), o
   evaluateGate(of, operation, step, at);
 const mutating = PROMOTE_STEPS.filter((step) => !UNAPPROVED_STEPS.includes(step));
 
-describe('without the quorum', () => {
+describe('an operation without a quorum', () => {
   const decided: NewEvent = {
     type: 'approval-decided',
     by: 'muster',
     data: { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
   };
-  test.each(mutating)('%s does not run', (step) => {
+  test.each(mutating)('the step %s does not run without a quorum', (step) => {
     expect(go(fold(opening(plan, facts)), step)).toMatchObject({ do: 'stop', isApprovalMissing: true });
   });
-  test.each(mutating)('%s does not run though an event says approved', (step) => {
+  test.each(mutating)('the step %s does not run on an `approved` event that has no votes', (step) => {
     const claimed = fold([...opening(plan, facts), timed(decided, 60)]);
     expect(go(claimed, step).do).toBe('stop');
   });
-  test('the steps that change nothing, and the pre-warm, run', () => {
+  test('read-only steps and the pre-warm run without approval', () => {
     for (const step of UNAPPROVED_STEPS.filter((id) => id !== 'preflight'))
       expect(go(fold(opening(plan, facts)), step).do).toBe('run');
   });
@@ -59,16 +59,16 @@ describe('without the quorum', () => {
     };
     expect(go(approvedOperation([timed(again, 90), timed(no, 120)]), 'preflight').do).toBe('stop');
   });
-  test('a quorum of votes without the event that says approved is not enough', () => {
+  test('votes alone do not authorise steps without an `approved` event', () => {
     expect(hasQuorum(CONFIG, fold(opening(plan, facts), [vote('bo', 'approve', 59, plan)]))).toBe(false);
   });
 });
 
-describe('with the quorum', () => {
-  test.each(mutating)('%s runs', (step) => {
+describe('an approved operation', () => {
+  test.each(mutating)('the step %s runs once the operation is approved', (step) => {
     expect(go(approvedOperation(), step)).toEqual({ do: 'run' });
   });
-  test('a step runs long after the deadline of the approval', () => {
+  test('an approved step still runs after the request’s deadline', () => {
     expect(go(approvedOperation(), 'switch-traffic', later(90_000))).toEqual({ do: 'run' });
   });
   test('a step continues under the approved plan while a new plan awaits approval', () => {
@@ -87,14 +87,14 @@ describe('with the quorum', () => {
 });
 
 describe('a step', () => {
-  test('that is done is not run again', () => {
+  test('a finished step does not run again', () => {
     expect(go(approvedOperation([timed(done('scale-out'), 80)]), 'scale-out')).toEqual({ do: 'done' });
   });
-  test('does not run after another has failed', () => {
+  test('a step does not run after another step has failed', () => {
     const failed = approvedOperation([timed(done('scale-out', 'failed'), 80)]);
     expect(go(failed, 'switch-traffic').do).toBe('stop');
   });
-  test('runs although another has failed, after the point of no return', () => {
+  test('after the point of no return, a step runs although another has failed', () => {
     const moved = timed(
       {
         type: 'step-acting',
@@ -106,17 +106,17 @@ describe('a step', () => {
     const failed = approvedOperation([moved, timed(done('scale-out', 'failed'), 80)]);
     expect(go(failed, 'switch-traffic')).toEqual({ do: 'run' });
   });
-  test('that people skipped, or that went unconfirmed, stops no other', () => {
+  test('a skipped or unconfirmed step does not block later steps', () => {
     const outcomes = [timed(done('fence', 'unconfirmed'), 80), timed(done('scale-out', 'skipped'), 81)];
     expect(go(approvedOperation(outcomes), 'switch-traffic')).toEqual({ do: 'run' });
   });
-  test('does not run in an operation that is over', () => {
+  test('no step runs after the operation has ended', () => {
     const data = { outcome: 'succeeded', why: '' } as const;
     const over = approvedOperation([timed({ type: 'operation-ended', by: 'step:report', data }, 400)]);
     for (const step of mutating) expect(go(over, step).do).toBe('stop');
     expect(go(over, 'close')).toEqual({ do: 'done' });
   });
-  test('does not run after an abort, except for the step close', () => {
+  test('only the `close` step runs after an abort', () => {
     const from = planned();
     const aborted = fold(opening(from.plan, from.facts), [vote('bo', 'abort', 20, from.plan)]);
     expect(go(aborted, 'prewarm').do).toBe('stop');
@@ -137,11 +137,11 @@ describe('a paused step', () => {
   const paused = (...votes: ReturnType<typeof vote>[]) =>
     fold([...opening(plan, facts), timed(decided, 60), pause], [vote('bo', 'approve', 59, plan), ...votes]);
 
-  test('waits for people until its deadline, and then gives up', () => {
+  test('a paused step gives up when its deadline passes without a decision', () => {
     expect(go(paused(), 'verify', later(500))).toEqual({ do: 'wait' });
     expect(go(paused(), 'verify', later(501))).toEqual({ do: 'give-up' });
   });
-  test('waits for a decision indefinitely after the point of no return', () => {
+  test('a paused step waits indefinitely after the point of no return', () => {
     const moved = timed(
       {
         type: 'step-acting',
@@ -152,20 +152,20 @@ describe('a paused step', () => {
     );
     expect(go(approvedOperation([moved, pause]), 'verify', later(80_000))).toEqual({ do: 'wait' });
   });
-  test.each(['retry', 'skip'] as const)('goes on as a person decides: %s', (choice) => {
+  test.each(['retry', 'skip'] as const)('a paused step resumes when an approver chooses %s', (choice) => {
     const verdict = go(paused(vote('chen', choice, 90, plan, { step: 'verify', reason: 'seen by eye' })), 'verify');
     expect(verdict).toMatchObject({ do: 'resume', choice, vote: { identity: 'chen', reason: 'seen by eye' } });
   });
-  test('ignores a decision about another step, or from before the pause', () => {
+  test('a paused step ignores a decision about another step or from before the pause', () => {
     expect(go(paused(vote('chen', 'retry', 90, plan, { step: 'scale-out' })), 'verify')).toEqual({ do: 'wait' });
     expect(go(paused(vote('chen', 'retry', 70, plan, { step: 'verify' })), 'verify')).toEqual({ do: 'wait' });
   });
-  test('ignores a decision about an earlier pause of the step, however late it came into its stream', () => {
+  test('a paused step ignores a late decision about an earlier pause', () => {
     const late = vote('chen', 'retry', 90, plan, { step: 'verify' });
     const decided = { ...late.event, data: { ...late.event.data, pausedAt: later(70) } } as NewEvent;
     expect(go(paused(timed(decided, 90)), 'verify')).toEqual({ do: 'wait' });
   });
-  test('runs again once it was resumed', () => {
+  test('a resumed step runs again', () => {
     const data = { step: 'verify', choice: 'retry', by: 'chen' } as const;
     const resumed = approvedOperation([pause, timed({ type: 'step-resumed', by: 'chen', data }, 91)]);
     expect(go(resumed, 'verify')).toEqual({ do: 'run' });

@@ -9,13 +9,13 @@ const alone = known({ arn: STANDBY_CLUSTER, status: 'available', engineVersion: 
 const seen = (change: Parameters<typeof database>[0]) => known(database(change));
 
 describe('the final check of the writer', () => {
-  test('accepts the writer of the plan', () => {
+  test('the final check passes when the writer is in the planned region', () => {
     expect(findWriterMismatch(plan, seen({ members: members('standby') }))).toBeUndefined();
   });
-  test('names a writer that was moved back', () => {
+  test('the final check reports a writer that was moved back', () => {
     expect(findWriterMismatch(plan, seen({ members: members('home') }))).toEqual(naming('us-east-1', 'us-west-2'));
   });
-  test('accepts a detached cluster, even if the old global cluster names another writer', () => {
+  test('the final check accepts a detached cluster although its old global cluster names another writer', () => {
     const left = seen({ members: members('home').slice(0, 1), standbyCluster: alone });
     for (const method of ['detach', 'failover', 'adopt'] as const) {
       const { database: target } = plan;
@@ -23,7 +23,7 @@ describe('the final check of the writer', () => {
       expect(findWriterMismatch({ ...plan, database: { ...target, method } }, left)).toBeUndefined();
     }
   });
-  test('does not report a missing answer as a fault', () => {
+  test('the final check reports no mismatch when the writer is unknown', () => {
     expect(findWriterMismatch(plan, unknown('TimeoutError'))).toBeUndefined();
     const none = members('home').map((one) => ({ ...one, isWriter: false }));
     expect(findWriterMismatch(plan, seen({ members: none }))).toBeUndefined();

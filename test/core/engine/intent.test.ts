@@ -56,8 +56,8 @@ const moved = promoted('draining', [ended('promote-database', 300)]);
 const cut = operationWith([...approvedBy(60), noReturn(80), end('failed', 400)], approvals);
 const running = operationWith([...approvedBy(60), noReturn(80)], approvals);
 
-describe('the intent of a move', () => {
-  test('comes from the plan if the approval recorded none', () => {
+describe('the intended state of a move', () => {
+  test('derives the intended state from the plan if the approval recorded none', () => {
     expect(getIntent(moved)).toEqual({
       writer: STANDBY,
       users: STANDBY,
@@ -68,24 +68,24 @@ describe('the intent of a move', () => {
     expect(getIntent(approvedOperation([], plannedFor('healthy'))).fenced.parts).toBe('workers');
     expect(getIntent({ ...moved, plan: { ...moved.plan, database: { method: 'none' } } }).writer).toBeNull();
   });
-  test('is the one that the approval recorded', () => {
+  test('uses the intended state that the approval recorded', () => {
     const intent = { ...getIntent(moved), fenced: { region: HOME, parts: 'workers' } } as const;
     const data = { round: 1, decision: 'approved', by: [], votes: { seq: 0, mac: '' }, intent } as const;
     const recorded = operationWith([timed({ type: 'approval-decided', by: 'muster', data }, 60), noReturn(80)]);
     expect([getIntent(recorded), isFencing(recorded)]).toEqual([intent, false]);
   });
-  test('is in force from the point of no return, also while a newer request waits', () => {
+  test('the newest move past its point of no return defines the intended state', () => {
     const approved = operationWith(approvedBy(60), approvals);
     expect([running, cut, approved].map((one) => findIntentHolder([one]))).toEqual([running, cut, undefined]);
     expect(findIntentHolder([approved, operationWith([end('declined', 500)]), moved, cut])).toBe(moved);
   });
-  test('is in force, with its fence, if the steps only found the users moved, unless people aborted', () => {
+  test('a move that found traffic already switched defines the intended state, unless it was aborted', () => {
     const adopted = operationWith([...approvedBy(60), ended('switch-traffic', 90, 'adopted')], approvals);
     expect([findIntentHolder([adopted]), findFenceHolder([adopted])]).toEqual([adopted, adopted]);
     const aborted = { ...adopted, abort: { identity: 'bo' } as Operation['abort'] };
     expect([findIntentHolder([aborted]), findFenceHolder([aborted])]).toEqual([undefined, undefined]);
   });
-  test('counts as under way from the end of preflight until the operation ends', () => {
+  test('a move is under way from the end of preflight until the operation ends', () => {
     const checked = [...approvedBy(60), ended('preflight', 62)];
     const phases = [approvedBy(60), checked, [...checked, end('failed', 90)]];
     expect(phases.map((events) => isMoveUnderWay(operationWith(events, approvals)))).toEqual([false, true, false]);
@@ -105,15 +105,15 @@ describe('the fence of an application with a database', () => {
   const lift = (writer: string, own: GlobalClusterMembership | undefined, isQuiet = true) =>
     findFenceLiftByWriter(moved.plan, writer, own, isQuiet);
 
-  test('ends when home follows the new writer and is at rest', () => {
+  test('the fence ends when home is stopped and replicates from the new writer', () => {
     expect(lift(STANDBY, cluster(STANDBY, 'connected'))).toMatchObject({ cause: 'rejoined', restores: false });
     expect(lift(STANDBY, cluster(STANDBY, 'connected'), false)).toBeUndefined();
     expect(lift(STANDBY, cluster(STANDBY, 'pending-resync'))).toBeUndefined();
   });
-  test('stands after a detach, where the old global cluster still names home', () => {
+  test('the fence stays after a detach while the old global cluster still names home as writer', () => {
     expect(lift(STANDBY, cluster(HOME, 'connected'))).toBeUndefined();
   });
-  test('ends with a restored home only if home confirms that it is the writer', () => {
+  test('a fenced home is restored only if it confirms that it is the writer', () => {
     expect(lift(HOME, cluster(HOME))).toMatchObject({ cause: 'home-writes', restores: true });
     for (const own of [undefined, cluster(STANDBY), cluster(HOME, undefined, 'failing-over')]) {
       expect(lift(HOME, own)).toBeUndefined();
@@ -121,17 +121,17 @@ describe('the fence of an application with a database', () => {
   });
 });
 
-describe('users who are seen at home', () => {
+describe('traffic propagation', () => {
   const switched = operationWith([acted('switch-traffic', PUT_FLAG, 100)]);
   const at = (operation: Operation, seconds: number) =>
     hasTrafficPropagated(operation, shop(), Date.parse(later(seconds)));
-  test('count as staying there only once any traffic change has had time to propagate', () => {
+  test('a traffic change counts as complete only after its propagation time', () => {
     expect([at(switched, 200), at(switched, 500)]).toEqual([false, true]);
     expect(at(cut, 10)).toBe(true);
   });
 });
 
-describe('home serves users while people are asked how to continue', () => {
+describe('the home region during a paused database move', () => {
   const settled = (writer: string) =>
     timed(
       {
@@ -161,7 +161,7 @@ describe('home serves users while people are asked how to continue', () => {
   const cancelled = [...approvedBy(60), noReturn(80), settled(HOME), withdrawn];
   const of = (...events: Parameters<typeof operationWith>[0] & object) => operationWith(events, approvals);
 
-  test('if the move failed, and only while they are asked', () => {
+  test('home must serve users while a failed database move is paused', () => {
     expect(isHomeNeededToServe(of(...cancelled))).toBe(false);
     expect(isHomeNeededToServe(of(...cancelled, paused('promote-database')))).toBe(true);
     const resumed = timed(
@@ -171,21 +171,21 @@ describe('home serves users while people are asked how to continue', () => {
     expect(isHomeNeededToServe(of(...cancelled, paused('promote-database'), resumed))).toBe(false);
     expect(isHomeNeededToServe(of(...cancelled, paused('promote-database'), end('aborted', 300)))).toBe(false);
   });
-  test('not while a call may still take effect, nor if the writer is elsewhere', () => {
+  test('home stays fenced during a pause if the writer has moved or may still move', () => {
     expect(isHomeNeededToServe(of(...approvedBy(60), noReturn(80), settled(HOME), paused('promote-database')))).toBe(
       false,
     );
     expect(isHomeNeededToServe(of(...approvedBy(60), settled(STANDBY), paused('promote-database')))).toBe(false);
     expect(isHomeNeededToServe(of(...approvedBy(60), paused('promote-database')))).toBe(false);
   });
-  test('the steps do not control what runs at home during that time', () => {
+  test('a paused, failed database move does not count as under way', () => {
     const begun = [fenceStep('fenced', 70), ...cancelled];
     expect([isMoveUnderWay(of(...begun)), isMoveUnderWay(of(...begun, paused('promote-database')))]).toEqual([
       true,
       false,
     ]);
   });
-  test('until the database move is retried, which reinstates the fence', () => {
+  test('retrying the database move reinstates the fence', () => {
     const again = of(...cancelled, paused('promote-database'), lifted(220), noReturn(400));
     expect(again.home.fenceLifted).toBeUndefined();
     expect(findFenceHolder([again])).toBe(again);
@@ -212,7 +212,7 @@ describe('an unfence', () => {
   const people = (result: PlanResult) =>
     getApprovalRule({ plan: parts(result).plan, request: { terms: { ...TERMS, rule } } });
 
-  test('needs one approver if home holds the only writer, or there is no database', () => {
+  test('an unfence needs one approver if home has the only writer or there is no database', () => {
     for (const one of [planned('home'), none]) {
       expect(people(one)).toMatchObject({ people: 1, requesterCounts: true });
       expect(getTypedConfirmation(parts(one).plan)).toBeUndefined();
@@ -227,13 +227,13 @@ describe('an unfence', () => {
       planUnfence('shop', shop(), topology('healthy', { database: unknown('RDS is silent') })),
       'RDS is silent',
     ],
-  ])('needs the quorum of a promote if %s, and the region is typed', (_, result, why) => {
+  ])('an unfence needs the full quorum and a typed confirmation if %s', (_, result, why) => {
     const { plan, facts } = parts(result);
     expect(people(result)).toEqual(rule);
     expect(facts.why).toContain(why);
     expect(getTypedConfirmation(plan)?.expectedText).toBe(HOME);
   });
-  test('is asked again if home is no longer the only writer', () => {
+  test('an unfence needs a new approval if home is no longer the only writer', () => {
     const { plan, facts } = parts(planned('home'));
     const look = (writer: 'home' | 'standby') =>
       findApprovalInvalidation(plan, facts, {
@@ -252,7 +252,7 @@ describe('an unfence', () => {
       }),
     ).toBe(undefined);
   });
-  test('does not change where the application runs: the fence stands until it is lifted', () => {
+  test('an unfence operation leaves the earlier move’s fence in force until the lift is recorded', () => {
     const { plan } = parts(planned('standby'));
     const asked = { ...operationWith([...approvedBy(60), noReturn(80)], approvals), plan };
     const over = { ...operationWith([...approvedBy(60), noReturn(80), end('succeeded', 90)], approvals), plan };
@@ -266,7 +266,7 @@ describe('an unfence', () => {
   });
 });
 
-test('a fence that was lifted, raised by a newer call and lifted again is lifted', () => {
+test('a reinstated fence can be lifted a second time', () => {
   const events = [...approvedBy(60), lifted(220), noReturn(400), lifted(600)];
   expect(operationWith(events, approvals).home.fenceLifted?.at).toBe(later(600));
   const fencedAgain = operationWith(events.slice(0, -1), approvals);
@@ -278,17 +278,14 @@ test('a fence that was lifted, raised by a newer call and lifted again is lifted
 test.each([
   [4, undefined],
   [3, later(220)],
-])(
-  'in a ledger of version %i, a later unconfirmed point of no return leaves the fence’s lift time at %s',
-  (v, liftedAt) => {
-    const { plan, facts } = planned();
-    const records = chain(`op#${STANDBY}#${ID}`, [
-      ...opening(plan, facts),
-      ...approvedBy(60),
-      lifted(220),
-      noReturn(400),
-    ]);
-    const events = records.map(({ event }) => ({ ...event, v }));
-    expect(foldOperation(ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
-  },
-);
+])('in ledger version %i, an irreversible call after a lifted fence leaves the lift time at %s', (v, liftedAt) => {
+  const { plan, facts } = planned();
+  const records = chain(`op#${STANDBY}#${ID}`, [
+    ...opening(plan, facts),
+    ...approvedBy(60),
+    lifted(220),
+    noReturn(400),
+  ]);
+  const events = records.map(({ event }) => ({ ...event, v }));
+  expect(foldOperation(ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
+});

@@ -14,27 +14,27 @@ const replaced = (index: number, change: (record: LedgerRecord) => LedgerRecord)
   records.map((record, at) => (at === index ? change(record) : record));
 
 describe('the ledger’s hash chain', () => {
-  test('verifies if no event was altered', () => {
+  test('an unaltered hash chain passes verification', () => {
     expect(findChainFault(records)).toBeUndefined();
     expect(records.map(({ event }) => event.seq)).toEqual([1, 2, 3]);
     expect(findChainFault([])).toBeUndefined();
   });
-  test('shows an event that was taken out, wherever it stood', () => {
+  test('chain verification detects a removed event', () => {
     expect(findChainFault(records.slice(1))).toMatchObject({ seq: 1, fault: 'missing' });
     expect(findChainFault([...records.slice(0, 1), ...records.slice(2)])).toMatchObject({ seq: 2, fault: 'missing' });
   });
-  test('shows an event that was changed after it was signed', () => {
+  test('chain verification detects an event that was changed after signing', () => {
     const changed = replaced(1, (r) => ({ ...r, event: { ...r.event, by: 'mallory' } }));
     expect(findChainFault(changed)).toMatchObject({ seq: 2, fault: 'not-as-signed' });
   });
-  test('shows an event that was replaced by another with a valid signature', () => {
+  test('chain verification detects an event that was replaced by another signed event', () => {
     const swapped = replaced(1, (r) => {
       const event = { ...r.event, by: 'mallory' };
       return { event, body: serializeEvent(event), mac: 'another' };
     });
     expect(findChainFault(swapped)).toMatchObject({ seq: 3, fault: 'not-chained' });
   });
-  test('shows two events that were swapped', () => {
+  test('chain verification detects two swapped events', () => {
     const [a, b, c] = records;
     expect(findChainFault([a, c, b].filter((r) => r !== undefined))).toMatchObject({ seq: 2, fault: 'missing' });
   });
@@ -54,16 +54,16 @@ describe('folding ledger events into an operation', () => {
       data: { step: 'promote-database', act, noReturn },
     }) as const;
 
-  test('gives no operation for a stream that does not begin with a draft', () => {
+  test('an event stream that does not begin with a draft yields no operation', () => {
     const events = chain(`op#us-west-2#${ID}`, opening(plan, facts)).map(({ event }) => event);
     expect(foldOperation(ID, events, [], [])?.application).toBe('shop');
     expect(foldOperation(ID, events.slice(1), [], [])).toBeUndefined();
   });
-  test('passes the point of no return with the first irreversible call, and with no other', () => {
+  test('the first irreversible call marks the point of no return', () => {
     const operation = approvedOperation([timed(acting(PUT_FLAG), 70), timed(acting(FAILOVER, true), 80)]);
     expect(operation.noReturn).toEqual({ how: 'called', act: FAILOVER, at: later(80) });
   });
-  test('withdraws the point of no return if AWS definitely refused that call', () => {
+  test('the point of no return is withdrawn if AWS definitely refused the call', () => {
     const refused = { step: 'promote-database', act: FAILOVER, error: 'no' } as const;
     const operation = approvedOperation([
       timed(acting(FAILOVER, true), 80),
@@ -72,7 +72,7 @@ describe('folding ledger events into an operation', () => {
     expect(operation.noReturn).toBeUndefined();
     expect(operation.steps.get('promote-database')?.acts).toEqual([]);
   });
-  test('does not count a vote for another plan than the one that was asked about', () => {
+  test('ignores a vote for a different plan', () => {
     const other = { ...plan, maxLoss_s: 1 };
     const operation = fold(opening(plan, facts), [vote('bo', 'approve', 20, other)]);
     expect(operation.rounds[0]?.votes).toEqual([]);
@@ -81,11 +81,11 @@ describe('folding ledger events into an operation', () => {
     const operation = fold(opening(plan, facts), [vote('bo', 'approve', 20, plan, { accepted: false })]);
     expect(operation.rounds[0]?.votes).toEqual([]);
   });
-  test('keeps the first abort', () => {
+  test('an operation records only its first abort', () => {
     const operation = fold(opening(plan, facts), [vote('bo', 'abort', 20, plan), vote('chen', 'abort', 21, plan)]);
     expect(operation.abort?.identity).toBe('bo');
   });
-  test('a new plan comes into force with its approval and not before', () => {
+  test('a new plan takes effect only when it is approved', () => {
     const fresh = { ...plan, maxLoss_s: 900 };
     const asked = {
       round: 2,

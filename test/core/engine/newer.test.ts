@@ -30,7 +30,7 @@ test('an ended operation with an event from a newer version cannot be read if it
   expect(foldWith([ended('succeeded'), unknown])).toBeInstanceOf(Error);
 });
 
-test('an event from a newer version is tolerated in an ended drill, or an operation that moved nothing', () => {
+test('tolerates an event from a newer version in an ended drill or a declined operation', () => {
   expect(foldWith([ended('declined'), unknown])).toMatchObject({ ended: { outcome: 'declined' } });
   expect(foldWith([ended('succeeded'), unknown], DRILL_ID)).toMatchObject({ ended: { outcome: 'succeeded' } });
 });

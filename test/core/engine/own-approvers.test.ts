@@ -40,15 +40,17 @@ const listQuorums = (operation: Operation) =>
 
 describe('an approver of another team', () => {
   test.each(['approve', 'approve-alone', 'retry', 'skip', 'extend'] as const)(
-    'may not %s, and reads who may',
+    'another team’s approver cannot %s, and is told who can',
     (choice) => {
       expect(judge('U0BO', choice)).toMatchObject({ code: 'other-team', next: expect.stringMatching(/Ana.*, Chen/) });
     },
   );
 
-  test.each(['decline', 'abort'] as const)('may %s', (choice) => expect(judge('U0BO', choice)).toBe('accepted'));
+  test.each(['decline', 'abort'] as const)('another team’s approver can %s', (choice) =>
+    expect(judge('U0BO', choice)).toBe('accepted'),
+  );
 
-  test('may not skip a step after the point of no return', () => {
+  test('another team’s approver cannot skip a step after the point of no return', () => {
     const pause = { step: 'verify', why: 'HTTP 503', deadline: later(900), nonce: NONCE } as const;
     const events = [
       acted('promote-database', FAILOVER, 100, undefined, true),
@@ -63,12 +65,12 @@ describe('an approver of another team', () => {
     expect(listEligibleApprovers(OWN, operation).map(({ id }) => id)).toEqual(['ana', 'chen']);
   });
 
-  test('does not count by a recorded vote or by requesting', () => {
+  test('a vote or request by another team’s approver does not count towards the quorum', () => {
     expect(listQuorums(request('ana', [vote('bo', 'approve', 50, plan)]))).toMatchObject([{ missingCount: 1 }]);
     expect(listQuorums(request('bo'))).toMatchObject([{ missingCount: 2 }]);
   });
 
-  test('does not decide a safe unfence by requesting it, as an own approver does', () => {
+  test('a safe unfence still needs approval when another team’s approver requests it', () => {
     const unfence = { ...plan, kind: 'unfence', maxLoss_s: 0 } as const;
     const requestAs = (person: string) =>
       listQuorums(fold(opening(unfence, facts, person, createTerms(OWN, 'unfence', 'shop')), []));
@@ -76,7 +78,7 @@ describe('an approver of another team', () => {
     expect(requestAs('ana')).toMatchObject([{ state: 'approved', by: ['ana'] }]);
   });
 
-  test('does not count for a deletion', () => {
+  test('another team’s approver does not count towards a deletion’s quorum', () => {
     const deleting = {
       ...plan,
       database: { ...plan.database, rebuild: { stale: { arn: 'arn', id: 'id' } } },
@@ -87,7 +89,7 @@ describe('an approver of another team', () => {
 });
 
 test.each(['U0DEE', 'U0NOBODY'])(
-  'the refusal for %s, who is no approver, names only the application’s approvers',
+  'the refusal for the non-approver %s names only the application’s approvers',
   (user) => {
     expect(judge(user, 'approve')).toMatchObject({ next: expect.not.stringContaining('Bo') });
   },

@@ -22,11 +22,11 @@ describe('the polling interval', () => {
     [10, 2, 2.5],
     [100, 2, 25],
     [100, 4, 40],
-  ])('with %i operations and %i calls per poll is %f s', (inFlight, calls, apart_s) => {
+  ])('with %i operations and %i calls per poll, the polling interval is %f s', (inFlight, calls, apart_s) => {
     expect(getMinPollInterval_s(inFlight, calls)).toBe(apart_s);
   });
 
-  test.each([1, 10, 100])('keeps %i concurrent operations under one account’s rate limits', (inFlight) => {
+  test.each([1, 10, 100])('polling by %i concurrent operations stays under one account’s rate limits', (inFlight) => {
     const told = roundUpToPowerOfTwo(inFlight);
     // All of them at the same step: each waits for its database, for its services, or for Route 53.
     for (const services of [1, 2, 3]) {
@@ -35,12 +35,12 @@ describe('the polling interval', () => {
     expect(inFlight / getMinPollInterval_s(told)).toBeLessThanOrEqual(ROUTE_53_S);
   });
 
-  test('is one second for a single operation, however many services it has', () => {
+  test('a single operation with up to eight services polls every second', () => {
     for (const services of [1, 3, 8]) expect(getMinPollInterval_s(1, services)).toBe(1);
   });
 });
 
-test('each throttled call waits longer, with random spread, and never more than 20 s', () => {
+test('throttled calls back off exponentially with jitter, up to 20 s', () => {
   expect([1, 2, 3, 4, 50].map((inARow) => getThrottleBackoff_s(inARow, 0))).toEqual([1.25, 2.5, 5, 10, 10]);
   expect([1, 2, 3, 4, 50].map((inARow) => getThrottleBackoff_s(inARow, 1))).toEqual([2.5, 5, 10, 20, 20]);
   // Users wait for the writer.
@@ -63,7 +63,7 @@ test('the count of running operations is reported again only if it rises or fall
   expect(findInFlightCountToRecord(128, 1)).toBe(1);
 });
 
-test('a waiting step reports progress twice a minute for half an hour, and less often with many operations', () => {
+test('a waiting step reports progress less often as the wait or the number of operations grows', () => {
   expect([0, 60, 1_800].map((waited_s) => getProgressInterval_s(1, waited_s))).toEqual([30, 30, 30]);
   expect(getProgressInterval_s(1, 6 * 3600)).toBe(360);
   // chat.update: about 50 a minute for all of them.

@@ -10,28 +10,24 @@ const passed: NewEvent = { type: 'lock-passed', by: 'ana', data: { operation: 'p
 const said = (locks: readonly PersonLock[]) => locks.map(({ by, reason }) => `${by}: ${reason}`);
 
 describe('locks set by people', () => {
-  test('show at most 1,000 characters each, however much was stored', () => {
+  test('a lock’s reason is truncated to 1,000 characters', () => {
     expect(locked(set('ana', 'x'.repeat(105_000)))[0]?.reason).toHaveLength(1000);
   });
   test.each<[string, readonly NewEvent[], readonly string[]]>([
-    ['by two stand beside each other', [set('ana', 'freeze'), set('bo', 'patches')], ['ana: freeze', 'bo: patches']],
+    ['by two people coexist', [set('ana', 'freeze'), set('bo', 'patches')], ['ana: freeze', 'bo: patches']],
+    ['are removed one at a time', [set('ana', 'freeze'), set('bo', 'patches'), lift('chen', 'ana')], ['bo: patches']],
     [
-      'end with the one that is lifted',
-      [set('ana', 'freeze'), set('bo', 'patches'), lift('chen', 'ana')],
-      ['bo: patches'],
-    ],
-    [
-      'are one for each person, the newest',
+      'keep only each person’s newest lock',
       [set('ana', 'freeze'), set('bo', 'b'), set('ana', 'longer')],
       ['bo: b', 'ana: longer'],
     ],
     [
-      'lifted twice are lifted once',
+      'tolerate a repeated unlock',
       [set('ana', 'freeze'), lift('ana', 'ana'), lift('bo', 'ana'), set('ana', 'new')],
       ['ana: new'],
     ],
-    ['stand however many operations pass them', [set('ana', 'freeze'), passed], ['ana: freeze']],
-  ])('%s', (_, events, expected) => {
+    ['remain after operations override them', [set('ana', 'freeze'), passed], ['ana: freeze']],
+  ])('application locks %s', (_, events, expected) => {
     expect(said(locked(...events))).toEqual(expected);
   });
 

@@ -8,7 +8,7 @@ const CONFIG = config();
 describe('the requests that the self-test’s key allows', () => {
   const id = 'self-test-20261121-0917-7f3a';
   const approval = (operation: string) => ({ callbackId: 'confirm', choice: 'approve', operation });
-  test('are the self-test and its approval', () => {
+  test('the self-test user can start and approve a self-test', () => {
     expect(parseSelfTestRequest(SELF_TEST_USER, { commandText: 'self-test', triggerId: 't' })).toEqual({
       kind: 'start',
       triggerId: 't',
@@ -28,7 +28,7 @@ describe('the requests that the self-test’s key allows', () => {
     ['another operation', SELF_TEST_USER, approval('promote-shop-20261121-0917-7f3a')],
     ['an operation that begins like it', SELF_TEST_USER, approval('self-tests-1')],
     ['no operation', SELF_TEST_USER, approval('')],
-  ])('exclude %s', (_, user, sent) => {
+  ])('rejects a self-test request with %s', (_, user, sent) => {
     expect(parseSelfTestRequest(user, sent)).toBeUndefined();
   });
 });

@@ -54,7 +54,7 @@ function state(operation: Operation, of: Config) {
   return evaluateQuorum(createVotingContext(of, operation), round, later(100));
 }
 
-describe('a decision stays valid', () => {
+describe('approvals across deployments', () => {
   test.each([
     ['an approver was taken out', without('bo')],
     ['one more approval is needed', oneMore],
@@ -69,26 +69,26 @@ describe('a decision stays valid', () => {
         drills.rota = ['ana', 'chen'];
       }),
     ],
-  ])('though %s by a deployment', (_, today) => {
+  ])('an approval stays valid after a deployment in which %s', (_, today) => {
     expect(hasQuorum(today, decidedOperation())).toBe(true);
     expect(evaluateGate(today, decidedOperation(), 'promote-database', later(100))).toEqual({ do: 'run' });
     expect(evaluateGate(today, decidedOperation(moved), 'switch-traffic', later(200))).toEqual({ do: 'run' });
   });
-  test('and a missing approval is not created by a deployment', () => {
+  test('a deployment that lowers the quorum does not approve an earlier request', () => {
     const alone = fold([...opening(plan, facts, 'ana', TERMS), timed(decided, 60)]);
     const easier = deployed(({ approvals }) => Object.assign(approvals, { promote: { people: 1 } }));
     expect(hasQuorum(easier, alone)).toBe(false);
   });
 });
 
-describe('while a request awaits approval', () => {
-  test('the rule at the time of the request holds', () => {
+describe('a deployment while a request awaits approval', () => {
+  test('a pending request keeps the approval rule that it began with', () => {
     expect(getApprovalRule(asked()).people).toBe(2);
     expect(state(asked(vote('bo', 'approve', 50, plan)), oneMore).state).toBe('approved');
     const easier = deployed(({ approvals }) => Object.assign(approvals, { promote: { people: 1 } }));
     expect(state(asked(), easier)).toMatchObject({ state: 'pending', missingCount: 1 });
   });
-  test('a vote of a person who was removed since does not count', () => {
+  test('a vote stops counting when a deployment removes that approver', () => {
     expect(state(asked(vote('bo', 'approve', 50, plan)), without('bo'))).toMatchObject({
       state: 'pending',
       approverIds: ['ana'],
@@ -99,7 +99,7 @@ describe('while a request awaits approval', () => {
     });
     expect(canRequestCount(without('ana'), asked())).toBe(false);
   });
-  test('a vote of a new approver does not count, nor one from an account that was added', () => {
+  test('ignores votes from approvers or Slack accounts that were added after the request', () => {
     const dee = deployed(({ people }) => Object.assign(people['dee'] ?? {}, { approver: true }));
     expect(state(asked(vote('dee', 'approve', 50, plan)), dee)).toMatchObject({
       state: 'pending',
@@ -113,7 +113,7 @@ describe('while a request awaits approval', () => {
     const data = { ...byDees.event.data, slackUser: 'U0DEE' };
     expect(state(asked({ ...byDees, event: { ...byDees.event, data } as NewEvent }), lent).state).toBe('pending');
   });
-  test('the names of those who can still approve follow these rules', () => {
+  test('the list of remaining approvers excludes anyone added or removed since the request', () => {
     const round = getCurrentRound(asked());
     const names = (of: Config) => round && formatRemainingApprovers(createVotingContext(of, asked()), round);
     expect(names(THEN)).toBe('Bo Larsen, Chen Wei');
@@ -151,18 +151,18 @@ describe('a button pressed after a deployment', () => {
       ),
     );
 
-  test('by a removed approver approves nothing', () => {
+  test('a removed approver cannot approve or retry', () => {
     expect(judged(without('bo'), asked(), press('U0BO', 'approve'))).toBe('not-an-approver');
     expect(judged(without('bo'), asked(), press('U0CHEN', 'approve'))).toBe('accepted');
     expect(judged(without('bo'), paused(), press('U0BO', 'retry'))).toBe('not-an-approver');
   });
-  test('by a new approver approves nothing, but can decline or abort', () => {
+  test('an approver added after the request can only decline or abort', () => {
     expect(judged(dee, asked(), press('U0DEE', 'approve'))).toBe('approver-since');
     expect(judged(dee, paused(), press('U0DEE', 'retry'))).toBe('approver-since');
     expect(judged(dee, asked(), press('U0DEE', 'decline'))).toBe('accepted');
     expect(judged(dee, asked(), press('U0DEE', 'abort'))).toBe('accepted');
   });
-  test('counts for a removed approver after the point of no return, so that the remaining steps can run', () => {
+  test('a removed approver can still retry a step after the point of no return', () => {
     expect(judged(without('bo'), paused(moved), press('U0BO', 'retry'))).toBe('accepted');
     const pressed = paused(moved).rounds[0]?.votes ?? [];
     expect(pressed).toHaveLength(1);
@@ -184,7 +184,7 @@ describe('a button pressed after a deployment', () => {
     );
     expect(evaluateGate(without('bo'), resumed, 'verify', later(100)).do).toBe('resume');
   });
-  test('for Retry, by an approver who is removed before it takes effect, has no effect', () => {
+  test('a pending Retry is ignored once its approver is removed', () => {
     const pressed = fold(
       [
         ...opening(plan, facts, 'ana', TERMS),
@@ -213,10 +213,10 @@ describe('the stored configuration of an operation', () => {
     });
   const elsewhere = led('other-usw2.us-west-2.elb.amazonaws.com');
 
-  test('is used by its steps, even after a deployment', () => {
+  test('steps use the configuration that was stored with the request', () => {
     expect(getApprovedApp(asked())).toEqual(shop());
   });
-  test('is part of the hash that people vote on', () => {
+  test('the plan’s hash covers the stored configuration', () => {
     const other = createTerms(elsewhere, 'promote', 'shop');
     const hashes = [TERMS, other, { ...TERMS, rule: { ...TERMS.rule, people: 3 } }, { ...TERMS, approvers: [] }].map(
       (terms: Terms) => hashPlan({ ...plan, terms: hashTerms(terms, digest) }, digest),
@@ -224,12 +224,12 @@ describe('the stored configuration of an operation', () => {
     expect(new Set(hashes).size).toBe(4);
     expect(plan.terms).toBe(hashTerms(TERMS, digest));
   });
-  test('keeps its hash when the ledger returns its keys in another order', () => {
+  test('the stored configuration keeps its hash after a JSON round trip', () => {
     const stored = JSON.parse(JSON.stringify(TERMS)) as Terms;
     expect(areSameTerms(stored, TERMS)).toBe(true);
     expect(hashTerms(stored, digest)).toBe(plan.terms);
   });
-  test('of the largest application fits into an event: DynamoDB allows 400 KB', () => {
+  test('the largest application’s stored configuration fits DynamoDB’s 400 KB item limit', () => {
     const app = shop();
     const [service] = app.services;
     if (service === undefined) throw new Error('the example has a service');

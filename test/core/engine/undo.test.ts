@@ -55,7 +55,7 @@ describe('a rollback', () => {
     byStep('early-traffic', 85, changeOf('flag f', STANDBY)),
   ];
 
-  test('takes back the changes of the steps and of the reconciler, the last one first', () => {
+  test('a rollback reverts the changes of the steps and the reconciler in reverse order', () => {
     expect(format(plan(...begun))).toEqual([
       'traffic f home idle',
       'page door standby idle',
@@ -68,7 +68,7 @@ describe('a rollback', () => {
       'service web standby idle',
     ]);
   });
-  test('takes back nothing after the point of no return', () => {
+  test('a rollback reverts nothing after the point of no return', () => {
     expect(plan(...begun, noReturn(90))).toEqual([]);
   });
   test.each([
@@ -76,10 +76,10 @@ describe('a rollback', () => {
     ['the reconciler in the region that is moved to', byReconciler(80, changeOf('ecs orders', STANDBY))],
     ['a listener of which there is no copy', byStep('switch-listener', 80, changeOf('listener door', STANDBY))],
     ['a service that is not configured', byStep('fence', 80, changeOf('ecs gone', HOME))],
-  ])('leaves the change of %s', (_, event) => {
+  ])('a rollback does not revert the change of %s', (_, event) => {
     expect(plan(event)).toEqual([]);
   });
-  test('of a failback gives the standby its capacity back, and lets home stand by', () => {
+  test('rolling back a failback restores the standby’s capacity and returns home to idle', () => {
     const failback = operationWith([
       byStep('scale-out', 70, changeOf('ecs web', HOME)),
       byStep('scale-out', 71, changeOf('ecs orders', HOME)),
@@ -91,7 +91,7 @@ describe('a rollback', () => {
       'service web home idle',
     ]);
   });
-  test('of a drill deletes its test record, and leaves the reconciler’s changes alone', () => {
+  test('rolling back a drill deletes its test record and keeps the reconciler’s changes', () => {
     const drill = operationWith([
       byStep('test-record', 70, changeOf('test-record drill.example', STANDBY)),
       byReconciler(80, changeOf('ecs web', STANDBY)),
@@ -100,7 +100,7 @@ describe('a rollback', () => {
       'record drill.example standby idle',
     ]);
   });
-  test('restores the oldest value by time, and takes a missing one from the first change that has it', () => {
+  test('a rollback restores the oldest recorded value of each capacity field', () => {
     const settings = plan(
       byStep('fence', 72, changeOf('ecs web', HOME, { min: 4, desired: 0, max: 24 })),
       byReconciler(70, changeOf('ecs web', HOME, { desired: 6 })),
@@ -122,30 +122,30 @@ describe('the restore of home', () => {
     ['succeeded', stopping('older', 70, end('succeeded', 90)), 'own'],
     ['had its fence lifted', stopping('older', 70, lifted(90)), 'own'],
     ['left the other region', failback, 'own'],
-  ])('after an operation that %s', (_, older, expected) => {
+  ])('chooses which recorded capacity to restore at home when an earlier operation %s', (_, older, expected) => {
     expect(listValues(planHomeRestore([stopping('own', 500, lifted(600)), older], app))).toEqual([expected]);
   });
-  test('covers what its own operation took from home, also after a rollback, and leaves the standby', () => {
+  test('restoring home reverts only the changes in the home region', () => {
     const own = stopping('own', 70, byStep('scale-out', 80, changeOf('ecs web', STANDBY)), undone([], 90), lifted(99));
     expect(format(planHomeRestore([own], app))).toEqual(['service web home active']);
     expect(planHomeRestore([], app)).toEqual([]);
   });
 });
 
-describe('once the application is back where it belongs', () => {
+describe('worker restart after the application returns to its intended region', () => {
   const operation = operationWith([
     byReconciler(500, changeOf('ecs web', STANDBY)),
     byReconciler(510, changeOf('eventbridge-rule nightly', STANDBY), true),
     byReconciler(520, changeOf('ecs orders', HOME), true),
     byReconciler(530, changeOf('ecs orders', STANDBY), true),
   ]);
-  test('the workers that were stopped there because they ran twice start again', () => {
+  test('restarts workers that were stopped because they ran in both regions', () => {
     expect(format(planWorkerRestart(operation, app))).toEqual([
       'service orders standby active',
       'worker nightly standby active',
     ]);
   });
-  test('workers handled at an earlier return are not restarted, and the fence’s changes stay in force', () => {
+  test('does not restart workers that were handled when the application last returned', () => {
     const backBefore = { ...operation, home: { ...operation.home, intentMetAt: later(510) } };
     expect(format(planWorkerRestart(backBefore, app))).toEqual(['service orders standby active']);
     expect(listFenceActsInForce(backBefore).map(({ at }) => at)).toEqual([500, 520, 530].map(later));
@@ -161,7 +161,7 @@ test.each<[string, object | undefined]>([
   ['ecs nightly', undefined],
   ['ecs second', undefined],
   ['listener third', undefined],
-])('a change is matched with the configuration by kind and name: %s', (words, expected) => {
+])('matches a recorded change to a configured resource by kind and name: %s', (words, expected) => {
   const target = findRestoreTarget(changeOf(words, HOME), app);
   if (expected === undefined) expect(target).toBeUndefined();
   else expect(target).toMatchObject(expected);
@@ -176,7 +176,7 @@ test.each<[unknown, unknown, unknown]>([
   ['ENABLED', 'DISABLED', 'ENABLED'],
   [null, { min: 4 }, null],
   [{ desired: 6 }, 'absent', { desired: 6 }],
-])('a later change fills only the gaps of a capacity: %j and %j', (oldest, next, expected) => {
+])('fills only the missing fields of the recorded value %j from the later value %j', (oldest, next, expected) => {
   const [first, second] = [changeOf('ecs web', HOME, oldest), changeOf('ecs web', HOME, next)];
   expect(fillMissingValues(first, second)).toEqual({ ...first, before: expected });
 });
@@ -185,6 +185,6 @@ test.each([
   [{ min: 4, desired: 6, max: 24, suspended: [] }, {}],
   [{ min: 4, desired: 6, max: 24 }, {}],
   [{}, { min: undefined, desired: 0, max: undefined }],
-])('the previous capacity invents no bounds and no suspension: %j', (before, defaults) => {
+])('adds no scaling bounds or suspension to the recorded capacity %j', (before, defaults) => {
   expect(getPreviousCapacity(changeOf('ecs web', HOME, before))).toStrictEqual({ ...defaults, ...before });
 });

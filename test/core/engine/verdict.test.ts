@@ -70,7 +70,7 @@ test.each<[string, string, Partial<VerdictRecords>]>([
   expect(judge(records).answer).toBe(answer);
 });
 
-test('a check that the set-up makes impossible is listed as not checked, and the verdict stays "ready"', () => {
+test('a readiness check that the configuration rules out is listed as not checked', () => {
   const services = app.services.map((service) => ({ ...service, idle: { min: 0, desired: 0, max: 4 } }));
   const verdicts = [
     judge(watch(empty), { services }),
@@ -82,7 +82,7 @@ test('a check that the set-up makes impossible is listed as not checked, and the
   ]);
 });
 
-test('an unreachable ledger counts against the verdict, but having no ledger does not', () => {
+test('readiness is `unknown` when the ledger is unreachable, but `ready` when there is no ledger', () => {
   expect(judgeReadiness(app, { now, readiness, placement: placementOf() })).toMatchObject({
     answer: 'ready',
     notChecked: expect.arrayContaining(['the daily self-test']),

@@ -81,14 +81,14 @@ test.each<[string, Note]>([
   expect(newer('step-noted', { step: 'verify', note: words })).toEqual({ step: 'verify', note });
 });
 
-test('a change names the resource, with its states', () => {
+test('upgrades a version 2 change to a structured resource with before and after states', () => {
   const change = { region: 'us-east-1', before: 'no rule of Muster', after: 'a first rule answers 503' };
   expect(newer('fence-acting', { action: 'x', change: { ...change, resource: 'listener arn:l' } })).toMatchObject({
     change: { resource: resource('listener arn:l'), region: 'us-east-1', before: 'open', after: 'closed' },
   });
 });
 
-test('undone and remaining changes are lists of resources', () => {
+test('upgrades a version 2 rollback event to lists of structured resources', () => {
   const done = ['ecs web in us-west-2, which was min 1, desired 1, max 2', 'ecs web in us-east-1 to desired 0'];
   const left = [
     'test record x.example.com in us-west-2, which was not there (no answer in 41.2 s)',

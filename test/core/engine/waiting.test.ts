@@ -31,11 +31,11 @@ test.each([
   [1_799, 20],
   [1_800, 60],
   [80_000, 60],
-])('a step that has been paused for %i s looks for an answer every %i s', (paused_s, every_s) => {
+])('a step that has been paused for %i s polls for a decision every %i s', (paused_s, every_s) => {
   expect(getPausedPollInterval_s(paused_s)).toBe(every_s);
 });
 
-describe('the least time between two calls', () => {
+describe('the minimum interval between step invocations', () => {
   test.each([
     [0, 0, 1],
     [HOUR_S - 1, 5, 1],
@@ -46,7 +46,7 @@ describe('the least time between two calls', () => {
     [0, 6, 20],
     [0, 21, 60],
     [4 * HOUR_S, 1_000, 300],
-  ])('%i s after the approval and %i times Retry: %i s', (age_s, retries, least_s) => {
+  ])('%i s after the approval and with %i retries, invocations are at least %i s apart', (age_s, retries, least_s) => {
     expect(getMinInvocationInterval_s({ age_s, retryCount: retries })).toBe(least_s);
   });
 
@@ -56,7 +56,7 @@ describe('the least time between two calls', () => {
     [4 * HOUR_S, 600],
     [8 * HOUR_S, 1_200],
     [24 * HOUR_S, 1_800],
-  ])('%i s after the approval a function that died is called again after %i s', (age_s, wait_s) => {
+  ])('%i s after the approval, a crashed function is invoked again after %i s', (age_s, wait_s) => {
     expect(getCrashBackoff_s({ age_s, retryCount: 0 })).toBe(wait_s);
   });
 });
@@ -83,13 +83,13 @@ describe('the age and retry count that pace an operation', () => {
       seconds,
     );
 
-  test('the age counts from the request until the first approval, and then from that approval', () => {
+  test('an operation’s age counts from its first approval, or from the request until then', () => {
     const { plan, facts } = planned();
     expect(getAgeAndRetries(fold(opening(plan, facts)), ms(105)).age_s).toBe(100);
     expect(getAgeAndRetries(approvedOperation(), ms(160)).age_s).toBe(100);
   });
 
-  test('the age is not reset by another approval or a Retry', () => {
+  test('another approval or a Retry does not reset an operation’s age', () => {
     const { plan, facts } = planned();
     const ask = { round: 2, planHash: 'x', deadline: later(9_000), why: 'stuck', plan, facts, nonce: 'n' };
     const again = approvedOperation([
@@ -107,7 +107,7 @@ describe('the age and retry count that pace an operation', () => {
     expect(getAgeAndRetries(again, ms(6_160))).toEqual({ age_s: 6_100, retryCount: 1 });
   });
 
-  test('the age counts from a failback’s final approval for one hour, and then from the first approval again', () => {
+  test('a failback’s final approval resets its age for one hour', () => {
     const { plan, facts } = plannedHome();
     const ask = { round: 2, planHash: 'x', deadline: later(99_999), why: 'home is ready', plan, facts, nonce: 'n' };
     const ready = 20 * HOUR_S;
@@ -132,7 +132,7 @@ describe('the age and retry count that pace an operation', () => {
   });
 });
 
-test('after a new approval the checks are frequent again, however long the step has waited', () => {
+test('a new approval resets a step’s polling backoff', () => {
   expect(getStepElapsed_s(approvedOperation(), 4_000, ms(65))).toBe(5);
   expect(getStepElapsed_s(approvedOperation(), 3, ms(65))).toBe(3);
 });

@@ -49,28 +49,28 @@ const limitsOf = ({ name: _name, bundle: _bundle, memory_mb: _memory, environmen
 });
 
 describe('the table of functions', () => {
-  test('has these functions and one for each step, and no other', () => {
+  test('defines the expected Lambda functions, including one for each step', () => {
     const names = [...Object.keys(OURS), ...ALL_STEPS.map((id) => `step-${id}`)];
     expect(MAIN_FUNCTIONS.map(({ name }) => name).sort()).toEqual(names.sort());
   });
 
-  test.each(Object.entries(OURS))('%s has its limits, and no environment of its own', (name, limits) => {
-    const [spec, ...more] = MAIN_FUNCTIONS.filter((one) => one.name === name);
-    expect(more).toEqual([]);
-    expect(spec && limitsOf(spec)).toEqual({ ...limits, environment: {} });
-  });
-
-  test.each(ALL_STEPS)(
-    'the function of %s runs that step, polls for about 50 s, and is never retried by Lambda',
-    (id) => {
-      const spec = MAIN_FUNCTIONS.find(({ name }) => name === `step-${id}`);
-      const environment = { MUSTER_STEP: id };
-      expect(spec && limitsOf(spec)).toEqual({ timeout_s: 110, maxRetries: 0, maxEventAge_s: 60, environment });
-      expect(spec?.bundle).toBe('step');
+  test.each(Object.entries(OURS))(
+    'the function %s has the expected limits and no extra environment variables',
+    (name, limits) => {
+      const [spec, ...more] = MAIN_FUNCTIONS.filter((one) => one.name === name);
+      expect(more).toEqual([]);
+      expect(spec && limitsOf(spec)).toEqual({ ...limits, environment: {} });
     },
   );
 
-  test('leaves out the flag’s endpoint, which answers Route 53 in time and costs a bounded amount', () => {
+  test.each(ALL_STEPS)('the function for the step %s has a 110 s timeout and no Lambda retries', (id) => {
+    const spec = MAIN_FUNCTIONS.find(({ name }) => name === `step-${id}`);
+    const environment = { MUSTER_STEP: id };
+    expect(spec && limitsOf(spec)).toEqual({ timeout_s: 110, maxRetries: 0, maxEventAge_s: 60, environment });
+    expect(spec?.bundle).toBe('step');
+  });
+
+  test('the S3 flag endpoint is a separate function with a 3 s timeout and a concurrency of 5', () => {
     expect(MAIN_FUNCTIONS).not.toContain(FLAG_ENDPOINT_FUNCTION);
     expect(limitsOf(FLAG_ENDPOINT_FUNCTION)).toEqual({
       timeout_s: 3,
@@ -81,7 +81,7 @@ describe('the table of functions', () => {
     });
   });
 
-  test('leaves out the optional webhook, which has a concurrency of two', () => {
+  test('the webhook is a separate function with a concurrency of 2', () => {
     expect(MAIN_FUNCTIONS).not.toContain(WEBHOOK_FUNCTION);
     expect(limitsOf(WEBHOOK_FUNCTION)).toEqual({
       timeout_s: 10,

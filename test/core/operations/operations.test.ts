@@ -25,7 +25,7 @@ import {
 const idsOf = (steps: readonly { readonly id: string }[]): string[] => steps.map(({ id }) => id);
 
 describe('the parts of every operation', () => {
-  test('every kind of operation has a flow', () => {
+  test('every kind of operation has a definition', () => {
     expect(OPERATION_KINDS).toEqual([
       'promote',
       'failback',
@@ -39,7 +39,7 @@ describe('the parts of every operation', () => {
     expect(Object.keys(OPERATION_DEFINITIONS).sort()).toEqual(OPERATION_KINDS.toSorted());
   });
 
-  test('the flows have their steps, in order', () => {
+  test('each kind of operation lists its steps in the expected order', () => {
     expect(idsOf(listSteps('promote'))).toEqual(PROMOTE_STEPS);
     expect(idsOf(listSteps('failback'))).toEqual(FAILBACK_STEPS);
     expect(idsOf(listSteps('self-test'))).toEqual(SELF_TEST_STEPS);
@@ -48,12 +48,12 @@ describe('the parts of every operation', () => {
     expect(idsOf(STEP_DEFINITIONS)).toEqual(ALL_STEPS);
   });
 
-  test('a kind needs approval if its flow has an approval step', () => {
+  test('an operation needs approval exactly when it has an approval step', () => {
     const asking = OPERATION_KINDS.filter((kind) => idsOf(listSteps(kind)).includes('request-approval'));
     expect(OPERATION_KINDS.filter((kind) => KIND_TRAITS[kind].needsApproval)).toEqual(asking);
   });
 
-  test('each step has the rules of its own id', () => {
+  test('each step definition includes the rules for its id', () => {
     for (const step of STEP_DEFINITIONS) expect(step).toMatchObject(getStepRules(step.id));
   });
 
@@ -63,7 +63,7 @@ describe('the parts of every operation', () => {
     );
   });
 
-  test('a promote shows the expected steps to people', () => {
+  test('a promote displays the expected steps', () => {
     expect(idsOf(listVisibleSteps('promote'))).toEqual(SHOWN_STEPS);
   });
 
@@ -94,7 +94,7 @@ describe('the parts of every operation', () => {
     ]);
   });
 
-  test('an early end rolls back the changes of the listed steps', () => {
+  test('only the expected steps are rolled back when an operation ends early', () => {
     expect(idsOf(STEP_DEFINITIONS.filter(({ isRolledBack }) => isRolledBack))).toEqual([
       'prewarm',
       'fence',
@@ -123,7 +123,7 @@ describe('the description of a step in a plan', () => {
   const does = (id: Parameters<typeof getStepDefinition>[0], of = plan, on = app) =>
     getStepDefinition(id).describe(of, on);
 
-  test('an application without services has nothing to scale, and says so everywhere in the same words', () => {
+  test('scaling and fencing steps do not apply to an application without services', () => {
     const bare = { ...app, services: [] };
     for (const id of ['prewarm', 'scale-out'] as const) {
       expect(does(id, plan, bare)).toEqual({ applies: false, why: 'the application has no services' });
@@ -131,12 +131,12 @@ describe('the description of a step in a plan', () => {
     expect(does('fence', lost.plan, bare)).toEqual({ applies: false, why: 'the application has no services' });
   });
 
-  test('only workers: nothing is started before the approval, since they run in one region at a time', () => {
+  test('the pre-warm does not apply when every service is a worker', () => {
     const services = app.services.map((one) => (one.kind === 'ecs' ? { ...one, worker: true } : one));
     expect(does('prewarm', plan, { ...app, services })).toMatchObject({ applies: false });
   });
 
-  test('a planned move leaves fencing to the switchover, and a forced move stops the whole application', () => {
+  test('the `fence` step stops non-worker services only in a forced move', () => {
     expect(does('fence', plan, { ...app, services: app.services.slice(0, 1) })).toMatchObject({ applies: false });
     expect(does('fence', lost.plan)).toMatchObject({
       applies: true,
@@ -145,7 +145,7 @@ describe('the description of a step in a plan', () => {
     });
   });
 
-  test('the plan marks the point of no return at the database, and at the end of a fence', () => {
+  test('only the steps `promote-database` and `unfence` are marked irreversible', () => {
     const last = STEP_DEFINITIONS.filter((step) => {
       const described = step.describe(lost.plan, app);
       return described.applies && described.isIrreversible;
@@ -153,7 +153,7 @@ describe('the description of a step in a plan', () => {
     expect(idsOf(last)).toEqual(['promote-database', 'unfence']);
   });
 
-  test('only steps with an irreversible call may verify votes, and preflight for a move without such a call', () => {
+  test('only preflight and steps with irreversible calls have permission to verify votes', () => {
     const steps = STEP_DEFINITIONS.filter(({ permissions }) => permissions.includes('verify-votes'));
     expect(idsOf(steps)).toEqual(['preflight', 'promote-database', 'delete-stale', 'unfence', 'set-rotation']);
     const calling = STEP_DEFINITIONS.filter(({ id, ownStepPoint: point }) =>

@@ -23,18 +23,18 @@ function listDialWarnings(home_percent: number, standby_percent: number, to = ST
   return warnings.filter((warning) => warning.includes('dial'));
 }
 
-test('a failback names the dial settings from before the promote, unless it restores exactly those', () => {
+test('a failback warns if it will not restore the traffic dials from before the promote', () => {
   expect(listDialWarnings(80, 20)).toEqual([expect.stringContaining(`dial 80 in ${HOME}, dial 20 in ${STANDBY}`)]);
   expect(listDialWarnings(100, 0)).toEqual([]);
   expect(listDialWarnings(0, 100, HOME)).toEqual([]);
 });
 
-test('a refused drill blames the traffic switch, not DNS', () => {
+test('the refusal of a drill names the traffic switch when an accelerator routes users to the standby', () => {
   const result = planDrill('shop', app, topology('healthy', { traffic: known({ answer: 'mixed', addresses: [] }) }));
   expect(result.ok || result.failure.sentence).toContain(`the traffic switch sends some users of shop to ${STANDBY}`);
 });
 
-describe('with serves: both', () => {
+describe('an accelerator with `serves: both`', () => {
   const bothApp = shop(withBothRegions(byAccelerator(config())));
   const toDials = (home_percent: number, standby_percent: number) => ({
     [HOME]: home_percent,
@@ -46,7 +46,7 @@ describe('with serves: both', () => {
   test.each([
     [{ dials: toDials(0, 100) }, `the traffic dial of ${HOME} at 0`],
     [{ dials: toDials(100, 100), avoidedRegions: [HOME] }, `avoids ${HOME} as unhealthy`],
-  ])('a take-out of the last region that the accelerator uses is refused: %j', (traffic, why) => {
+  ])('refuses to take the accelerator’s last serving region out of rotation: %j', (traffic, why) => {
     const result = planTakeOut('shop', bothApp, topology('healthy', { traffic: observeTraffic(traffic) }));
     expect(result.ok || result.failure.sentence).toContain(why);
   });
@@ -54,7 +54,7 @@ describe('with serves: both', () => {
   test.each([
     [toDials(80, 30), toDials(80, 30)],
     [undefined, toDials(100, 100)],
-  ])('a put-back with the recorded dials %j plans %j', (recordedDials, dials) => {
+  ])('returning a region to rotation with the recorded dials %j plans the dials %j', (recordedDials, dials) => {
     const result = planPutBack('shop', bothApp, topology('healthy', { recordedDials, isStandbyOut: known(true) }));
     expect(result.ok && result.value.plan.rotation?.dials).toEqual(dials);
   });
@@ -64,8 +64,11 @@ describe('with serves: both', () => {
     [toDials(100, 0), toDials(0, 100), toDials(100, 0), undefined],
     [undefined, toDials(0, 100), toDials(100, 100), true],
     [undefined, toDials(60, 40), toDials(60, 40), true],
-  ])('a failback with the recorded dials %j finds %j and plans %j', (recordedDials, dials, planned, isShared) => {
-    const { plan, facts } = plannedHome({ recordedDials, traffic: observeTraffic({ dials }) }, bothApp);
-    expect([plan.traffic.dials, facts.keepsUsersInStandby]).toEqual([planned, isShared]);
-  });
+  ])(
+    'a failback with the recorded dials %j and the current dials %j plans %j',
+    (recordedDials, dials, planned, isShared) => {
+      const { plan, facts } = plannedHome({ recordedDials, traffic: observeTraffic({ dials }) }, bothApp);
+      expect([plan.traffic.dials, facts.keepsUsersInStandby]).toEqual([planned, isShared]);
+    },
+  );
 });

@@ -34,11 +34,14 @@ test.each([
   [4, 5, true],
   [4, 4, true],
   [0, 0, true],
-])('with %i checks that pass at home and %i in the standby, the target fails: %s', (home, standby, fails) => {
-  expect(listCodes(countedPlacement(home, standby))).toEqual(fails ? ['target-fails'] : []);
-});
+])(
+  'decides whether the target is failing when %i of 10 checks pass at home and %i in the standby: %s',
+  (home, standby, fails) => {
+    expect(listCodes(countedPlacement(home, standby))).toEqual(fails ? ['target-fails'] : []);
+  },
+);
 
-test('recent checks distinguish a healthier target from a lucky sample', () => {
+test('uses recent health checks to confirm that a partly failing target is healthier than home', () => {
   const listAfter = (home: number, standby: number) =>
     listCodes(countedPlacement(4, 7), {
       earlier: {
@@ -55,12 +58,12 @@ test.each([
   [8, 'some'],
   [1, 'some'],
   [0, 'none'],
-])('if %i checks pass, %s of the users can write', (count, canWrite) => {
+])('if %i of 10 health checks pass, %s of the users can write', (count, canWrite) => {
   const access = getUserAccess(countedPlacement(count, 10, { users: 'failing' }));
   expect(access.known ? access.value.canWrite : undefined).toBe(canWrite);
 });
 
-test('users who cannot reach the writer pass no check', () => {
+test('health checks count as failed in a region that cannot reach the writer', () => {
   expect(assess(countedPlacement(10, 10, { dns: [HOME, STANDBY] })).users).toEqual(known({ ok: 10, of: 20 }));
 });
 
@@ -77,15 +80,15 @@ describe('a failing standby', () => {
     ['only because the writer does', countedPlacement(0, 0, { home: 'database-down' }), {}],
     ['web has no task', withoutTasks, { needsWriter: false }],
     ['no drill.host', behindPage, { needsWriter: false }],
-  ])('is not checked: %s', (why, placement, options) => {
+  ])('does not object to a failing standby whose health cannot be judged: %s', (why, placement, options) => {
     expect(assess(placement, options)).toMatchObject({ target: { why: expect.stringContaining(why) }, objections: [] });
   });
 
-  test('counts without the watch if muster.yaml says that it needs no writer', () => {
+  test('objects to a failing standby with `needsWriter: false`, without earlier observations', () => {
     expect(listCodes(failing, { earlier: {}, needsWriter: false })).toEqual(['target-fails']);
   });
 
-  test('counts if it has lately failed beside a working writer', () => {
+  test('objects to a standby that recently failed while the writer was healthy', () => {
     const listAfter = (seen: Placement) =>
       listCodes(countedPlacement(0, 0, { home: 'api-silent' }), {
         earlier: { passedWhilePassive: [STANDBY], placements: [seen] },
@@ -93,12 +96,12 @@ describe('a failing standby', () => {
     expect([failing, countedPlacement(10, 10), withoutTasks].map(listAfter)).toEqual([['target-fails'], [], []]);
   });
 
-  test('is detected even behind a maintenance page that answers 200', () => {
+  test('detects a failing standby behind a maintenance page that returns 200', () => {
     const answer = { ...known({ result: 'failing', detail: 'HTTP 503', checks: { ok: 0, of: 10 } } as const), at };
     expect(listCodes(withRegion(behindPage, STANDBY, { behindPage: answer }))).toEqual(['target-fails']);
   });
 
-  test('needs no task to show that its certificate has expired, like home’s', () => {
+  test('says that a move will not help when TLS fails in both regions', () => {
     const frontDoor = {
       ...known({ result: 'failing', detail: 'TLS fails', isTlsError: true, checks: { ok: 0, of: 10 } } as const),
       at,
@@ -112,7 +115,7 @@ describe('a failing standby', () => {
   });
 });
 
-test('Route 53’s silence matters only while it has users to move', () => {
+test('objects to an unresponsive Route 53 API only if the move needs it to switch traffic', () => {
   const options = { needs: [{ region: HOME, api: 'route-53' }], recordSets: unknown('no answer', 'silent') } as const;
   expect(listCodes(placementOf(), options)).toEqual(['users-cannot-follow']);
   expect(listCodes(placementOf({ dns: [STANDBY] }), options)).toEqual([]);
@@ -120,7 +123,7 @@ test('Route 53’s silence matters only while it has users to move', () => {
   expect(listCodes(placementOf(), { ...options, recordSets: unknown('busy', 'throttled') })).toEqual([]);
 });
 
-test('readiness’s finding on record sets is used only while they cannot be read', () => {
+test('falls back to readiness’s last finding when the record sets cannot be read', () => {
   const earlier = { recordsProblem: 'no such record' };
   expect(listCodes(placementOf(), { earlier, recordSets: unknown('no answer') })).toEqual(['records-not-movable']);
   expect(listCodes(placementOf(), { earlier, recordSets: known([]) })).toEqual([]);
@@ -131,15 +134,18 @@ test.each([
   ['ok', 'api-silent', false],
   ['lost', 'api-silent', false],
   ['api-throttled', 'api-throttled', false],
-] as const)('a needed API of a home that was %s and is %s raises an objection: %s', (before, now, objects) => {
-  const options = {
-    needs: [{ region: HOME, api: 'compute' }],
-    earlier: { placements: [placementOf({ home: before })] },
-  } as const;
-  expect(listCodes(placementOf({ home: now }), options)).toEqual(objects ? ['needs-failing-api'] : []);
-});
+] as const)(
+  'decides whether to object when a required API at home was %s and is now %s: %s',
+  (before, now, objects) => {
+    const options = {
+      needs: [{ region: HOME, api: 'compute' }],
+      earlier: { placements: [placementOf({ home: before })] },
+    } as const;
+    expect(listCodes(placementOf({ home: now }), options)).toEqual(objects ? ['needs-failing-api'] : []);
+  },
+);
 
-test('a one-region table needs home’s compute, and a flag needs Route 53 after force-home.sh', () => {
+test('lists the home region’s APIs that a planned move depends on', () => {
   const { plan } = planned('healthy');
   const listHomeApis = (needs: readonly Need[]) =>
     needs.flatMap((need) => ('region' in need && need.region === HOME ? need.api : []));
@@ -148,7 +154,7 @@ test('a one-region table needs home’s compute, and a flag needs Route 53 after
   expect(listHomeApis(listNeeds(plan, shop(), { wasForcedHome: true }))).toEqual(['rds', 'route-53']);
 });
 
-test('a region that answers one request is not silent, and a short wait proves no failure', () => {
+test('timeouts among successful health checks count as failures only after a long enough wait', () => {
   const [silent, ok] = [
     { result: 'silent', detail: 'no answer' },
     { result: 'ok', detail: 'HTTP 200' },
@@ -165,7 +171,7 @@ test('a standby’s failed checks are not blamed on the missing writer if some c
   expect(listCodes(countedPlacement(7, 4), { earlier: {} })).toEqual(['target-fails']);
 });
 
-test('a stop of all writes needs the APIs of the workers too', () => {
+test('objects to a move that must stop a worker whose API is failing', () => {
   const [worker] = WORKERS;
   if (worker === undefined) throw new Error('there is no worker');
   const seen = withRegion(placementOf(), HOME, { workers: { [worker.name]: { ...unknown('HTTP 503'), at } } });
@@ -195,7 +201,7 @@ describe('a switch driver', () => {
     ['function', { trafficSwitchFailure: silent }, /^Users .* the traffic driver does not answer/],
     ['stop', { switches: { db: silent } }, /^The switch db .* the Route 53 API does not answer/],
     ['arc', { switches: { uploads: silent } }, /^The switch uploads .* its driver does not answer/],
-  ] as const)('raises an objection only when silent for the second time: %s, %j', (strategy, failure, pattern) => {
+  ] as const)('objects to a switch only after two consecutive timeouts: %s, %j', (strategy, failure, pattern) => {
     expect(listSentences(failure, failure, strategy)).toEqual([expect.stringMatching(pattern)]);
     expect([listSentences(failure, {}, strategy), listSentences({}, failure, strategy)]).toEqual([[], []]);
   });
@@ -207,7 +213,7 @@ describe('a switch driver', () => {
     [known({ leadsTo: [HOME], problems: ['it is slow'] }), 0],
     [unknown('busy', 'throttled'), 0],
     [unknown('STS is silent', 'no-credentials'), 0],
-  ])('that answers %j has %i objections at once', (observed, count) => {
+  ])('the switch driver response %j raises %i objections immediately', (observed, count) => {
     expect(listSentences({ switches: { uploads: { ...observed, at } } }, {})).toHaveLength(count);
   });
 });

@@ -13,7 +13,7 @@ const plan = (verdict: 'healthy' | 'lost', change: Partial<Topology>, planned = 
 const failing = countedPlacement(10, 0);
 const frontDoors = { users: failing.users, standby: { frontDoor: getRegionPlacement(failing, STANDBY).frontDoor } };
 
-test('with a failing standby, Muster advises staying and refuses a live drill', () => {
+test('advises against a move and refuses a live drill when the standby is failing', () => {
   const result = plan('healthy', { frontDoors });
   expect(result).toHaveProperty('value.facts.stay', expect.stringContaining('fails in us-west-2'));
   expect(markAsLiveDrill(result)).toHaveProperty('failure.sentence', expect.stringContaining('fails in us-west-2'));
@@ -25,7 +25,7 @@ test('a failing standby is only a warning after a total loss of home', () => {
   expect(result).toHaveProperty('value.facts.warnings.0', expect.stringContaining('fails in us-west-2'));
 });
 
-test('if only a failover avoids the failing APIs, Muster mentions it but still proposes no data loss', () => {
+test('proposes a switchover but mentions a failover when only that avoids home’s failing APIs', () => {
   const result = plan(
     'healthy',
     {
@@ -41,7 +41,7 @@ test('if only a failover avoids the failing APIs, Muster mentions it but still p
   );
 });
 
-test('a flag needs Route 53 only after the application was forced home', () => {
+test('switching traffic by S3 flag needs the Route 53 API only after force-home.sh was run', () => {
   const recordSets = unknown('no answer', 'silent');
   expect(plan('healthy', { recordSets })).not.toHaveProperty('value.facts.stay');
   const afterScript = { recordSets, intendedRegion: STANDBY };
@@ -49,7 +49,7 @@ test('a flag needs Route 53 only after the application was forced home', () => {
   expect(plan('lost', afterScript)).toHaveProperty('value.facts.warnings.0', expect.stringContaining('force-home.sh'));
 });
 
-test('while most checks pass, a plan says how long the failures must last for the move to be worthwhile', () => {
+test('when most health checks pass, the plan estimates how long waiting is cheaper than moving', () => {
   const listWarnings = (ok: number) => {
     const { home } = topology('healthy');
     const probes = home.probes.map((probe) =>
@@ -69,13 +69,16 @@ test('while most checks pass, a plan says how long the failures must last for th
 test.each([
   ['connected', false],
   ['pending-resync', true],
-])('while home serves and an API fails there, a standby that is %s makes Muster stay: %s', (synchronization, stays) => {
-  const { home } = topology('healthy');
-  const result = plan('healthy', {
-    home: { ...home, verdict: 'impaired', parts: { ...home.parts, controlPlane: 'impaired' } },
-    database: known(
-      database({ members: members('home').map((one) => (one.isWriter ? one : { ...one, synchronization })) }),
-    ),
-  });
-  expect(result.ok && [result.value.plan.forced, result.value.facts.stay !== undefined]).toEqual([stays, stays]);
-});
+])(
+  'decides whether to advise against moving when a home API fails and the standby is %s: %s',
+  (synchronization, stays) => {
+    const { home } = topology('healthy');
+    const result = plan('healthy', {
+      home: { ...home, verdict: 'impaired', parts: { ...home.parts, controlPlane: 'impaired' } },
+      database: known(
+        database({ members: members('home').map((one) => (one.isWriter ? one : { ...one, synchronization })) }),
+      ),
+    });
+    expect(result.ok && [result.value.plan.forced, result.value.facts.stay !== undefined]).toEqual([stays, stays]);
+  },
+);

@@ -7,7 +7,7 @@ const estimate = (ready?: object) => {
   return estimateDowntime({ ...shop(), steps } as ReturnType<typeof shop>, { kind: 'promote' }, [60, 180]);
 };
 
-test('the downtime includes a team’s function up to its time limit, and is unbounded for a manual confirmation', () => {
+test('the downtime estimate includes a custom step’s timeout, and is unbounded for a manual step', () => {
   const [low_s, high_s] = estimate().expectedDowntime_s;
   expect(estimate({ function: 'shop-dns' })).toEqual({ expectedDowntime_s: [low_s, high_s + 480] });
   expect(estimate({ ask: 'Is it open?' })).toEqual({ expectedDowntime_s: [low_s, high_s], isDowntimeOpen: true });

@@ -21,8 +21,8 @@ import { config, fold, later, opening, shop, timed, topology } from '../fixture.
 
 const good = createPassedCheck('lag', '20 ms');
 
-describe('the verdict of a rehearsal', () => {
-  test('has passed only when everything was checked and nothing failed', () => {
+describe('the verdict of a drill', () => {
+  test('a drill passes only when every check was measured and none failed', () => {
     expect(evaluateDrill([good, createWarningCheck('cluster', 'upgrading')])).toBe('passed');
     expect(evaluateDrill([good, createUnmeasuredCheck('tables', 'no answer')])).toBe('incomplete');
     expect(
@@ -31,7 +31,7 @@ describe('the verdict of a rehearsal', () => {
     expect(evaluateDrill([])).toBe('incomplete');
   });
 
-  test('names the worst result first', () => {
+  test('a drill’s summary lists the worst result first', () => {
     expect(
       formatDrillStepChecks([
         good,
@@ -52,20 +52,20 @@ describe('/dr drill', () => {
     ['drill shop rehearsal weekly look', { application: 'shop', drill: 'rehearsal', reason: 'weekly look' }],
     ['drill shop live game day', { application: 'shop', drill: 'live', reason: 'game day' }],
     ['drill shop weekly look', { application: 'shop', drill: 'rehearsal', reason: 'weekly look' }],
-  ])('%s', (typed, words) => {
+  ])('parses the command `%s`', (typed, words) => {
     expect(read(typed)).toEqual({ name: 'drill', ...words });
   });
-  test('the only application may be left out, and one of several may not', () => {
+  test('`/dr drill` needs an application name only if there are several', () => {
     expect(read('drill live', ['shop'])).toEqual({ name: 'drill', application: 'shop', drill: 'live', reason: '' });
     expect(read('drill', ['shop'])).toMatchObject({ application: 'shop', drill: 'rehearsal' });
     expect(read('drill live')).toBe('unknown-application');
   });
 });
 
-describe('the plan of a rehearsal', () => {
+describe('the plan of a drill', () => {
   const app = shop();
 
-  test('it moves nothing, and its steps see the application as muster.yaml has it', () => {
+  test('a drill’s plan moves neither the database nor traffic', () => {
     const result = planDrill('shop', app, topology('healthy'));
     if (!result.ok) throw new Error(result.failure.sentence);
     const { from, to, database, traffic, capacity } = result.value.plan;
@@ -79,7 +79,7 @@ describe('the plan of a rehearsal', () => {
     expect(orientAppForMove(app, result.value.plan)).toBe(app);
   });
 
-  test('is refused if the application runs in the standby', () => {
+  test('a drill is refused if the application runs in the standby', () => {
     const atStandby = topology('healthy', { traffic: known({ answer: 'standby', addresses: [] }) });
     expect(planDrill('shop', app, atStandby)).toMatchObject({ ok: false, failure: { code: 'no-standby-to-rehearse' } });
   });
@@ -89,7 +89,7 @@ describe('the plan of a rehearsal', () => {
     ['standby', undefined, /DNS sends the users of shop to us-west-2.*\/dr promote shop/],
     ['mixed', app.home, /DNS sends some users of shop to us-west-2.*\/dr promote shop/],
   ] as const)(
-    'a failback is advised only after a move: DNS answers %s, the intent is %s',
+    'a refused drill advises a failback only after a promote: DNS answers %s, the intended region is %s',
     (answer, intendedRegion, text) => {
       const result = planDrill(
         'shop',
@@ -101,25 +101,25 @@ describe('the plan of a rehearsal', () => {
   );
 });
 
-describe('a rehearsal with latency records that lead to the standby', () => {
+describe('a drill with latency records that point to the standby', () => {
   const drill = { smokeTests: [], tables: [], buckets: [], scaleOut_percent: 50 };
   const app = { ...shop(), drill };
   const set = { name: app.traffic.record, type: 'A', target: 'x', setIdentifier: 'west', routing: 'latency us-west-2' };
   const shared = { traffic: known({ answer: 'mixed', addresses: [] } as const), recordSets: known([set]) };
 
-  test('starts no capacity, which it could not remove again', () => {
+  test('a drill does not scale up a standby that latency records send users to', () => {
     const result = planDrill('shop', app, topology('healthy', shared));
     if (!result.ok) throw new Error(result.failure.sentence);
     expect(JSON.stringify(scaleTest.describe(result.value.plan, app))).toContain('could not remove it again');
   });
 
-  test('is refused if home is not healthy, or after a move', () => {
+  test('a drill with latency records is refused if home is down or the application has moved', () => {
     expect(planDrill('shop', app, topology('lost', shared)).ok).toBe(false);
     expect(planDrill('shop', app, topology('healthy', { ...shared, intendedRegion: app.standby })).ok).toBe(false);
   });
 });
 
-describe('resources that a rehearsal left behind', () => {
+describe('resources that a drill left behind', () => {
   const planned = planDrill('shop', shop(), topology('healthy'));
   if (!planned.ok) throw new Error(planned.failure.sentence);
   const made = timed(
@@ -136,7 +136,7 @@ describe('resources that a rehearsal left behind', () => {
   const left = (...events: readonly ReturnType<typeof timed>[]) =>
     listAllDrillLeftovers([fold([...opening(planned.value.plan, planned.value.facts), ...events])]);
 
-  test('are named from its end until they are seen to be gone', () => {
+  test('lists a finished drill’s leftover resources until they are removed', () => {
     expect(left(made)).toEqual([]);
     expect(left(made, over)).toEqual([expect.stringContaining('the-standby')]);
     expect(left(made, over, undone(notAdjusted('test-record x')))).toEqual([
@@ -146,7 +146,7 @@ describe('resources that a rehearsal left behind', () => {
     expect(left(over)).toEqual([]);
   });
 
-  test('are named in the status of the application', () => {
+  test('the application’s status lists a drill’s leftover resources', () => {
     const recent = [
       fold([...opening(planned.value.plan, planned.value.facts), made, over, undone(notAdjusted('test-record x'))]),
     ];

@@ -10,7 +10,7 @@ const lag = (age_s: number) => known({ lag_ms: 2_000, age_s });
 const seen = (second: number, facts: object) => ({ at: at(second), ...facts }) as Topology;
 const copied = (topology: Topology) => getReplicatedUntil(getReplicationLag(topology.database), topology.at);
 
-test('each unknown fact comes from the later check, and each known one stays', () => {
+test('fills unknown facts from a later check and keeps the known ones', () => {
   const facts = (one: unknown, running: number) => ({
     traffic: one,
     stores: [known({ selectors: one }), one],
@@ -35,14 +35,14 @@ test.each([LATE, known({ lag: LATE })])(
   },
 );
 
-test('a later check without a lag keeps the earlier one, which has aged', () => {
+test('keeps the earlier lag with an updated age when a later check has none', () => {
   const first = seen(0, { database: known({ lag: lag(90) }) });
   expect(getReplicationLag(withEarlierLag(first, seen(16, { database: known({ lag: LATE }) })).database)).toEqual(
     lag(106),
   );
 });
 
-test('a replica’s lag keeps its newest value when its age is counted anew', () => {
+test('recomputing the age of a replica’s lag keeps its values', () => {
   const database = (age_s: number) => known({ lag: known({ lag_ms: 40_000, newest_ms: 2_000, age_s }) });
   expect(rebaseLagAge(database(60) as Topology['database'], at(0), at(6))).toEqual(database(66));
 });

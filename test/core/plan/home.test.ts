@@ -36,10 +36,10 @@ describe('the verdict on home', () => {
     [['stopped', 'silent'], 'impaired'],
     [['fenced', 'silent'], 'impaired'],
     [['refused'], 'impaired'],
-  ] as const)('%j is %s', (results, verdict) => {
+  ] as const)('the probe results %j classify home as %s', (results, verdict) => {
     expect(evaluateHomeProbes(results.map((result) => probe(result)))).toBe(verdict);
   });
-  test('depends on its responses, not on how much capacity runs there', () => {
+  test('stopped capacity does not affect the verdict on home', () => {
     expect(evaluateHomeProbes([probe('ok'), probe('stopped', 'capacity')])).toBe('healthy');
     expect(evaluateHomeProbes([probe('silent'), probe('stopped', 'capacity')])).toBe('lost');
   });
@@ -50,7 +50,7 @@ const look = (parts: keyof typeof HOMES, seconds: number): HomeSample => ({
   probes: probesOf(HOMES[parts]),
 });
 
-describe('one check is not enough', () => {
+describe('repeated checks of home', () => {
   test.each([
     [['lost'], true],
     [['lost', 'healthy'], true],
@@ -59,32 +59,32 @@ describe('one check is not enough', () => {
     [['lost', 'lost'], false],
     [['lost', 'healthy', 'healthy'], false],
     [['lost', 'healthy', 'lost'], false],
-  ] as const)('after %j, the verdict rests on one time-out: %s', (seen, expected) => {
+  ] as const)('decides whether home’s verdict is still unconfirmed after the checks %j: %s', (seen, expected) => {
     expect(isHomeVerdictUnconfirmed(evaluateHomeSamples(seen.map((one, nth) => look(one, nth * 8))))).toBe(expected);
   });
 
   test.each([
-    ['a burst of some seconds in the first look', ['lost', 'healthy'], 'impaired', false],
-    ['the same, and well in the two that follow', ['lost', 'healthy', 'healthy'], 'healthy', true],
-    ['a burst in the second look', ['healthy', 'lost'], 'impaired', false],
-    ['silence in both', ['lost', 'lost'], 'lost', true],
-    ['a home that dies while it is looked at', ['healthy', 'lost', 'lost'], 'lost', true],
-    ['one that answers again', ['lost', 'lost', 'impaired'], 'impaired', false],
-  ] as const)('%s', (_, seen, verdict, settled) => {
+    ['a brief failure in the first check', ['lost', 'healthy'], 'impaired', false],
+    ['a brief failure, then two healthy checks', ['lost', 'healthy', 'healthy'], 'healthy', true],
+    ['a brief failure in the second check', ['healthy', 'lost'], 'impaired', false],
+    ['no response in two checks', ['lost', 'lost'], 'lost', true],
+    ['home goes down between checks', ['healthy', 'lost', 'lost'], 'lost', true],
+    ['home responds again', ['lost', 'lost', 'impaired'], 'impaired', false],
+  ] as const)('combines repeated checks of home into one verdict: %s', (_, seen, verdict, settled) => {
     const home = evaluateHomeSamples(seen.map((one, nth) => look(one, nth * 8)));
     expect([home.verdict, doLastTwoSamplesAgree(home)]).toEqual([verdict, settled]);
   });
-  test('a single check gives a verdict that is not settled', () => {
+  test('a single check does not confirm the verdict on home', () => {
     const once = evaluateHomeSamples([look('lost', 0)]);
     expect([once.verdict, doLastTwoSamplesAgree(once)]).toEqual(['lost', false]);
   });
-  test('a part that one check could not see is judged by the other', () => {
+  test('uses the second check for a component that the first could not observe', () => {
     const first = { at: START, probes: probesOf({ ...HOMES.healthy, database: 'unknown' }) };
     expect(evaluateHomeSamples([first, look('healthy', 8)]).parts.database).toBe('healthy');
   });
 });
 
-describe('each part has a verdict of its own', () => {
+describe('verdicts on home’s components', () => {
   test.each([
     ['frontDoor', ['failing'], 'impaired'],
     ['frontDoor', ['silent'], 'lost'],
@@ -98,11 +98,11 @@ describe('each part has a verdict of its own', () => {
     ['database', ['throttled'], 'healthy'],
     ['capacity', ['ok', 'stopped'], 'impaired'],
     ['capacity', ['stopped', 'stopped'], 'lost'],
-  ] as const)('%s of %j: %s', (part, results, verdict) => {
+  ] as const)('the component %s with the probe results %j is %s', (part, results, verdict) => {
     const probes = results.map((result): Probe => ({ part, what: 'x', result, detail: '' }));
     expect(evaluateHomeSamples([{ at: START, probes }]).parts[part]).toBe(verdict);
   });
-  test('records since which check the part has failed', () => {
+  test('records when each component of home was first seen failing', () => {
     const facts = toHomeFacts(evaluateHomeSamples([look('healthy', 0), look('impaired', 8), look('impaired', 16)]));
     expect(facts.lookedAt).toEqual([later(0), later(8), later(16)]);
     expect(facts.parts.find(({ part }) => part === 'frontDoor')).toMatchObject({
@@ -111,7 +111,7 @@ describe('each part has a verdict of its own', () => {
     });
     expect(facts.parts.find(({ part }) => part === 'capacity')).toMatchObject({ verdict: 'healthy', since: null });
   });
-  test('a burst is shown with the time of its check', () => {
+  test('reports a brief failure as `impaired`, with the time of the failed check', () => {
     const facts = toHomeFacts(evaluateHomeSamples([look('lost', 0), look('healthy', 8)]));
     const users = facts.parts.find(({ part }) => part === 'frontDoor');
     expect(users).toMatchObject({ verdict: 'impaired', since: later(0) });
@@ -150,8 +150,8 @@ const ALL = VERDICTS.flatMap((frontDoor) =>
   ),
 );
 
-describe('database, control plane, front door and capacity decide what is proposed', () => {
-  test.each(RULES)('%j, which %s: %s', (rule, state, proposal) => {
+describe('proposeMethod', () => {
+  test.each(RULES)('with home’s components %j and the replication state `%s`, proposes %s', (rule, state, proposal) => {
     const covered = ALL.filter((parts) => HOME_PARTS.every((part) => rule[part]?.includes(parts[part]) ?? true));
     expect(covered.length).toBeGreaterThan(3);
     for (const parts of covered) {
@@ -160,7 +160,7 @@ describe('database, control plane, front door and capacity decide what is propos
       expect(proposeMethod({ verdict: 'lost', parts }, state)).toBe('failover');
     }
   });
-  test('the table covers every state of a replicating database', () => {
+  test('exactly one proposal rule matches each state of home while the database replicates', () => {
     for (const parts of ALL) {
       const rules = RULES.filter(
         ([rule, state]) => state === 'copies' && HOME_PARTS.every((part) => rule[part]?.includes(parts[part]) ?? true),
@@ -168,14 +168,14 @@ describe('database, control plane, front door and capacity decide what is propos
       expect(rules, JSON.stringify(parts)).toHaveLength(1);
     }
   });
-  test('a loss is proposed only if the database is silent and users are not served', () => {
+  test('proposes a failover only if the database is down, or is unknown while users are not served', () => {
     for (const parts of ALL) {
       if (proposeMethod({ verdict: 'impaired', parts }, 'copies') !== 'failover') continue;
       expect(['lost', 'unknown']).toContain(parts.database);
       expect(parts.frontDoor === 'healthy' && parts.capacity !== 'lost' && parts.database !== 'lost').toBe(false);
     }
   });
-  test('without a database nothing is lost: only users who are served and dead APIs are a reason to stay', () => {
+  test('without a database, advises against moving only if users are served while home’s APIs are down', () => {
     for (const parts of ALL) {
       const stays = parts.frontDoor === 'healthy' && parts.capacity !== 'lost' && parts.controlPlane === 'lost';
       expect(proposeMethod({ verdict: 'impaired', parts }, 'none')).toBe(stays ? 'stay' : 'switchover');
@@ -189,28 +189,28 @@ describe('the plan', () => {
       topology: { home: homeOf(parts, START), ...more },
       ...(choice === undefined ? {} : { choice }),
     });
-  test('an application at 503 with a healthy database is left by a switchover, and nothing is lost', () => {
+  test('plans a lossless switchover when the application fails and its database is healthy', () => {
     const { plan, facts } = at({ frontDoor: 'impaired' });
     expect(plan).toMatchObject({ forced: false, maxLoss_s: 0, database: { method: 'switchover' } });
     expect(facts.verdict).toBe('impaired');
     expect(facts.stay).toBeUndefined();
   });
-  test('is a switchover if some APIs fail while the database answers', () => {
+  test('plans a switchover when some APIs fail and the database responds', () => {
     expect(at({ controlPlane: 'impaired' }).plan).toMatchObject({ forced: false, database: { method: 'switchover' } });
   });
-  test('proposes staying if only APIs are down, and offers a failover as a choice', () => {
+  test('advises against moving but offers a failover when only home’s APIs are down', () => {
     const { plan, facts } = at({ controlPlane: 'lost', database: 'unknown', capacity: 'unknown' });
     expect(facts.stay).toEqual(expect.any(String));
     expect(plan).toMatchObject({ forced: true, database: { method: 'failover' } });
   });
-  test('is no switchover if the database has stopped replicating', () => {
+  test('plans a failover when the database has stopped replicating', () => {
     const stalled = { database: known(database({ lag: known({ lag_ms: 100, age_s: 181 }) })) };
     expect(at({ frontDoor: 'impaired' }, stalled).plan.database.method).toBe('failover');
     // CloudWatch that does not answer says nothing of it.
     const unread = { database: known(database({ lag: unknown('no answer') })) };
     expect(at({ frontDoor: 'impaired' }, unread).plan.database.method).toBe('switchover');
   });
-  test('still leaves an unhealthy home if the standby is resynchronising, but not by switchover', () => {
+  test('plans a failover from an unhealthy home when the standby is resynchronising', () => {
     const members = database().members.map((one) =>
       one.isWriter ? one : { ...one, synchronization: 'pending-resync' },
     );

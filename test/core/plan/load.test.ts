@@ -27,14 +27,14 @@ describe('the task count of a plan', () => {
       13,
       'web gets 13 of 22 tasks, capped by the Fargate quota.',
     ],
-  ])('follows %s', (_, change, count, notice) => {
+  ])('the planned task count is determined by %s', (_, change, count, notice) => {
     const { plan: made, facts } = plan(change);
     expect(made.capacity[0]).toEqual({ service: 'web', min: count, desired: count, max: 24 });
     expect(facts.notices).toContain(notice);
     expect(facts.warnings?.includes(notice)).toBe(notice.includes('capped'));
   });
 
-  test('is never lowered, and a plan without samples says so', () => {
+  test('without load samples, the plan uses the configured task count and says so', () => {
     const [none, silent] = [
       plan({ loadSamples: known([]), ...running(2) }),
       plan({ loadSamples: unknown('no answer') }),
@@ -44,14 +44,14 @@ describe('the task count of a plan', () => {
     expect(silent.facts.notices.join()).toContain('could not read its samples');
   });
 
-  test('is that of muster.yaml with followLoad: false, and other values are refused', () => {
+  test('the plan uses the configured task count with `followLoad: false`', () => {
     const withKey = (followLoad: unknown) =>
       shop(config((raw) => Object.assign(raw.applications.shop, { followLoad })));
     expect(planned('lost', { app: withKey(false), topology: sampled(20) }).plan.capacity[0]?.desired).toBe(6);
     expect(() => withKey('often')).toThrow(/applications\.shop\.followLoad.*true/s);
   });
 
-  test.each([{}, sampled(20)])('stays in a later round', (change) => {
+  test.each([{}, sampled(20)])('replanning for a later approval round keeps the task count', (change) => {
     const operation = approvedOperation([], plan(change));
     expect(planAgain(operation, shop(), topology('lost', running(23)))).toMatchObject({
       value: { plan: operation.plan },
@@ -63,14 +63,17 @@ test.each([
   ['lost', 119, 'wait'],
   ['lost', 120, 'done'],
   ['healthy', 600, 'wait'],
-] as const)('with home %s and 5 of 20 tasks after %i s, scale-out says %s', (verdict, elapsed_s, what) => {
-  const context = contextOf('scale-out', 100 + elapsed_s, { from: planned(verdict, { topology: sampled(20) }) });
-  const web = service({ min: 20, desired: 20, max: 24, running: 5, healthy: 5 });
-  const orders = service({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined });
-  expect(scaleOut.decide([known(web), known(orders)], context as never).do).toBe(what);
-});
+] as const)(
+  'with home %s and 5 of 20 tasks running after %i s, the scale-out step returns `%s`',
+  (verdict, elapsed_s, what) => {
+    const context = contextOf('scale-out', 100 + elapsed_s, { from: planned(verdict, { topology: sampled(20) }) });
+    const web = service({ min: 20, desired: 20, max: 24, running: 5, healthy: 5 });
+    const orders = service({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined });
+    expect(scaleOut.decide([known(web), known(orders)], context as never).do).toBe(what);
+  },
+);
 
-describe('the minimum returns to active.min', () => {
+describe('restoring a raised minimum to `active.min`', () => {
   const raised = (from: number, to: number) => {
     const [resource, after] = [{ kind: 'ecs', name: 'web' } as const, { min: to, desired: to, max: 24 }];
     const change = { resource, region: STANDBY, before: { ...after, min: from }, after };
@@ -81,7 +84,7 @@ describe('the minimum returns to active.min', () => {
   const expired = (to: number) => ({ ...approvedOperation([raised(1, to)]), ended: { outcome: 'expired' } }) as never;
   const at = (seconds: number) => Date.parse(later(seconds));
 
-  test('15 minutes after verify', () => {
+  test('a raised minimum returns to `active.min` 15 minutes after verification', () => {
     const holder = moved([raised(1, 20)]);
     expect(listMinimumsToRelease(holder, [holder], at(1_099))).toEqual([]);
     expect(listMinimumsToRelease(holder, [holder], at(1_100))).toEqual([
@@ -89,7 +92,7 @@ describe('the minimum returns to active.min', () => {
     ]);
   });
 
-  test('also if an expired request had another count', () => {
+  test('a minimum that an expired request raised also returns to `active.min`', () => {
     const [more, less] = [moved([raised(12, 20)]), moved([])];
     expect(listMinimumsToRelease(more, [more, expired(12)], at(1_100))).toEqual([
       { service: 'web', heldMin: 20, minToRestore: 4 },
@@ -111,14 +114,14 @@ describe('load samples', () => {
   };
   const countsOf = (load: readonly ApplicationLoad[]) => load[0]?.services[0]?.counts;
 
-  test('record the region with the higher count, once an hour, and 24 at most', async () => {
+  test('keeps up to 24 hourly samples of the busier region’s task count', async () => {
     let load = await sample(await sample([], 0, 20), 0.1, 6);
     expect(countsOf(load)).toEqual([20]);
     for (let hour = 1; hour <= 24; hour += 1) load = await sample(load, hour, 0);
     expect(countsOf(load)).toEqual(Array.from({ length: 24 }, () => 2));
   });
 
-  test('stay while home is lost', async () => {
+  test('keeps old load samples while the home region is down', async () => {
     const load = await sample([], 0, 20);
     expect(await sample(load, 48, 'silent')).toEqual(load);
   });

@@ -27,7 +27,7 @@ test.each<[string, ApplicationConfig, Partial<Topology>, boolean]>([
   ['an approved operation plans again', DECLARED, { isReplanning: true }, true],
   ['people have moved the latency set', DECLARED, sets(standby.target, LATENCY), true],
   ['a failover set leads home', blog, sets(home.target, { Failover: 'PRIMARY' }), true],
-])('whether resolvers that return the standby prove that users are there, if %s', (_, app, facts, isProof) => {
+])('decides whether a DNS answer proves that users are in the standby when %s', (_, app, facts, isProof) => {
   const traffic = known({ answer: 'standby', addresses: [] } as const);
   expect(areUsersInStandby(app, topology('healthy', { traffic, ...facts }))).toBe(isProof);
 });

@@ -23,7 +23,7 @@ const atBoth = (change: Partial<DatabaseObserved>): Partial<Topology> => ({
 });
 
 describe('cluster names that do not match their region', () => {
-  test('a failback refuses swapped names, and says what to correct', () => {
+  test('a failback refuses swapped cluster names, and says what to correct', () => {
     const result = planFailback('shop', EXCHANGED, seenForHome(atBoth(absent)));
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
     if (result.ok) return;
@@ -31,23 +31,23 @@ describe('cluster names that do not match their region', () => {
     expect(result.failure.next).toContain('database.home');
   });
 
-  test('a failback refuses a wrong name for home, because it would create a cluster of that name', () => {
+  test('a failback refuses a wrong name for the home cluster', () => {
     const seen = seenForHome({ homeDatabase: known(movedAtHome(absent)) });
     const result = planFailback('shop', naming('shop-use2', 'shop-usw2'), seen);
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
   });
 
-  test.each(['healthy', 'lost'] as const)('a promote from a %s home refuses swapped names', (verdict) => {
+  test.each(['healthy', 'lost'] as const)('a promote from a %s home refuses swapped cluster names', (verdict) => {
     const result = planPromote('shop', EXCHANGED, topology(verdict, { database: known(database(absent)) }));
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
     expect(result.ok ? '' : result.failure.sentence).toContain('shop-use1');
   });
 
-  test('a wrong name for home alone does not block a promote from a lost region', () => {
+  test('a wrong name for the home cluster does not block a promote when home is down', () => {
     expect(planPromote('shop', naming('shop-use2', 'shop-usw2'), topology('lost')).ok).toBe(true);
   });
 
-  test('the comparison ignores case, and skips a region without a member', () => {
+  test('the cluster name check ignores case and regions without a cluster', () => {
     expect(planFailback('shop', naming('Shop-USE1', 'Shop-USW2'), seenForHome()).ok).toBe(true);
     const homeOnly = known(database({ ...absent, members: members('home').slice(0, 1) }));
     const result = planPromote('shop', shop(), topology('lost', { database: homeOnly }));

@@ -16,7 +16,7 @@ const DETACHED = { writer: STANDBY, oldRegion: HOME, isEndpointUnverified: true 
 
 const DETACHING = { writer: null, detach: { from: HOME, isReachedByBoth: true } };
 
-describe('whether users can write', () => {
+describe('summarizeUsers', () => {
   test.each<[string, Scene, string, readonly string[]]>([
     ['all is well', {}, 'all', [HOME]],
     ['home is lost', { home: 'lost' }, 'none', []],
@@ -48,12 +48,12 @@ describe('whether users can write', () => {
     ['the addresses tell nothing', { dns: [] }, 'all', [HOME]],
     ['the name leads to something that fails', { dns: [], users: 'failing' }, 'none', []],
     ['something answers, and the writer is lost', { dns: [], users: 'ok', home: 'lost' }, 'none', []],
-  ])('%s', (_, scene, canWrite, regions) => {
+  ])('determines whether users can write when %s', (_, scene, canWrite, regions) => {
     expect(summarizeUsers(placementOf(scene))).toMatchObject({ canWrite, regions });
   });
 });
 
-test('a maintenance page serves no user, although it answers 200', () => {
+test('a maintenance page that returns 200 does not count as serving users', () => {
   const both = placementOf({ dns: [], users: 'ok', home: 'lost', writer: 'none' });
   const answer = (signature: string) =>
     ({ at: both.at, known: true, value: { result: 'ok', detail: '', signature } }) as const;
@@ -63,13 +63,13 @@ test('a maintenance page serves no user, although it answers 200', () => {
   expect([canWrite('text/html AmazonS3'), canWrite('application/json')]).toEqual(['none', 'all']);
 });
 
-test('a region is lost only if its load balancer and all its APIs are silent', () => {
+test('a region counts as lost only if its load balancer and all its APIs are unreachable', () => {
   const states = ['lost', 'silent', 'api-silent', 'failing', 'ok'] as const;
   expect(states.filter((home) => isRegionLost(placementOf({ home }), HOME))).toEqual(['lost']);
   expect(isRegionLost(placementOf({ dns: 'unknown' }), HOME)).toBe(false);
 });
 
-describe('the placement history', () => {
+describe('the monitoring history', () => {
   const play = (...scenes: readonly Scene[]): RecordedPlacement =>
     scenes.reduce<RecordedPlacement | undefined>(
       (last, one) => createNextPlacementRecord(last, placementOf(one)),
@@ -77,28 +77,28 @@ describe('the placement history', () => {
     ) ?? createNextPlacementRecord(undefined, placementOf());
   const lost = (seconds: number): Scene => ({ home: 'lost', seconds });
 
-  test('keeps when an outage and a silence began', () => {
+  test('records when an outage began and when the region became unreachable', () => {
     const { outage, lostSince } = play({}, { home: 'failing', seconds: 60 }, lost(120), lost(180));
     expect([outage, lostSince]).toEqual([{ since: later(60) }, { [HOME]: later(120) }]);
   });
-  test('begins again after one answer, or after a gap in the observations', () => {
+  test('resets a region’s unreachable-since time after a response or a monitoring gap', () => {
     expect(play(lost(0), { home: 'failing', seconds: 60 }, lost(120)).lostSince).toEqual({ [HOME]: later(120) });
     expect(play({}, lost(60), lost(400))).toMatchObject({
       outage: { since: later(400), isUnobservedBefore: true },
       lostSince: { [HOME]: later(400) },
     });
   });
-  test('neither begins nor ends an outage while no resolver answers', () => {
+  test('a DNS resolver failure neither begins nor ends an outage', () => {
     expect(play({}, { dns: 'unknown', seconds: 60 }).outage).toBeUndefined();
     expect(play({}, lost(60), { dns: 'unknown', seconds: 120 }).outage?.since).toBe(later(60));
   });
-  test('records a change, a quarter of an hour of the same, and every minute of an outage', () => {
+  test('stores an observation on every change, every 15 minutes, and every minute during an outage', () => {
     const isRecorded = (last: Scene, next: Scene): boolean => shouldRecordPlacement(play(last), placementOf(next));
     expect([isRecorded({}, { seconds: 840 }), isRecorded({}, { seconds: 900 })]).toEqual([false, true]);
     expect(isRecorded({}, { standby: 'api-silent', seconds: 60 })).toBe(true);
     expect([isRecorded(lost(0), lost(60)), isRecorded(lost(60), lost(0))]).toEqual([true, false]);
   });
-  test('stays valid until the watch’s next record is overdue', () => {
+  test('a stored observation stays current until the next one is overdue', () => {
     expect([1_000, 1_100].map((seconds) => isPlacementCurrent(play({}), later(seconds)))).toEqual([true, false]);
   });
 });
@@ -108,18 +108,18 @@ describe('the loss bound of a plan', () => {
     planned(verdict, { topology: { since: { homeLost } }, choice: 'failover' }).facts;
   const bound_s = ({ expectedLoss_s: loss }: ReturnType<typeof plan>): number => (loss.known ? loss.value : Number.NaN);
 
-  test('ends when the watch first found home silent', () => {
+  test('a plan’s loss bound ends when monitoring first found home unreachable', () => {
     expect(bound_s(plan(undefined)) - bound_s(plan(later(-5)))).toBeCloseTo(5);
     expect(plan(later(-5)).lostSince).toBe(later(-5));
   });
-  test('ignores the watch’s record if home answers, or if the standby has a later write', () => {
+  test('a plan ignores the recorded outage start if home responds or the standby has a later write', () => {
     expect(plan(later(-5), 'impaired').lostSince).toBeUndefined();
     expect(plan(later(-3_600)).lostSince).toBeUndefined();
     expect(bound_s(plan(later(-3_600)))).toBe(bound_s(plan(undefined)));
   });
 });
 
-test('healthy targets do not show that some users are served while every request fails', () => {
+test('does not infer from healthy targets that users are served while every request fails', () => {
   const open = placementOf({ dns: [HOME, STANDBY], home: 'failing', users: 'failing', writer: 'none' });
   const frontDoor = { at: open.at, known: true, value: { result: 'ok', detail: '', closed: 'targets' } } as const;
   const regions = { ...open.regions, [STANDBY]: { services: {}, workers: {}, frontDoor } };

@@ -26,24 +26,24 @@ describe('the approval', () => {
     { of = plan, from = facts, home = 'silent' }: { of?: Plan; from?: PlanFacts; home?: 'silent' | 'answered' } = {},
   ) => findApprovalInvalidation(of, from, { database: seen, at: later(30), homeResponse: home });
   const now = (change: Parameters<typeof database>[0] = {}) => known(database(change));
-  test('holds while nothing that people approved has changed', () => {
+  test('an approval stays valid while nothing has changed', () => {
     expect(voided(now())).toBeUndefined();
     expect(voided(undefined)).toBeUndefined();
   });
-  test('holds when a measurement is missing', () => {
+  test('an approval stays valid when a measurement is missing', () => {
     expect(voided(unknown('silent'))).toBeUndefined();
     expect(voided(now({ lag: unknown('silent') }))).toBeUndefined();
   });
-  test('is void when the writer has changed', () => {
+  test('an approval becomes invalid when the writer changes', () => {
     expect(voided(now({ members: members('standby') }))).toMatch(/shop-usw2/);
   });
-  test('is void when the target left the global cluster, or can no longer be switched over to', () => {
+  test('an approval becomes invalid when the target leaves the global cluster or starts to resynchronise', () => {
     const left = now({ members: homeAlone, standbyCluster: cluster({ memberOf: 'other' }) });
     expect(voided(left)).toBeDefined();
     const behind = members('home').map((one) => (one.isWriter ? one : { ...one, synchronization: 'pending-resync' }));
     expect(voided(now({ members: behind }), { of: planned('healthy').plan })).toBeDefined();
   });
-  test('of an adoption is void when there is nothing to adopt any more', () => {
+  test('an approval that assumed an already moved writer becomes invalid when the writer is back home', () => {
     const there = planned('lost', { topology: seeing({ members: members('standby') }) }).plan;
     expect(voided(now({ members: members('standby') }), { of: there })).toBeUndefined();
     expect(voided(now(), { of: there })).toMatch(/shop-use1/);
@@ -52,11 +52,11 @@ describe('the approval', () => {
     expect(voided(now({ members: members('standby') }), { of: underWay })).toBeUndefined();
     expect(voided(now(), { of: underWay })).toBeDefined();
   });
-  test('is void when the target has changed', () => {
+  test('an approval becomes invalid when the target cluster changes', () => {
     const other = now({ standbyCluster: cluster({ arn: `${STANDBY_CLUSTER}-2` }) });
     expect(voided(other)).toBeDefined();
   });
-  test('is void when the possible loss exceeds the accepted one, and not before', () => {
+  test('an approval becomes invalid once the possible loss exceeds the accepted loss', () => {
     const lagging = (lag_ms: number) => now({ lag: known({ lag_ms, age_s: 0 }) });
     const answers = { home: 'answered' } as const;
     // The first look proves that all was copied until 10.2 s before the draft, so that 40.2 s may be lost now.
@@ -77,14 +77,14 @@ describe('the approval', () => {
     expect(voided(unseen, { of: healthy.plan, from: healthy.facts, ...answers })).toBeUndefined();
     expect(voided(lagging(61_000), { of: healthy.plan, from: healthy.facts, ...answers })).toBeUndefined();
   });
-  test('of an unknown loss has no limit to exceed', () => {
+  test('an approval of an unknown loss stays valid at any lag', () => {
     const blind = planned('lost', { topology: seeing({ lag: unknown('silent') }) });
     const late = now({ lag: known({ lag_ms: 9e9, age_s: 0 }) });
     expect(voided(late, { of: blind.plan, from: blind.facts, home: 'answered' })).toBeUndefined();
   });
 });
 
-test('a record change is announced as one that needs us-east-1', () => {
+test('the plan notes that the strategy `record` depends on us-east-1', () => {
   const app = shop(
     config((raw) => {
       const { flag, healthCheckId, interval_s, threshold, ...rest } = raw.applications.shop['traffic'] as Record<

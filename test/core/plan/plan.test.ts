@@ -43,7 +43,7 @@ const refusal = (verdict: 'lost' | 'healthy', change: Parameters<typeof topology
 };
 
 describe('the method of the database move', () => {
-  test('for a healthy home is a switchover, called at home, with a failover as its fallback', () => {
+  test('plans a switchover with a failover as fallback when home is healthy', () => {
     const { plan } = planned('healthy');
     expect(plan).toMatchObject({ forced: false, maxLoss_s: 0, from: HOME, to: STANDBY });
     expect(plan.database).toMatchObject({ method: 'switchover', fallback: 'failover', callRegion: HOME });
@@ -52,13 +52,13 @@ describe('the method of the database move', () => {
     ['lost', 60],
     // It may go on writing until the next data point.
     ['impaired', 71],
-  ] as const)('for a home that is %s is a failover, called in the standby', (verdict, maxLoss_s) => {
+  ] as const)('plans a failover, called in the standby region, when home is %s', (verdict, maxLoss_s) => {
     const { plan } = planned(verdict);
     expect(plan).toMatchObject({ forced: true, maxLoss_s });
     expect(plan.database).toMatchObject({ method: 'failover', fallback: 'detach', callRegion: STANDBY });
     expect(plan.database).toMatchObject({ targetArn: STANDBY_CLUSTER, writerArn: HOME_CLUSTER });
   });
-  test('a person may choose a failover of a home that looks healthy', () => {
+  test('the requester can choose a failover when home is healthy', () => {
     expect(planned('healthy', { choice: 'failover' }).plan).toMatchObject({
       forced: true,
       database: { method: 'failover', callRegion: STANDBY },
@@ -67,23 +67,23 @@ describe('the method of the database move', () => {
   test('a switchover cannot be chosen if home is lost', () => {
     expect(refusal('lost', {}, 'switchover')?.code).toBe('method-not-possible');
   });
-  test('different engine versions leave only a detach, and the plan says that the endpoint changes', () => {
+  test('plans a detach with an endpoint warning when the engine versions differ', () => {
     const { plan, facts } = planned('lost', { topology: seeing({ homeVersion: known('16.3') }) });
     expect(plan).toMatchObject({ forced: true, database: { method: 'detach', callRegion: STANDBY } });
     expect(facts.notices.join()).toContain(ENDPOINT_CHANGE_NOTICE);
     expect(refusal('lost', seeing({ homeVersion: known('16.3') }), 'switchover')?.code).toBe('method-not-possible');
   });
-  test('an unknown engine version at home stops nothing', () => {
+  test('an unknown engine version at home does not block a failover', () => {
     const unread = seeing({ homeVersion: unknown('silent') });
     expect(planned('lost', { topology: unread }).plan.database.method).toBe('failover');
   });
-  test.each(['failing-over', 'switching-over'])('a database that is %s already is adopted', (status) => {
+  test.each(['failing-over', 'switching-over'])('plans no new move for a database that is %s', (status) => {
     expect(planned('lost', { topology: seeing({ status }) }).plan.database.method).toBe('adopt');
   });
-  test('a writer that is already in the standby is adopted', () => {
+  test('plans no database move when the writer is already in the standby', () => {
     expect(planned('lost', { topology: seeing({ members: members('standby') }) }).plan.database.method).toBe('adopt');
   });
-  test('an application without a database has none to move, and is forced only when home is not healthy', () => {
+  test('without a database, a move is forced only when home is unhealthy', () => {
     const app = shop(
       config((raw) => {
         raw.applications.shop['database'] = { kind: 'none' };
@@ -95,13 +95,13 @@ describe('the method of the database move', () => {
   });
 });
 
-describe('there is no plan', () => {
+describe('refused promotes', () => {
   const headless = { standbyCluster: cluster({ instances: [] }) };
   test.each([
     ['a database that cannot be seen', { database: unknown('silent') }, 'database-unobservable'],
     ['a standby cluster that cannot be seen', seeing({ standbyCluster: unknown('silent') }), 'database-unobservable'],
     ['a standby without an instance', seeing(headless), 'no-standby-instance'],
-    ['the same while people promote it', seeing({ ...headless, status: 'failing-over' }), 'no-standby-instance'],
+    ['a headless standby in mid-failover', seeing({ ...headless, status: 'failing-over' }), 'no-standby-instance'],
     [
       'a standby whose instances are being deleted',
       seeing({ standbyCluster: cluster({ instances: instances('deleting') }) }),
@@ -121,10 +121,10 @@ describe('there is no plan', () => {
       seeing({ members: homeAlone, standbyCluster: cluster({ memberOf: 'other' }) }),
       'standby-not-a-member',
     ],
-  ] as const)('for %s', (_, change, code) => {
+  ] as const)('refuses a promote for %s', (_, change, code) => {
     expect(refusal('lost', change)?.code).toBe(code);
   });
-  test('for an application that is already in the target region', () => {
+  test('refuses a promote for an application that already runs in the target region', () => {
     const there = {
       ...seeing({ members: members('standby') }),
       standbyServices: [
@@ -139,21 +139,21 @@ describe('there is no plan', () => {
   });
 });
 
-describe('unusual RDS statuses are shown, and do not block the plan', () => {
-  test.each(['backing-up', 'modifying', 'upgrading', 'renaming', 'a-status-of-next-year'])('%s', (status) => {
+describe('unusual RDS statuses', () => {
+  test.each(['backing-up', 'modifying', 'upgrading', 'renaming', 'a-status-of-next-year'])('tolerates %s', (status) => {
     for (const verdict of ['healthy', 'lost'] as const) {
       const { facts } = planned(verdict, { topology: seeing({ standbyCluster: cluster({ status }) }) });
       expect(facts.notices.join()).toContain(status);
       expect(planned(verdict, { topology: seeing({ status }) }).facts.notices.join()).toContain(status);
     }
   });
-  test('instances in any status count as instances', () => {
+  test('a standby instance in a maintenance status does not block a failover', () => {
     const busy = cluster({ instances: instances('storage-optimization', 'configuring-enhanced-monitoring') });
     const { plan, facts } = planned('lost', { topology: seeing({ standbyCluster: busy }) });
     expect(plan.database.method).toBe('failover');
     expect(facts.notices.join()).toContain('shop-usw2-1 storage-optimization');
   });
-  test('a resynchronising standby is the exception: no switchover, and a failover has an unknown loss', () => {
+  test('a resynchronising standby allows only a failover, with unknown data loss', () => {
     const behind = members('home').map((one) => (one.isWriter ? one : { ...one, synchronization: 'pending-resync' }));
     expect(refusal('healthy', seeing({ members: behind }))?.sentence).toContain('pending-resync');
     const { plan, facts } = planned('lost', { topology: seeing({ members: behind }) });
@@ -162,18 +162,18 @@ describe('unusual RDS statuses are shown, and do not block the plan', () => {
   });
 });
 
-describe('the plan uses the writer’s actual region', () => {
+describe('a writer outside the home region', () => {
   const third = `${HOME_CLUSTER.replace(HOME, 'eu-west-1')}`;
   const elsewhere = [
     { clusterArn: third, region: 'eu-west-1', isWriter: true, synchronization: 'connected' },
     ...members('home').map((one) => ({ ...one, isWriter: false })),
   ];
-  test.each(['healthy', 'lost'] as const)('a switchover is called there, though home is %s', (verdict) => {
+  test.each(['healthy', 'lost'] as const)('switches over in the writer’s region if home is %s', (verdict) => {
     const { plan, facts } = planned(verdict, { topology: seeing({ members: elsewhere }) });
     expect(plan.database).toMatchObject({ method: 'switchover', callRegion: 'eu-west-1', writerArn: third });
     expect(facts.notices.join()).toContain(third);
   });
-  test('a global cluster that names no writer has no switchover', () => {
+  test('refuses a switchover when the global cluster has no writer', () => {
     const none = members('home').map((one) => ({ ...one, isWriter: false }));
     expect(refusal('healthy', seeing({ members: none }))?.code).toBe('database-not-ready');
     expect(planned('lost', { topology: seeing({ members: none }) }).plan.database.method).toBe('failover');
@@ -182,7 +182,7 @@ describe('the plan uses the writer’s actual region', () => {
 
 describe('a standby that is in no global cluster', () => {
   const alone = seeing({ members: homeAlone, standbyCluster: detached });
-  test('is adopted where home is lost: it was detached by hand', () => {
+  test('accepts a manually detached standby as the writer when home is down', () => {
     const { plan, facts } = planned('lost', { topology: alone });
     expect(plan).toMatchObject({ forced: true, database: { method: 'adopt', writerArn: STANDBY_CLUSTER } });
     expect(facts.notices.join()).toContain('10 s');
@@ -191,25 +191,25 @@ describe('a standby that is in no global cluster', () => {
         .database.method,
     ).toBe('adopt');
   });
-  test('is refused if home is healthy, or if nothing shows that the detach is recent', () => {
+  test('refuses a detached standby if home is healthy or the detach may be old', () => {
     expect(refusal('healthy', alone)?.code).toBe('standby-not-a-member');
     const old = seeing({ members: homeAlone, standbyCluster: detached, lag: unknown('no data point') });
     const impaired = planPromote('shop', shop(), topology('impaired', old));
     expect(impaired).toMatchObject({ ok: false, failure: { code: 'standby-not-a-member' } });
     expect(planned('impaired', { topology: alone }).plan.database.method).toBe('adopt');
   });
-  test('is adopted if users are already routed to it', () => {
+  test('accepts a detached standby as the writer if users are already routed to it', () => {
     const led = { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) };
     expect(planned('healthy', { topology: led }).plan.database.method).toBe('adopt');
   });
-  test('is refused beside a healthy home if resolvers give the standby by their location', () => {
+  test('refuses a detached standby when home is healthy and only latency routing points to it', () => {
     const traffic = { ...requireZone(shop().traffic), strategy: 'record', routing: 'latency' } as const;
     const led = topology('healthy', { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) });
     expect(planPromote('shop', { ...shop(), traffic }, led)).toMatchObject({
       failure: { code: 'standby-not-a-member' },
     });
   });
-  test('is not taken for a writer while it is being promoted', () => {
+  test('plans no new database move and an unknown loss while the standby is being promoted', () => {
     const promoting = seeing({
       members: homeAlone,
       standbyCluster: cluster({ memberOf: undefined, status: 'promoting' }),
@@ -221,14 +221,14 @@ describe('a standby that is in no global cluster', () => {
   });
 });
 
-describe('a writer that was moved before the request was moved by force', () => {
+describe('a database move that began before the request', () => {
   const joined = (synchronization: string | undefined) =>
     members('standby').map((one) => (one.isWriter ? one : { ...one, synchronization }));
   test.each([
     ['connected', false],
     ['pending-resync', true],
     [undefined, true],
-  ])('unless the old writer replicates from the new one (%s): %s', (synchronization, forced) => {
+  ])('infers from the old writer’s status %s whether a past move was forced: %s', (synchronization, forced) => {
     const there = seeing({ members: joined(synchronization) });
     expect(planned('healthy', { topology: there }).plan.forced).toBe(forced);
   });
@@ -236,11 +236,11 @@ describe('a writer that was moved before the request was moved by force', () => 
     [true, true],
     [false, false],
     [undefined, true],
-  ])('while it is under way, as AWS says (IsDataLossAllowed %s): %s', (dataLossAllowed, forced) => {
+  ])('decides whether a move in progress is forced from IsDataLossAllowed %s: %s', (dataLossAllowed, forced) => {
     const underWay = seeing({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } });
     expect(planned('healthy', { topology: underWay }).plan).toMatchObject({ forced, database: { method: 'adopt' } });
   });
-  test('a writer that is moving back home is adopted only if home is lost', () => {
+  test('refuses a promote while the writer is moving back home, unless home is down', () => {
     const leaving = seeing({
       members: members('standby'),
       failover: { status: 'switching-over', toArn: HOME_CLUSTER },
@@ -249,7 +249,7 @@ describe('a writer that was moved before the request was moved by force', () => 
     expect(planPromote('shop', shop(), topology('impaired', leaving)).ok).toBe(false);
     expect(planned('lost', { topology: leaving }).plan.database.method).toBe('adopt');
   });
-  test('a move that AWS is cancelling is not adopted', () => {
+  test('plans a new failover when AWS is cancelling the previous move', () => {
     const cancelling = seeing({ failover: { status: 'cancelling', toArn: STANDBY_CLUSTER } });
     expect(planned('lost', { topology: cancelling }).plan.database.method).toBe('failover');
   });
@@ -262,14 +262,14 @@ describe('engine versions', () => {
   test.each([
     [mysql('3.04.3'), mysql('3.04.1')],
     ['16.4', '16.3'],
-  ])('that AWS refuses (%s, %s): a healthy home is patched first, a lost one is left by detach', (home, standby) => {
+  ])('the incompatible versions %s and %s require a patch first, or a detach if home is down', (home, standby) => {
     for (const choice of ['proposed', 'switchover', 'failover', 'detach'] as const) {
       const result = planPromote('shop', shop(), topology('healthy', of(home, standby)), choice);
       expect(result.ok ? undefined : result.failure.code).toBe('patch-first');
     }
     expect(planned('lost', { topology: of(home, standby) }).plan.database.method).toBe('detach');
   });
-  test('that AWS refuses do not force a detach of a home of which only the application fails', () => {
+  test('incompatible versions require a patch or an explicit detach when only the application fails', () => {
     const home = homeOf({ frontDoor: 'impaired' }, START);
     const ask = (choice: 'proposed' | 'detach') =>
       planPromote('shop', shop(), topology('impaired', { ...of('16.4', '16.3'), home }), choice);
@@ -280,11 +280,11 @@ describe('engine versions', () => {
     ['16.4', '16.4'],
     ['16.4.2', '16.4.1'],
     ['one', 'another'],
-  ])('of which the documentation says nothing (%s, %s) rule nothing out', (home, standby) => {
+  ])('the engine versions %s and %s allow both switchover and failover', (home, standby) => {
     expect(planned('healthy', { topology: of(home, standby) }).plan.database.method).toBe('switchover');
     expect(planned('lost', { topology: of(home, standby) }).plan.database.method).toBe('failover');
   });
-  test('that are guessed propose no detach of a healthy home', () => {
+  test('an unconfirmed version mismatch leads to a detach only when home is down', () => {
     const guess = seeing({ homeVersion: unknown('silent'), globalVersion: '16.3' });
     expect(planned('healthy', { topology: guess }).plan.database.method).toBe('switchover');
     expect(planned('lost', { topology: guess }).plan.database.method).toBe('detach');
@@ -296,17 +296,17 @@ describe('a service that was not seen in the standby', () => {
   const seeingAll = (...codes: readonly string[]) => ({
     standbyServices: codes.map((code) => unknown('so AWS says', code)),
   });
-  test('may still exist, and the plan’s first note says so', () => {
+  test('keeps an unreadable standby service in the plan, with a notice', () => {
     const { facts, plan } = planned('lost', { topology: seeingAll('silent') });
     expect(facts.notices[0]).toContain('AWS says');
     expect(plan.without).toBeUndefined();
   });
-  test('that AWS does not know will not run, and the others are moved', () => {
+  test('leaves a service that does not exist in the standby out of the plan', () => {
     const { facts, plan } = planned('lost', { topology: seeingAll('NotFound') });
     expect(facts.notices[0]).toContain('web');
     expect([plan.without, plan.capacity.map(({ service }) => service)]).toEqual([['web'], ['orders']]);
   });
-  test('blocks the move only if AWS knows none of the services', () => {
+  test('refuses the move if none of the services exist in the standby', () => {
     const ask = (code: string) => planPromote('shop', shop(), topology('lost', seeingAll(...services.map(() => code))));
     expect(ask('ServiceNotFoundException')).toMatchObject({ ok: false, failure: { code: 'nothing-to-run' } });
     expect(ask('silent')).toMatchObject({ ok: true });
@@ -314,11 +314,11 @@ describe('a service that was not seen in the standby', () => {
 });
 
 describe('the planned data loss', () => {
-  test('of a lost home is at most the last lag, plus that data point’s age and the duration of the check', () => {
+  test('the expected loss of an unreachable home is the lag plus the data point’s age and the check’s duration', () => {
     const seen = seeing({ lag: known({ lag_ms: 1500, age_s: 40 }) });
     expect(planned('lost', { topology: seen }).facts.expectedLoss_s).toEqual(known(44.5));
   });
-  test('does not end with the call if the standby may write to the old writer', () => {
+  test('the plan warns when the standby may keep writing to the old writer', () => {
     const writing = (writesThrough: string, forwarding?: string, verdict: 'impaired' | 'lost' = 'impaired') => {
       const app = shop(
         config((raw) => {
@@ -337,12 +337,12 @@ describe('the planned data loss', () => {
     for (const status of ['enabled', 'enabling', 'disabling', 'unknown'])
       expect(writing('cluster', status)).toEqual([expect.stringContaining(status), true]);
   });
-  test('that could not be measured is approved as unknown, not as zero', () => {
+  test('an unmeasured data loss is planned as unknown, not as zero', () => {
     const { plan, facts } = planned('lost', { topology: seeing({ lag: unknown('no data point') }) });
     expect(plan.maxLoss_s).toBeNull();
     expect(facts.expectedLoss_s).toEqual(unknown('no data point'));
   });
-  test('that people accept is never below what is expected', () => {
+  test('the loss limit to approve is never below the expected loss', () => {
     const late = seeing({ lag: known({ lag_ms: 90_500, age_s: 30 }) });
     expect(planned('lost', { topology: late }).plan.maxLoss_s).toBe(124);
   });
@@ -350,13 +350,13 @@ describe('the planned data loss', () => {
 
 describe('the plan’s hash', () => {
   const hash = (plan: Plan): string => hashPlan(plan, digest);
-  test('is the same for the same intent under other measurements', () => {
+  test('the plan’s hash does not depend on measurements', () => {
     const later = planned('lost', {
       topology: { ...seeing({ lag: known({ lag_ms: 900, age_s: 50 }) }), at: '2026-11-21T00:00:00.000Z' },
     });
     expect(hash(later.plan)).toBe(hash(planned('lost').plan));
   });
-  test('differs for every different intent', () => {
+  test('the plan’s hash changes with its target, method, loss limit or capacity', () => {
     const { plan } = planned('lost');
     const others: Plan[] = [
       { ...plan, to: 'eu-west-1' },
@@ -371,7 +371,7 @@ describe('the plan’s hash', () => {
   });
 });
 
-test('a daemon at home is named before people approve a forced move: it cannot be fenced', () => {
+test('a forced move’s plan names a daemon service at home that cannot be stopped', () => {
   const homeServices = [known(service({ name: 'agent', region: HOME, isDaemon: true }))];
   const said = (verdict: 'lost' | 'healthy') =>
     planned(verdict, { topology: { homeServices } }).facts.notices.filter((one) => one.includes('agent'));
@@ -384,14 +384,14 @@ describe('scaling in the standby that works against the plan', () => {
     planned('lost', { topology: change ?? {} }).facts.notices.filter((one) => /nightly-down|Suspended/.test(one));
   const nightly = { service: 'orders', name: 'nightly-down', when: 'cron(0 4 * * ? *)', min: 0, max: 0 };
 
-  test('a scheduled action that sets less than the plan needs is named', () => {
+  test('the plan warns about a scheduled action that scales below the planned capacity', () => {
     expect(notices({ standbySchedules: known([nightly]) })).toEqual([expect.stringContaining(nightly.when)]);
   });
-  test('a scheduled action that keeps enough capacity is not named', () => {
+  test('the plan ignores a scheduled action that keeps enough capacity', () => {
     expect(notices({ standbySchedules: known([{ ...nightly, min: 2, max: 30 }]) })).toEqual([]);
     expect(notices({ standbySchedules: known([{ ...nightly, service: 'another' }]) })).toEqual([]);
   });
-  test('suspended scaling is named, with its effect', () => {
+  test('the plan warns about suspended auto scaling in the standby', () => {
     const suspended = service({ suspended: ['ScheduledScalingSuspended'] });
     expect(notices({ standbyServices: [known(suspended)] })).toEqual([
       expect.stringContaining('ScheduledScalingSuspended'),

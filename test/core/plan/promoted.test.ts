@@ -6,7 +6,7 @@ import { findLastMove } from '../../../core/steps/switch-traffic/moved.ts';
 import { config, shop, topology } from '../fixture.ts';
 import { over, underWay } from '../messages-world.ts';
 
-test('users moved by a failed Route 53 health check do not count as promoted, because it can move them back', () => {
+test('a promote is not complete when only a failing Route 53 health check moved the users', () => {
   const app = { ...shop(), services: [], database: { kind: 'none' as const } };
   if (app.traffic.strategy !== 'stop') throw new Error('shop has a flag');
   const checked = { ...app, traffic: { ...app.traffic, homeCheckId: 'own' } };
@@ -16,7 +16,7 @@ test('users moved by a failed Route 53 health check do not count as promoted, be
   expect(isPromoteComplete(checked, seen('healthy'))).toBe(true);
 });
 
-test('users moved only by Route 53 do not count as promoted while the record sets lead home', () => {
+test('a promote is not complete while the record sets still point to home', () => {
   const { blog } = config().applications;
   if (blog === undefined) throw new Error('muster.yaml has no blog');
   const app = { ...blog, services: [], database: { kind: 'none' as const } };
@@ -29,7 +29,7 @@ test('users moved only by Route 53 do not count as promoted while the record set
   expect(isPromoteComplete(app, leading(blog.traffic.standby.target))).toBe(true);
 });
 
-test('users whom Muster has moved stay, while home is still lost and Route 53 does not tell why they are there', () => {
+test('the last recorded move decides whether a promote is complete when Route 53 is unreadable', () => {
   const { blog } = config().applications;
   const { traffic } = shop();
   if (blog === undefined || traffic.strategy !== 'stop') throw new Error('muster.yaml has a blog, and shop a flag');
@@ -46,7 +46,7 @@ test('users whom Muster has moved stay, while home is still lost and Route 53 do
   }
 });
 
-test('the flag decides whether users are held, and the ledger only where S3 did not answer', () => {
+test('the S3 flag takes precedence over the ledger in deciding whether a promote is complete', () => {
   const { traffic } = shop();
   if (traffic.strategy !== 'stop') throw new Error('shop has a flag');
   const app = {
@@ -72,7 +72,7 @@ test('the flag decides whether users are held, and the ledger only where S3 did 
   ]);
 });
 
-test('record sets that the reconciler still moves leave nothing to promote', () => {
+test('a promote counts as complete while the reconciler is still moving its record sets', () => {
   const { blog } = config().applications;
   if (blog === undefined) throw new Error('muster.yaml has no blog');
   const app = { ...blog, services: [], database: { kind: 'none' as const } };
@@ -85,7 +85,7 @@ test('record sets that the reconciler still moves leave nothing to promote', () 
   expect([left(true), left(false)]).toEqual([true, false]);
 });
 
-test('the newest finished move tells where users are held, whatever rehearsal runs since', () => {
+test('findLastMove returns the newest finished move and ignores drills', () => {
   const promote = over().operation();
   const { plan, home } = promote;
   const held = { to: 'us-west-2', hasRecordsLeft: false };

@@ -17,27 +17,27 @@ describe('several record sets of one name', () => {
   const ask = (change: Parameters<typeof topology>[1], app = blog) =>
     app === undefined ? undefined : planPromote('blog', app, topology('lost', change));
 
-  test('that cannot be aliases are refused by name with the strategy record, before anything moves', () => {
+  test('the strategy `record` refuses multivalue record sets', () => {
     expect(ask({ recordSets: known(several) })).toMatchObject({
       ok: false,
       failure: { code: 'record-not-movable', sentence: expect.stringContaining('multivalue') },
     });
   });
   test.each(['failover PRIMARY', 'weight 100', 'latency us-east-2', 'geolocation', 'geoproximity', 'IP-based'])(
-    'are moved where one leads home: %s',
+    'accepts record sets that point to home with the routing %s',
     (routing) => {
       const sets = several.map((set) => ({ ...set, routing, target: blog?.traffic.home.target ?? '' }));
       expect(ask({ recordSets: known(sets) })).toMatchObject({ ok: true });
     },
   );
-  test('of which none leads to a region of muster.yaml are refused: users would stay', () => {
+  test('refuses record sets that point to neither configured region', () => {
     const sets = several.map((set) => ({ ...set, routing: 'weight 1', target: 'd111111abcdef8.cloudfront.net' }));
     expect(ask({ recordSets: known(sets) })).toMatchObject({
       ok: false,
       failure: { code: 'record-not-movable', sentence: naming('d111111abcdef8.cloudfront.net') },
     });
   });
-  test('that cannot be read are named beside the plan, and stop nothing', () => {
+  test('unreadable record sets add a notice without blocking the plan', () => {
     const planned = ask({ recordSets: unknown('TimeoutError') });
     expect(planned?.ok === true && planned.value.facts.notices.join()).toContain('TimeoutError');
   });
@@ -48,21 +48,24 @@ describe('several record sets of one name', () => {
       /^Some users are still sent to us-east-2, and only a health check moves them until Route 53’s API answers\./,
     ],
     ['home', /^Users cannot move until Route 53’s API in us-east-1 answers/],
-  ] as const)('are not seen, and resolvers answer %s: people read what that means', (answer, says) => {
-    const seen = known({ answer, addresses: [] });
-    const planned = ask({ recordSets: unknown('TimeoutError'), traffic: seen });
-    expect(planned?.ok === true && planned.value.facts.warnings).toContainEqual(expect.stringMatching(says));
-    expect(planned?.ok === true && planned.value.facts.isDowntimeOpen).toBe(answer === 'standby' ? undefined : true);
-  });
+  ] as const)(
+    'the plan explains the effect on users when record sets are unreadable and DNS answers %s',
+    (answer, says) => {
+      const seen = known({ answer, addresses: [] });
+      const planned = ask({ recordSets: unknown('TimeoutError'), traffic: seen });
+      expect(planned?.ok === true && planned.value.facts.warnings).toContainEqual(expect.stringMatching(says));
+      expect(planned?.ok === true && planned.value.facts.isDowntimeOpen).toBe(answer === 'standby' ? undefined : true);
+    },
+  );
   const listFirstSentences = (planned: ReturnType<typeof ask>) =>
     planned?.ok === true ? planned.value.facts.warnings?.map((warning) => quoteFirstSentence(warning, 110)) : [];
-  test('are not seen, and are a failover pair: people read that its health check can move users', () => {
+  test('the plan says that only a health check can move users when a failover pair is unreadable', () => {
     const app = blog && ({ ...blog, traffic: { ...blog.traffic, routing: 'failover' } } as typeof blog);
     expect(listFirstSentences(ask({ recordSets: unknown('TimeoutError') }, app))).toContain(
       'Only a health check can move users until Route 53’s API in us-east-1 answers',
     );
   });
-  test('are not seen, and a failover pair has moved the users of some resolvers: the others follow', () => {
+  test('the plan says that Route 53 is already moving users when a failover pair gives mixed DNS answers', () => {
     const app = blog && ({ ...blog, traffic: { ...blog.traffic, routing: 'failover' } } as typeof blog);
     const planned = ask(
       { recordSets: unknown('TimeoutError'), traffic: known({ answer: 'mixed', addresses: [] }) },
@@ -80,7 +83,7 @@ describe('several record sets of one name', () => {
     ['weight 9', 'weight 0', FALLBACK],
     ['weight 9', 'weight 1', SHARE],
     ['weight 0', 'weight 0', SHARE],
-  ])('beside %s, a static page with %s is one warning, which begins with the effect', (own, page, effect) => {
+  ])('warns once when home’s record has %s and a maintenance page’s record has %s', (own, page, effect) => {
     const set = (type: string, routing: string, target: string) => ({
       name: 'blog.example.com',
       type,
@@ -98,7 +101,7 @@ describe('several record sets of one name', () => {
       `${effect} 192.0.2.99 and 1 more target`,
     ]);
   });
-  test('of its second name are refused too', () => {
+  test('refuses multivalue record sets under an application’s second name', () => {
     const app = blog && { ...blog, traffic: { ...blog.traffic, names: ['www.example.com'] } };
     const sets = [...several, ...several.map((set) => ({ ...set, name: 'www.example.com' }))];
     expect(ask({ recordSets: known(sets) }, app)).toMatchObject({
@@ -106,7 +109,7 @@ describe('several record sets of one name', () => {
       failure: { code: 'record-not-movable', sentence: naming('www.example.com') },
     });
   });
-  test('a simple record that leads elsewhere is named beside the plan', () => {
+  test('the plan notes a simple record that points to neither region', () => {
     const cdn = { name: 'blog.example.com', type: 'A', target: 'd111111abcdef8.cloudfront.net' };
     const simple = { ...cdn, setIdentifier: undefined, routing: undefined };
     const planned = ask({ recordSets: known([simple]) });
@@ -115,7 +118,7 @@ describe('several record sets of one name', () => {
     const usual = ask({ recordSets: known([own]) });
     expect(usual?.ok === true && usual.value.facts.notices.join()).not.toContain(own.target);
   });
-  test('a name without a record in the zone is refused, because AWS would refuse the whole batch', () => {
+  test('refuses a configured name that has no record in the hosted zone', () => {
     const app = blog && { ...blog, traffic: { ...blog.traffic, names: ['blog.example.org'] } };
     const own = { name: 'blog.example.com', type: 'A', target: 'x', setIdentifier: undefined, routing: undefined };
     expect(ask({ recordSets: known([own]) }, app)).toMatchObject({
@@ -125,7 +128,7 @@ describe('several record sets of one name', () => {
   });
 });
 
-describe('the strategy stop', () => {
+describe('the traffic strategy `stop`', () => {
   const { traffic } = shop();
   if (traffic.strategy !== 'stop') throw new Error('shop has another strategy');
   const set = (role: 'PRIMARY' | 'SECONDARY', change: object = {}) => ({
@@ -140,7 +143,7 @@ describe('the strategy stop', () => {
   const ask = (...sets: readonly ReturnType<typeof set>[]) =>
     planPromote('shop', shop(), topology('lost', { recordSets: known(sets) }));
 
-  test('moves its failover pair, even if doctor has a finding about the pair', () => {
+  test('the strategy `stop` accepts a failover pair with extra health check settings', () => {
     expect(ask(set('PRIMARY'), set('SECONDARY'))).toMatchObject({ ok: true });
     expect(ask(set('PRIMARY', { evaluatesHealth: true }), set('SECONDARY', { healthCheckId: 'x' })).ok).toBe(true);
   });
@@ -153,13 +156,13 @@ describe('the strategy stop', () => {
     ['weights', [set('PRIMARY', { routing: 'weight 1' }), set('SECONDARY', { routing: 'weight 0' })], 'SECONDARY'],
     ['a pair that stays at home', [set('PRIMARY'), set('SECONDARY', { target: traffic.home.target })], 'SECONDARY'],
     ['no record at all', [], traffic.record],
-  ])('refuses %s before anything moves, because the flag would move no user', (_, sets, why) => {
+  ])('the strategy `stop` refuses %s, because the S3 flag would move no users', (_, sets, why) => {
     expect(ask(...sets)).toMatchObject({
       ok: false,
       failure: { code: 'record-not-movable', sentence: naming(why) },
     });
   });
-  test('takes a PRIMARY with a calculated check where the team has a check of its own', () => {
+  test('the PRIMARY record must use a calculated health check when `homeCheckId` is set', () => {
     const app = { ...shop(), traffic: { ...traffic, homeCheckId: 'own' } };
     const plan = (healthCheckId: string) =>
       planPromote(
@@ -173,9 +176,9 @@ describe('the strategy stop', () => {
   const listener = { arn: 'arn:listener', activeTargetGroupArn: 'arn:group', page: false };
   test.each([
     ['a PRIMARY that fails with home', true, undefined, /^Without a listener the move will pause, .* to carts\./],
-    ['the same behind a listener', true, listener, /^Muster stops all tasks/],
+    ['a listener and a PRIMARY that fails with home', true, listener, /^Muster stops all tasks/],
     ['a PRIMARY that only the flag moves', false, undefined, /^Muster stops all tasks/],
-  ])('tells what a table with one writing region means for %s', (_, evaluatesHealth, configured, says) => {
+  ])('the plan explains the effect of a `writes: one-region` table with %s', (_, evaluatesHealth, configured, says) => {
     const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
     const { listener: _own, ...app } = { ...shop(), data };
     const recordSets = known([set('PRIMARY', { evaluatesHealth }), set('SECONDARY')]);
@@ -186,7 +189,7 @@ describe('the strategy stop', () => {
     );
     expect(plan.ok && plan.value.facts.warnings?.[0]).toMatch(says);
   });
-  test('does not need Route 53 to answer', () => {
+  test('the strategy `stop` does not need the Route 53 API', () => {
     const plan = planPromote('shop', shop(), topology('lost', { recordSets: unknown('TimeoutError') }));
     expect(plan.ok && plan.value.facts.notices.join()).not.toContain('TimeoutError');
   });

@@ -69,7 +69,7 @@ const requirePlan = (result: PlanResult): Plan => (result.ok ? result.value.plan
 const readRefusal = (result: PlanResult): string => (result.ok ? 'planned' : formatRefusal(result.failure));
 
 describe('a reprotect', () => {
-  test('rebuilds the side that the intent has left, and is no move', () => {
+  test('a reprotect rebuilds the inactive region’s database without moving the application', () => {
     expect(requirePlan(plan(STALE))).toMatchObject({
       from: STANDBY,
       to: STANDBY,
@@ -110,18 +110,18 @@ describe('a reprotect', () => {
       /no database to/,
     ],
     ['Aurora that has moved by hand', planReprotect('shop', shop(), seenForHome()), /never deletes/],
-  ])('is refused with %s', (_, result, words) => {
+  ])('a reprotect is refused with %s', (_, result, words) => {
     expect(readRefusal(result)).toMatch(words);
   });
 
-  test('is refused if too few people could approve its deletion', () => {
+  test('a reprotect is refused if too few people could approve its deletion', () => {
     const terms = { ...termsWith(APP), deletion: { ...termsWith(APP).rule, people: 9, requesterCounts: false } };
     const refusal = checkDeletionQuorum(requirePlan(plan(STALE)), terms, 'ana') ?? expect.unreachable();
     expect(formatRefusal(refusal)).toMatch(/^This reprotect deletes.*requesterCounts/);
   });
 });
 
-test('a reprotect’s steps treat the standby as home, and never run home’s infrastructure code for it', () => {
+test('rebuilding the standby never runs home’s infrastructure code', () => {
   const recreate = { terraform: { project: 'home-database', region: HOME } };
   const app = { ...APP, database: { ...APP.database, recreate } } as ApplicationConfig;
   const planned = requirePlan(plan(STALE, { app }));
@@ -130,7 +130,7 @@ test('a reprotect’s steps treat the standby as home, and never run home’s in
   expect(orientAppForRebuild(oriented, planned)).toBe(oriented);
 });
 
-test('a reprotect lists the settings that people must apply to the new standby by modifying it', () => {
+test('a reprotect lists the settings that must be applied to the new standby manually', () => {
   const created = { ...UNTAGGED, Engine: 'postgres', PreferredBackupWindow: '03:00-04:00' };
   const old = toReplicaShape({ ...created, DBParameterGroups: [{ DBParameterGroupName: 'tuned' }] });
   const shape = leaveLaterSettings(old, toReplicaShape(created));
@@ -138,11 +138,11 @@ test('a reprotect lists the settings that people must apply to the new standby b
   expect(JSON.stringify([shape.cluster, shape.instances])).not.toMatch(/tuned|03:00/);
 });
 
-describe('with mayDelete: false', () => {
+describe('`mayDelete: false`', () => {
   const app = withoutDeletion(withReplica(shop()));
   const PROVEN: Seen = { ...AWAY, app, lastWriter: { side: 'standby', at: '2026-11-20T20:00:00Z' } };
 
-  test('the refusal prints the command to delete home’s instance, and a plan is made once that is gone', () => {
+  test('with `mayDelete: false`, a reprotect prints the command to delete home’s instance manually', () => {
     expect(readRefusal(plan(UNTAGGED, PROVEN))).toMatch(
       /grep db-H && aws rds delete-db-instance --region us-east-1 .*--final-db-snapshot.*\/dr reprotect shop/s,
     );
@@ -150,7 +150,7 @@ describe('with mayDelete: false', () => {
     expect(requirePlan(withoutHome).database.rebuild).toEqual({ stale: null });
   });
 
-  test('no deletion is printed without proof of the newest data', () => {
+  test('prints no delete command without proof of which database has the newest data', () => {
     const refusal = readRefusal(plan(UNTAGGED, { ...AWAY, app }));
     expect(refusal).toContain('no proof');
     expect(refusal).not.toContain('aws rds');
@@ -160,7 +160,7 @@ describe('with mayDelete: false', () => {
     ['is not available', { ...UNTAGGED, DBInstanceStatus: 'failed' }, {}],
     ['no automated backups', { ...UNTAGGED, BackupRetentionPeriod: 0 }, {}],
     ['all users are sent', UNTAGGED, { traffic: unknown('silent') }],
-  ])('a failback prints no deletion, and says "%s"', (words, writer, more) => {
+  ])('a refused failback prints no delete command, and says "%s"', (words, writer, more) => {
     const homeDatabase = known(see(AT_HOME, reverseReplicaApp(APP as ReplicaApp)));
     const seen = topology('healthy', {
       ...PROVEN,
@@ -173,7 +173,7 @@ describe('with mayDelete: false', () => {
     expect(refusal).not.toContain('delete-db');
   });
 
-  test('a stale standby gets its commands, and no advice that the file would refuse', () => {
+  test('with `mayDelete: false`, prints a stale standby’s delete command without suggesting `replaceStandby`', () => {
     expect(readRefusal(plan(STALE, { app }))).toMatch(/^(?!.*replaceStandby).*mayDelete.*delete-db-instance/);
   });
 });

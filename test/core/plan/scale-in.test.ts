@@ -19,7 +19,7 @@ function listDoneTexts(min: number | undefined): readonly string[] {
   return listScaleInToDos(putBack).map(({ text }) => text);
 }
 
-test('after a put-back, DONE has the command that lowers a raised service without scaling', () => {
+test('after a region returns to rotation, prints the scale-in command for a service without auto scaling', () => {
   expect(listDoneTexts(undefined)).toEqual([
     expect.stringMatching(
       new RegExp(`^[^\`]*\`aws ecs update-service --region ${HOME} [^\`]*--desired-count 3 [^\`]*\`\\.$`),

@@ -38,15 +38,18 @@ test.each<[string, boolean | undefined, Placement, RecordSetSummary[]?]>([
   ['no larger location is around it', undefined, writing, buildSets({ healthCheckId: 'home', area: ['EU'] })],
   ['home passes some checks', undefined, moved({}, 3), checkedSets],
   ['the standby is pinned out', undefined, { ...writing, isStandbyOut: true }, checkedSets],
-])('if %s, it is certain that the standby serves: %s', (_, isCertain, placement, sets = undefined) => {
-  expect(findServedByTarget(app, planned('lost').plan, placement, sets && known(sets))?.isCertain).toBe(isCertain);
-});
+])(
+  'decides whether the standby certainly serves users already when %s: %s',
+  (_, isCertain, placement, sets = undefined) => {
+    expect(findServedByTarget(app, planned('lost').plan, placement, sets && known(sets))?.isCertain).toBe(isCertain);
+  },
+);
 
-test('served users are no objection to a move that loses nothing', () => {
+test('does not object to a lossless move when the standby already serves users', () => {
   expect(findServedByTarget(app, planned('healthy').plan, writing, undefined)).toBeUndefined();
 });
 
-test('a record set with weight 0 gets no share of the users', () => {
+test('a record set with weight 0 receives no traffic', () => {
   expect(['weight 0', 'weight 1'].map((routing) => mayShareUsers(app.traffic, buildSets({}, routing)))).toEqual([
     false,
     true,
@@ -56,10 +59,13 @@ test('a record set with weight 0 gets no share of the users', () => {
 test.each([
   [true, 'stay'],
   [false, 'failover'],
-])('with a healthy page, a silent RDS and an accepted write (%s), Muster proposes: %s', (isAccepted, proposal) => {
-  const parts = { frontDoor: 'healthy', database: 'unknown', controlPlane: 'lost', capacity: 'unknown' } as const;
-  expect(proposeMethod({ verdict: 'impaired', parts }, 'copies', writeWith(isAccepted).write)).toBe(proposal);
-});
+])(
+  'when RDS is unreachable, the application is healthy and the test write’s success is %s, proposes `%s`',
+  (isAccepted, proposal) => {
+    const parts = { frontDoor: 'healthy', database: 'unknown', controlPlane: 'lost', capacity: 'unknown' } as const;
+    expect(proposeMethod({ verdict: 'impaired', parts }, 'copies', writeWith(isAccepted).write)).toBe(proposal);
+  },
+);
 
 test.each<['latency' | 'weighted', Partial<Placement>, boolean, boolean]>([
   ['latency', {}, false, true],
@@ -68,7 +74,7 @@ test.each<['latency' | 'weighted', Partial<Placement>, boolean, boolean]>([
   ['latency', { isStandbyOut: true }, false, false],
   ['latency', {}, true, false],
 ])(
-  'with %s records, %o and a take-out (%s), a resolver counts as near home: %s',
+  'decides whether a DNS resolver is near home (%s records, %o, previously out of rotation: %s): %s',
   (routing, seen, wasTakenOut, speaks) => {
     const earlier = { placements: [{ ...moved(), resolvedTo: [HOME, STANDBY], ...seen }] };
     const observed = topology('lost', { earlier, rotationHistory: { wasTakenOut, hasRaisedCounts: false } });

@@ -23,7 +23,7 @@ const toAnswer = (ok: number) =>
   ({ result: ok >= 9 ? 'ok' : 'failing', detail: `${ok} pass`, checks: { ok, of: 10 } }) as const;
 const passing = (ok: number) => known(toAnswer(ok));
 
-describe('the plan of a take-out', () => {
+describe('the plan to take the standby out of rotation', () => {
   const plan = (change: Partial<Topology>) => planTakeOut('shop', app, topology('healthy', change));
   const homePassing = (ok: number) => {
     const probes = probesOf(HOMES.healthy).map((probe) =>
@@ -39,7 +39,7 @@ describe('the plan of a take-out', () => {
     routing: 'latency',
   };
 
-  test('is made while home serves', () => expect(plan({}).ok).toBe(true));
+  test('the standby can be taken out of rotation while home is healthy', () => expect(plan({}).ok).toBe(true));
 
   test.each<[string, Partial<Topology>, string]>([
     ['a promote holds users in the standby', { intendedRegion: STANDBY }, 'is out since a promote'],
@@ -52,12 +52,12 @@ describe('the plan of a take-out', () => {
     ['home fails a share of the requests', { home: homePassing(6) }, 'The application fails in us-east-1'],
     ['home’s database is down', { home: homeOf({ database: 'lost' }, START) }, 'Users could not write in us-east-1'],
     ['no record set leads home', { recordSets: known([standbySet]) }, 'no record set that leads to us-east-1'],
-  ])('is refused if %s', (_, change, why) => {
+  ])('refuses to take the standby out of rotation if %s', (_, change, why) => {
     expect(plan(change)).toMatchObject({ ok: false, failure: { sentence: expect.stringContaining(why) } });
   });
 });
 
-describe('right before the pin changes', () => {
+describe('the last check before a rotation change', () => {
   type Row = [string, Partial<RotationEvidence>, string | undefined];
   const well: RotationEvidence = { home: passing(10), standby: passing(10), database: known(database()) };
   const writerInStandby = known(database({ members: members('standby') }));
@@ -83,7 +83,7 @@ describe('right before the pin changes', () => {
     ['home fails far less than the standby', { home: passing(7), standby: passing(0) }, undefined],
     ['the writer has left home', { database: writerInStandby }, 'the database’s writer is not in us-east-1'],
     ['the standby’s RDS is silent', { database: unknown('silent') }, undefined],
-  ])('a take-out is checked for obstacles: %s', (_, change, obstacle) => {
+  ])('checks for blockers before taking the standby out of rotation: %s', (_, change, obstacle) => {
     expect(findRotationObstacle(app, true, { ...well, ...change })).toBe(obstacle);
   });
 
@@ -106,7 +106,7 @@ describe('right before the pin changes', () => {
       { database: known(database({ standbyCluster: stopped })) },
       'the database in us-west-2 does not work (stopped)',
     ],
-  ])('a put-back is checked for obstacles: %s', (_, change, obstacle) => {
+  ])('checks for blockers before returning the standby to rotation: %s', (_, change, obstacle) => {
     expect(findRotationObstacle(app, false, { ...well, ...change })).toBe(obstacle);
   });
 });

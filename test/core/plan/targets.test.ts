@@ -9,7 +9,7 @@ const changed = {
   traffic: { ...plan.traffic, record: 'new.example.com', names: ['more.example.com'], target: 'new-lb.example.com' },
 };
 
-test('where the plan and the configuration differ, steps go by the plan', () => {
+test('the plan’s values override the configuration’s', () => {
   const { services, traffic } = applyPlanToApp(changed, shop());
   expect(services[0]?.active).toEqual({ min: 1, desired: 2, max: 3 });
   expect(services[1]?.active).toEqual(shop().services[1]?.active);
@@ -17,7 +17,7 @@ test('where the plan and the configuration differ, steps go by the plan', () => 
   expect(traffic.standby.target).toBe('new-lb.example.com');
 });
 
-test('the region that takes over is called "standby", in either direction', () => {
+test('applyPlanToApp treats the target region as `standby` in either direction', () => {
   const app = shop();
   expect(applyPlanToApp(plan, app)).toEqual(app);
   const target = app.traffic.home.target;
@@ -25,7 +25,7 @@ test('the region that takes over is called "standby", in either direction', () =
   expect([home.standby, home.traffic.standby.target]).toEqual([HOME, target]);
 });
 
-test('a drill routes no users, and has the same targets as a promote', () => {
+test('a drill’s plan leaves the application’s configuration unchanged', () => {
   const traffic = { strategy: 'none', record: '', target: '' } as const;
   expect(applyPlanToApp({ ...plan, from: STANDBY, to: STANDBY, capacity: [], traffic }, shop())).toEqual(shop());
 });

@@ -11,7 +11,7 @@ test.each<[Omit<TrafficObserved, 'addresses'>, boolean]>([
   [{ answer: 'standby' }, true],
   [{ answer: 'standby', isIncomplete: true }, false],
   [{ answer: 'mixed', isPartlyElsewhere: true }, false],
-])('one answer of the application speaks for all users only if the resolvers agree: %j', (seen, isKnown) => {
+])('one health check represents all users only if the DNS resolvers agree: %j', (seen, isKnown) => {
   const placement = placed(AWAY);
   const traffic = { ...known({ ...seen, addresses: [] }), at: placement.at };
   expect(getUserAccess({ ...placement, ...toRoutingPlacement(traffic, placement.users, shop()) }).known).toBe(isKnown);
@@ -22,7 +22,7 @@ test.each<[HealthAnswer, Checks | undefined, string]>([
   [{ result: 'failing', detail: 'HTTP 403', checks: { ok: 0, of: 10 } }, { ok: 10, of: 10 }, 'all'],
   [{ result: 'silent', detail: 'no answer', checks: { ok: 0, of: 10 } }, { ok: 6, of: 10 }, 'some'],
   [{ result: 'silent', detail: 'no answer', checks: { ok: 0, of: 10 } }, undefined, 'all'],
-])('if the load balancer gives %j, and the name passes %j, %s can write', (door, checks, canWrite) => {
+])('with the load balancer result %j and the public name’s checks %j, %s users can write', (door, checks, canWrite) => {
   const placement = placed(AWAY);
   const { at, regions } = placement;
   const users = { ...known<HealthAnswer>({ result: 'ok', detail: 'HTTP 200', ...(checks && { checks }) }), at };

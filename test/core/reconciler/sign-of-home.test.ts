@@ -19,14 +19,14 @@ test.each<[Where, string | null | undefined]>([
   [{ writer: 'none', users: [HOME] }, `users are led to ${HOME}`],
   [{ writer: 'none', users: [HOME, STANDBY] }, undefined],
   [{ writer: 'none', users: 'unknown' }, undefined],
-])('after users were moved, the placement %j gives this sign of the application at home: %s', (where, sign) => {
+])('after traffic has moved, the state %j gives this evidence that the application is back home: %s', (where, sign) => {
   expect(findSignOfAppAtHome(routed, placed(where), false)).toBe(sign);
 });
 
-test('a standby that names itself as the writer proves nothing against home', () => {
+test('reports that home claims to be the writer although the standby claims so too', () => {
   expect(findSignOfAppAtHome(routed, placed(AWAY), true)).toBe(`${HOME} names itself as the writer`);
 });
 
-test('without a database, a home that answers is a sign of the application there until users were moved', () => {
+test('without a database, a responding home may still run the application until traffic has moved', () => {
   expect(findSignOfAppAtHome(early, placed({ writer: 'none', users: [STANDBY] }), false)).toBe(`${HOME} answers`);
 });

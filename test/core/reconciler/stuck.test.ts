@@ -29,21 +29,21 @@ const resumed: NewEvent = { type: 'step-resumed', by: 'bo', data: { step: STEP, 
 const done: NewEvent = { type: 'step-done', by: 'x', data: { step: STEP, outcome: 'done', detail: '' } };
 const ended: NewEvent = { type: 'operation-ended', by: 'x', data: { outcome: 'failed', why: '' } };
 
-describe('an operation is stuck', () => {
-  test('when people have not decided about a paused step by the time at which Muster pages them', () => {
+describe('findStuckReason', () => {
+  test('an operation is stuck when a paused step gets no decision before approvers are paged', () => {
     const operation = operationWith([started, 60], [paused, 120]);
     expect(findStuckReason(operation, at_ms(4.9))).toBeUndefined();
     expect(findStuckReason(operation, at_ms(5.1))).toMatch(/promote-database/);
   });
 
-  test('after one minute if Slack does not show the pause', () => {
+  test('a paused operation is stuck after one minute if Slack does not show the pause', () => {
     const operation = operationWith([started, 60], [paused, 120]);
     expect(findStuckReason(operation, at_ms(2.9), at_ms(2))).toBeUndefined();
     expect(findStuckReason(operation, at_ms(3.1), at_ms(2))).toMatch(/promote-database/);
     expect(findStuckReason(operation, at_ms(3.1), at_ms(2.5))).toBeUndefined();
   });
 
-  test('when a running step waits for another approval, until the step ends by itself', () => {
+  test('an operation is stuck when a running step waits too long for another approval', () => {
     const data = { round: 2, planHash: 'x', deadline: later(9_999), why: 'it takes too long', nonce: 'n' };
     const asked: NewEvent = { type: 'approval-asked', by: `step:${STEP}`, data };
     expect(findStuckReason(operationWith([started, 60], [asked, 120]), at_ms(4.9))).toBeUndefined();
@@ -51,7 +51,7 @@ describe('an operation is stuck', () => {
     expect(findStuckReason(operationWith([started, 60], [asked, 120], [done, 200]), at_ms(5.1))).toBeUndefined();
   });
 
-  test('when a step runs for more than an hour, counted from the last Retry', () => {
+  test('an operation is stuck when a step runs for over an hour since its last Retry', () => {
     expect(findStuckReason(operationWith([started, 60]), at_ms(60.9))).toBeUndefined();
     expect(findStuckReason(operationWith([started, 60]), at_ms(61.1))).toMatch(/60 minutes/);
     const retried = operationWith([started, 60], [paused, 120], [resumed, 1_800]);
@@ -59,13 +59,13 @@ describe('an operation is stuck', () => {
     expect(findStuckReason(retried, at_ms(91))).toMatch(/60 minutes/);
   });
 
-  test('when a step runs longer than it normally takes: a copy of a volume takes hours', () => {
+  test('the step `await-sync` counts as stuck only after 24 hours', () => {
     const sync: NewEvent = { type: 'step-started', by: 'x', data: { step: 'await-sync', region: 'us-east-1' } };
     expect(findStuckReason(operationWith([sync, 60]), at_ms(24 * 60))).toBeUndefined();
     expect(findStuckReason(operationWith([sync, 60]), at_ms(24 * 60 + 2))).toEqual(naming('await-sync', 1440));
   });
 
-  test('but not while it waits for approval, and that time does not count', () => {
+  test('preflight’s wait for approval does not count towards being stuck', () => {
     const data = { round: 2, planHash: 'x', deadline: later(9_999), why: 'home is ready', nonce: 'n' };
     const check: NewEvent = { type: 'step-started', by: 'x', data: { step: 'preflight', region: 'us-east-1' } };
     const asked: NewEvent = { type: 'approval-asked', by: 'step:preflight', data };
@@ -80,14 +80,14 @@ describe('an operation is stuck', () => {
     );
   });
 
-  test('when no one was asked within five minutes of the request', () => {
+  test('an operation is stuck when approvers are not asked within five minutes of the request', () => {
     const unasked = fold(opening(lost.plan, lost.facts).slice(0, 2));
     expect(findStuckReason(unasked, at_ms(5))).toBeUndefined();
     expect(findStuckReason(unasked, at_ms(5.1))).toBeDefined();
   });
 });
 
-test('an operation that has ended, waits for approval or is a draft is not stuck, however old it is', () => {
+test('an ended, drafted or not yet approved operation does not become stuck with age', () => {
   expect(findStuckReason(operationWith([started, 60], [paused, 120], [ended, 180]), at_ms(600))).toBeUndefined();
   expect(findStuckReason(operationWith([started, 60], [done, 120]), at_ms(600))).toBeUndefined();
   expect(findStuckReason(fold(opening(lost.plan, lost.facts)), at_ms(600))).toBeUndefined();

@@ -54,15 +54,15 @@ const NO = 'never-alone';
 /** 20 minutes after people were asked for the first time. */
 const FROM_S = 6 + 1_200;
 
-describe('one person may approve alone', () => {
-  test('a promote that has had no answer for alone_after_minutes, and not earlier', () => {
+describe('solo approval', () => {
+  test('one person can approve a promote alone after `alone_after_minutes` without an answer', () => {
     expect(judged(askedTwice(), FROM_S - 1)).toBe('alone-too-early');
     expect(judged(askedTwice(), FROM_S)).toBe('accepted');
     expect(judged(askedTwice(), FROM_S, 'U0DEE')).toBe('not-an-approver');
     expect(judged(askedTwice(), 1_808)).toBe('request-expired');
   });
 
-  test('not while every page has failed', () => {
+  test('solo approval is refused while every attempt to page the approvers has failed', () => {
     const paged = (round: number, seconds: number) =>
       timed({ type: 'approval-paged', by: 'muster', data: { round, stage: 1, stages: 2, why: '' } }, seconds);
     const failed = (round: number, seconds: number) =>
@@ -73,23 +73,23 @@ describe('one person may approve alone', () => {
     expect(judgeAfter(paged(1, 908), paged(2, 910), failed(2, 911))).toBe('accepted');
   });
 
-  test('only where muster.yaml allows it', () => {
+  test('solo approval is refused unless muster.yaml allowed it at the time of the request', () => {
     expect(judged(askedTwice(config()), FROM_S, 'U0ANA', config())).toBe(NO);
     // A later deployment that allows it changes nothing for a running operation.
     expect(judged(askedTwice(config()), FROM_S)).toBe(NO);
   });
 
-  test('only after a new wait, if another approver has answered', () => {
+  test('another approver’s answer restarts the wait for solo approval', () => {
     expect(judged(askedTwice(alone, 'declined'), FROM_S)).toBe('alone-too-early');
   });
 
-  test('not in the middle of an operation, where no page is sent', () => {
+  test('solo approval is refused in the middle of an operation', () => {
     const done = { step: 'preflight' as const, outcome: 'done' as const, detail: '' };
     const checked = timed({ type: 'step-done', by: 'step:preflight', data: done }, 908);
     expect(judged(askedTwice(alone, 'expired', [checked]), FROM_S)).toBe(NO);
   });
 
-  test('only a real promote: not a failback, a deletion, an unfence or a drill', () => {
+  test('solo approval is available only for a real promote', () => {
     const operation = askedTwice();
     const round = getCurrentRound(operation);
     if (round === undefined) throw new Error('people are asked');
@@ -106,7 +106,7 @@ describe('one person may approve alone', () => {
   });
 });
 
-describe('the vote of one person alone', () => {
+describe('a solo vote', () => {
   const voted = (seconds: number, of = alone, more: Events = []) => {
     const { plan } = getCurrentRound(askedTwice(of)) ?? planned();
     const given = vote('ana', 'approve-alone', seconds, plan, { round: 2, reason: 'no one answers' });
@@ -117,13 +117,13 @@ describe('the vote of one person alone', () => {
     return round && evaluateQuorum(createVotingContext(alone, operation), round, later(1_700));
   };
 
-  test('completes the quorum only if it was given late enough', () => {
+  test('a solo vote completes the quorum only after the waiting period', () => {
     expect(state(voted(FROM_S))).toMatchObject({ state: 'approved', by: ['ana'] });
     expect(state(voted(FROM_S - 1))).toMatchObject({ state: 'pending' });
     expect(state(voted(FROM_S, config()))).toMatchObject({ state: 'pending' });
   });
 
-  test('starts the steps, is shown to everyone, and allows that person to press Retry', () => {
+  test('a solo approval starts the steps and is announced in the message', () => {
     const decided = { round: 2, decision: 'approved' as const, by: ['ana'], votes: { seq: 0, mac: '' } };
     const paused = { step: 'verify' as const, why: 'no', deadline: later(3_000), nonce: NONCE };
     const approved = voted(FROM_S, alone, [
@@ -140,7 +140,7 @@ describe('the vote of one person alone', () => {
     expect([of('retry'), of('skip')]).toEqual([true, false]);
   });
 
-  test('asks that person to read the risk, type the region and give a reason', () => {
+  test('the solo approval dialog shows a warning and asks for the region and a reason', () => {
     const text = JSON.stringify(renderApprovalModal(askedTwice(), alone, later(FROM_S), true));
     expect(text).toMatch(/YOU DECIDE ALONE.*To confirm, type us-west-2.*Why\?/);
     expect(JSON.stringify(renderRootMessage(askedTwice(), alone, later(950)))).toContain('approve-alone shop');

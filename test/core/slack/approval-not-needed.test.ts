@@ -55,7 +55,7 @@ test.each(['approve', 'extend'] as const)(
   },
 );
 
-test('an approval that was written too late leaves the plan in force as it is', () => {
+test('an approval recorded after its step has ended does not change the plan', () => {
   const streams = endedByItself();
   const before = streams.operation();
   const late = streams

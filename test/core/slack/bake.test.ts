@@ -20,8 +20,8 @@ const scaledIn = (left: readonly FailedAdjustment[], seconds: number) =>
 const moved = (...more: Parameters<typeof approvedOperation>[0] & object): Operation =>
   approvedOperation([verified('done', 590), ended('succeeded', 600), ...more], planned('healthy'));
 
-describe('the bake of a planned move', () => {
-  test('lasts for the configured minutes after a verified move', () => {
+describe('the bake period of a planned move', () => {
+  test('the bake period lasts for the configured minutes after a verified move', () => {
     expect(findBake([moved()], app)?.endsAt).toBe(later(600 + 30 * 60));
   });
   test.each<[string, Operation]>([
@@ -35,26 +35,36 @@ describe('the bake of a planned move', () => {
     ],
     ['it failed', approvedOperation([verified('done', 590), ended('failed', 600)], planned('healthy'))],
     ['it runs', approvedOperation([verified('done', 590)], planned('healthy'))],
-  ])('is skipped if %s', (_, operation) => {
+  ])('a move has no bake period if %s', (_, operation) => {
     expect(findBake([operation], app)).toBeUndefined();
   });
-  test('ends with a newer move, and not with a newer request', () => {
+  test('a newer finished move cancels the pending scale-in, but a newer request does not', () => {
     const [older, at] = [moved(), at_ms(600 + 31 * 60)];
     expect(findDueScaleIn([approvedOperation([ended('succeeded', 600)]), older], app, at)).toBeUndefined();
     expect(findDueScaleIn([approvedOperation([], planned('healthy')), older], app, at)).toBe(older);
   });
   test.each([
-    ['not before the bake is over', 29 * 60, [], false],
-    ['when the bake is over', 30 * 60, [], true],
-    ['once', 31 * 60, [scaledIn([], 600 + 30 * 60)], false],
-    ['again if a service was not adjusted', 31 * 60, [scaledIn([notAdjusted('ecs web')], 600 + 30 * 60)], true],
-    ['not for ever: then people must do it', 25 * 3_600, [scaledIn([notAdjusted('ecs web')], 600 + 30 * 60)], false],
-  ] as const)('scales in %s', (_, after_s, events, isDue) => {
+    ['is not scaled in during the bake period', 29 * 60, [], false],
+    ['is scaled in after the bake period', 30 * 60, [], true],
+    ['is scaled in only once', 31 * 60, [scaledIn([], 600 + 30 * 60)], false],
+    [
+      'is scaled in again if a service was not adjusted',
+      31 * 60,
+      [scaledIn([notAdjusted('ecs web')], 600 + 30 * 60)],
+      true,
+    ],
+    [
+      'gets no more scale-in attempts after a day',
+      25 * 3_600,
+      [scaledIn([notAdjusted('ecs web')], 600 + 30 * 60)],
+      false,
+    ],
+  ] as const)('the old region %s', (_, after_s, events, isDue) => {
     expect(findDueScaleIn([moved(...events)], app, at_ms(600 + after_s)) !== undefined).toBe(isDue);
   });
 });
 
-test('only capacity above idle is lowered; unseen services are left alone', () => {
+test('scale-in lowers only services that are observed above their idle capacity', () => {
   const [web, orders] = app.services;
   if (web === undefined || orders === undefined) throw new Error('the example has two services');
   const seen = [known(service({ region: HOME, min: 4, desired: 6, max: 24 })), unknown('no answer')];
@@ -75,7 +85,7 @@ test('only capacity above idle is lowered; unseen services are left alone', () =
   expect(planIdleCapacity(moved(), app, [known(service({ region: HOME, min: 0, desired: 0, max: 1 }))])).toEqual([]);
 });
 
-test('a service that had to stop writing stands by again, with its scaling as it was; a worker stays off', () => {
+test('after the bake period, a stopped service returns to idle capacity unless it is a worker', () => {
   const [web] = app.services;
   if (web?.kind !== 'ecs') throw new Error('the example has a service of ECS');
   const resource = { kind: web.kind, name: web.name };
@@ -103,7 +113,7 @@ test('a service that had to stop writing stands by again, with its scaling as it
   expect(planIdleCapacity(moved(stopped), none, [known(service({ region: HOME, ...standing }))])).toEqual([]);
 });
 
-test('a service gets its scaling back although the first change could not read it', () => {
+test('restores a service’s auto scaling settings when only a later change recorded them', () => {
   const [web] = app.services;
   if (web?.kind !== 'ecs') throw new Error('the example has a service of ECS');
   const stop = (seconds: number, before: object) =>

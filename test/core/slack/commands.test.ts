@@ -17,7 +17,7 @@ const said = (typed: string, applications = ONE): string => {
 
 describe('a typed command', () => {
   test.each(['promote', 'lock', 'abort', 'decline', 'unfence', 'drill'])(
-    '%s takes a reason as long as a dialog does',
+    '`/dr %s` accepts a reason of up to 1,000 characters',
     (name) => {
       expect(parsed(`${name} shop ${'x'.repeat(1000)}`)).toMatchObject({ reason: 'x'.repeat(1000) });
       expect(parsed(`${name} shop ${'x'.repeat(1001)}`)).toBe('reason-too-long');
@@ -66,7 +66,7 @@ describe('a typed command', () => {
     ['unlock Shop', { name: 'unlock', application: 'shop', personName: '' }],
     ['unlock shop @ana', { name: 'unlock', application: 'shop', personName: '@ana' }],
     ['unlock ana', { name: 'unlock', application: 'shop', personName: 'ana' }],
-  ])('%j is understood', (typed, command) => {
+  ])('parses the command %j', (typed, command) => {
     expect(parsed(typed)).toEqual(command);
   });
   test.each([
@@ -80,10 +80,10 @@ describe('a typed command', () => {
     ['history shop 0', 'too-many-words'],
     ['promote sohp database is gone', 'unknown-application'],
     ['promote billing', 'unknown-application'],
-  ])('%j is refused: %s', (typed, code) => {
+  ])('refuses the command %j as %s', (typed, code) => {
     expect(parsed(typed)).toBe(code);
   });
-  test('the application must be named where there is more than one', () => {
+  test('a command must name the application when there are several', () => {
     expect(parsed('promote', TWO)).toBe('application-missing');
     expect(parsed('promote database is gone', TWO)).toBe('unknown-application');
     expect(parsed('promote billing gone', TWO)).toEqual({ name: 'promote', application: 'billing', reason: 'gone' });
@@ -94,7 +94,7 @@ describe('a typed command', () => {
   });
 });
 
-test('abort needs a name only if several applications could be meant, and an unknown name stops nothing', () => {
+test('`/dr abort` accepts a missing application name but refuses an unknown one', () => {
   expect(parsed('abort', TWO)).toEqual({ name: 'abort', reason: '' });
   expect(parsed('abort billing false alarm', TWO)).toEqual({
     name: 'abort',
@@ -106,13 +106,14 @@ test('abort needs a name only if several applications could be meant, and an unk
 });
 
 describe('a refusal', () => {
-  test('suggests the nearest command', () => expect(said('promot shop')).toContain('Did you mean `/dr promote`?'));
-  test('suggests the nearest application', () =>
+  test('suggests the closest command for a typo', () =>
+    expect(said('promot shop')).toContain('Did you mean `/dr promote`?'));
+  test('suggests the closest application name for a typo', () =>
     expect(said('status biling', TWO)).toContain('Did you mean `billing`?'));
-  test('suggests nothing if no command is near', () => {
+  test('suggests nothing when no command is similar', () => {
     expect(said('xyzzy')).not.toContain('Did you mean');
   });
-  test('cannot mention a channel, and shortens long text', () => {
+  test('a refusal escapes channel mentions and shortens long input', () => {
     expect(said('`<!channel>`')).not.toContain('`<!channel>`');
     expect(said('x'.repeat(500)).length).toBeLessThan(300);
   });
@@ -136,16 +137,16 @@ test.each([
 });
 
 describe('help', () => {
-  test('explains the seven most important commands for this application, and names the others', () => {
+  test('help explains the seven main commands and lists the others', () => {
     const lines = formatHelp(undefined, 'billing').split('\n');
     expect(lines.filter((line) => /^`\/dr [a-z]+ billing( <reason>)?` [A-Z].*[.?]$/.test(line))).toHaveLength(7);
     expect(lines.length).toBeLessThanOrEqual(12);
     for (const { name } of COMMANDS) expect(lines.join('\n')).toMatch(new RegExp(`\\b${name}\\b`));
   });
-  test('about one command explains only that one', () => {
+  test('help for one command explains only that command', () => {
     expect(formatHelp('abort')).toContain('/dr abort');
     expect(formatHelp('abort')).not.toContain('/dr promote');
   });
-  test('about an unknown command gives the whole list', () =>
+  test('help for an unknown command lists all commands', () =>
     expect(formatHelp('nonsense')).toBe(formatHelp(undefined)));
 });

@@ -43,7 +43,7 @@ test('the final message says where to find the follow-ups that do not fit', () =
   });
 });
 
-test('if people skipped the move of the users, moving them comes first, unless they are seen to have moved', () => {
+test('the final message first asks to move users manually if the traffic step was skipped', () => {
   const streams = underWay().pass(200).done('promote-database', 'the writer is in us-west-2');
   skip(
     streams,
@@ -71,7 +71,7 @@ test('an aborted live drill advises a promote only if home has failed', () => {
     expect(formatEnd(operation)).toContain('us-east-1 has failed during the drill. Run `/dr promote shop`');
 });
 
-test('a live drill that succeeded has a second half only if home has not failed', () => {
+test('calls the failback the second half of a live drill only if home has not failed', () => {
   const streams = asked({ verdict: 'healthy' }).op('operation-ended', { outcome: 'succeeded', why: '' });
   const healthy = withPlan(streams, { forced: false, drill: { isLive: true } });
   expect(formatNextActionAdvice(healthy)).toContain('as the second half of the drill');
@@ -79,13 +79,13 @@ test('a live drill that succeeded has a second half only if home has not failed'
   expect(formatNextActionAdvice(lost)).toBe('When us-east-1 is healthy, run `/dr failback shop`.');
 });
 
-test('an aborted failback advises another only for when a lost home answers again', () => {
+test('an aborted failback advises retrying once the unreachable home region responds', () => {
   const streams = abort(asked());
   const operation = { ...withPlan(streams, FAILBACK), lostRegion: { region: HOME, since: streams.now } };
   expect(formatEnd(operation)).toContain('When us-east-1 answers again, run `/dr failback shop`');
 });
 
-test('a failback that ends half way says that the standby keeps its capacity, unless Muster has stopped it', () => {
+test('an unfinished failback warns that the standby keeps its full capacity and cost', () => {
   const KEPT = 'us-west-2 keeps its full capacity, at full cost, until a failback succeeds.';
   const moved = () => underWay().done('promote-database', 'moved');
   const fail = (streams: Streams) => streams.op('operation-ended', { outcome: 'failed', why: 'failed' });
@@ -121,7 +121,7 @@ test('an aborted failback names the snapshot and the settings of a database that
   expect(done).toContain('Set up by hand for the new database: the parameter group team.');
 });
 
-test('a failback for which people skipped the wait for the stores leaves data to copy, if it has moved', () => {
+test('a finished failback asks to copy data manually if the wait for replication was skipped', () => {
   const why = 'no enabled rule copies files-west to files-east. Run the commands';
   const text = formatEnd(withPlan(skip(over(), 'await-sync', why), FAILBACK));
   expect(text).toContain(
@@ -130,7 +130,7 @@ test('a failback for which people skipped the wait for the stores leaves data to
   expect(formatEnd(withPlan(abort(skip(asked(), 'await-sync', why)), FAILBACK))).not.toContain('Copy to');
 });
 
-test('the commands that delete a stale standby are printed only by the status, while home is seen to work', () => {
+test('only the status prints a stale standby’s delete commands, and only while home is healthy', () => {
   const streams = over();
   const standbyCommands = ['aws rds delete-db-instance'];
   const planned = streams.operation().plan.database;
@@ -162,7 +162,7 @@ test('the commands that delete a stale standby are printed only by the status, w
   expect(findCommands('healthy', false)).toEqual([]);
 });
 
-test('people are not asked to restore what another operation uses', () => {
+test('the final message does not ask to restore a resource that another operation uses', () => {
   const web = { resource: { kind: 'ecs', name: 'web' }, region: STANDBY, value: '1' } as const;
   const formatWith = (why: FailedAdjustment['why']) =>
     formatEnd(abort(asked().op('operation-undone', { done: [], left: [{ ...web, why }] })).operation());
@@ -170,7 +170,7 @@ test('people are not asked to restore what another operation uses', () => {
   expect(formatWith({ code: 'in-use', operation: 'failback-1' })).not.toContain('Restore this yourself');
 });
 
-test('a rehearsal does not say that users would meet a listener that a promote opens', () => {
+test('a drill that fails on a closed standby listener reports readiness as unknown', () => {
   const formatWith = (check: DrillStepCheck) => {
     const streams = asked().op('step-done', {
       step: 'health-checks',
@@ -189,7 +189,7 @@ test.each([
   [HOME, false],
   [STANDBY, true],
 ])(
-  'if the writer moves back after traffic was skipped, users in %s are reported as apart from it: %s',
+  'after the writer moves back home, decides whether to warn that users in %s are in another region: %s',
   (region, areApart) => {
     const streams = underWay().pass(200).done('promote-database', 'the writer is in us-west-2');
     skip(streams, 'switch-traffic', 'Route 53 refuses');

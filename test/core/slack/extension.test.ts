@@ -43,7 +43,7 @@ const request = (slackUser: string, choice: 'extend' | 'approve') => ({
 });
 
 describe('an extension of a request', () => {
-  test('moves the deadline by fifteen minutes, twice, and never a third time', () => {
+  test('an extension adds 15 minutes to the deadline, at most twice', () => {
     expect(deadline(asked())).toBe(later(900));
     expect(deadline(asked([extend('bo', 100)]))).toBe(later(1_800));
     expect(deadline(asked([extend('bo', 100), extend('chen', 200)]))).toBe(later(2_700));
@@ -51,7 +51,7 @@ describe('an extension of a request', () => {
     expect(deadline(asked([extend('dee', 100, { accepted: false })]))).toBe(later(900));
   });
 
-  test('keeps the request open, and does not count as an approval', () => {
+  test('an extension keeps the request open without counting as an approval', () => {
     const operation = asked([extend('bo', 100)]);
     const round = getCurrentRound(operation);
     if (round === undefined) throw new Error('people are asked');
@@ -62,7 +62,7 @@ describe('an extension of a request', () => {
     expect(evaluateQuorum({ config: base, rule, operation }, round, later(1_801)).state).toBe('expired');
   });
 
-  test('can come from any approver, also the requester, and from no other person', () => {
+  test('only approvers can extend a request', () => {
     expect(
       evaluateVote({ config: base, rule, operation: asked() }, request('U0ANA', 'extend'), later(60)).accepted,
     ).toBe(true);
@@ -73,7 +73,7 @@ describe('an extension of a request', () => {
     });
   });
 
-  test('is refused after two extensions, or after the deadline', () => {
+  test('refuses a third extension, or one after the deadline', () => {
     const twice = asked([extend('bo', 100), extend('bo', 200)]);
     expect(
       evaluateVote({ config: base, rule, operation: twice }, request('U0CHEN', 'extend'), later(300)),
@@ -87,7 +87,7 @@ describe('an extension of a request', () => {
     });
   });
 
-  test('has its button while people are asked, until two were given', () => {
+  test('the Extend button disappears after two extensions', () => {
     const shown = (operation: Operation): string =>
       JSON.stringify(renderRootMessage(operation, base, later(300)).blocks);
     expect(shown(asked())).toContain('Extend 15 minutes');
@@ -96,10 +96,10 @@ describe('an extension of a request', () => {
   });
 });
 
-describe('a requester outside the Slack group that narrows the approvers', () => {
+describe('a requester outside the approvers’ Slack group', () => {
   const outside = asked([], 'not in the group');
 
-  test('can make a request, which does not count as an approval', () => {
+  test('a request from outside the approvers’ Slack group does not count as an approval', () => {
     const round = getCurrentRound(outside);
     if (round === undefined) throw new Error('people are asked');
     expect(evaluateQuorum({ config: base, rule, operation: outside }, round, later(60))).toMatchObject({
@@ -109,7 +109,7 @@ describe('a requester outside the Slack group that narrows the approvers', () =>
     expect(listPendingApprovers(outside, base, round).map((person) => person.id)).toEqual(['ana', 'bo', 'chen']);
   });
 
-  test('may approve once Slack lists them in the group', () => {
+  test('a requester can approve after joining the approvers’ Slack group', () => {
     expect(
       evaluateVote({ config: base, rule, operation: outside }, request('U0ANA', 'approve'), later(60)).accepted,
     ).toBe(true);

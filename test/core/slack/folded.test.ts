@@ -16,7 +16,7 @@ describe('a name typed on a phone', () => {
     'us\uff0dwest\uff0d\uff12',
     'us-\u200bwest-2',
     'us- west-2',
-  ])('%j is us-west-2', (typed) => {
+  ])('accepts the typed text %j as us-west-2', (typed) => {
     expect(normalizeTypedName(typed)).toBe('us-west-2');
     expect(checkTypedConfirmation(typed, buildTargetRegionConfirmation({ to: 'us-west-2' }))).toBeUndefined();
   });
@@ -37,13 +37,13 @@ describe('a name typed on a phone', () => {
     );
   });
 
-  test('of an application is understood in capitals, in every command', () => {
+  test('commands ignore case and soft hyphens in an application’s name', () => {
     for (const line of ['promote Shop', 'status SHOP', 'abort Shop', 'promote sh\u00adop down']) {
       expect(parseCommand(line, ['shop', 'blog']).ok, line).toBe(true);
     }
   });
 
-  test('of an application that is not there is refused', () => {
+  test('refuses an unknown application name', () => {
     expect(parseCommand('promote Shope', ['shop', 'blog'])).toMatchObject({
       ok: false,
       failure: { code: 'unknown-application' },
@@ -56,7 +56,7 @@ describe('/dr abort', () => {
     const parsed = parseCommand(line, ['shop', 'blog']);
     return parsed.ok ? parsed.value.command : parsed.failure.code;
   };
-  test('takes an application or an operation', () => {
+  test('`/dr abort` takes an application name or an operation id', () => {
     expect(words('abort shop')).toEqual({ name: 'abort', running: 'shop', reason: '' });
     expect(words('abort failback-shop-20261120-2314-7f3a wrong one')).toEqual({
       name: 'abort',

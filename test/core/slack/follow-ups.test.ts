@@ -39,12 +39,12 @@ test('each follow-up ends when the reconciler observes that it is done', () => {
   expect(after(lifted(900))).toEqual(['code', 'snapshot', 'pin']);
 });
 
-test('a request that moved nothing adds no follow-ups, and hides none of the previous move', () => {
+test('a request that moved nothing leaves the list of follow-ups unchanged', () => {
   expect(kindsOf(operationWith())).toEqual([]);
   expect(kindsOf({ ...operationWith(), id: 'newer' }, promoted('fenced'))).toEqual(['code']);
 });
 
-test('a dismissal ends only that operation’s follow-up', () => {
+test('dismissing a follow-up affects only that operation', () => {
   const dismissal = (operation: string) => [
     { type: 'follow-up-dismissed', data: { kind: 'code', operation } } as LedgerEvent,
   ];
@@ -52,7 +52,7 @@ test('a dismissal ends only that operation’s follow-up', () => {
   expect(listFollowUps([promoted('fenced')], dismissal('older'))).toHaveLength(1);
 });
 
-test('a kept snapshot is named, with a link if the team has said where it reads the manual', () => {
+test('the follow-up for a rescue snapshot names it and links to the configured manual', () => {
   const entry = listFollowUps([promoted('fenced', [failedOver, rescue('kept')])]).find(
     ({ kind }) => kind === 'snapshot',
   );
@@ -61,7 +61,7 @@ test('a kept snapshot is named, with a link if the team has said where it reads 
   );
 });
 
-test('a home that fell silent after its fence is not said to have been left running', () => {
+test('a home that became unreachable after it was stopped is not reported as still running', () => {
   const silent = later({ type: 'fence-observed', by, data: { fence: 'unreachable', detail: '' } });
   const formatFirst = (operation: Operation) =>
     listFollowUps([operation]).map((one) => formatFollowUp(one, undefined))[0];

@@ -14,10 +14,10 @@ function listNoticesOfReturn(moveData: object): readonly string[] {
   return listChannelNotices(streams.operation(), streams.events(), 0, config).map(({ message }) => message.text);
 }
 
-test('after a detach that the plan did not name, people learn that home answers and is stale', () => {
+test('after an unplanned detach, a notice says that home responds again with stale data', () => {
   expect(listNoticesOfReturn({ standalone: true })).toEqual([expect.stringMatching(/answers again.*is stale/)]);
 });
 
-test('after a failover, home is back only when it follows', () => {
+test('after a failover, home’s return is not announced before it replicates again', () => {
   expect(listNoticesOfReturn({})).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { formatDismissal, formatLeftToDo, sortFollowUps } from '../../../core/sl
 const left = { operation: 'promote-shop-1', region: 'us-east-1' };
 const format = (followUps: readonly FollowUp[], isAway = true) => formatLeftToDo(sortFollowUps(followUps), isAway);
 
-test('a forced promote leaves three warnings, one line of Muster’s own work, and nothing to do', () => {
+test('the follow-ups of a forced promote contain warnings but no manual tasks', () => {
   expect(
     format([
       { ...left, kind: 'fence', countNouns: 'tasks' },
@@ -23,7 +23,7 @@ test('a forced promote leaves three warnings, one line of Muster’s own work, a
   });
 });
 
-test('people are asked to stop resources that Muster cannot, and warned once that the old database takes writes', () => {
+test('the follow-ups ask to stop writers manually when Muster cannot stop them', () => {
   const standby: FollowUp = { ...left, kind: 'standby', hasOldWriter: true };
   expect(format([{ ...left, kind: 'fence', isLeftToPeople: true }, standby])).toMatchObject({
     doNow: '*Do this now:* stop whatever writes in us-east-1. Its database still takes writes, and they would be lost.',
@@ -32,7 +32,7 @@ test('people are asked to stop resources that Muster cannot, and warned once tha
   expect(format([standby]).avoid).toContain('The old database in us-east-1 still takes writes.');
 });
 
-test('several tasks are numbered, and skipped capacity is Muster’s own work', () => {
+test('the follow-ups number manual tasks and list Muster’s own retries separately', () => {
   expect(
     format([
       { ...left, kind: 'skipped', byHand: '"Warm up"', unstarted: 'orders' },
@@ -44,7 +44,7 @@ test('several tasks are numbered, and skipped capacity is Muster’s own work', 
   });
 });
 
-test('back at home, no follow-up mentions a failback, and lost rows are attributed to the promote', () => {
+test('no follow-up mentions a failback once the application is back home', () => {
   const followUps: readonly FollowUp[] = [
     { ...left, kind: 'code' },
     { ...left, kind: 'snapshot', snapshot: 'muster-rescue-1' },
@@ -55,7 +55,7 @@ test('back at home, no follow-up mentions a failback, and lost rows are attribut
   });
 });
 
-test('a team that stays beside a stale home reads how to get a standby', () => {
+test('the follow-ups suggest `/dr reprotect` when home’s database is stale', () => {
   const { later } = format([{ ...left, kind: 'standby', reprotectCommand: '/dr reprotect shop' }]);
   expect(later).toBe('*When you have time:* to stay, get a standby in us-east-1: `/dr reprotect shop`.');
 });
@@ -63,6 +63,6 @@ test('a team that stays beside a stale home reads how to get a standby', () => {
 test.each([
   [true, '*Next:* keep your own jobs and scripts off the old database.'],
   [false, 'Nothing else is needed now.'],
-])('an old database that takes writes (%s) decides the last sentence of a move', (hasOldWriter, sentence) => {
+])('a move’s closing sentence depends on whether the old database accepts writes (%s)', (hasOldWriter, sentence) => {
   expect(formatDismissal(sortFollowUps([{ ...left, kind: 'standby', hasOldWriter }]), false)).toBe(sentence);
 });

@@ -7,7 +7,7 @@ import { config, over } from '../messages-world.ts';
 
 const streams = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
 
-test('a message’s text drops markup and context, and keeps names and commands as they are', () => {
+test('a message’s plain text drops markup and keeps names and commands intact', () => {
   const { text } = toMessage([
     header('DONE · shop'),
     section(':warning: *Keep* `muster-rescue-*`\nAllow s3:Get* now.'),
@@ -17,7 +17,7 @@ test('a message’s text drops markup and context, and keeps names and commands 
   expect(text).toBe('DONE: shop. Keep muster-rescue-*. Allow s3:Get* now. \n```aws s3 ls```');
 });
 
-test('the text of DONE is as short as its blocks, and the terminal has the whole list', () => {
+test('the DONE message is brief in Slack and lists every follow-up in the terminal', () => {
   expect(renderRootMessage(streams.operation(), config, streams.now).text).toBe(
     'DONE: REAL promote of shop to us-west-2. <@U0ANA> <@U0BO> shop serves users from us-west-2. Downtime: at least 6 min 12 s. Writes lost: unknown, not measured. Until the failback: there is no standby. Do not use us-east-1, and do not apply your infrastructure code. Nothing else is needed now. Muster keeps trying to stop the services in us-east-1 and save lost rows.',
   );
@@ -26,7 +26,7 @@ test('the text of DONE is as short as its blocks, and the terminal has the whole
   );
 });
 
-test('the text of a closed question asks for no decision', () => {
+test('the message for a closed pause says that no action is needed', () => {
   const reply = renderClosedPauseReply(streams.operation(), { step: 'verify', at: streams.now }, config, streams.now);
   expect(reply?.text).toMatch(/^CLOSED: .* No action is needed here\.$/);
 });

@@ -63,7 +63,7 @@ const STATES: readonly (readonly [string, () => Streams])[] = [
   ['a fallback, midway', () => askedAbout(underWay(HEALTHY).pass(700), 'failover', 'the switchover is stuck')],
 ];
 
-test('a pause in the other branch waits until the approval is decided', () => {
+test('a paused parallel step shows no Retry button until the pending approval is decided', () => {
   const streams = STATES.find(([name]) => name.includes('other branch is paused'))?.[1]();
   if (streams === undefined) throw new Error('no such state');
   const text = JSON.stringify(renderRootMessage(streams.operation(), config, streams.now).blocks);
@@ -103,7 +103,7 @@ describe.each(STATES)('%s', (_, state) => {
     expect([...words.matchAll(/plan `([0-9a-f]{12})`/g)].map(([, hash]) => hash)).toEqual([votedOn]);
   });
 
-  test('the confirmation shows the hash and the plan, and is the only view with the round’s nonce', () => {
+  test('the approval dialog shows the plan and its hash, and carries the round’s nonce', () => {
     const view = renderApprovalModal(operation, config, streams.now);
     const words = readable(view);
     expect(words).toContain(`this plan only: \`${votedOn}\`, round ${round.round}, `);
@@ -119,7 +119,7 @@ describe.each(STATES)('%s', (_, state) => {
     expect(JSON.stringify(renderRootMessage(operation, config, streams.now))).not.toContain(round.nonce);
   });
 
-  test('the page, the terminal summary and the thread show the plan that is voted on', () => {
+  test('the pager text, terminal summary and thread show the plan that is voted on', () => {
     const line = formatPlainSummary(operation, config, streams.now);
     expectAsked(line);
     expectAsked(formatApprovalPage(operation, config, line, 'no approver answered').text);
@@ -130,14 +130,14 @@ describe.each(STATES)('%s', (_, state) => {
   });
 });
 
-test('one place alone makes an Approve button, for the root message and the Home tab', () => {
+test('only root-buttons.ts creates an Approve button', () => {
   const files = sources().filter(
     ({ path, text }) => path.startsWith('core/') && /[bB]utton\(\s*(operation, )?'approve'/.test(text),
   );
   expect(files.map(({ path }) => path)).toEqual(['core/slack/messages/root-buttons.ts']);
 });
 
-test('the request about a stuck call explains the effect of each answer', () => {
+test('the request about a stuck switchover explains what Approve and Decline do', () => {
   const stuck = askedAbout(
     asked(HEALTHY).pass(60).approve().done('preflight', 'x'),
     'failover',

@@ -13,7 +13,7 @@ const HEALTHY: Scene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
 const LATE: StoreLoss = { kind: 's3-bucket', name: 'photos', loss: 'up-to', rpo_s: 1_900, how: '1840 s behind' };
 const root = (streams: Streams): string => readable(renderRootMessage(streams.operation(), config, streams.now));
 
-test('a failback that first waits for the stores loses nothing of them, and people are asked again', () => {
+test('a failback that waits for data stores to replicate announces no data loss', () => {
   const { plan, facts, ...rest } = asked(HEALTHY).operation();
   const back: Operation = {
     ...rest,
@@ -29,7 +29,7 @@ test('a failback that first waits for the stores loses nothing of them, and peop
   expect(second).toContain('bucket photos: at most 31 min 40 s');
 });
 
-test('a forced move says that late writes to stores are not lost', () => {
+test('a forced move says that AWS delivers missing table and bucket writes when home recovers', () => {
   const words = root(over({}, { data: [LATE] }));
   expect(words).toContain(
     'AWS delivers missing writes to tables and buckets when us-east-1 recovers, except failed copies.',
@@ -39,7 +39,7 @@ test('a forced move says that late writes to stores are not lost', () => {
   expect(root(over({}, { data: [{ ...LATE, faults }] }))).not.toContain('AWS delivers');
 });
 
-test('an abort says that the tasks which Muster had stopped start again, and what it could not restore', () => {
+test('the abort message says which stopped services are restarting and which could not be restored', () => {
   const web = {
     resource: { kind: 'ecs', name: 'web' },
     region: 'us-east-1',
@@ -62,13 +62,13 @@ test('an abort says that the tasks which Muster had stopped start again, and wha
   );
 });
 
-test('Retry of refused routing controls says what people change first', () => {
+test('the Retry hint for routing controls says to change the blocking safety rule first', () => {
   const { plan } = asked().operation();
   const arc = { ...plan, traffic: { ...plan.traffic, strategy: 'arc' as const } };
   expect(formatRetryEffect('switch-traffic', arc, undefined)).toContain('Change a safety rule that refuses it first.');
 });
 
-test('a pause shows whole sentences, and leads to the commands in the thread', () => {
+test('a pause message shows whole sentences and points to the commands in the thread', () => {
   const why =
     'no rule copies photos-usw2 to photos-use1, so us-east-1 lacks new objects. Run the commands in the thread, then press Retry';
   const pause = { why, commands: ['aws s3api x'], deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
@@ -88,7 +88,7 @@ test('a pause shows whole sentences, and leads to the commands in the thread', (
   expect(root(cut)).toContain('*Retry* tries this step again. Read the thread first.');
 });
 
-test('a forced move of a healthy home says beside the figure that later writes are lost too', () => {
+test('a forced move from a healthy home warns that writes during the move are lost too', () => {
   const { shop } = config.applications;
   if (shop?.database.kind !== 'aurora-global') throw new Error('no database');
   const database = { ...shop.database, writesThrough: 'global' as const };
@@ -97,14 +97,14 @@ test('a forced move of a healthy home says beside the figure that later writes a
   expect(words).toMatch(/:warning: .*Writes to the old database in us-east-1 during the move would be lost too\./);
 });
 
-test('an operation that died says in whole sentences what happened, and that users are not served', () => {
+test('the message for a crashed operation gives the cause and says that users are not served', () => {
   const why = `Muster stopped half way: the execution in AWS ended as ABORTED. Nothing is rolled back, because ${'x'.repeat(200)}`;
   const words = root(underWay().pass(60).op('operation-ended', { outcome: 'failed', why }));
   expect(words).toContain('*Muster stopped half way: the execution in AWS ended as ABORTED.*');
   expect(words).toContain('*Users are not served.* *Database writer:*');
 });
 
-test('the end of a promote says that there is no standby until home follows again', () => {
+test('a finished promote says that there is no standby until home replicates again', () => {
   const moved = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
   expect(root(moved)).toContain('*Until the failback:* there is no standby.');
   moved.op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false }, 'muster:reconciler');
@@ -112,7 +112,7 @@ test('the end of a promote says that there is no standby until home follows agai
   expect(formatPlainSummary(moved.operation(), config, moved.now)).toContain('run /dr failback shop');
 });
 
-test('a failed move whose database came back says so, and that the stopped tasks start again', () => {
+test('a failed move says that stopped tasks restart once the writer is back at home', () => {
   const called = new Streams().draft(HEALTHY).request('one request in five fails', 'failover').ask().approve();
   called.start('fence', 'us-east-1').done('fence', 'users get a 503').start('promote-database');
   const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop-global', target: 'shop-west' } as const;
@@ -145,7 +145,7 @@ test('an abort that moved nothing does not warn people against using home', () =
   expect(root(silent.op('operation-ended', end))).not.toContain('Do not use us-east-1');
 });
 
-test('a pause shows the sentence of AWS without its code', () => {
+test('a pause message shows AWS’s error text without the error code', () => {
   const why =
     'AWS did not change the routing controls (ConflictException: The safety rule shop-one-region prevents this.)';
   const pause = { why, deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
@@ -161,7 +161,7 @@ test('a pause shows the sentence of AWS without its code', () => {
   expect(words).not.toContain('Read the thread first');
 });
 
-test('no one is told to end a fence that the rollback ends', () => {
+test('does not advise an unfence when the rollback lifts the fence', () => {
   const web = { resource: { kind: 'ecs', name: 'web' }, region: 'us-east-1' } as const;
   const showEnd = (why?: FailedAdjustment['why']) => {
     const change = { ...web, before: { desired: 6 }, after: { desired: 0 } };
@@ -184,7 +184,7 @@ test('no one is told to end a fence that the rollback ends', () => {
   expect(due + held + failed).not.toContain('/dr unfence');
 });
 
-test('the shortest request leaves out the smaller loss of a fallback, and never the bound', () => {
+test('the shortest form of an approval request still shows the maximum data loss', () => {
   const operation = asked().operation();
   const facts = { ...operation.facts, expectedLoss_s: { known: true, value: 2_400 } as const, lossIfStillDown_s: 50 };
   const show = (level: number, cuts: readonly RequestCut[]) =>

@@ -42,7 +42,7 @@ const warmed = timed(
 );
 const CHECKED = ended('preflight', 80);
 
-describe('Decline does what its dialog says', () => {
+describe('the Decline dialog', () => {
   test.each<[string, Operation, ReturnType<typeof getDeclineEffect>, RegExp]>([
     [
       'the first request',
@@ -69,7 +69,7 @@ describe('Decline does what its dialog says', () => {
       'pauses',
       /Decline pauses .*presses Retry.*`\/dr abort shop`/,
     ],
-  ])('%s', (_, operation, means, says) => {
+  ])('the dialog describes the effect of declining %s', (_, operation, means, says) => {
     expect(getDeclineEffect(operation)).toBe(means);
     expect(readable(renderReasonModal('decline', operation, operation.rounds.length))).toMatch(says);
   });

@@ -32,7 +32,7 @@ const readWithAllSteps = (streams: Streams, operation = streams.operation()): st
     .join('\n');
 
 describe('the plan’s dialog', () => {
-  test('shows, before anything is asked, each step with its region and its calls', () => {
+  test('the plan dialog can show each step with its region and AWS calls', () => {
     const streams = new Streams().draft();
     const view = renderPlanModal(streams.operation(), config, streams.now, 'home is dark');
     expect([view.submit?.text, readable(view).split(/\s+/).length < 130]).toEqual(['Request approval', true]);
@@ -49,7 +49,7 @@ describe('the plan’s dialog', () => {
     expect(view.callback_id).toBe('promote');
   });
 
-  test('and every approval request warn prominently if, and only if, one person can decide alone', () => {
+  test('dialogs and approval requests warn when one person can decide alone', () => {
     const alone = {
       ...config,
       approvals: { ...config.approvals, promote: { ...config.approvals.promote, people: 1 } },
@@ -71,7 +71,7 @@ describe('the plan’s dialog', () => {
     expect(checkSingleApprover(config)).toEqual([]);
   });
 
-  test('does not promise a pre-warm where the requester is no approver', () => {
+  test('the plan dialog mentions the pre-warm only if the requester is an approver', () => {
     const draft = new Streams().draft().operation();
     const words = (requester: string) =>
       readable(
@@ -81,7 +81,7 @@ describe('the plan’s dialog', () => {
     expect(words('dora')).not.toContain('meanwhile');
   });
 
-  test('lets a person choose the method only where there is a choice', () => {
+  test('the plan dialog offers a choice of method only if there are several', () => {
     const radio = (scene: Scene) =>
       renderPlanModal(new Streams().draft(scene).operation(), config, '2026-11-20T23:14:10.000Z').blocks.flatMap(
         (block) =>
@@ -94,7 +94,7 @@ describe('the plan’s dialog', () => {
     expect(radio(HEALTHY)).toEqual(['proposed', 'failover']);
   });
 
-  test('proposes not to move where only APIs fail, says what moving costs, and leaves it to people', () => {
+  test('the plan dialog advises against moving when only AWS APIs fail', () => {
     const parts = { controlPlane: 'lost', database: 'unknown', capacity: 'unknown' } as const;
     const streams = new Streams().draft({ parts });
     const view = renderPlanModal(streams.operation(), config, streams.now);
@@ -115,7 +115,7 @@ describe('the plan’s dialog', () => {
       expect(readable(show(under.operation(), config, under.now))).toContain('*Muster proposes not to move.*');
   });
 
-  test('and the approval request name what failed, since when, and what still works', () => {
+  test('the plan dialog and the approval request say what failed and since when', () => {
     const streams = asked({ parts: { frontDoor: 'impaired' } });
     for (const show of [renderRootMessage, renderApprovalModal]) {
       const words = readable(show(streams.operation(), config, streams.now));
@@ -126,7 +126,7 @@ describe('the plan’s dialog', () => {
     expect(words).toMatch(/\*Still works in us-east-1:\* database \(.*\); AWS APIs \(.*\); capacity/);
   });
 
-  test('that replaces another says so, and takes nothing that was chosen in that one', () => {
+  test('an updated plan dialog says that the plan changed and resets the chosen method', () => {
     const streams = new Streams().draft({ ...HEALTHY });
     const before = renderPlanModal(streams.operation(), config, streams.now);
     streams.op('draft-seen-again', { choices: streams.operation().request.choices, isNews: true });
@@ -141,13 +141,13 @@ describe('the plan’s dialog', () => {
     expect(radios).toEqual([['method'], ['method-1']]);
   });
 
-  test('offers the other method with its price', () => {
+  test('the plan dialog shows the data loss of the alternative method', () => {
     const words = readWithAllSteps(new Streams().draft({ ...HEALTHY, lag: { lag_ms: 40, age_s: 30 } }));
     expect(words).toContain('*Failover by force:* at most 1 min 31 s of writes lost');
     expect(words).toContain('*Data loss:* none: a switchover waits until us-west-2 has everything');
   });
 
-  test('that asks for a reason carries only ids, and explains the decision’s effect', () => {
+  test('the abort dialog explains its effect and has only ids in its metadata', () => {
     const view = renderReasonModal('abort', asked().operation(), 2);
     expect(view.callback_id).toBe('reason');
     expect(JSON.parse(view.private_metadata)).toEqual({ operation: ID, kind: 'abort', round: 2 });
@@ -163,7 +163,7 @@ describe('the plan’s dialog', () => {
       ['reason'],
     ],
   ] as const)(
-    'the confirmation of %s carries the nonce of the pause and says why it is paused',
+    'the %s dialog carries the pause’s nonce and says why the step is paused',
     (choice, title, says, asks) => {
       const pause = {
         step: 'fence',
@@ -207,7 +207,7 @@ describe('the plan’s dialog', () => {
 describe('the steps of a plan', () => {
   const does = (plan: Plan, id: string) => describeSteps(plan, shop).find(({ step }) => step.id === id)?.description;
 
-  test('say that a switchover is called in the region being left', () => {
+  test('the plan says that a switchover is called in the source region', () => {
     const [choice] = choicesOf(HEALTHY);
     if (choice === undefined) throw new Error('no plan');
     const step = does(choice.plan, 'promote-database');
@@ -216,7 +216,7 @@ describe('the steps of a plan', () => {
     expect(formatSourceRegionDependencies(choice.plan)).toContain('RDS');
   });
 
-  test('need nothing from home for a forced move with the strategy stop', () => {
+  test('a forced move with the strategy `stop` does not depend on the home region', () => {
     const [choice] = choicesOf();
     if (choice === undefined) throw new Error('no plan');
     const plan = { ...choice.plan, traffic: { ...choice.plan.traffic, strategy: 'stop' } } as const;
@@ -227,7 +227,7 @@ describe('the steps of a plan', () => {
     });
   });
 
-  test('have exactly one step that cannot be rolled back, in every plan that moves a writer', () => {
+  test('every plan that moves a writer has exactly one irreversible step', () => {
     for (const { plan } of [...choicesOf(), ...choicesOf(HEALTHY)]) {
       expect(
         describeSteps(plan, shop)
@@ -249,7 +249,7 @@ describe('formatting', () => {
     [183_600, '2 d 3 h'],
     [-1, 'unknown'],
     [Number.NaN, 'unknown'],
-  ])('%s seconds are %s', (span_s, words) => {
+  ])('formats %s seconds as %s', (span_s, words) => {
     expect(formatDuration(span_s)).toBe(words);
   });
 
@@ -263,7 +263,7 @@ describe('formatting', () => {
   });
 });
 
-test('a refusal that names a form such as <application> shows it, instead of a broken link', () => {
+test('a refusal escapes a placeholder such as <application>', () => {
   const refusal = refuse('operation-missing', { command: 'abort', running: 'shop and blog' });
   expect(readable(renderRefusalModal(refusal))).toContain('`/dr abort &lt;application&gt;`');
 });

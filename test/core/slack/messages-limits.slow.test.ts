@@ -111,10 +111,10 @@ const viewFits = (view: ModalView): void => {
 };
 const isWellFormed = (text: string): boolean => !/\\ud[89ab]/i.test(text);
 
-describe.each(SCENES.map((scene, n) => ({ scene, n })))('with words that are too long, scene $n', ({ scene }) => {
+describe.each(SCENES.map((scene, n) => ({ scene, n })))('overlong texts, scenario $n', ({ scene }) => {
   const cfg = big();
 
-  test('every stage of the root message is within Slack’s limits, as are its plainer versions', () => {
+  test('an operation’s message and its fallback stay within Slack’s limits at every stage', () => {
     for (const streams of stages(cfg, scene)) {
       const message = renderRootMessage(streams.operation(), cfg, streams.now);
       fits(message);
@@ -138,7 +138,7 @@ describe.each(SCENES.map((scene, n) => ({ scene, n })))('with words that are too
     }
   });
 
-  test('the dialog is within Slack’s limits', () => {
+  test('the plan dialog is within Slack’s limits', () => {
     const streams = new Streams().draft(scene, cfg);
     viewFits(renderPlanModal(streams.operation(), cfg, streams.now, LONG));
   });
@@ -165,7 +165,7 @@ describe('a reason', () => {
   // What Slack sends as `&lt;` is `<` when it is read, and then it is a character like any other.
   const reason = `lag < 5 s & rising: ${'home answers one request in five; '.repeat(60)}`;
 
-  test('that is too long is truncated at its limit, not at the first character that looks like markup', () => {
+  test('a long reason that contains `<` or `&` is truncated only at its length limit', () => {
     const view = renderPlanModal(asked().operation(), config, '2026-11-20T23:14:10.000Z', reason);
     const typed = view.blocks.flatMap((block) =>
       block.type === 'input' && block.block_id === 'reason' && block.element.type === 'plain_text_input'
@@ -180,7 +180,7 @@ describe('a reason', () => {
 });
 
 describe('truncation', () => {
-  test('never splits a character, an entity, a mention or a date', () => {
+  test('truncation never splits a character, an entity, a mention or a date', () => {
     const pieces = ['🚨🚨', '&amp;&lt;', '<@U0ANA>', '<!date^1^{time_secs}|x>'];
     for (const piece of pieces) {
       const text = piece.repeat(10);
@@ -195,7 +195,7 @@ describe('truncation', () => {
     }
   });
 
-  test('entries that do not fit are counted', () => {
+  test('a truncated list ends with the number of omitted entries', () => {
     const lines = Array.from({ length: 200 }, (_, n) => `${n} ${'x'.repeat(90)}`);
     const blocks = packSections('*All*', lines, 2);
     const text = blocks.map((block) => (block.type === 'section' ? block.text.text : '')).join('\n');

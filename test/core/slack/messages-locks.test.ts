@@ -9,14 +9,14 @@ import { locked, set } from '../locks.ts';
 import { readable } from '../messages-text.ts';
 import { asked, config, Streams } from '../messages-world.ts';
 
-describe('an approver of an application that people have locked', () => {
+describe('a request for a locked application', () => {
   const override = { locks: locked(set('bo', 'the zone is being moved')), reason: 'users are down' };
   const streams = new Streams().draft().pass(20);
   streams.op('operation-requested', { reason: 'home is dark', choice: 'proposed', override }, 'ana').pass(3).ask();
   const operation = () => streams.operation();
   const passed = /Locked by\* Bo Larsen since .*: the zone is being moved\n.*Requested anyway:\* users are down/;
 
-  test('sees the lock in the channel, the notification, the confirmation and the thread', () => {
+  test('a lock appears in the message, the notification, the approval dialog and the thread', () => {
     const message = renderRootMessage(operation(), config, streams.now);
     expect(message.text).toContain('Locked by Bo Larsen: the zone is being moved. Requested anyway: users are down.');
     const short = '*Locked by Bo Larsen*: the zone is being moved. Requested anyway: users are down.';
@@ -26,7 +26,7 @@ describe('an approver of an application that people have locked', () => {
     expect(buildThreadUpdate(operation(), history, { opSeq: 0, voteSeq: 0 }, config).lines.join('\n')).toMatch(passed);
   });
 
-  test('reads of a later lock too, and that it delays nothing', () => {
+  test('approvers see a lock that was set after the request', () => {
     streams.pass(10).op('application-locked', { reason: 'freeze' }, 'chen');
     // With the reasons of both locks, the buttons would not fit a phone.
     expect(readable(renderRootMessage(operation(), config, streams.now))).toMatch(
@@ -37,7 +37,7 @@ describe('an approver of an application that people have locked', () => {
     );
   });
 
-  test('finds the lock among the report’s deviations', () => {
+  test('the report lists locks among its deviations', () => {
     expect(listDeviations(streams.operation())).toEqual([
       'bo had locked the application (the zone is being moved); it was asked for all the same: users are down',
       'chen locked the application since it was asked for (freeze)',
@@ -48,7 +48,7 @@ describe('an approver of an application that people have locked', () => {
 
 describe('the dialog for a locked application', () => {
   const locks = locked(set('ana', 'freeze'), set('bo', '*now* <!channel> `x`\nand more'));
-  test('shows who locked it and why, without mentions, and asks for a reason to override', () => {
+  test('the dialog shows who locked the application and asks for a reason to override', () => {
     const words = readable({ text: '', blocks: renderLockOverride(config, locks) });
     expect(words).toContain('*Locked by* Ana Souza since');
     expect(words).toContain('&lt;!channel&gt;');
@@ -56,7 +56,7 @@ describe('the dialog for a locked application', () => {
     expect(words).toContain('Why move it although it is locked?');
     expect(renderLockOverride(config, [])).toEqual([]);
   });
-  test('stays within Slack’s limits with 30 locks of 4,000 characters each', () => {
+  test('the dialog stays within Slack’s limits with 30 locks of 4,000 characters each', () => {
     const many = Array.from({ length: 30 }, (_, nth) => ({
       seq: nth + 1,
       by: `p${nth}`,

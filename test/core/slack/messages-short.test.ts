@@ -109,7 +109,7 @@ test.each(['await-sync', 'stop-writes', 'scale-out', 'switch-traffic', 'verify']
   },
 );
 
-test('people decide about one paused step at a time, the oldest pause first', () => {
+test('the message asks about one paused step at a time, oldest first', () => {
   const pause = { why: 'us-west-2 does not answer', deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
   const streams = new Streams()
     .draft()
@@ -126,7 +126,7 @@ test('people decide about one paused step at a time, the oldest pause first', ()
   expect(renderMessage(message)).toMatch(/"Scale out" in .* is paused[\s\S]*Next to decide: "Fence the old region"/);
 });
 
-test('warnings that do not fit above the buttons are counted there, and the dialog of Approve has them', () => {
+test('warnings that do not fit above the buttons move to the approval dialog', () => {
   const [proposed] = choicesOf();
   if (proposed === undefined) throw new Error('no plan');
   const facts = { ...proposed.facts, warnings: [SILENT_ROUTE_53, SUSPENDED, ENDPOINT_CHANGE_NOTICE, WRITES_ON] };
@@ -152,7 +152,7 @@ test.each([
       .op('step-paused', { step: 'preflight', why: 'a table is behind '.repeat(6), deadline: '2027', nonce: 'n' }),
     'plan `',
   ],
-])('notes below %s take no row of their own', (_, streams, kept) => {
+])('footnotes add no rows to the message for %s', (_, streams, kept) => {
   const root = renderRootMessage(streams.operation(), config, streams.now);
   const noted = withFootnote(
     withFootnote(root, 'Replaces an earlier message.'),

@@ -13,7 +13,7 @@ const lost = (loss: StoreLoss['loss'], rpo_s: number | null, name = 'carts'): St
   how: 'no data point',
 });
 
-test('no text claims that nothing was lost where a store was not measured', () => {
+test('never claims zero data loss when a data store was not measured', () => {
   const none = { database: { method: 'none' as const } };
   expect(formatLossShort(none, { expectedLoss_s: unknown(NO_STORE_REASON) })).toBe('data loss not measured');
   const ended = (report: object, method = 'none') => ({ plan: { database: { method } }, ended: { report } }) as never;
@@ -28,7 +28,7 @@ test('no text claims that nothing was lost where a store was not measured', () =
 test.each([
   'us-east-1 was stopped at 03:10 UTC, and then fell silent, so its tasks may have started again',
   'write forwarding of shop-production-standby is enabled, so the standby may have written to ap-southeast-2’s old writer too',
-])('an unknown loss has its whole reason: %s', (why) => {
+])('shows the full reason for an unknown data loss: %s', (why) => {
   const report = { rpo_s: null, isUnbounded: true, rpoHow: `not bounded: ${why}` };
   const operation = { plan: { database: { method: 'failover' } }, ended: { report } } as never;
   expect(formatMeasuredLoss(operation)).toBe(`*unknown*: ${why}`);

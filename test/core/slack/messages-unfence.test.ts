@@ -19,7 +19,7 @@ const two = {
 };
 const NOW = later(30);
 
-test('requester and approver read that two regions may write, and type the region', () => {
+test('the dialogs of a risky unfence warn of two writers and require typing the region', () => {
   const operation = asked('standby');
   for (const view of [renderPlanModal(operation, two, NOW), renderApprovalModal(operation, two, NOW)]) {
     const words = JSON.stringify(view);
@@ -31,13 +31,13 @@ test('requester and approver read that two regions may write, and type the regio
   }
 });
 
-test('if home is the only writer, one approver is enough, and there is no warning', () => {
+test('an unfence needs one approval and shows no warning if home is the only writer', () => {
   const operation = asked('home');
   expect(JSON.stringify(renderPlanModal(operation, two, NOW))).toMatch(/1 approval is needed within/);
   expect(JSON.stringify(renderApprovalModal(operation, two, NOW))).not.toMatch(/To confirm, type|DECIDES ALONE/);
 });
 
-test('an unfence’s message names the risk before approval, and no writer or recovery time at the end', () => {
+test('an unfence’s message warns about two writers before approval and after completion', () => {
   expect(renderRootMessage(asked('standby'), two, NOW).text).toMatch(/^APPROVAL NEEDED: .*TWO REGIONS MAY WRITE/);
   const ended = timed(
     { type: 'operation-ended', by: 'step:unfence', data: { outcome: 'succeeded', why: 'Home is not kept quiet' } },

@@ -169,7 +169,7 @@ const REQUESTS: readonly (readonly [string, Operation, readonly Change[], readon
 ];
 
 test.each(TEAMS.flatMap(([size, team]) => REQUESTS.map((request) => ({ size, team, name: request[0], request }))))(
-  '$name fits with every optional addition, for $size',
+  'the message for $name fits the screen with every optional line, for $size',
   ({ team, request: [, request, changes, kept] }) => {
     for (const operation of combine(askTeam(team)(request), changes)) {
       for (const message of [renderRootMessage(operation, team, NOW), renderApprovalReply(operation, team, NOW)]) {
@@ -223,7 +223,7 @@ const PAUSES: readonly (readonly [StepId, () => Streams])[] = [
 ];
 
 test.each(TEAMS.flatMap(([size, team]) => PAUSES.map(([step, begin]) => ({ size, team, step, begin }))))(
-  'a pause of $step fits however it was approved, for $size',
+  'the message for a paused $step fits the screen, for $size',
   ({ team, step, begin }) => {
     const details = [
       {},
@@ -257,7 +257,7 @@ test('locks are listed below the first field of a plan’s dialog if they would 
   expect(JSON.stringify(dialog).match(/Locked by/g)).toHaveLength(3);
 });
 
-test.each(TEAMS)('a group’s request fits, for %s', (_, team) => {
+test.each(TEAMS)('a group’s approval request fits the screen, for %s', (_, team) => {
   const members = ['checkout', 'invoices', 'shipping', 'accounts'].map((name) => {
     const application = `${name}-service-production`;
     const operation = chain(askTeam(team), warn, changePlan({ application }))(asked().operation());

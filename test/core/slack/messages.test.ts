@@ -30,7 +30,7 @@ const thread = (streams: Streams, told = { opSeq: 0, voteSeq: 0 }) =>
   );
 
 describe('the approval request’s message', () => {
-  test('leads with the answer: approval is needed, it is real, what moves from where to where', () => {
+  test('the request’s header names the status, operation, application and target region', () => {
     const [first] = root(asked()).blocks;
     expect(first).toMatchObject({
       type: 'header',
@@ -38,14 +38,14 @@ describe('the approval request’s message', () => {
     });
   });
 
-  test('carries its state as an id that does not depend on the wording', () => {
+  test('the message stores the operation’s state in its first block id', () => {
     const idOf = (streams: Streams) => JSON.parse(root(streams).blocks[0]?.block_id ?? '');
     expect(idOf(asked())).toMatchObject({ operation: ID, phase: 'asking', round: 1, missing: 1 });
     expect(idOf(underWay())).toMatchObject({ phase: 'running', steps: expect.stringMatching(/^[wrpdsnuf-]+$/) });
     expect(idOf(over())).toMatchObject({ phase: 'ended', what: 'succeeded' });
   });
 
-  test('says everything that matters in the text that a notification shows, without markup', () => {
+  test('the request’s notification text has the key facts without markup', () => {
     const { text } = root(asked());
     const first =
       'APPROVAL NEEDED: REAL promote of shop to us-west-2. <@U0BO> <@U0CHEN> One approval is needed by 23:29 UTC.';
@@ -56,7 +56,7 @@ describe('the approval request’s message', () => {
     expect(text).not.toMatch(/<!date|\*|`/);
   });
 
-  test('shows one figure each for data loss and downtime; the thread has how they are known', () => {
+  test('the request shows data loss and downtime, and the thread has the details', () => {
     const words = readable(root(asked()));
     expect(words).toContain('*Data loss:* at most 1 min 38 s of writes. *Downtime:* at least 3 more minutes.');
     const plan = thread(asked()).lines.join('\n');
@@ -65,7 +65,7 @@ describe('the approval request’s message', () => {
     expect(plan).toContain('*Promote the database*, us-west-2: `rds:FailoverGlobalCluster`');
   });
 
-  test('says above the buttons that an unmeasured loss is unknown', () => {
+  test('the request says above its buttons that an unmeasured data loss is unknown', () => {
     const scene: Scene = { lag: 'CloudWatch has no data point; last 4 ms 90 s ago' };
     const words = readable(root(asked(scene)));
     expect(words.split('[Approve')[0]).toContain(
@@ -75,18 +75,18 @@ describe('the approval request’s message', () => {
     expect(words).not.toContain('at most 0');
   });
 
-  test('names who may still give the missing vote, and who gave theirs', () => {
+  test('the request names who has approved and who still can', () => {
     const words = readable(root(asked()));
     expect(words).toContain('<@U0BO> <@U0CHEN> One approval is needed');
     expect(words).toContain('Requested and approved by Ana Souza: home is dark.');
     expect(words).not.toContain('Dora');
   });
 
-  test('has a deadline in the reader’s zone with UTC for clients that cannot', () => {
+  test('the request shows its deadline in the reader’s time zone, with UTC as fallback', () => {
     expect(JSON.stringify(root(asked()).blocks)).toMatch(/needed by <!date\^\d+\^\{time\}\|23:29 UTC>/);
   });
 
-  test('warns when a control plane in the region being left is on the path', () => {
+  test('the request warns when the move depends on an API in the source region', () => {
     expect(readable(root(asked())).split('[Approve')[0]).toContain(
       'Users cannot move until Route 53’s API in us-east-1 answers.',
     );
@@ -95,7 +95,7 @@ describe('the approval request’s message', () => {
     );
   });
 
-  test('asks again louder in a second round, and says why', () => {
+  test('a second request says APPROVAL NEEDED AGAIN and gives the reason', () => {
     const streams = asked()
       .pass(1_000)
       .op('approval-decided', { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } })
@@ -106,7 +106,7 @@ describe('the approval request’s message', () => {
 });
 
 describe('buttons', () => {
-  test('are there only while they can be pressed', () => {
+  test('the message shows only the buttons that apply in the current phase', () => {
     expect(labels(new Streams().draft().request())).toEqual(['modal:abort']);
     expect(labels(asked())).toEqual(['approve', 'modal:decline', 'extend']);
     expect(labels(asked().vote('bo', 'approve'))).toEqual(['modal:abort']);
@@ -117,12 +117,12 @@ describe('buttons', () => {
     expect(labels(asked().pass(16 * 60))).toEqual([]);
   });
 
-  test('carry ids and nothing else', () => {
+  test('button values contain only the operation id and the round', () => {
     const values = buttonsOf(root(asked())).map((button) => JSON.parse(button.value) as unknown);
     expect(values).toEqual(Array.from({ length: 3 }, () => ({ operation: ID, round: 1 })));
   });
 
-  test('are replaced by who approved, at once, before the state machine has taken note', () => {
+  test('the approvers’ names replace the Approve button as soon as the quorum is reached', () => {
     const words = readable(root(asked().pass(60).vote('bo', 'approve')));
     expect(words).toContain('Approved by Ana Souza and Bo Larsen.');
     expect(words).not.toContain('[Approve ...]');
@@ -147,7 +147,7 @@ describe('buttons', () => {
     expect(readable(root(paused))).toContain('• *Skip* continues although some users may not reach us-west-2.');
   });
 
-  test('a pause names a time only if something ends then', () => {
+  test('a pause shows a deadline only if it can expire', () => {
     const pause = { why: 'stuck', deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
     const wordsOf = (streams: Streams, step: 'preflight' | 'switch-traffic' | 'check-tables'): string => {
       const paused = streams.start(step).op('step-paused', { step, ...pause });
@@ -165,7 +165,7 @@ describe('buttons', () => {
     expect(wordsOf(underWay(), 'check-tables')).toContain('Without a decision, Muster continues at 23:40 UTC.');
   });
 
-  test('a paused step names the cause of AWS’s refusal above the buttons, also where two steps wait', () => {
+  test('a pause message shows the cause of an AWS denial above the buttons', () => {
     const caller = 'arn:aws:sts::111122223333:assumed-role/muster-step-switch-traffic/muster-step-switch-traffic';
     const denied = `User: ${caller} is not authorized to perform: s3:PutObject on resource: "arn:aws:s3:::muster-flag-usw2/shop/standby-is-active" with an explicit deny in a service control policy`;
     const why = `AWS refused to put the flag s3://muster-flag-usw2/shop/standby-is-active: AccessDenied: ${denied}`;
@@ -181,7 +181,7 @@ describe('buttons', () => {
     }
   });
 
-  test('neither the database nor the check of the plan can be skipped', () => {
+  test('a paused database promotion or preflight has no Skip button', () => {
     const pause = { why: 'stuck', deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
     expect(labels(underWay().op('step-paused', { step: 'promote-database', ...pause }))).toEqual(['retry']);
     const early = asked()
@@ -193,7 +193,7 @@ describe('buttons', () => {
 });
 
 describe('the message of a running operation', () => {
-  test('says what runs now, since when, and that no action is needed', () => {
+  test('the progress message shows the current step and its start time', () => {
     const { text } = root(underWay());
     expect(text).toContain('RUNNING: REAL promote of shop');
     expect(text).toContain('Users are not served. Step 4 of 9: Promote the database, usually 2 to 10 min, since 23:15');
@@ -204,33 +204,33 @@ describe('the message of a running operation', () => {
     expect(root(over()).text).toMatch(/ shop serves users from us-west-2\. /);
   });
 
-  test('says which step of how many it is, and what it saw last and when', () => {
+  test('the progress message shows the step number and the latest observation', () => {
     const streams = underWay().pass(40).op('step-looked', { step: 'promote-database', says: 'failing-over' });
     expect(readable(root(streams))).toMatch(
       /\*Step 4 of \d+: Promote the database\*, .* since 23:15 UTC\. At 23:16 UTC: failing-over\.\n/,
     );
   });
 
-  test('names the next step between two steps, and never one that does not apply', () => {
+  test('between steps, the progress message names the next applicable step', () => {
     const words = readable(root(underWay().done('promote-database', 'the writer is in us-west-2')));
     expect(words).toMatch(/\*Step \d of \d+: [A-Z][a-z -]+\* begins\./);
     expect(words).not.toMatch(/Start the workers|Restart the/);
   });
 
-  test('is not shown as merely approved after a second approval in the middle of the operation', () => {
+  test('the status stays RUNNING after a second approval during the operation', () => {
     const streams = underWay().pass(700).ask('the failover is stuck').vote('bo', 'approve').vote('chen', 'approve');
     streams.op('approval-decided', { round: 2, decision: 'approved', by: ['bo', 'chen'], votes: { seq: 0, mac: '' } });
     expect(root(streams).text).toMatch(/^RUNNING/);
     expect(root(streams.pass(30).done('promote-database', 'the writer is in us-west-2')).text).toMatch(/^RUNNING/);
   });
 
-  test('still runs after a second request expired in the middle of the operation', () => {
+  test('the status stays RUNNING after a second request expires during the operation', () => {
     const streams = underWay().pass(700).ask('the approval is too old');
     streams.pass(901).op('approval-decided', { round: 2, decision: 'expired', by: [], votes: { seq: 0, mac: '' } });
     expect(root(streams.done('promote-database', 'no one decided in time', 'failed')).text).toMatch(/^RUNNING/);
   });
 
-  test('shows every step with its sign, and what it did in the thread', () => {
+  test('the progress message shows a status icon for every step', () => {
     expect(readable(root(underWay()))).toMatch(
       /✓ Check that the plan still holds · \? Fence the old region \(not confirmed\) · ⏳ Promote the database · .*▫ Move the traffic/,
     );
@@ -239,7 +239,7 @@ describe('the message of a running operation', () => {
 });
 
 describe('the final message', () => {
-  test('says where users are served, what it cost, and what to avoid', () => {
+  test('the final message shows the serving region, downtime, data loss and warnings', () => {
     const streams = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
     const message = renderRootMessage(streams.operation(), config, streams.now, renderAddFindingButton);
     expect(readable(message).split('\n').slice(0, -1)).toEqual([
@@ -253,7 +253,7 @@ describe('the final message', () => {
     ]);
   });
 
-  test('ends the thread with a notification that does not repeat it', () => {
+  test('a successful operation ends its thread with one short notification', () => {
     const streams = over();
     const message = renderNotificationReply(streams.operation(), config, streams.now);
     expect(message.text).toMatch(/^DONE: .* shop serves users from us-west-2\. Nothing else is needed now\.$/);
@@ -263,14 +263,14 @@ describe('the final message', () => {
     expect(thread(streams).lines.join('\n')).not.toMatch(/succeeded|serves users/);
   });
 
-  test('of a failure notifies of the outage first, and of the next command', () => {
+  test('a failure’s notification states the outage first, then the next command', () => {
     const streams = underWay().op('operation-ended', { outcome: 'failed', why: 'it stopped' });
     expect(readable(renderNotificationReply(streams.operation(), config, streams.now))).toMatch(
       /^\*FAILED · REAL promote.*\n<@U0ANA> <@U0BO> \*Users are not served\.\*.*\n\*It stopped\.\*\n\*Next:\* Run/,
     );
   });
 
-  test('of a planned move says that nothing was lost and how long it took, everywhere in the same words', () => {
+  test('a planned move’s final message shows the same downtime and loss in its text and blocks', () => {
     const outage = { since: '2026-11-20T23:15:33.000Z', until: '2026-11-20T23:16:55.000Z', bound: 'at-most' } as const;
     const streams = over(HEALTHY, {
       rpo_s: 0,
@@ -295,7 +295,7 @@ describe('the final message', () => {
     expect(words).toContain('*Downtime:* not measured');
   });
 
-  test('a declined request says that nothing was moved, by whom, and how to ask again', () => {
+  test('a declined request says who declined and how to ask again', () => {
     const streams = asked().vote('bo', 'decline', { reason: 'false alarm' });
     streams.op('approval-decided', { round: 1, decision: 'declined', by: ['bo'], votes: { seq: 0, mac: '' } });
     const words = readable(root(streams.op('operation-ended', { outcome: 'declined', why: 'Bo Larsen declined' })));
@@ -312,7 +312,7 @@ describe('the final message', () => {
   });
 });
 
-test('an end without a move measures nothing, and says whether home is fenced', () => {
+test('an operation that moved nothing reports no downtime, and says whether home is fenced', () => {
   const aborted = () =>
     asked().op('approval-decided', { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } });
   const end = { outcome: 'aborted', why: 'aborted by Bo Larsen: wrong app' } as const;
@@ -327,7 +327,7 @@ test('an end without a move measures nothing, and says whether home is fenced', 
 describe('text that people or AWS wrote', () => {
   const HOSTILE = '<!channel> & *bold* `code` <https://evil.example|click>\n# header <@U0ANA>';
 
-  test('cannot mention anybody, link anywhere or break the markup around them', () => {
+  test('escapes mentions and links in user-supplied text for Slack', () => {
     const streams = new Streams().draft().request(HOSTILE).ask();
     for (const shown of [JSON.stringify(root(streams)), JSON.stringify(thread(streams).lines)]) {
       expect(shown).not.toContain('<!channel>');
@@ -336,21 +336,21 @@ describe('text that people or AWS wrote', () => {
     }
   });
 
-  test('appears unescaped in a terminal', () => {
+  test('user-supplied text appears unescaped in a terminal', () => {
     const streams = new Streams().draft().request('a < b & c').ask();
     expect(formatPlainSummary(streams.operation(), config, streams.now)).toContain('by Ana Souza: a < b & c.');
   });
 });
 
 describe('the thread', () => {
-  test('begins with the name of a person who has no account in Slack', () => {
+  test('addresses a person without a Slack account by name', () => {
     const named = (slack: readonly string[]) => ({ name: 'CI', slack });
     expect(formatMentionPrefix([named([])])).toBe('CI: ');
     expect(formatMentionPrefix([named([]), named(['U0BO'])])).toBe('CI <@U0BO> ');
     expect(formatMentionPrefix([])).toBe('');
   });
 
-  test('mentions the missing approvers, and no one after the decision', () => {
+  test('mentions the remaining approvers only until the request is decided', () => {
     expect(thread(asked()).notification?.seq).toBeGreaterThan(0);
     expect(root(asked()).text).toContain('<@U0BO> <@U0CHEN>');
     expect(root(asked()).text).not.toContain('<@U0ANA>');
@@ -361,7 +361,7 @@ describe('the thread', () => {
     expect(thread(asked().vote('chen', 'abort', { reason: 'no' })).notification?.seq).toBeUndefined();
   });
 
-  test('posts only new events, and returns its new position', () => {
+  test('a thread update contains only new events and advances the cursor', () => {
     const streams = asked();
     const { cursor } = thread(streams);
     expect(thread(streams, cursor).lines).toEqual([]);
@@ -371,17 +371,17 @@ describe('the thread', () => {
     expect(thread(streams, { opSeq: 3, voteSeq: 1 }).lines).toEqual([]);
   });
 
-  test('tells of a vote that was not counted, and why', () => {
+  test('the thread reports a refused vote with the reason', () => {
     const streams = asked().vote(null, 'approve', { accepted: false, refusal: 'not-listed' });
     expect(thread(streams).lines.at(-1)).toContain('<@U0STRANGER>: approve was not counted (not listed)');
   });
 
-  test('never shows the task token', () => {
+  test('Slack messages never show the task token', () => {
     const streams = asked().op('approval-waiting', { round: 1, token: 'SECRET-TOKEN' });
     expect(JSON.stringify([thread(streams), root(streams)])).not.toContain('SECRET-TOKEN');
   });
 
-  test('has the full plan first, and of a second round only what changed in it', () => {
+  test('the thread does not repeat the full plan for a second approval round', () => {
     const first = thread(asked()).lines;
     const second = asked()
       .pass(1_000)

@@ -25,7 +25,7 @@ const listHomeLines = (streams: Streams): readonly string[] =>
 const observeUsers = (streams: Streams, canWrite: UsersObserved['canWrite']): Streams =>
   streams.op('users-observed', { at: streams.now, canWrite, regions: [], routedTo: [], writer: null });
 
-describe('while Route 53’s API does not answer', () => {
+describe('an unresponsive Route 53 API', () => {
   const step = 'switch-traffic';
   const start = (): Streams => observeUsers(underWay(), 'none').done('promote-database', 'moved').start(step);
   const wait = (streams: Streams, span_s: number): Streams =>
@@ -33,13 +33,13 @@ describe('while Route 53’s API does not answer', () => {
   const accept = (streams: Streams): Streams =>
     streams.op('step-noted', { step, note: { kind: 'record-change-accepted', change: 'C1' } });
 
-  test('the message says what Muster waits for', () => {
+  test('the message says that Muster is waiting for the Route 53 API', () => {
     const text = readRoot(wait(start(), 60));
     expect(text).toContain('waits for Route 53’s API in us-east-1. It asks every minute, and continues by itself.');
     expect(text).not.toContain(STAY_CLOSE);
   });
 
-  test('the approvers are mentioned once, after three minutes', () => {
+  test('mentions the approvers once after waiting three minutes for Route 53', () => {
     const streams = wait(start(), 179);
     expect(listNotices(streams)).toEqual([]);
     expect(listNotices(wait(streams, 1))).toEqual([expect.stringMatching(/<@U0BO>.*Route 53.*Let the operation run/)]);
@@ -47,7 +47,7 @@ describe('while Route 53’s API does not answer', () => {
     expect(listNotices(wait(streams, 60), toldSeq)).toEqual([]);
   });
 
-  test('no one is called while users are served, but as soon as they are not', () => {
+  test('a wait for Route 53 notifies approvers only when users are not served', () => {
     const streams = wait(observeUsers(start().pass(1), 'all'), 200);
     expect([listNotices(streams), readRoot(streams)]).toEqual([[], expect.stringContaining(NO_ACTION)]);
     const toldSeq = streams.events().length;
@@ -59,12 +59,12 @@ describe('while Route 53’s API does not answer', () => {
     ['the step waits for something else', (streams) => streams.op('step-looked', { step, says: 'DNS is slow' })],
     ['people choose Retry', (streams) => streams.pass(1).op('step-resumed', { step, choice: 'retry', by: 'bo' })],
     ['the step is done', (streams) => streams.done(step, 'moved')],
-  ])('the wait is over when %s', (_, change) => {
+  ])('the message stops reporting a wait for Route 53 when %s', (_, change) => {
     const streams = change(wait(start(), 200));
     expect([listNotices(streams), readRoot(streams)]).toEqual([[], expect.stringContaining(STAY_CLOSE)]);
   });
 
-  test('the thread says that the move needs home, until Route 53 has taken the change', () => {
+  test('the thread says that the move depends on us-east-1 until Route 53 accepts the change', () => {
     const lose = (streams: Streams): Streams => streams.op('home-observed', { verdict: 'lost', says: 'probed' });
     expect(listHomeLines(lose(accept(lose(start()))))).toEqual([
       expect.stringMatching(/the move needs Route 53’s API there$/),
@@ -73,13 +73,13 @@ describe('while Route 53’s API does not answer', () => {
   });
 });
 
-describe('after a detach', () => {
+describe('a detached database', () => {
   const promote = (standalone: boolean): Streams => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone };
     return underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
   };
 
-  test('the message asks for the new address until verify is done, and mentions the approvers once', () => {
+  test('after a detach, the message asks to update the database address until verification passes', () => {
     const streams = promote(true);
     expect(listNotices(streams)).toEqual([expect.stringMatching(/<@U0BO>.*new database address.*west\.example\.com/)]);
     const toldSeq = streams.events().length;
@@ -110,7 +110,7 @@ describe('after a detach', () => {
   });
 });
 
-test('the thread offers no abort after a point of no return that only the stream abort# has', () => {
+test('the thread stops offering Abort once the abort stream records a point of no return', () => {
   const observe = (streams: Streams): Streams => streams.op('home-observed', { verdict: 'impaired', says: 'probed' });
   const streams = observe(asked().approve()).pass(1);
   streams.append(`abort#us-west-2#${ID}`, {
@@ -124,14 +124,14 @@ test('the thread offers no abort after a point of no return that only the stream
   ]);
 });
 
-describe('after people skipped the move of the users', () => {
+describe('a skipped traffic switch', () => {
   const skip = (): Streams =>
     observeUsers(underWay(), 'none')
       .done('promote-database', 'moved')
       .done('switch-traffic', 'skipped', 'skipped')
       .start('verify');
 
-  test('the running and the paused message ask them to move users, until verify has passed', () => {
+  test('after a skipped traffic switch, the message asks to move users manually until verification passes', () => {
     const streams = skip();
     expect(readRoot(streams)).toContain('Move users to us-west-2 by hand');
     expect(readRoot(streams)).not.toContain(STAY_CLOSE);
@@ -151,14 +151,14 @@ describe('after people skipped the move of the users', () => {
     expect(countScreenRows([`@U0ANA @U0BO @U0CHEN ${lines.join('\n')}`], 'phone')).toBeLessThanOrEqual(10);
   });
 
-  test('the thread says that the move still needs a lost home', () => {
+  test('after a skipped traffic switch, the thread says that the move still needs the Route 53 API', () => {
     expect(listHomeLines(skip().op('home-observed', { verdict: 'lost', says: 'probed' }))).toEqual([
       expect.stringMatching(/the move needs Route 53’s API there$/),
     ]);
   });
 });
 
-test('the approvers learn once that Muster cannot observe a planned move, and the message says so while it lasts', () => {
+test('notifies approvers once when Muster cannot observe the application during a planned move', () => {
   const observeNothing = (streams: Streams): Streams =>
     streams.pass(60).op('users-observed', {
       at: streams.now,
@@ -176,7 +176,7 @@ test('the approvers learn once that Muster cannot observe a planned move, and th
   expect(readRoot(observeUsers(streams.pass(60), 'all'))).not.toContain('STS');
 });
 
-test('a failback that still prepares home tells people not to wait for it while users fail', () => {
+test('advises not to wait for a failback that is still preparing home while users are down', () => {
   const readAction = (streams: Streams): string => {
     const operation = streams.operation();
     return formatActionLines({ ...operation, plan: { ...operation.plan, kind: 'failback', forced: false } }).join();

@@ -15,7 +15,7 @@ const withUnconfirmedStep = (streams: Streams, step: StepId, detail: string, dat
   streams.start(step).op('step-done', { step, outcome: 'unconfirmed', detail, ...(data && { data }) });
 
 test.each<StepId>(['restart-tasks', 'promote-caches', 'own-served'])(
-  'an unconfirmed %s needs people, also in a group',
+  'the final message asks for manual action when the step %s is unconfirmed',
   (step) => {
     const operation = withUnconfirmedStep(over(), step, 'no answer in 10 min').operation();
     for (const text of [read(operation), formatGroupEndLines([operation], config, true).join()]) {
@@ -25,12 +25,12 @@ test.each<StepId>(['restart-tasks', 'promote-caches', 'own-served'])(
   },
 );
 
-test('a cache that moves with another application needs no person', () => {
+test('a cache that moves with another application needs no manual action', () => {
   const streams = withUnconfirmedStep(over(), 'promote-caches', 'sessions stays in us-east-1: it moves with blog');
   expect(read(streams.operation())).toContain(NOTHING_NEEDED_TEXT);
 });
 
-test('a move that was undone outside Muster needs people', () => {
+test('the final message asks for a manual check when a move was reverted outside Muster', () => {
   const streams = over().op('intent-blocked', { cause: 'moved', says: 'shop is home.', command: '/dr failback shop' });
   expect(read(streams.operation())).toContain('Do this now: check where shop runs');
 });
@@ -42,14 +42,14 @@ test.each<[string, object, Note]>([
     { kind: 'old-worker-disabled', worker: 'nightly' },
   ],
   ['start the worker nightly in us-west-2 (HTTP 503)', { stranded: [], idle: NIGHTLY }, { kind: 'workers-started' }],
-])('DONE says "%s" only until the reconciler has seen it done', (toDo, data, note) => {
+])('the final message lists the task "%s" until the reconciler sees it done', (toDo, data, note) => {
   const streams = withUnconfirmedStep(over({ verdict: 'healthy' }, { toDo: [toDo] }), 'switch-workers', '', data);
   expect(read(streams.operation())).toContain(`Do this now: ${toDo.replace(' (HTTP 503)', '.')}`);
   streams.op('step-noted', { step: 'switch-workers', note });
   expect(read(streams.operation())).toContain(NOTHING_NEEDED_TEXT);
 });
 
-test('after a forced move, a worker needs people only while home is alive and may run it', () => {
+test('after a forced move, asks to stop a worker manually only while home may still run it', () => {
   const streams = withUnconfirmedStep(over(), 'switch-workers', '', { stranded: NIGHTLY, idle: [] });
   const observeFence = (atWork: string[]): Operation =>
     streams.pass(60).op('fence-observed', { fence: 'unknown', detail: '', atWork }).operation();
@@ -59,7 +59,7 @@ test('after a forced move, a worker needs people only while home is alive and ma
   expect(read(withHomeAlive(observeFence([])))).toContain(NOTHING_NEEDED_TEXT);
 });
 
-test('a put-back beside a failing home needs people', () => {
+test('returning the standby to rotation asks for manual action if home is unhealthy', () => {
   const { plan, ...move } = over({ verdict: 'impaired' }).operation();
   const putBack = { ...plan, kind: 'put-back', to: plan.from, rotation: { region: plan.to, isOut: false } };
   expect(read({ ...move, plan: putBack } as Operation)).toMatch(/Do this now.*the home region, which was not healthy/);

@@ -5,7 +5,7 @@ import { quoteNotice } from '../../../core/engine/format/notice.ts';
 import { withDriver } from '../../../sandbox/rehearsal/scenarios/count-drivers.ts';
 import { STANDBY, shop } from '../fixture.ts';
 
-test('a notice keeps the commands that scale ECS and EKS whole', () => {
+test('a notice does not truncate ECS and EKS scaling commands', () => {
   const notices = shop()
     .services.flatMap((service) => [service, withDriver('eks', service)])
     .flatMap((service) => getComputeRules(service).listScaleCommands('standby', STANDBY, service.active))
@@ -13,6 +13,6 @@ test('a notice keeps the commands that scale ECS and EKS whole', () => {
   expect(notices.map(quoteNotice).map(unescapeMrkdwn)).toEqual(notices);
 });
 
-test('a command in a notice mentions no one', () => {
+test('a notice escapes Slack mentions inside a command', () => {
   expect(quoteNotice('Run: `aws <!channel>`')).toBe('Run: `aws &lt;!channel&gt;`');
 });

@@ -28,21 +28,21 @@ function isPauseNotified(streams: Streams): boolean {
   return phase.phase === 'paused' && notification?.shouldNotify === true;
 }
 
-test('a pause notifies people after an earlier one has ended because its region answers again', () => {
+test('a new pause notifies approvers after a region’s recovery ended an earlier pause', () => {
   expect(isPauseNotified(pause(observeHome(pauseForLostHome(), false), 'scale-out'))).toBe(true);
 });
 
 test.each([
   ['pause', pauseForLostHome],
   ['question', askForLostHome],
-])('a pause queued behind a %s notifies people once the region answers again and ends the first', (_, begin) => {
+])('a queued pause notifies approvers once a region’s recovery ends the earlier %s', (_, begin) => {
   const streams = pause(begin(), 'scale-out');
   expect(isPauseNotified(streams)).toBe(false);
   expect(isPauseNotified(observeHome(streams, false))).toBe(true);
   expect(isPauseNotified(streams.pass(60).op('reconciler-ran', {}))).toBe(false);
 });
 
-test('a pause queued behind an approval request notifies people when the request expires', () => {
+test('a queued pause notifies approvers when the earlier approval request expires', () => {
   const expiry = { round: 2, decision: 'expired' as const, by: [], votes: { seq: 0, mac: '' } };
   expect(isPauseNotified(pause(askForLostHome(), 'scale-out').op('approval-decided', expiry))).toBe(true);
 });

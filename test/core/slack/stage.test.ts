@@ -12,7 +12,7 @@ function toFailback(streams: Streams): Operation {
   return { ...operation, plan: { ...operation.plan, kind: 'failback', from: 'us-west-2', to: 'us-east-1' } };
 }
 
-test('the last approval of a failback calls home ready only if people skipped nothing that prepares it', () => {
+test('a failback’s final request says that home is ready only if no preparation step was skipped', () => {
   expect(getApprovalStage(toFailback(askToMoveUsers('done')))?.line).toContain('us-east-1 is ready.');
   expect(getApprovalStage(toFailback(askToMoveUsers('skipped')))).toMatchObject({
     line: '*Stage 2 of 2: moves users.* :warning: People skipped "Scale out", so home may not be ready.',
@@ -24,7 +24,7 @@ test.each([
   ['expired', /moves users.*may not be ready.*What changed:\* it is asked again/s],
   ['approved', /^\*What changed:\* it is asked again/m],
 ] as const)(
-  'a repeated request is shown as a failback’s final approval unless that was given: it was %s',
+  'a repeated failback request is labelled as the final stage unless that was approved: %s',
   (decision, text) => {
     const streams = askToMoveUsers('skipped')
       .op('approval-decided', { round: 2, decision, by: [], votes: { seq: 0, mac: '' } })

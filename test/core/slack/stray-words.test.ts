@@ -15,13 +15,13 @@ const parsed = (typed: string, applications = ONE) => {
 const NAMES = COMMANDS.map(({ name }) => name).filter((name) => name !== 'help');
 const WITH_REASON = NAMES.filter((name) => Object.hasOwn(Object(parsed(`${name} shop it is late`)), 'reason'));
 
-describe('for every command', () => {
+describe('stray words in commands', () => {
   const applications = fc.uniqueArray(fc.constantFrom('shop', 'blog', 'billing-eu', 'api'), { minLength: 1 });
   const rest = fc
     .array(fc.constantFrom('is', 'down', 'now', 'shop', '42'), { maxLength: 3 })
     .map((all) => all.join(' '));
 
-  test('a word for help, alone after a command or an application, shows that command’s help', () => {
+  test('`help`, `--help` or `?` after a command shows that command’s help', () => {
     const word = fc.constantFrom('help', 'Help', '--help', '—help', '-h', '?', 'help?');
     fc.assert(
       fc.property(fc.constantFrom(...NAMES), applications, word, fc.boolean(), (name, all, help, isNamed) => {
@@ -31,7 +31,7 @@ describe('for every command', () => {
     );
   });
 
-  test('no reason begins with a flag or with another application', () => {
+  test('refuses a reason that begins with a command-line option or another application’s name', () => {
     const flag = fc.constantFrom('--force', '-f', '—yes', '--region=us-west-2', '--dry-run');
     fc.assert(
       fc.property(fc.constantFrom(...WITH_REASON), applications, flag, rest, (name, all, stray, more) => {
@@ -43,7 +43,7 @@ describe('for every command', () => {
     );
   });
 
-  test('a command without a dialog takes no mistyped application for its reason', () => {
+  test('a command without a dialog does not mistake a misspelt application for its reason', () => {
     const atOnce = WITH_REASON.filter((name) => !opensCommandModal(name));
     expect(atOnce).toEqual(['decline', 'abort', 'lock']);
     fc.assert(
@@ -55,7 +55,7 @@ describe('for every command', () => {
     );
   });
 
-  test.each(NAMES)('%s --dry-run points to the plan', (name) => {
+  test.each(NAMES)('`%s --dry-run` suggests `/dr plan`', (name) => {
     for (const words of ['--dry-run', 'shop --dry-run', '--dry-run shop', 'shop it is late —dry-run', 'shop dryrun'])
       expect(parsed(`${name} ${words}`)).toContain('`/dr plan shop`');
   });
@@ -86,20 +86,20 @@ test.each([
   ['stop shop', ONE, 'Did you mean `/dr abort`?'],
   ['approve alone', ONE, 'Did you mean `/dr approve-alone`?'],
   ['may deploy', ONE, 'Did you mean `/dr may-deploy`?'],
-])('%j is refused with what was understood', (typed, applications, says) =>
+])('the refusal of %j explains how the command was understood', (typed, applications, says) =>
   expect(parsed(typed, applications)).toContain(says),
 );
 
-test('a person’s name in a refusal is no markup', () => {
+test('a refusal escapes markup in a person’s name', () => {
   const shown = JSON.stringify(renderRefusalModal(refuse('not-listed', { approvers: 'x *y* z' })));
   expect(shown).not.toContain('*y*');
   expect(unescapeMrkdwn(shown)).toContain('x *y* z');
 });
 
-test('an application may be called help', () => {
+test('an application can be named `help`', () => {
   expect(parsed('promote help', ['help', 'shop'])).toEqual({ name: 'promote', application: 'help', reason: '' });
   expect(parsed('promote help --help', ['help'])).toEqual({ name: 'help', topic: 'promote' });
 });
 
-test('the help on another tool’s name explains Muster’s command', () =>
+test('help for `failover` shows the help for `promote`', () =>
   expect(formatHelp('failover')).toBe(formatHelp('promote')));

@@ -26,7 +26,7 @@ const said = (words: string) => ({ kind: 'unknown', words }) as const;
 const WEB = { resource: { kind: 'ecs', name: 'web' }, region: 'us-west-2', value: '1' } as const;
 const IN_USE = { ...WEB, why: { code: 'in-use', operation: 'failback-1' } } as const;
 
-describe('the thread says', () => {
+describe('an operation’s Slack thread', () => {
   test.each<[string, NewEvent, RegExp]>([
     [
       'who asked, and why',
@@ -92,7 +92,7 @@ describe('the thread says', () => {
       /Muster paged the approvers\* \(1 of 2\): no approver answered$/,
     ],
     [
-      'that they were not',
+      'that paging failed',
       of('approval-page-failed', { round: 1, stage: 2, error: 'NotFound' }),
       /Muster could not send page 2: NotFound\. \*Call the approvers by phone\.\*$/,
     ],
@@ -103,7 +103,7 @@ describe('the thread says', () => {
       /Rolled back: ecs web in us-west-2: 1\.$/,
     ],
     [
-      'what was not',
+      'what was not rolled back',
       of('operation-undone', { done: [], left: [{ ...WEB, why: { code: 'Busy', says: 'Busy: later' } }] }),
       /Nothing was rolled back\. \*NOT rolled back, check this yourself:\* ecs web in us-west-2: 1 \(Busy: later\)\.$/,
     ],
@@ -118,7 +118,7 @@ describe('the thread says', () => {
       /\*us-east-1 is FENCED\*: nothing runs$/,
     ],
     [
-      'that home is not',
+      'that home is not fenced',
       of('fence-observed', { fence: 'draining', detail: 'web 3' }),
       /\*us-east-1 is NOT fenced \(draining\)\*: web 3$/,
     ],
@@ -174,11 +174,11 @@ describe('the thread says', () => {
       of('home-restored', { done: [WEB], left: [] }),
       /us-east-1: Rolled back: ecs web in us-west-2: 1\.$/,
     ],
-  ])('%s', (_, event, expected) => {
+  ])('the thread reports %s', (_, event, expected) => {
     expect(line(event)).toMatch(expected);
   });
 
-  test('after the point of no return nothing of a fence, and no longer that Abort is possible', () => {
+  test('the thread does not offer Abort when home recovers after the point of no return', () => {
     const gone = timed(of('database-observed', { step, writer: 'us-west-2', movement: 'settled', says: '' }), 90);
     for (const verdict of ['healthy', 'impaired'] as const) {
       const said = line(of('home-observed', { verdict, says: 'x' }), [gone]);
@@ -186,7 +186,7 @@ describe('the thread says', () => {
       expect(said).not.toContain('Abort');
     }
   });
-  test('what was true of home at the time, however late the line is posted', () => {
+  test('a delayed thread line describes home as it was at the time of the event', () => {
     const back = of('home-observed', { verdict: 'impaired', says: 'x' });
     const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop-global', target: 'shop-west' } as const;
     const called = of('step-acting', { step: 'promote-database', act, noReturn: true });
@@ -199,7 +199,7 @@ describe('the thread says', () => {
       expect.stringMatching(/past its point of no return$/),
     ]);
   });
-  test('that a home which worked fails in part, unless Muster has stopped it', () => {
+  test('the thread reports a partial failure of home unless Muster itself stopped it', () => {
     const seen = (verdict: 'healthy' | 'impaired') => of('home-observed', { verdict, says: 'HTTP 503' });
     const worked = timed(seen('healthy'), 80);
     expect(line(seen('impaired'), [worked])).toContain('*Part of us-east-1 fails now.* HTTP 503.');
@@ -209,7 +209,7 @@ describe('the thread says', () => {
     const stopped = timed(of('step-acting', { step: 'fence', act }), 90);
     expect(line(seen('impaired'), [worked, stopped])).toBeUndefined();
   });
-  test('that a pause is over, without a mention', () => {
+  test('the thread mentions no one about a pause that has already ended', () => {
     const events = [
       ...before,
       timed(of('step-paused', { step, why: 'x', deadline: later(9_000), nonce: 'n' }), 90),
@@ -224,7 +224,7 @@ describe('the thread says', () => {
     );
     expect(lines[0]).not.toContain('<@');
   });
-  test('once that a fence became unknown and was confirmed again, unless something was seen running', () => {
+  test('the thread reports a flapping fence state once, unless resources are seen running', () => {
     const fenced = of('fence-observed', { fence: 'fenced', detail: '', atWork: [] });
     const unseen = of('fence-observed', { fence: 'unknown', detail: '', atWork: [] });
     const running = of('fence-observed', { fence: 'unknown', detail: '', atWork: ['web:3'] });
@@ -233,14 +233,14 @@ describe('the thread says', () => {
     const arePosted = events.map((event, nth) => line(event, timedEvents.slice(0, nth)) !== undefined);
     expect(arePosted).toEqual([true, true, true, false, false, false, true, true]);
   });
-  test('nothing that calls a forced move planned', () => {
+  test('the thread still calls a move forced after the home region recovers', () => {
     expect(line(of('region-observed', { region: 'us-east-1', isLost: false }))).toMatch(/The forced move continues$/);
   });
-  test('nothing about task tokens or step starts', () => {
+  test('the thread omits task tokens and step starts', () => {
     expect(line(of('approval-waiting', { round: 1, token: 'secret' }))).toBeUndefined();
     expect(line(of('step-started', { step, region: 'us-west-2' }))).toBeUndefined();
   });
-  test('every vote, counted or not, with the reason', () => {
+  test('the thread reports every accepted or refused vote with its reason', () => {
     const voted = (event: NewEvent) => {
       const votes = chain(`vote#us-west-2#${ID}`, [timed(event, 50)]).map((record) => record.event);
       return buildThreadUpdate(fold(before), { events: [], votes, headMac: 'h' }, { opSeq: 0, voteSeq: 0 }, config())
@@ -280,25 +280,25 @@ describe('a repeated event in the thread', () => {
     ['that AWS gave up after another call', of('step-cancelled', { step, act: said('move it'), why: 'x' }), acting],
     ['a page after its failure', paged, pageFailed],
     ['a state after another', baked('Busy'), baked('Denied')],
-  ])('is posted again only as %s', (_, event, between) => {
+  ])('the thread posts a repeated event again when it reports %s', (_, event, between) => {
     expect(line(event, timeEach(event, between))).toBe(line(event));
     expect(
       line(event, timeEach(event, of('step-resumed', { step: 'fence', choice: 'retry', by: 'bo' }))),
     ).toBeUndefined();
   });
   test.each([pageFailed, of('operation-revived', { why: 'x' }), of('application-locked', { reason: 'x' }, 'bo')])(
-    'is not posted again if it is $type',
+    'the thread does not post a repeated $type event',
     (event) => {
       expect(line(event)).toBeDefined();
       expect(line(event, timeEach(event, acting))).toBeUndefined();
     },
   );
-  test('is posted again for a pause, unless two runs of the step wrote it at once', () => {
+  test('the thread posts a repeated pause unless both have the same timestamp', () => {
     const paused = of('step-paused', { step, why: 'x', deadline: later(9_000), nonce: 'n' });
     expect(line(paused, timeEach(paused))).toBeDefined();
     expect(line(paused, [timed(paused, 100)])).toBeUndefined();
   });
-  test('shows the count for a deployment', () => {
+  test('the thread counts repeated deployments during an operation', () => {
     const deployed = of('deploy-forced', { stack: 's' });
     expect(line(deployed)).toContain('*Muster was deployed during this operation*');
     expect(line(deployed, timeEach(deployed))).toContain('*Muster was deployed 2 times during this operation*');
@@ -308,7 +308,7 @@ describe('a repeated event in the thread', () => {
   const [round] = operation.rounds;
   const { event } = vote('bo', 'approve', 50, plan);
   if (round === undefined || event.type !== 'vote') throw new Error('it is a vote of a round');
-  test('shows the new deadline for an extension', () => {
+  test('the thread shows the new deadline for each extension', () => {
     const extensions = [50, 60].map((at_s) => timed({ ...event, data: { ...event.data, choice: 'extend' } }, at_s));
     const votes = chain(`vote#us-west-2#${ID}`, extensions).map((record) => record.event);
     const extended = { ...operation, rounds: votes.reduce((rounds, one) => foldVote(one, rounds), operation.rounds) };
@@ -322,7 +322,7 @@ describe('a repeated event in the thread', () => {
       [900, 1_800].map((seconds) => formatSlackDateTime(addSeconds(round.deadline, seconds))),
     );
   });
-  test('shows the round for a late or refused vote', () => {
+  test('the thread names the round of a late or refused vote', () => {
     const askedAgain = { ...operation, rounds: [{ ...round, round: 2 }] };
     expect(
       formatUncountedVote({ ...event.data, round: 2 }, addSeconds(round.deadline, 1), askedAgain, config()),

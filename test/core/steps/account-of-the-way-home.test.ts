@@ -38,7 +38,7 @@ const back: Operation = {
   ended: undefined,
 };
 
-test('a failback’s summary begins with the operation that moved users away, despite later failed ones', () => {
+test('a failback’s summary covers every operation since the promote', () => {
   const declined: Operation = { ...back, id: 'failback-shop-0', noReturn: undefined };
   expect(listOperationsSinceMoveAway([back, declined, away], back).map(({ id }) => id)).toEqual([
     'promote-shop-1',
@@ -74,20 +74,20 @@ test.each([
   ['switchover', true],
   ['failover', false],
   [null, false],
-])('a planned move by %s is said to have lost nothing: %s', (by, isLossless) => {
+])('decides whether the summary calls a planned move by %s lossless: %s', (by, isLossless) => {
   const [, told = ''] = summarizeFailback(movedBy(back, by), [movedBy(plannedAway, by)], undefined);
   expect(told.includes('Lost on the way home: nothing')).toBe(isLossless);
   expect(told.includes('nothing, it was planned')).toBe(isLossless);
 });
 
-test('a planned move that people forced by hand has a rescue snapshot to wait for', () => {
+test('expects a rescue snapshot when a planned move was manually turned into a failover', () => {
   const note = { step: 'promote-database', note: { kind: 'failover-observed' }, at: later(200) } as const;
   const forced = { ...movedBy(plannedAway, null), notes: [note] };
   expect(findRescueSnapshot(forced, null)).toMatchObject({ operation: away.id, snapshot: null });
   expect(summarizeFailback(back, [forced], undefined).join()).toContain('is kept so far');
 });
 
-test('home was the writer at the request of the move away, or at its last return if that move was adopted', () => {
+test('finds when home was last known to be the writer from earlier moves', () => {
   const { from } = away.plan;
   const moved = movedBy(away, 'failover');
   expect(findLastTimeKnownAsWriter([back, moved], from)).toBe(away.request.draftedAt);
@@ -110,7 +110,7 @@ describe('the snapshot of a deleted database', () => {
   });
   const despiteClients = withApproved({ snapshot: 'stale-1', despiteClients: true });
 
-  test('has all its data if no client was connected', () => {
+  test('the summary calls a deleted database’s snapshot complete if no client was connected', () => {
     expect(summarizeFailback(withApproved({ snapshot: 'stale-1' }), [detached], undefined).at(-1)).toBe(
       'Kept: the snapshot stale-1 in us-east-1, with all that the old database had',
     );
@@ -118,7 +118,7 @@ describe('the snapshot of a deleted database', () => {
   test.each([
     ['this failback', despiteClients, []],
     ['an earlier failback', failback, [despiteClients]],
-  ])('lacks later writes if %s deleted despite clients', (_, operation, earlier) => {
+  ])('the summary warns of lost writes if %s deleted a database with connected clients', (_, operation, earlier) => {
     expect(summarizeFailback(operation, [detached, ...earlier], undefined).at(-1)).toMatch(
       /^Kept: the snapshot stale-1 in us-east-1\. .* despite clients: any writes there after .*23:24.* are lost$/,
     );

@@ -25,12 +25,12 @@ test('a resource that was changed twice is listed once, with its first and last 
   ]);
 });
 
-test('the same name in two regions is two resources', () => {
+test('drift detection treats the same name in two regions as two resources', () => {
   const both = [change('ecs web', 6, 0, 'us-east-1'), change('ecs web', 1, 6)];
   expect(computeDrift(both, NOTHING).map(({ region }) => region)).toEqual(['us-east-1', 'us-west-2']);
 });
 
-test('only present differences are listed', () => {
+test('drift detection compares each changed resource with its current state', () => {
   const changes = [
     change('ecs web', { min: 1, desired: 1, max: 2 }, { min: 4, desired: 6, max: 24 }),
     change('flag s3://b/k', 'absent', 'present'),
@@ -64,6 +64,6 @@ test.each([
   ['the same writer, with what else was noted', { writer: 'a', copied: 1 }, { writer: 'a' }, true],
   ['another writer', { writer: 'a' }, { writer: null }, false],
   ['a worker’s state in other letters', 'ENABLED', 'Enabled', true],
-])('drift detection treats %s as unchanged: %s', (_, before, now, same) => {
+])('decides whether drift detection treats %s as unchanged: %s', (_, before, now, same) => {
   expect(isSameResourceValue(before, now)).toBe(same);
 });

@@ -28,8 +28,8 @@ const detaching = operation({
 });
 const facts = (change: Partial<Operation['facts']>) => operation({ facts: { ...operation().facts, ...change } });
 
-describe('users are moved before the writer', () => {
-  test('in a planned move, once Aurora is switching over, if that saves time', () => {
+describe('switching traffic before the database move finishes', () => {
+  test('a planned move switches traffic early once Aurora is switching over, if that saves time', () => {
     const { plan, facts: seen } = planned('healthy');
     const moving = { ...operation(), plan, facts: { ...seen, writesAcross: null } };
     const over = { status: 'switching-over', members: members('home') };
@@ -42,11 +42,11 @@ describe('users are moved before the writer', () => {
     const anywhere = { ...moving, facts: { ...seen, writesAcross: 'the global writer endpoint' } };
     expect(findUnmetEarlyTrafficCondition(anywhere, undefined, at('switching-over'))).toBeDefined();
   });
-  test('if home was silent twice, Aurora is failing over, and the standby has the capacity', () => {
+  test('traffic switches early when home is down, Aurora is failing over and the standby is scaled up', () => {
     expect(findUnmetEarlyTrafficCondition(operation(), silent, failingOver)).toBeUndefined();
   });
 
-  test('at once if the standby shows a maintenance page, and only if home is silent', () => {
+  test('traffic switches immediately when home is down and the standby shows a maintenance page', () => {
     const writes = { ...facts({ writesAcross: 'the global writer endpoint' }), steps: new Map() };
     expect(findUnmetEarlyTrafficCondition(writes, silent, undefined, true)).toBeUndefined();
     expect(findUnmetEarlyTrafficCondition(writes, undefined, undefined, true)).toBeDefined();
@@ -113,16 +113,16 @@ describe('users are moved before the writer', () => {
       'the standby to be detached is still a member',
       findUnmetEarlyTrafficCondition(detaching, silent, { status: 'available', members: members('home') }),
     ],
-  ])('not if %s', (_, missing) => {
+  ])('traffic does not switch early if %s', (_, missing) => {
     expect(missing).toMatch(/.{10,}/);
   });
 
-  test('in a detach once the standby has left the global cluster', () => {
+  test('a detach switches traffic early once the standby has left the global cluster', () => {
     const left = members('home').filter(({ clusterArn }) => clusterArn !== STANDBY_CLUSTER);
     expect(findUnmetEarlyTrafficCondition(detaching, silent, { status: 'available', members: left })).toBeUndefined();
   });
 
-  test('not if people skipped the scale-out', () => {
+  test('traffic does not switch early if the scale-out was skipped', () => {
     const steps = new Map(operation().steps);
     const scaleOut = steps.get('scale-out');
     if (scaleOut !== undefined) steps.set('scale-out', { ...scaleOut, outcome: 'skipped' });
@@ -136,7 +136,7 @@ describe('the location of users who were moved early', () => {
   const undone = (done: readonly Adjustment[], left: readonly FailedAdjustment[]) =>
     timed({ type: 'operation-undone', by: 'step:close', data: { done, left } }, 300);
   const back = { resource: change.resource, region: STANDBY, value: 'absent' };
-  test('is the standby until the flag was removed', () => {
+  test('reports users in the standby after an early traffic switch until the S3 flag is removed', () => {
     const where = (...events: Parameters<typeof approvedOperation>[0] & object) =>
       formatLocations(approvedOperation([scaled, ...events], lost) as MoveOperation).traffic;
     expect(where()).toMatch(/^us-east-1/);
@@ -161,7 +161,7 @@ describe('a move that Aurora cancels', () => {
     });
   const now_ms = Date.parse(later(210));
 
-  test('is recognised after two checks with some time between them', () => {
+  test('detects that Aurora cancelled a move after two checks some seconds apart', () => {
     expect(hasAwsCancelledMove(seen('settled', HOME, 200), back, now_ms)).toBe(true);
     expect(hasAwsCancelledMove(seen('settled', HOME, 208), back, now_ms)).toBe(false);
   });
@@ -173,7 +173,7 @@ describe('a move that Aurora cancels', () => {
     ['the second check sees nothing', seen('settled', HOME, 200), undefined],
     ['the second check sees another status', seen('settled', HOME, 200), { ...back, status: 'failing-over' }],
     ['the second check sees another writer', seen('settled', HOME, 200), { ...back, members: members('standby') }],
-  ])('is not recognised if %s', (_, of, look) => {
+  ])('does not treat a database move as cancelled if %s', (_, of, look) => {
     expect(hasAwsCancelledMove(of, look, now_ms)).toBe(false);
   });
 });

@@ -28,9 +28,15 @@ describe('the newest verdict on the fence', () => {
     ['what the step saw', [fenced], 'fenced', 70, 'fenced'],
     ['unknown after a skipped step', [ended('fence', 70, 'skipped', undefined, 'by bo')], 'unknown', 70, 'by bo'],
     ['unknown if a worker was left at home', [fenced, stranded], 'unknown', 90, 'nightly may run'],
-    ['the same behind a 503', [fenceStep('closed', 70), stranded], 'unknown', 90, 'nightly may run'],
     [
-      'the same with only workers to stop',
+      'unknown if a worker was left behind a blocked listener',
+      [fenceStep('closed', 70), stranded],
+      'unknown',
+      90,
+      'nightly may run',
+    ],
+    [
+      'unknown if a worker was left and only workers had to stop',
       [ended('fence', 70, 'not-needed'), stranded],
       'unknown',
       90,
@@ -41,18 +47,24 @@ describe('the newest verdict on the fence', () => {
     ['fenced if a worker only did not start', [fenced, workers({ idle: nightly })], 'fenced', 90, 'fenced'],
     ['as old as the stop of the workers', [fenced, ended('switch-workers', 90)], 'fenced', 90, 'fenced'],
     ['as old as the stop of the tasks', [ended('switch-workers', 65), fenced], 'fenced', 70, 'fenced'],
-    ['no newer for want of workers', [fenced, ended('switch-workers', 90, 'not-needed')], 'fenced', 70, 'fenced'],
-  ])('is %s', (_, events, fence, seconds, detail) => {
+    [
+      'not refreshed when there are no workers',
+      [fenced, ended('switch-workers', 90, 'not-needed')],
+      'fenced',
+      70,
+      'fenced',
+    ],
+  ])('the latest fence state is %s', (_, events, fence, seconds, detail) => {
     const expected = { fence, detail, at: later(seconds), isFromReconciler: false };
     expect(getLatestFenceVerdict(approvedOperation(events, lost))).toEqual(expected);
   });
 
-  test('does not exist before the step has ended, nor if it had nothing to stop', () => {
+  test('there is no fence state while the `fence` step is unfinished or was not needed', () => {
     for (const events of [[], [started(65)], [ended('fence', 70, 'not-needed')]])
       expect(getLatestFenceVerdict(approvedOperation(events, lost))).toBeUndefined();
   });
 
-  test('of a planned move does not depend on workers that were left', () => {
+  test('a worker left running does not change a planned move’s fence state', () => {
     expect(getLatestFenceVerdict(approvedOperation([fenced, stranded], healthy))?.fence).toBe('fenced');
   });
 
@@ -62,7 +74,7 @@ describe('the newest verdict on the fence', () => {
     ['is void if home was set back in that instant', [observed('fenced', 200), lifted(200)], 'unknown', false],
     ['counts again afterwards', [lifted(200), observed('draining', 201)], 'draining', true],
     ['outlasts a lift that restores nothing', [observed('fenced', 100), lifted(200, false)], 'fenced', true],
-  ])('from the reconciler %s', (_, events, fence, isFromReconciler) => {
+  ])('the reconciler’s observation of the fence %s', (_, events, fence, isFromReconciler) => {
     expect(getLatestFenceVerdict(approvedOperation([fenced, ...events], lost))).toMatchObject({
       fence,
       isFromReconciler,
@@ -77,7 +89,7 @@ test.each<[string, readonly Timed[], number | undefined]>([
   ['no time if it was only closed', [fenceStep('closed', 70), observed('unreachable', 200)], undefined],
   ['no time if it never answered', [fenceStep('unreachable', 70)], undefined],
   ['no time if it still answers', [fenced, observed('draining', 200)], undefined],
-])('a home that may have fallen silent since its stop has %s', (_, events, seconds) => {
+])('finds when a now unreachable home was last confirmed stopped: %s', (_, events, seconds) => {
   expect(findFencedTimeBeforeUnreachable(approvedOperation(events, lost))).toBe(seconds && later(seconds));
 });
 
@@ -99,29 +111,34 @@ describe('the step `fence`', () => {
   );
 
   test.each<[string, typeof lost, readonly Timed[], string | undefined]>([
-    ['did enough for a forced move', lost, [fenced], undefined],
-    ['did enough for a move that stays planned', healthy, [fenced, lifted(100)], undefined],
-    ['did too little for a move that was forced later', healthy, [fenced, ...forcedLater(200)], notFenced],
+    ['is sufficient for a forced move', lost, [fenced], undefined],
+    ['is sufficient for a move that stays planned', healthy, [fenced, lifted(100)], undefined],
+    ['is insufficient for a move that was forced later', healthy, [fenced, ...forcedLater(200)], notFenced],
     [
-      'did too little if it had begun by then',
+      'is insufficient if it began before the move was forced',
       healthy,
       [started(65), ...forcedLater(200), ended('fence', 210)],
       notFenced,
     ],
     [
-      'did enough if it began with the forced plan',
+      'is sufficient if it began with the forced plan',
       healthy,
       [...forcedLater(200), fenceStep('fenced', 200)],
       undefined,
     ],
-    ['did enough although a planned move was declined', lost, [...declinedSwitchover, ended('fence', 200)], undefined],
+    [
+      'is sufficient although a planned move was declined',
+      lost,
+      [...declinedSwitchover, ended('fence', 200)],
+      undefined,
+    ],
     ['is not judged before it begins', healthy, forcedLater(200), undefined],
-    ['did too little if home was set back since', lost, [fenced, lifted(100)], setBack],
-  ])('%s', (_, from, events, gap) => {
+    ['is insufficient if home was set back since', lost, [fenced, lifted(100)], setBack],
+  ])('the `fence` step %s', (_, from, events, gap) => {
     expect(findFenceGap(approvedOperation(events, from))).toBe(gap);
   });
 
-  test('confirms no fence for a move that was forced later, even if it was not needed', () => {
+  test('a skipped fence becomes unknown once the move is forced', () => {
     const operation = approvedOperation([ended('fence', 70, 'not-needed'), ...forcedLater(200)], healthy);
     const expected = { fence: 'unknown', detail: notFenced, at: later(70), isFromReconciler: false };
     expect(getLatestFenceVerdict(operation)).toEqual(expected);
@@ -134,12 +151,15 @@ test.each<[FenceState, boolean]>([
   ['draining', true],
   ['unreachable', true],
   ['unknown', true],
-])('a home that is %s lacks a confirmed fence after the point of no return: %s', (fence, isLacking) => {
-  expect(lacksConfirmedFence(approvedOperation([fenceStep(fence, 70), noReturn(80)], lost))).toBe(isLacking);
-  expect(lacksConfirmedFence(approvedOperation([fenceStep(fence, 70)], lost))).toBe(false);
-});
+])(
+  'decides whether the fence state `%s` counts as unconfirmed after the point of no return: %s',
+  (fence, isLacking) => {
+    expect(lacksConfirmedFence(approvedOperation([fenceStep(fence, 70), noReturn(80)], lost))).toBe(isLacking);
+    expect(lacksConfirmedFence(approvedOperation([fenceStep(fence, 70)], lost))).toBe(false);
+  },
+);
 
-test('a fence was broken if any note says so', () => {
+test('a fence counts as broken if the operation has a `fence-broken` note', () => {
   const wasBrokenWith = (...notes: Note[]) =>
     wasFenceBroken(
       approvedOperation(

@@ -33,7 +33,7 @@ const factsOf = (where: Where, of: Operations = {}) => ({
 const verdict = (change: GuardedChange, where: Where, of?: Operations) =>
   checkGuardedChange(change, factsOf(where, of))?.code ?? 'allowed';
 
-describe('capacity is lowered only where neither users nor the writer can be', () => {
+describe('the guard on lowering capacity', () => {
   test.each<[Where, string]>([
     [AT_HOME, 'allowed'],
     [{ ...AT_HOME, home: 'lost' }, 'allowed'],
@@ -46,12 +46,15 @@ describe('capacity is lowered only where neither users nor the writer can be', (
     [{ writer: HOME, users: [] }, 'unobserved'],
     [{ writer: 'unknown', users: [HOME] }, 'unobserved'],
     [{ writer: null, users: [HOME] }, 'unobserved'],
-  ])('in the standby, with %j: %s', (where, expected) => {
-    expect(verdict({ kind: 'lower-capacity', region: STANDBY }, where)).toBe(expected);
-  });
+  ])(
+    'allows lowering the standby’s capacity only if it has neither users nor the writer: %j gives %s',
+    (where, expected) => {
+      expect(verdict({ kind: 'lower-capacity', region: STANDBY }, where)).toBe(expected);
+    },
+  );
 });
 
-describe('users are routed only to the writer, and never away from where they can write', () => {
+describe('the guard on routing users', () => {
   const down = { door: 'failing' } as const;
   test.each<[Where, string]>([
     [{ writer: STANDBY, users: [HOME] }, 'allowed'],
@@ -64,7 +67,7 @@ describe('users are routed only to the writer, and never away from where they ca
     [{ writer: 'none', users: [HOME, STANDBY], standby: down }, 'cannot-write'],
     [{ writer: 'none', users: 'unknown', standby: down }, 'cannot-write'],
     [{ writer: STANDBY, users: [HOME], standby: down }, 'allowed'],
-  ])('to the standby, with %j: %s', (where, expected) => {
+  ])('allows routing users to the standby only if they can write there: %j gives %s', (where, expected) => {
     expect(verdict({ kind: 'route-users', region: STANDBY }, where)).toBe(expected);
   });
 });
@@ -72,15 +75,15 @@ describe('users are routed only to the writer, and never away from where they ca
 describe.each([
   ['services', 'orders'],
   ['workers', 'nightly'],
-] as const)('one of the %s', (section, name) => {
+] as const)('the guard on starting a worker listed under `%s`', (section, name) => {
   const start = (region: string) => ({ kind: 'start-worker', region, section, name }) as const;
-  test('starts only if it is seen off in the other region', () => {
+  test('a worker may start only if it is observed stopped in the other region', () => {
     expect(verdict(start(HOME), { ...AT_HOME, home: WORKING })).toBe('allowed');
     expect(verdict(start(HOME), { ...AT_HOME, standby: WORKING })).toBe('runs-elsewhere');
     expect(verdict(start(STANDBY), { ...AWAY, home: WORKING })).toBe('runs-elsewhere');
     expect(verdict(start(HOME), { ...AT_HOME, standby: 'apis-silent' })).toBe('unobserved');
   });
-  test('starts without an answer only if the other region is lost and an approval fences it', () => {
+  test('a worker may start unchecked only if the other region is down and its fence was approved', () => {
     const lost = { ...AWAY, home: 'lost' } as const;
     expect(verdict(start(STANDBY), lost, { holder: plannedMove })).toBe('allowed');
     expect(verdict(start(STANDBY), lost)).toBe('unobserved');
@@ -91,20 +94,23 @@ describe.each([
   });
 });
 
-test.each([[[0, 2]], [[2, 0]]] as const)('a worker service with desired and running %j is not off', (orders) => {
-  const start = { kind: 'start-worker', region: HOME, section: 'services', name: 'orders' } as const;
-  expect(verdict(start, { ...AT_HOME, standby: { orders } })).toBe('runs-elsewhere');
-});
+test.each([[[0, 2]], [[2, 0]]] as const)(
+  'a worker service with the desired and running counts %j does not count as stopped',
+  (orders) => {
+    const start = { kind: 'start-worker', region: HOME, section: 'services', name: 'orders' } as const;
+    expect(verdict(start, { ...AT_HOME, standby: { orders } })).toBe('runs-elsewhere');
+  },
+);
 
 test.each<GuardedChange>([
   { kind: 'keep-capacity', region: HOME },
   { kind: 'start-worker', region: HOME, section: 'services', name: 'orders' },
-])('a rollback makes no $kind at home after people have moved the writer away', (change) => {
+])('refuses a $kind change at home after the writer was moved away manually', (change) => {
   expect(verdict(change, AT_HOME)).toBe('allowed');
   expect(verdict(change, { ...AT_HOME, writer: STANDBY })).toBe('moved');
 });
 
-test('a worker may be stopped whatever is known', () => {
+test('a worker may be stopped when the location of the writer and users is unknown', () => {
   const stop = { kind: 'stop-worker', region: STANDBY } as const;
   expect(verdict(stop, { writer: 'unknown', users: 'unknown' })).toBe('allowed');
   expect(verdict(stop, AT_HOME, { holder: forced, running: asking })).toBe('allowed');
@@ -116,17 +122,17 @@ describe('a fence', () => {
   const runs = operationWith([...approvedBy(60), noReturn(80)], approvals);
   const cut = operationWith([...approvedBy(60), noReturn(80), end('failed', 400)], approvals);
 
-  test('closes only the region, and only as far as people approved', () => {
+  test('allows a fence only for the region and scope that were approved', () => {
     expect([fence(forced, AWAY), fence(forced, AT_HOME, STANDBY), fence(plannedMove, AWAY)]).toEqual([
       'allowed',
       'users-there',
       'users-there',
     ]);
   });
-  test('closes a region that has users, because they would write to a stale database', () => {
+  test('allows fencing a region whose users would write to a stale database', () => {
     expect(fence(forced, { writer: STANDBY, users: [HOME] })).toBe('allowed');
   });
-  describe('without a database', () => {
+  describe('an application without a database', () => {
     const away: Where = { writer: 'none', users: [STANDBY] };
     const home: Where = { writer: 'none', users: [HOME] };
     const withVerdict = (state: 'fenced' | 'unknown', atWork: string[], seconds: number): Operation => ({
@@ -134,7 +140,7 @@ describe('a fence', () => {
       home: { ...forced.home, fence: { fence: state, detail: '', atWork, at: later(seconds) } },
     });
     const awake = withVerdict('unknown', ['web:6'], 4_940);
-    test('spares a region where users may be, once its move has ended', () => {
+    test('without a database, refuses to fence a region that may have users after the move has ended', () => {
       const places = [away, home, { ...home, users: [HOME, STANDBY] }, { ...home, users: 'unknown' } as const];
       expect(places.map((where) => fence(awake, where))).toEqual([
         'allowed',
@@ -144,14 +150,14 @@ describe('a fence', () => {
       ]);
       expect([fence(runs, home), fence(cut, home)]).toEqual(['allowed', 'users-there']);
     });
-    test('closes a region that record sets still send users to, unless Muster was interrupted', () => {
+    test('allows fencing a region whose DNS change is still pending, unless Muster was interrupted', () => {
       const left = ended('switch-traffic', 100, 'adopted', { pinned: false, recordsLeft: true });
       const ran = operationWith([...approvedBy(60), ended('preflight', 62), left, end('succeeded', 120)], approvals);
       const holder: Operation = { ...ran, plan: { ...ran.plan, database: { method: 'none' } } };
       const watched = { ...holder, activity: { lastEventAt: later(4_950) } };
       expect([fence(watched, home), fence(holder, home)]).toEqual(['allowed', 'users-there']);
     });
-    test('gives users 6 minutes to arrive after people have reopened the region', () => {
+    test('waits 6 minutes before fencing a region that was manually reopened', () => {
       const holders = [
         withVerdict('fenced', [], 500),
         ...[4_700, 4_600].map((at) => withVerdict('unknown', ['moved'], at)),
@@ -161,7 +167,7 @@ describe('a fence', () => {
       expect(atTheLimit.map((holder) => fence(holder, away))).toEqual(['moved', 'allowed']);
     });
   });
-  test('closes the writer’s region only while its own move runs', () => {
+  test('allows fencing the writer’s region only while the move is running', () => {
     expect([fence(runs, AT_HOME), fence(cut, AT_HOME), fence(forced, AT_HOME)]).toEqual([
       'allowed',
       'writer-there',
@@ -169,13 +175,13 @@ describe('a fence', () => {
     ]);
     expect(fence(cut, { ...AT_HOME, writer: null })).toBe('allowed');
   });
-  test('spares the writer’s region after an interruption, and long after the writer has moved', () => {
+  test('refuses to fence the writer’s region after an interruption or long after the database move', () => {
     const interrupted = operationWith([...approvedBy(60), ended('preflight', 62), noReturn(80)], approvals);
     const waitsLong = operationWith([...approvedBy(60), noReturn(80), ended('promote-database', 200)], approvals);
     expect([fence(interrupted, AT_HOME), fence(waitsLong, AT_HOME)]).toEqual(['writer-there', 'writer-there']);
     expect([fence(interrupted, AWAY), fence(waitsLong, AWAY)]).toEqual(['unobserved', 'allowed']);
   });
-  test('closes a home that a detach has left behind, also after an interruption', () => {
+  test('allows fencing home after a detach although Muster was interrupted', () => {
     const holder = operationWith([...approvedBy(60), ended('preflight', 62), noReturn(80)], approvals);
     const facts = factsOf(AWAY, { holder });
     const value = { region: STANDBY, takesRemoteWrites: false, oldRegion: HOME };
@@ -184,24 +190,24 @@ describe('a fence', () => {
       checkGuardedChange({ kind: 'fence', region: HOME, intentHolder: holder }, { ...facts, placement }),
     ).toBeUndefined();
   });
-  test('spares a home that has its users back while the standby fails and names no writer', () => {
+  test('refuses to fence home when users are back there, the standby is down and the writer is unknown', () => {
     const back = { writer: 'unknown', users: [HOME] };
     expect([fence(forced, back), fence(forced, { ...back, standby: { door: 'silent' } })]).toEqual([
       'allowed',
       'unobserved',
     ]);
   });
-  test('stands although the standby fails, unless all users have come back', () => {
+  test('keeps home fenced when the standby fails, unless all users have returned', () => {
     const failing = { writer: 'unknown', standby: { door: 'silent' } } as const;
     for (const users of [[STANDBY], [HOME, STANDBY]]) expect(fence(forced, { ...failing, users })).toBe('allowed');
     const neverLeft = promoted('fenced', [ended('promote-database', 200)]);
     expect(fence(neverLeft, { ...failing, users: [HOME] })).toBe('allowed');
   });
-  test('needs no answer of RDS once the writer was seen to move', () => {
+  test('allows a fence while RDS is unreachable if the writer was already seen to move', () => {
     const silent = { ...AWAY, writer: 'unknown' };
     expect([fence(forced, silent), fence(cut, silent)]).toEqual(['allowed', 'unobserved']);
   });
-  test('stands while a failback waits for people, and not once that starts home’s tasks', () => {
+  test('keeps home fenced until a failback starts its tasks', () => {
     const data = { step: 'scale-out', region: HOME } as const;
     const starts = operationWith([timed({ type: 'step-started', by: 'step:scale-out', data }, 60)]);
     expect(fence(forced, AWAY, HOME, turned(asking))).toBe('allowed');
@@ -210,15 +216,15 @@ describe('a fence', () => {
   });
 });
 
-describe('another operation', () => {
-  test('that awaits approval blocks only changes that would lower its target region’s capacity', () => {
+describe('a concurrent operation', () => {
+  test('an operation that awaits approval blocks only lowering its target region’s capacity', () => {
     const of = { holder: plannedMove, running: turned(asking) };
     expect(verdict({ kind: 'lower-capacity', region: HOME }, AWAY, of)).toBe('in-use');
     expect(verdict({ kind: 'lower-capacity', region: HOME }, AWAY, { ...of, running: asking })).toBe('allowed');
     expect(verdict({ kind: 'keep-capacity', region: HOME }, AWAY, of)).toBe('allowed');
     expect(verdict({ kind: 'route-users', region: STANDBY }, AWAY, of)).toBe('allowed');
   });
-  test('that is moving blocks every change except stopping a worker in the region that it leaves', () => {
+  test('a running move blocks every change except stopping a worker in its source region', () => {
     const of = { running: moving };
     for (const kind of ['keep-capacity', 'route-users', 'lower-capacity'] as const) {
       expect(verdict({ kind, region: HOME }, AT_HOME, of)).toBe('in-use');
@@ -226,7 +232,7 @@ describe('another operation', () => {
     expect(verdict({ kind: 'stop-worker', region: STANDBY }, AT_HOME, of)).toBe('in-use');
     expect(verdict({ kind: 'stop-worker', region: HOME }, AT_HOME, of)).toBe('allowed');
   });
-  test('that may have been overtaken by a move home does not keep its workers running', () => {
+  test('allows stopping the standby’s workers when the writer returned home during an interrupted move', () => {
     const activity = {
       lastEventAt: later(4_990),
       interruption: { length_s: 900, backHomeEvidence: 'the writer is home' },
@@ -241,7 +247,7 @@ describe('a move outside Muster', () => {
     findExternalMove(factsOf(where, { ...(holder && { holder }), app: of }))?.movedParts;
   const usersHome = { writer: 'none', users: [HOME] };
 
-  test('is the writer or all users in the region that was left', () => {
+  test('detects an external move when the writer or all users are back in the source region', () => {
     expect(findExternalMove(factsOf(AT_HOME, { holder: forced }))).toEqual({
       to: HOME,
       movedParts: ['writer', 'users'],
@@ -255,23 +261,23 @@ describe('a move outside Muster', () => {
     { writer: null, users: [HOME, STANDBY] },
     { writer: 'unknown', users: 'unknown' },
     { writer: 'none', users: [] },
-  ])('is not %j', (where) => {
+  ])('detects no external move in the state %j', (where) => {
     expect(moved(where, forced)).toBeUndefined();
   });
-  test('is not reported for a move that Muster itself left unfinished', () => {
+  test('does not mistake Muster’s own unfinished move for an external move', () => {
     expect(moved(AT_HOME, undefined)).toBeUndefined();
     expect(moved(AT_HOME, operationWith([...approvedBy(60), noReturn(80), end('failed', 400)]))).toBeUndefined();
     expect(moved(usersHome, promoted('fenced', [ended('switch-traffic', 300, 'skipped')]))).toBeUndefined();
     expect(moved(usersHome, promoted('fenced', [acted('switch-traffic', PUT_FLAG, 4_900), ...steps]))).toBeUndefined();
   });
-  test('is not reported when Route 53 moves users by a health check of home', () => {
+  test('does not mistake a Route 53 health check failover for an external move', () => {
     const left = promoted('fenced', [ended('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true })]);
     expect(moved(usersHome, left)).toBeUndefined();
     const checked = { ...app, traffic: { ...app.traffic, homeCheckId: 'h' } };
     expect(moved({ writer: HOME, users: [STANDBY] }, turned(plannedMove), checked)).toBeUndefined();
     expect(moved(usersHome, plannedMove, checked)).toEqual(['users']);
   });
-  test('lets Muster give back what it took from that region, and change nothing else', () => {
+  test('after an external move, allows only restoring capacity in the region that it moved to', () => {
     const of = { holder: plannedMove };
     expect(verdict({ kind: 'keep-capacity', region: HOME }, AT_HOME, of)).toBe('allowed');
     expect(verdict({ kind: 'keep-capacity', region: STANDBY }, AT_HOME, of)).toBe('moved');
@@ -286,11 +292,11 @@ test.each<['lower-capacity' | 'keep-capacity', Where, string | undefined]>([
   ['keep-capacity', { ...AWAY, hasNoFollower: true }, undefined],
   ['lower-capacity', AWAY, undefined],
   ['lower-capacity', { ...AWAY, writer: 'none' }, undefined],
-])('a bake lowers nothing where no database follows any more: %s with %j', (kind, where, code) => {
+])('refuses scale-in after the bake period only if the writer has no replica: %s with %j', (kind, where, code) => {
   expect(checkBakeEnd({ kind, region: HOME }, placed(where))?.code).toBe(code);
 });
 
-test('users may be routed to where they all are, also if that region cannot be seen to serve', () => {
+test('allows routing users to a region of unknown health if they are all there already', () => {
   const placement = placed({ writer: 'none', users: [STANDBY] });
   const frontDoor = { known: false, why: 'no answer', at: placement.at } as const;
   const regions = { ...placement.regions, [STANDBY]: { ...getRegionPlacement(placement, STANDBY), frontDoor } };
@@ -307,11 +313,11 @@ test.each([
   'runs-elsewhere',
   'unobserved',
   'deferred',
-])('people are warned not to make a change by hand that the guard refused as %s', (code) => {
+])('recognises the code `%s` as a refusal by Muster’s safety guard', (code) => {
   expect(isRefusedByGuard(notAdjusted('ecs web', code))).toBe(true);
 });
 
-test('a refusal by AWS is not reported as a refusal by the guard', () => {
+test('does not mistake an AWS error for a refusal by Muster’s safety guard', () => {
   const failed = notAdjusted('ecs web');
   expect([isRefusedByGuard(failed), isRefusedByGuard({ ...failed, why: { code: 'users-there', says: '' } })]).toEqual([
     false,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { areOtherClientsAccepted } from '../../../core/steps/promote-database/loss-doubt.ts';
 import { underWay } from '../messages-world.ts';
 
-test('a Skip at the closed gate does not accept the writes of other clients', () => {
+test('skipping a pause about a failing standby does not accept losing other clients’ writes', () => {
   const step = 'promote-database';
   const streams = underWay();
   const skip = (why: string) =>

@@ -23,16 +23,31 @@ describe('the traffic change that switch-traffic left to the reconciler', () => 
   test.each([
     ['is not touched while the operation runs', [left], false, false],
     ['is due once it has ended', [left, succeeded], true, true],
-    ['is only the pin once the record sets were moved', [left, succeeded, noted(RECORDS_MOVED_NOTE)], false, true],
-    ['is only the record sets once the pin holds', [left, succeeded, noted(HEALTH_CHECK_PINNED_NOTE)], true, false],
+    [
+      'only forces the health check once the record sets were moved',
+      [left, succeeded, noted(RECORDS_MOVED_NOTE)],
+      false,
+      true,
+    ],
+    [
+      'only moves the record sets once the health check is forced',
+      [left, succeeded, noted(HEALTH_CHECK_PINNED_NOTE)],
+      true,
+      false,
+    ],
     ['is dropped once home serves again', [left, succeeded, seenBackHome(500)], false, false],
     ['stays due after an unfence, which moves no user', [left, succeeded, lifted(500)], true, true],
-    ['is nothing if it did all', [ended('switch-traffic', 300, 'done', { pinned: true }), succeeded], false, false],
-  ])('%s', (_, events, areRecordsDue, isPinDue) => {
+    [
+      'does not exist if the step did everything',
+      [ended('switch-traffic', 300, 'done', { pinned: true }), succeeded],
+      false,
+      false,
+    ],
+  ])('a deferred traffic change %s', (_, events, areRecordsDue, isPinDue) => {
     const operation = moveWith(events);
     expect([hasRecordSetsLeadingHome(operation), lacksConfirmedPin(operation)]).toEqual([areRecordsDue, isPinDue]);
   });
-  test('is dropped after an unfence if there is no database, because users can write at home', () => {
+  test('an unfence cancels a deferred traffic change if there is no database', () => {
     const plan = { ...lost.plan, database: { method: 'none' } } as const;
     const isDue = (events: Parameters<typeof moveWith>[0]) => {
       const operation = { ...moveWith(events), plan };
@@ -41,11 +56,11 @@ describe('the traffic change that switch-traffic left to the reconciler', () => 
     expect(isDue([left, succeeded])).toEqual([true, true]);
     expect(isDue([left, succeeded, lifted(500)])).toEqual([false, false]);
   });
-  test('is never a pin after a move that lifted the flag', () => {
+  test('does not force the health check unhealthy after a move that removed the S3 flag', () => {
     const plan = { ...lost.plan, traffic: { ...lost.plan.traffic, flag: 'lifted' } } as const;
     expect(lacksConfirmedPin({ ...moveWith([left, succeeded]), plan })).toBe(false);
   });
-  test('is known to the next plan if the move succeeded', () => {
+  test('findLastMove reports a deferred DNS change only if the move succeeded', () => {
     expect(findLastMove([moveWith([left, succeeded])])).toEqual({ to: STANDBY, hasRecordsLeft: true });
     expect(findLastMove([moveWith([left, end('failed', 400)])])).toBeUndefined();
   });

@@ -32,7 +32,7 @@ describe('the upper bound of the downtime', () => {
     ['at the call if users were served just before it', true, 40, 90],
     ['at the last observation that saw them served if they were not', false, 40, 40 + 90],
     ['no earlier than the observations that left no record', false, 900, 150 + 90],
-  ])('begins %s', (_, wereUsersServed, observedBefore_s, expected_s) => {
+  ])('the upper bound of the users’ downtime begins %s', (_, wereUsersServed, observedBefore_s, expected_s) => {
     const streams = observe(approvePlannedMove().pass(100), {}).pass(observedBefore_s);
     expect(measure(callWriter(streams, { wereUsersServed }).pass(90))).toMatchObject({
       bound: 'at-most',
@@ -40,13 +40,13 @@ describe('the upper bound of the downtime', () => {
     });
   });
 
-  test('begins at the last observation if users are in both regions, because the check reaches only one', () => {
+  test('the downtime’s upper bound begins at the last observation if users are in both regions', () => {
     const scene = { dns: ['us-east-1', 'us-west-2'], takesRemoteWrites: true };
     const streams = observe(approvePlannedMove().pass(100), scene).pass(40);
     expect(measure(callWriter(streams, { wereUsersServed: true }).pass(90)).most_s).toBe(40 + 90);
   });
 
-  test('includes a failure just before the call also after an earlier outage', () => {
+  test('the downtime’s upper bound includes a second outage just before the database move', () => {
     const getBound_s = (wereUsersServed: boolean): number => {
       const streams = observe(approvePlannedMove().pass(100), { home: 'lost' }).pass(240);
       return measure(callWriter(observe(streams, {}).pass(500), { wereUsersServed }).pass(90)).most_s ?? 0;
@@ -54,7 +54,7 @@ describe('the upper bound of the downtime', () => {
     expect(getBound_s(false) - getBound_s(true)).toBe(150);
   });
 
-  test('is not claimed if home was lost and users were never seen', () => {
+  test('the downtime has no upper bound if home was down and users were never observed', () => {
     const streams = callWriter(asked().pass(60).approve()).pass(90);
     const operation = streams.operation();
     const users = summarizeUsers(placementOf({ home: 'lost', dns: 'unknown' }));
@@ -66,7 +66,7 @@ describe('the upper bound of the downtime', () => {
   });
 });
 
-test('users are checked before the first call that stops them, unless they are known to fail', () => {
+test('checks that users are served before the first disruptive call, unless they are already down', () => {
   const served = (): Streams => observe(approvePlannedMove().pass(10), {});
   expect(shouldCheckUsersBefore(served().operation(), 'promote-database')).toBe(true);
   // The fence of a switchover stops only workers.
@@ -77,7 +77,7 @@ test('users are checked before the first call that stops them, unless they are k
   expect(shouldCheckUsersBefore(asked().approve().operation(), 'promote-database')).toBe(false);
 });
 
-describe('the reported range contains the true downtime, whenever the watch checks', () => {
+describe('the reported downtime range', () => {
   type Story = readonly (readonly [from_s: number, scene: Scene])[];
   const lost: Scene = { home: 'lost' };
   const moving: Scene = { home: 'lost', writer: null };
@@ -170,11 +170,11 @@ describe('the reported range contains the true downtime, whenever the watch chec
       763,
       246,
     ],
-  ])('%s', (_, story, truth_s, maxWidth_s) => {
+  ])('the reported range contains the true downtime when %s', (_, story, truth_s, maxWidth_s) => {
     for (let second = 1; second < 60; second += 7) expectRange(measureStory(story, second), truth_s, maxWidth_s);
   });
 
-  test('the watch misses a recovery', () => {
+  test('the reported range contains the true downtime when monitoring misses a recovery', () => {
     const outage = measureStory(
       [
         [200, { home: 'failing' }],
@@ -188,7 +188,7 @@ describe('the reported range contains the true downtime, whenever the watch chec
     expect(outage.bound).toBe('at-least');
   });
 
-  test('only the report finds that home has woken', () => {
+  test('the downtime’s lower bound shrinks when home’s recovery is first seen at report time', () => {
     const [silent, woken] = [false, true].map((hasAnswered) => measureStory([], 1, () => false, hasAnswered));
     expect([silent?.least_s, woken?.least_s, woken?.most_s]).toEqual([682, 692 - 150, null]);
   });

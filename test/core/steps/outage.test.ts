@@ -27,7 +27,7 @@ function watched(...scenes: readonly Scene[]) {
   return records;
 }
 
-test('the parts of an outage are whole seconds, and end shortly before the resolvers were seen to change', () => {
+test('the phases of an outage add up to its duration in whole seconds', () => {
   for (let tenth = 0; tenth < 40; tenth += 1) {
     const outage = measureOutage(moved(200 + tenth / 10));
     if (outage === null) throw new Error('it was measured');
@@ -37,7 +37,7 @@ test('the parts of an outage are whole seconds, and end shortly before the resol
   }
 });
 
-test('the time in which people were asked again counts as approval time', () => {
+test('the wait for a second approval counts as approval time', () => {
   const again = moved(200, (streams) => {
     streams.ask('the writer is elsewhere').pass(100);
     streams.op('approval-decided', { round: 2, decision: 'approved', by: ['bo'], votes: { seq: 0, mac: '' } }).pass(10);
@@ -47,14 +47,14 @@ test('the time in which people were asked again counts as approval time', () => 
   expect((twice?.muster_s ?? 0) - (once?.muster_s ?? 0)).toBe(10);
 });
 
-test('an unanswered question in the middle adds no approval time, because AWS continued meanwhile', () => {
+test('an unanswered request during the failover adds no approval time', () => {
   const unanswered = moved(200, (streams) => streams.ask('the failover takes long').pass(100));
   const [once, asked_] = [measureOutage(moved(200)), measureOutage(unanswered)];
   expect(asked_?.approval_s).toBe(once?.approval_s);
   expect((asked_?.muster_s ?? 0) - (once?.muster_s ?? 0)).toBe(100);
 });
 
-test('the outage begins when the watch saw it, and includes the time until people were told', () => {
+test('an outage begins when monitoring detected it, and includes the time until the alert', () => {
   const placements = watched({ seconds: -180 }, { home: 'lost', seconds: -120 }, { home: 'lost', seconds: -60 });
   const noticed = { placements, notifiedAt: '2026-11-20T23:12:45.000Z' };
   const [alone, seen] = [measureOutage(moved(200)), measureOutage(moved(200), noticed)];
@@ -66,7 +66,7 @@ test('the outage begins when the watch saw it, and includes the time until peopl
   expect(late).toMatchObject({ deciding_s: 0, approval_s: seen.approval_s, muster_s: seen.muster_s });
 });
 
-describe('a lower bound does not include time in which home may have served users', () => {
+describe('the lower bound of the downtime', () => {
   const answered = (more: (streams: Streams) => void): number => {
     const outage = measureOutage(moved(600, more));
     if (outage === null) throw new Error('it was measured');
@@ -77,16 +77,19 @@ describe('a lower bound does not include time in which home may have served user
   const seen = (streams: Streams, home: 'ok' | 'lost' | 'fenced') =>
     streams.op('users-observed', { ...summarizeUsers(placementOf({ home })), at: streams.now }).pass(100);
 
-  test.each(['lost', 'fenced'] as const)('home was seen to serve, and was then %s', (state) => {
-    // From the observation before on, which was up to 150 s earlier.
-    expect(all_s - answered((streams) => seen(seen(streams, 'ok'), state).pass(100))).toBe(150 + 100);
-  });
-  test('home served until the end', () => {
+  test.each(['lost', 'fenced'] as const)(
+    'the minimum downtime excludes the time in which home served users before it was %s',
+    (state) => {
+      // From the observation before on, which was up to 150 s earlier.
+      expect(all_s - answered((streams) => seen(seen(streams, 'ok'), state).pass(100))).toBe(150 + 100);
+    },
+  );
+  test('the minimum downtime excludes all time after a lasting recovery of home', () => {
     expect(all_s - answered((streams) => seen(streams, 'ok').pass(200))).toBe(150 + 294);
   });
 });
 
-test('the watch’s last unchanged observation bounds the start', () => {
+test('the maximum downtime starts at the last healthy observation', () => {
   const [served, lost] = watched({ seconds: -800 }, { home: 'lost', seconds: -1 });
   if (served === undefined || lost === undefined) throw new Error('there are two records');
   const getMost_s = (record: typeof lost) => measureOutage(moved(200), { placements: [served, record] })?.most_s;
@@ -96,7 +99,7 @@ test('the watch’s last unchanged observation bounds the start', () => {
   ]);
 });
 
-test('an outage goes on while users whom Route 53 has moved cannot write', () => {
+test('an outage continues while users that Route 53 has moved cannot write', () => {
   const away = (seconds: number): Scene => ({ home: 'lost', dns: [STANDBY], seconds });
   const minutes = Array.from({ length: 20 }, (_, nth) => away(-1_200 + nth * 60));
   const placements = watched({ seconds: -1_320 }, { home: 'lost', seconds: -1_260 }, ...minutes);
@@ -105,7 +108,7 @@ test('an outage goes on while users whom Route 53 has moved cannot write', () =>
   expect(outage).toMatchObject({ most_s: 150 + 1_260 + 292, since: '2026-11-20T22:53:00.000Z' });
 });
 
-test('the start of an outage is known although every record that is read is younger than the plan', () => {
+test('finds the start of an outage from observations that are newer than the plan', () => {
   const minutes = [-120, -60, 5, 65, 125].map((seconds): Scene => ({ home: 'lost', seconds }));
   const placements = watched({ seconds: -180 }, ...minutes).slice(-2);
   expect(measureOutage(moved(200), { placements })).toMatchObject({
@@ -114,7 +117,7 @@ test('the start of an outage is known although every record that is read is youn
   });
 });
 
-test('a planned move from a home that fails users begins with the first look, not with the switchover', () => {
+test('downtime in a planned move begins at the first check if home was already failing', () => {
   const probes = [
     { part: 'controlPlane', what: 'RDS', result: 'ok', detail: '' },
     { part: 'database', what: 'database', result: 'ok', detail: '' },
@@ -125,7 +128,7 @@ test('a planned move from a home that fails users begins with the first look, no
   expect(findOutageStart(asked({ probes }).operation())).toEqual({ since: facts.home?.lookedAt[0], bound: 'at-least' });
 });
 
-test('an upper bound includes an outage between the plan and the first change, and not the time after it', () => {
+test('the maximum downtime includes a temporary outage between planning and the first change', () => {
   const bound_s = (isInterrupted: boolean): number => {
     const streams = new Streams().draft({ verdict: 'healthy' }).request().ask().approve().pass(100);
     const observe = (scene: Scene) =>
@@ -151,7 +154,7 @@ test('downtime is not measured if no successful write was observed', () => {
   expect(measureOutage(asked().pass(60).approve().operation())).toBeNull();
 });
 
-test('an outage that Route 53 had ended before the request is measured only by the watch', () => {
+test('an outage that Route 53 ended before the request is measured only from monitoring data', () => {
   const served: Scene = { home: 'lost', dns: [STANDBY], writer: 'none' };
   const operation = moved(200);
   const users = summarizeUsers(placementOf(served));
@@ -203,11 +206,11 @@ describe('the report’s wording', () => {
       { outage: null, rto_s: null },
       'How long users could not write was not measured: Muster did not see when they could again',
     ],
-  ])('of an outage that was %s', (_, report, words) => {
+  ])('the report describes an outage that was %s', (_, report, words) => {
     expect(formatOutageSentence(ended(report))).toBe(words);
   });
 
-  test('a read replica’s lag shows no probable loss', () => {
+  test('the report shows only the maximum loss for a read replica', () => {
     const facts = { ...asked().operation().facts, lag: known({ lag_ms: 49_000, age_s: 4, newest_ms: 49_000 }) };
     expect(formatLossSentence({ ...ended({ rpo_s: 216, lag }), facts })).toBe('Writes lost: at most 3 min 36 s');
   });
@@ -236,7 +239,7 @@ describe('the report’s wording', () => {
     // Home may have written on: the last lag says nothing of that.
     [{ rpo_s: null, isUnbounded: true, rpoHow: 'us-east-1 was alive', lag }, 'Writes lost: not bounded'],
     [{ rpo_s: 0, rpoHow: 'no database' }, 'No write was lost'],
-  ])('of a loss: %j', (report, words) => {
+  ])('the report describes the data loss %j', (report, words) => {
     expect(formatLossSentence(ended(report))).toBe(words);
   });
 });

@@ -28,7 +28,7 @@ test.each([
     'steps.ready.function',
     /account 999988887777/,
   ],
-])('muster.yaml refuses case %#: %s', (step, key, fix) => {
+])('rejects an invalid custom step (case %#): %s', (step, key, fix) => {
   const yaml = `account: "111122223333"\n${YAML.replace('  shop:\n', `  shop:\n    steps:\n      ${step}\n`)}`;
   const line = yaml.split('\n').indexOf(`      ${step}`) + 1;
   expect(parseConfig(yaml)).toMatchObject({
@@ -36,7 +36,7 @@ test.each([
   });
 });
 
-test('a changed team step changes the plan’s hash, and a configuration without team steps omits their key', () => {
+test('changing a custom step changes the plan’s hash', () => {
   const files = [
     config(),
     ...[PODS, { ...PODS, function: 'other' }, { ...PODS, undo: true }].map((capacity) => withSteps({ capacity })),
@@ -48,7 +48,7 @@ test('a changed team step changes the plan’s hash, and a configuration without
   expect(shop()).not.toHaveProperty('steps');
 });
 
-test('a plan lists the steps of its kind by the team’s titles, in the order in which they act', () => {
+test('a plan lists the applicable custom steps by title in execution order', () => {
   const app = shop(
     withSteps({ capacity: PODS, ready: { title: 'Bank', ask: 'Open?' }, served: { ...PODS, on: ['failback'] } }),
   );
@@ -60,7 +60,7 @@ test('a plan lists the steps of its kind by the team’s titles, in the order in
   );
 });
 
-test('a script prints the call or the question, and waits for a confirmation', () => {
+test('a runbook script prints each custom step and waits for confirmation', () => {
   const app = shop(withSteps({ capacity: PODS, ready: { title: "It's $(ours)", ask: 'Is `it` open?' } }));
   const run = (script: string, input = '') => spawnSync('bash', ['-c', script], { input, encoding: 'utf8' });
   const script = `${HELPERS_BASH}\n${renderOwnStepsBash('shop', app, 'standby')}\nMETHOD=failover; run_own_served; run_own_capacity; run_own_ready`;

@@ -23,7 +23,7 @@ test.each([
     true,
   ],
   ['one of them runs, and muster.yaml names no target group', [service('web', 1), service('jobs', 0)], ['jobs'], false],
-])('whether the standby counts as empty if %s', (_, services, empty, isEmpty) => {
+])('decides whether the standby counts as scaled to zero when %s', (_, services, empty, isEmpty) => {
   expect(listBalancedServicesIdleAtZero({ services } as typeof app)).toEqual(empty);
   expect(isStandbyEmpty({ services } as typeof app)).toBe(isEmpty);
 });

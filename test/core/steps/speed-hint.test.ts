@@ -18,14 +18,14 @@ function hint(app: object, { kind = 'promote', method = 'failover', waited_s = 7
   } as unknown as Operation);
 }
 
-test('a forced promote and a rehearsal name both ways to save the wait for DNS', () => {
+test('a forced promote and a drill suggest two settings that avoid the wait for DNS', () => {
   expect(hint({})).toMatch(/1 min 10 s.*listener\.page.*writesThrough: cluster/);
   expect(hint({}, { kind: 'drill', method: 'none' })).toMatch(
     /^If home is lost.*listener\.page.*writesThrough: cluster/,
   );
 });
 
-test('with a listener, the speed hint suggests only a maintenance page', () => {
+test('suggests only a maintenance page to speed up a move when a listener is configured', () => {
   expect(hint({ listener: {} })).toMatch(/listener\.page in muster\.yaml\)\.$/);
 });
 
@@ -37,6 +37,6 @@ test.each<[string, object, Parameters<typeof hint>[1]?]>([
   ['a record whose API is in home', { traffic: { ...APP.traffic, strategy: 'record' } }],
   ['a planned move', {}, { method: 'switchover' }],
   ['users who were there already', {}, { waited_s: 5 }],
-])('there is no speed hint with %s', (_, app, run) => {
+])('suggests no setting to speed up a move with %s', (_, app, run) => {
   expect(hint(app, run)).toBeUndefined();
 });

@@ -41,33 +41,33 @@ import { database, HOME, HOME_CLUSTER, later, members, STANDBY_CLUSTER, service 
 const failbackWith = (events: readonly Timed[] = [], plan = planFailback()) =>
   createFailbackContext('delete-stale', events, plan).operation;
 
-describe('a cluster is idle', () => {
-  test('if at most two of 15 minutes lack a data point', () => {
+describe('idle cluster detection', () => {
+  test('a cluster counts as idle only with data points for 13 of the last 15 minutes', () => {
     expect(findReasonClusterNotIdle(listIdleMinutes(13))).toBeUndefined();
     expect(findReasonClusterNotIdle(listIdleMinutes(12))).toContain('has 12 of the last 15 minutes');
     const old = listIdleMinutes(60).slice(17);
     expect(findReasonClusterNotIdle(old)).toContain('has 0 of the last 15 minutes');
   });
 
-  test('15 minutes after its last client, and two more for CloudWatch’s delay', () => {
+  test('a cluster counts as idle 17 minutes after its last client connection', () => {
     const findReason = (age_s: number) => findReasonClusterNotIdle([...listIdleMinutes(16), { count: 1, age_s }]);
     expect(findReason(17 * 60)).toMatch(/up to 1 client was connected .* the last 17 min ago/);
     expect(findReason(17 * 60 + 1)).toBeUndefined();
   });
 
-  test('or else the reason gives the peak number of clients, and when the last was seen', () => {
+  test('reports a busy cluster’s peak number of clients and when the last was seen', () => {
     const samples = [0, 1, 5, 2].map((count, index) => ({ count, age_s: 110 + 60 * index }));
     expect(findReasonClusterNotIdle(samples)).toMatch(/up to 5 clients were connected .* the last 3 min ago/);
   });
 });
 
-test('a snapshot is outdated by one later data point that shows a client', () => {
+test('a snapshot is outdated if a client connected after it was taken', () => {
   const wasConnected = (count: number) =>
     wasClientConnectedSince(later(0), [...listIdleMinutes(3), { count, age_s: 240 }], Date.parse(later(600)));
   expect([0, 1].map(wasConnected)).toEqual([false, true]);
 });
 
-describe('the state of AWS', () => {
+describe('checks before deleting a stale cluster', () => {
   const withWriter = (change: Partial<ClusterObserved>) => {
     const instances = [{ id: 'shop-usw2-1', status: 'available' }];
     const cluster = { arn: STANDBY_CLUSTER, status: 'available', engineVersion: '16.4', instances, ...change };
@@ -89,7 +89,7 @@ describe('the state of AWS', () => {
         kmsKeyState: undefined,
       },
     ],
-  ])('allows a deletion %s', (_, change) => {
+  ])('allows deleting a stale cluster %s', (_, change) => {
     expect(findBlocker(change)).toBeUndefined();
   });
 
@@ -104,11 +104,11 @@ describe('the state of AWS', () => {
     ['a writer without instances', withWriter({ instances: [] }), 'shop-usw2 is not well'],
     ['a disabled key', { kmsKeyState: 'Disabled' }, 'is Disabled'],
     ['an unseen key', { kmsKeyState: undefined }, 'is unknown'],
-  ])('forbids a deletion with %s', (_, change, why) => {
+  ])('refuses to delete a stale cluster with %s', (_, change, why) => {
     expect(findBlocker(change)).toContain(why);
   });
 
-  test('forbids the deletion of a cluster that the plan does not identify, or that is its writer', () => {
+  test('refuses to delete a cluster that is the writer or is not named in the plan', () => {
     expect(findBlocker({}, planFailback({ stale: null }))).toContain('not the database of the plan');
     const nameless = { ...STALE_CLUSTER, id: '' };
     expect(findBlocker({ homeCluster: nameless }, planFailback({ stale: nameless }))).toContain(
@@ -126,7 +126,7 @@ test('only a plan with a deletion names a database to delete', () => {
   expect(() => withDeletion(lost.plan, deletion)).toThrow('deletes nothing');
 });
 
-describe('the snapshot that people are told to keep', () => {
+describe('the snapshot of a deleted database', () => {
   const first = [snapshotted, ...askDeletion({ snapshot: SNAPSHOT_NAME }, 'approved')];
   const second = [...first, retaken('second', 1_000), ...askDeletion({ snapshot: 'second' }, 'approved', { round: 3 })];
   const third = [...second, retaken('third', 2_000)];
@@ -140,11 +140,11 @@ describe('the snapshot that people are told to keep', () => {
       [...third, ...askDeletion({ snapshot: 'third' }, undefined, { round: 4 })],
       { ...KEPT, snapshot: 'third', at: later(2_000) },
     ],
-  ])('%s', (_, events, snapshot) => {
+  ])('the snapshot to keep %s', (_, events, snapshot) => {
     expect(getLatestVerifiedSnapshot(failbackWith(events))).toEqual(snapshot);
   });
 
-  test('is not confused with the other calls of the step', () => {
+  test('the list of retaken snapshots ignores the step’s other AWS calls', () => {
     const deleted = acted('delete-stale', { kind: 'delete-cluster', cluster: 'shop-use1' }, 1_100);
     expect(listRetakenSnapshots(failbackWith([...second, deleted]))).toEqual([
       { snapshot: 'second', at: later(1_000) },
@@ -156,11 +156,14 @@ describe('the snapshot that people are told to keep', () => {
     [{ snapshot: SNAPSHOT_NAME, despiteClients: true }, 'declined', false],
     [{ snapshot: 'other', despiteClients: true }, 'approved', false],
     [{ snapshot: SNAPSHOT_NAME }, 'approved', false],
-  ] as const)('may lack writes after %j was %s: %s', (deletion, outcome, mayLackWrites) => {
-    expect(wasDeletedDespiteClients(failbackWith(askDeletion(deletion, outcome)), SNAPSHOT_NAME)).toBe(mayLackWrites);
-  });
+  ] as const)(
+    'decides whether a snapshot may lack writes after the deletion %j was %s: %s',
+    (deletion, outcome, mayLackWrites) => {
+      expect(wasDeletedDespiteClients(failbackWith(askDeletion(deletion, outcome)), SNAPSHOT_NAME)).toBe(mayLackWrites);
+    },
+  );
 
-  test('comes with its region, the time that it covers, and the command that restores it', () => {
+  test('the note on a snapshot gives its region, time range and restore command', () => {
     const [note] = formatSnapshotNotes(KEPT, planFailback());
     expect(note).toContain(`keep the snapshot ${SNAPSHOT_NAME} in ${HOME}`);
     expect(note).toContain(`from ${later(-5)} until ${later(600)}`);
@@ -178,11 +181,14 @@ test.each<[TrafficObserved['answer'] | undefined, number, string | undefined]>([
   [undefined, 1, 'services run there (web)'],
   ['standby', 0, undefined],
   [undefined, 0, undefined],
-])('with DNS at %s and %i tasks at home, its database may take writes: %s', (answer, running, risk) => {
-  const traffic = answer === undefined ? unknown('silent') : known({ answer, addresses: [] });
-  const homeServices = [unknown('silent'), known(service({ running })), known(service({ name: 'jobs', running: 0 }))];
-  expect(describeHomeWriteRisk({ traffic, homeServices })).toBe(risk);
-});
+])(
+  'with DNS answering %s and %i tasks at home, the risk of writes to home’s database is: %s',
+  (answer, running, risk) => {
+    const traffic = answer === undefined ? unknown('silent') : known({ answer, addresses: [] });
+    const homeServices = [unknown('silent'), known(service({ running })), known(service({ name: 'jobs', running: 0 }))];
+    expect(describeHomeWriteRisk({ traffic, homeServices })).toBe(risk);
+  },
+);
 
 test('the ARN of a cluster not yet created uses the other cluster’s account, and a lower-case name', () => {
   expect(toClusterArn(STANDBY_CLUSTER, HOME, 'Shop-USE1')).toBe(HOME_CLUSTER);

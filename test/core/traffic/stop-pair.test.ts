@@ -35,7 +35,7 @@ test.each<[string, RecordSet[]]>([
   ['users are in the standby', [to('home', { Weight: 0 }), to('standby', { Weight: 1 })]],
   ['traffic.ipv6', [to('home'), to('home', { Type: 'AAAA' })]],
   ['traffic policy', [to('home', { TrafficPolicyInstanceId: 'p' })]],
-])('the failover pair replaces no record if: %s', (why, sets) => {
+])('refuses to replace existing records with a failover pair, giving the reason "%s"', (why, sets) => {
   expect(listFailoverPairBlockers(sets, traffic)).toEqual([expect.stringContaining(why)]);
 });
 
@@ -48,7 +48,7 @@ test('a new health check changes only the PRIMARY record', () => {
 });
 
 test.each(['shop/standby-is-active', 'shop/is it on?', 'läden/#1 100%'])(
-  'the health check asks for the key %s',
+  'the S3 flag key %s survives a round trip through the health check’s URL path',
   (key) => {
     const { pathname } = new URL(formatFlagPath(key), 'https://flag.example.com');
     expect([pathname, parseFlagPath(pathname)]).toEqual([formatFlagPath(key), key]);

@@ -17,7 +17,7 @@ describe('a listener of one application', () => {
   test.each([
     ['its own', rule(undefined, 'shop')],
     ['its own, between deployments', rule(undefined, ['shop', 'shop-green'])],
-  ])('is closed for all paths: %s', (_, one) => {
+  ])('blocks all paths on a listener that serves only this application: %s', (_, one) => {
     expect(blocks(one)).toEqual({
       missingRules: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }],
       blocker: undefined,
@@ -25,13 +25,13 @@ describe('a listener of one application', () => {
   });
 });
 
-test('a single target group is the application’s if muster.yaml names none', () => {
+test('assumes that a listener’s only target group is the application’s if muster.yaml names none', () => {
   expect(planBlockRules('L', [rule(undefined, 'unnamed')], []).missingRules).toHaveLength(1);
   expect(blocks(rule(undefined, 'unnamed'))).toEqual({ missingRules: [], blocker: expect.any(String) });
 });
 
 describe('a listener that is shared with other applications', () => {
-  test('gets a block rule directly before each of the application’s rules', () => {
+  test('adds a block rule directly before each of the application’s rules on a shared listener', () => {
     const rules = [
       rule(5, 'blog', host('blog')),
       rule(20, 'shop', host('shop')),
@@ -47,7 +47,7 @@ describe('a listener that is shared with other applications', () => {
     expect(blocks(...rules, first).missingRules).toEqual(wanted.slice(1));
   });
 
-  test('gets a block rule after all other rules if the application is its default action', () => {
+  test('adds the block rule last if the application is the listener’s default action', () => {
     const rules = [rule(5, 'blog', host('blog')), rule(undefined, 'shop')];
     expect(blocks(...rules)).toEqual({
       missingRules: [{ priority: 6, conditions: MATCH_ALL_CONDITIONS }],
@@ -58,14 +58,22 @@ describe('a listener that is shared with other applications', () => {
 
   test.each([
     [
-      'there is no place before its rule',
+      'the application’s rule has priority 1',
       [rule(1, 'shop', host('shop')), rule(undefined, 'blog')],
       /no free priority before its rule 1/,
     ],
-    ['the place is taken', [rule(4, 'blog'), rule(5, 'shop', host('shop'))], /no free priority before its rule 5/],
-    ['one rule leads to both', [rule(5, ['shop', 'blog'])], /rule 5 of listener L leads to other applications too/],
+    [
+      'the priority before the application’s rule is taken',
+      [rule(4, 'blog'), rule(5, 'shop', host('shop'))],
+      /no free priority before its rule 5/,
+    ],
+    [
+      'one rule forwards to two applications',
+      [rule(5, ['shop', 'blog'])],
+      /rule 5 of listener L leads to other applications too/,
+    ],
     ['none of its groups is known', [rule(5, 'blog'), rule(undefined, 'wiki')], /name them in services/],
-  ])('is left as it is where %s', (_, rules, why) => {
+  ])('adds no block rule to a shared listener when %s', (_, rules, why) => {
     expect(blocks(...rules)).toEqual({ missingRules: [], blocker: expect.stringMatching(why) });
   });
 });
@@ -76,11 +84,11 @@ describe('other applications in muster.yaml on the same listener', () => {
     ['both', 'blog'],
   ]);
   test.each([
-    ['stand beside it in a rule', [rule(5, ['shop', 'blog'])], /leads to blog too: split it/],
+    ['share a rule with it', [rule(5, ['shop', 'blog'])], /leads to blog too: split it/],
     ['have the listener for themselves', [rule(undefined, 'blog')], /leads to blog, and none of its target groups/],
     ['share its only target group', [rule(undefined, 'both')], /target group both of listener L also serves blog/],
     ['share one of its target groups', [rule(5, 'shop'), rule(undefined, 'both')], /also serves blog: give each/],
-  ])('are reported and not blocked if they %s', (_, rules, why) => {
+  ])('refuses to block an application’s listener when other applications %s', (_, rules, why) => {
     expect(planBlockRules('L', rules, ['shop', 'both'], neighbours)).toEqual({
       missingRules: [],
       blocker: expect.stringMatching(why),
@@ -88,7 +96,7 @@ describe('other applications in muster.yaml on the same listener', () => {
   });
 });
 
-test('consecutive rules of the application get their block rules before the first of them', () => {
+test('adds the block rules for consecutive listener rules before the first of them', () => {
   const rules = [rule(4, 'blog'), rule(10, 'shop', host('a')), rule(11, 'shop', host('b')), rule(undefined, 'blog')];
   expect(blocks(...rules)).toEqual({
     missingRules: [
@@ -99,7 +107,7 @@ test('consecutive rules of the application get their block rules before the firs
   });
 });
 
-test('fences that plan from the same rules never choose the same priority', () => {
+test('applications on a shared listener never choose the same block rule priority', () => {
   const owner = fc.constantFrom('shop', 'blog', 'wiki');
   const entries = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 20 }), owner), { selector: ([at]) => at });
   fc.assert(

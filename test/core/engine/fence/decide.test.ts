@@ -93,11 +93,11 @@ test.each<[boolean, string, Seen]>([
   [true, 'only a listener stays open', { services: [], listeners: [BARRED] }],
   [false, 'a task runs', { services: DRAINS }],
   [false, 'a cron is not seen', { workers: [cron(SILENT)] }],
-])('"everything is stopped" is %s if %s', (isStopped, _, seen) => {
+])('isEverythingStopped returns %s if %s', (isStopped, _, seen) => {
   expect(isEverythingStopped({ listeners: [], services: [web()], workers: [OFF], ...seen })).toBe(isStopped);
 });
 
-test('a region is not closed while ECS still wants tasks there', () => {
+test('a region’s fence state is `unknown` while an ECS service’s desired count is above 0', () => {
   expect(decide({ services: [web({ desired: 3, running: 3 }), orders()] }, { parts: ['users'] }).fence).toBe('unknown');
 });
 
@@ -105,7 +105,7 @@ describe('the changes of a fence', () => {
   const before = { min: 2, desired: 3, max: 12, suspended: [] };
   const serving = { listeners: [OPEN], services: [web(), orders({ ...before, running: 3 })], workers: [OFF, ON] };
 
-  test('stop users, services and workers in this order, and keep the old state for an abort', () => {
+  test('a fence blocks listeners, then stops services, then disables workers', () => {
     const suspended = ['DynamicScalingInSuspended', 'DynamicScalingOutSuspended', 'ScheduledScalingSuspended'];
     const after = { min: 0, desired: 0, max: 12, suspended };
     const [ecs, rule] = [
@@ -135,21 +135,21 @@ describe('the changes of a fence', () => {
       },
     ]);
   });
-  test('are made in the region that is left, also on the way back', () => {
+  test('a failback fences the standby region', () => {
     const { changes } = decide(serving, { plan: { ...FORCED.plan, from: STANDBY, to: HOME } });
     expect(changes.map(({ change }) => change.region)).toEqual([STANDBY, STANDBY, STANDBY]);
   });
-  test.each(ALL_FENCE_PARTS)('can be limited to %s', (part) => {
+  test.each(ALL_FENCE_PARTS)('a fence can be limited to its `%s` part', (part) => {
     expect(decide(serving, { parts: [part] }).changes.map(({ action }) => action.part)).toEqual([part]);
   });
-  test('skip resources that are stopped, changing, barred or unobserved', () => {
+  test('a fence skips resources that are stopped, changing, off limits or unreadable', () => {
     const workers = [OFF, cron(inState('changing')), cron(inState('enabled', 'another role')), cron(SILENT)];
     const seen = { listeners: [listener(), BARRED, SILENT], services: [web(DAEMON), THROTTLED], workers };
     expect(decide(seen).changes).toEqual([]);
   });
 });
 
-test('a resource counts as running until it is seen stopped, and a service is listed with its tasks', () => {
+test('a resource counts as running until it is observed stopped', () => {
   expect(decide({}).atWork).toEqual([]);
   expect(decide({ services: [SILENT, orders({ running: 1 })] }).atWork).toEqual(['orders:1']);
   const workers = [OFF, ON, cron(inState('changing'), 'weekly'), cron(SILENT, 'yearly')];
@@ -164,7 +164,7 @@ test('a resource counts as running until it is seen stopped, and a service is li
   ]);
 });
 
-describe('the fence’s summary says', () => {
+describe('the fence’s summary', () => {
   const { plan: switchover } = planned('healthy', { app });
   const ofReplica = { ...switchover, database: { ...switchover.database, kind: 'rds-replica' } } as typeof switchover;
 
@@ -172,10 +172,10 @@ describe('the fence’s summary says', () => {
     ['nothing', 'a forced move', FORCED.plan],
     ['nothing', 'a planned move of a read replica', ofReplica],
     ['no worker', 'a switchover', switchover],
-  ])('that %s runs any more after the fence of %s', (what, _, plan) => {
+  ])('the fence summary says that %s runs any more after %s', (what, _, plan) => {
     expect(decide({ listeners: [] }, { plan }).detail).toBe(`${what} that muster.yaml names runs in ${HOME} any more`);
   });
-  test('which neighbours of the stopped services run on', () => {
+  test('the fence summary names other workloads that were not stopped', () => {
     const neighbours = ['the CronJob report'];
     expect(decide({ services: [web({ neighbours }), orders({ neighbours })] })).toMatchObject({
       fence: 'fenced',
@@ -191,10 +191,10 @@ describe('the fence’s summary says', () => {
     ['that the rule is missing', { listeners: [listener(), OPEN] }, ['not turned away', 'not there yet']],
     ['why no rule is possible', { listeners: [BARRED, THROTTLED] }, ['not turned away', 'priority 1', 'Rate exceeded']],
     ['that a daemon needs them', { services: [web(), orders(DAEMON)] }, [`orders 2 (${DAEMON_STOP_HINT})`]],
-  ])('%s', (_, seen, facts) => {
+  ])('the fence summary tells %s', (_, seen, facts) => {
     expect(decide(seen).detail).toEqual(naming(...facts));
   });
-  test('exactly which resources are still running', () => {
+  test('the fence summary lists the resources that are still running', () => {
     const workers = [OFF, ON, cron(inState('enabled', 'another role'), 'weekly'), cron(SILENT, 'yearly')];
     expect(decide({ listeners: [], services: DRAINS, workers }).detail).toBe(
       `${HOME} answers and is being stopped; still at work: web 3, nightly, weekly (another role), yearly`,
@@ -203,7 +203,7 @@ describe('the fence’s summary says', () => {
   });
 });
 
-test('a planned move blames the silent services, and not their region', () => {
+test('a planned move reports unresponsive services without calling their region down', () => {
   const scope = { ...FORCED, plan: planned('healthy', { app }).plan };
   const { detail } = decideFence({ listeners: [], services: [SILENT], workers: [] }, scope);
   expect(detail).toBe(`the services of ${HOME} do not answer, and their tasks may still run`);

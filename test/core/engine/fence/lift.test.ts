@@ -23,20 +23,20 @@ describe('the fence of an application with a database', () => {
 
   test.each<[string, string, GlobalClusterMembership | undefined, boolean, object | undefined]>([
     ['ends without a restore if a stopped home follows', STANDBY, view('standby'), true, rejoined],
-    ['stands if home follows, but still works', STANDBY, view('standby'), false, undefined],
-    ['stands if a stopped home does not follow yet', STANDBY, view('standby', HOME), true, undefined],
-    ['stands if the standby contradicts itself', STANDBY, view('home'), true, undefined],
+    ['stays in force if home follows, but still works', STANDBY, view('standby'), false, undefined],
+    ['stays in force if a stopped home does not follow yet', STANDBY, view('standby', HOME), true, undefined],
+    ['stays in force if the standby contradicts itself', STANDBY, view('home'), true, undefined],
     ['ends with a restore if a stopped home is the writer', HOME, view('home'), true, homeWrites],
     ['ends with a restore if a working home is the writer', HOME, view('home'), false, homeWrites],
-    ['stands if home denies that it is the writer', HOME, view('standby'), true, undefined],
-    ['stands while the writer leaves home', HOME, view('home', '', 'failing-over'), true, undefined],
-    ['stands without a second answer', HOME, undefined, true, undefined],
-  ])('%s', (_, writerRegion, writerRegionView, isFenced, expected) => {
+    ['stays in force if home denies that it is the writer', HOME, view('standby'), true, undefined],
+    ['stays in force while the writer leaves home', HOME, view('home', '', 'failing-over'), true, undefined],
+    ['stays in force without a second answer', HOME, undefined, true, undefined],
+  ])('the fence %s', (_, writerRegion, writerRegionView, isFenced, expected) => {
     expect(findFenceLiftByWriter(lost.plan, writerRegion, writerRegionView, isFenced)).toEqual(expected);
   });
 });
 
-test('without a database, home is restored when users are led back to it', () => {
+test('without a database, home is restored when users are routed back to it', () => {
   expect(createFenceLiftByTraffic(lost.plan)).toEqual({
     cause: 'users-led-back',
     why: expect.stringContaining(`led to ${HOME}`),
@@ -44,7 +44,7 @@ test('without a database, home is restored when users are led back to it', () =>
   });
 });
 
-describe('a change of the traffic has reached the users three minutes after the TTL', () => {
+describe('hasTrafficPropagated', () => {
   const traffic = { ...shop().traffic, ttl_s: 30 };
   const noted = (note: Note, seconds: number) =>
     timed({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'switch-traffic', note } }, seconds);
@@ -54,13 +54,13 @@ describe('a change of the traffic has reached the users three minutes after the 
     ['the last call of the step', switched, 200],
     ['that call, whatever else is noted', [...switched, noted({ kind: 'fence-broken' }, 900)], 200],
     ['record sets that were moved later', [...switched, noted({ kind: 'records-moved' }, 900)], 900],
-  ])('counted from %s', (_, events, changed_s) => {
+  ])('a traffic change takes the TTL plus three minutes to propagate, counted from %s', (_, events, changed_s) => {
     const hasPropagatedAfter = (seconds: number) =>
       hasTrafficPropagated(operationWith(events), { traffic }, at_ms(changed_s + seconds));
     expect([210, 211].map(hasPropagatedAfter)).toEqual([false, true]);
   });
 
-  test('or immediately, if Muster has changed nothing', () => {
+  test('traffic counts as propagated immediately if Muster has changed nothing', () => {
     expect(hasTrafficPropagated(operationWith(), { traffic }, at_ms(10))).toBe(true);
   });
 });

@@ -9,7 +9,7 @@ const listRounds = (events: readonly Timed[], votes: readonly Timed[] = []) =>
   fold([...OPENING, ...events], votes).rounds;
 
 describe('an approval round', () => {
-  test('begins undecided, about the plan in force', () => {
+  test('a new approval round is undecided and refers to the current plan', () => {
     expect(listRounds([])).toEqual([
       {
         round: 1,
@@ -27,13 +27,13 @@ describe('an approval round', () => {
       },
     ]);
   });
-  test('keeps its own plan, facts and cause, and inherits no vote', () => {
+  test('a later approval round has its own plan and inherits no votes', () => {
     const facts = { ...FACTS, observedAt: later(70) };
     const own = { plan: OTHER_PLAN, planHash: 'other', facts, isRenewal: true, lostRegion: 'us-east-1' } as const;
     const [, second] = listRounds([ask(2, 70, own)], [vote('bo', 'approve', 50, PLAN)]);
     expect(second).toMatchObject({ ...own, votes: [] });
   });
-  test('keeps its first decision, which decides no other round', () => {
+  test('an approval round keeps its first decision', () => {
     const rounds = listRounds([ask(2, 20), decide(1, 'declined', 30, ['bo']), decide(1, 'approved', 40, ['ana'])]);
     expect(rounds.map(({ decision }) => decision)).toEqual([
       { outcome: 'declined', by: ['bo'], at: later(30) },
@@ -43,12 +43,12 @@ describe('an approval round', () => {
   test.each<[StepId, string | undefined]>([
     ['promote-database', 'not-needed'],
     ['fence', undefined],
-  ])('that is open is needless only once the step that asked is done: %s', (step, outcome) => {
+  ])('an open round becomes `not-needed` only when the step that opened it finishes: %s', (step, outcome) => {
     const done = timed({ type: 'step-done', by: `step:${step}`, data: { step, outcome: 'done', detail: '' } }, 90);
     const rounds = listRounds([ask(2, 20), decide(2, 'declined', 30), ask(3, 40), done]);
     expect(rounds.map(({ decision }) => decision?.outcome)).toEqual([undefined, 'declined', outcome]);
   });
-  test('keeps the newest task token of its own wait', () => {
+  test('an approval round keeps its newest task token', () => {
     const wait = (token: string) => timed({ type: 'approval-waiting', by: 'muster', data: { round: 2, token } }, 30);
     expect(listRounds([ask(2, 20), wait('old'), wait('new')]).map(({ taskToken: token }) => token)).toEqual([
       undefined,
@@ -59,7 +59,7 @@ describe('an approval round', () => {
     ['both were sent', [page(2, 1, 30), page(2, 2, 40)], [1, 2], undefined],
     ['the second failed', [page(2, 1, 30), page(2, 2, 40), failPage(2, 2, 41)], [1], later(41)],
     ['the first failed', [page(2, 1, 30), failPage(2, 1, 31), page(2, 2, 40)], [2], undefined],
-  ])('knows which of its pages went out: %s', (_, pages, sentPageStages, pageFailedAt) => {
+  ])('an approval round records which pager notifications were sent: %s', (_, pages, sentPageStages, pageFailedAt) => {
     const [, second] = listRounds([page(1, 3, 10), ask(2, 20), ...pages]);
     expect(second).toMatchObject({ lastPageStage: 2, sentPageStages, pageFailedAt });
   });
@@ -76,12 +76,15 @@ describe('a vote', () => {
     ['extend', 1, 0],
     ['retry', 1, 1],
     ['skip', 1, 1],
-  ] as const)('to %s counts %i times for another plan, and %i times after the deadline', (choice, other, late) => {
-    expect(countVotes(vote('bo', choice, 900, PLAN))).toBe(1);
-    expect(countVotes(vote('bo', choice, 50, OTHER_PLAN))).toBe(other);
-    expect(countVotes(vote('bo', choice, 901, PLAN))).toBe(late);
-  });
-  test('counts only in its own round, and only if it was accepted', () => {
+  ] as const)(
+    'a vote to %s counts %i times for another plan, and %i times after the deadline',
+    (choice, other, late) => {
+      expect(countVotes(vote('bo', choice, 900, PLAN))).toBe(1);
+      expect(countVotes(vote('bo', choice, 50, OTHER_PLAN))).toBe(other);
+      expect(countVotes(vote('bo', choice, 901, PLAN))).toBe(late);
+    },
+  );
+  test('a vote counts only in its own round, and only if it was accepted', () => {
     const votes = [
       vote('ana', 'approve', 30, PLAN, { round: 3 }),
       vote('bo', 'approve', 31, PLAN, { round: 2 }),
@@ -94,11 +97,11 @@ describe('a vote', () => {
       [['bo'], undefined],
     ]);
   });
-  test('moves the deadline only if it is an extension', () => {
+  test('only a vote to extend moves the deadline', () => {
     const votes = [vote('bo', 'approve', 50, PLAN), vote('chen', 'extend', 51, PLAN)];
     expect(listRounds([], votes)[0]?.deadline).toBe(later(900 + 15 * 60));
   });
-  test('that Muster withholds is a hold with its reason, and no approval', () => {
+  test('a withheld automatic vote records its reason and does not count as an approval', () => {
     const [held] = listRounds([], [vote('Muster', 'armed', 70, PLAN, { accepted: false, reason: 'home answers' })]);
     expect(held).toMatchObject({ votes: [], armedHold: { says: 'home answers', at: later(70) } });
   });
