@@ -61,7 +61,7 @@ async function reconcile({
   return { created: inputsOf(calls, 'CreateDBInstance'), notes, check };
 }
 
-test('a small standby gets its instance once the move is verified and the guard agrees', async () => {
+test('adds a database instance to an undersized standby after the move is verified', async () => {
   const { created, notes, check } = await reconcile({ at_s: 300 + 15 * 60 });
   expect(created).toMatchObject([
     { DBInstanceIdentifier: instance, DBInstanceClass: INSTANCE.class, Tags: [{ Value: ID }] },
@@ -81,33 +81,33 @@ test.each<[string, Setting]>([
   ['while the guard refuses', { refusal: { code: 'failing', says: 'no' } }],
   ['while it starts', { events: withNotes(REQUESTED), status: 'creating' }],
   ['while an earlier one is being deleted', { status: 'deleting' }],
-])('no instance is created or reported %s', async (_, setting) => {
+])('no database instance is added or reported %s', async (_, setting) => {
   expect(await reconcile(setting)).toMatchObject({ created: [], notes: [] });
 });
 
 const FAIL_OVER = expect.stringMatching(`failover-db-cluster --region ${STANDBY} .* ${instance}$`);
 
 test.each<[string, Setting, Note]>([
-  ['serves', { status: 'available' }, { kind: 'instance-ready', instance, commands: [FAIL_OVER] }],
+  ['is available', { status: 'available' }, { kind: 'instance-ready', instance, commands: [FAIL_OVER] }],
   ['is the writer', { status: 'available', writer: instance }, { kind: 'instance-ready', instance, commands: [] }],
   ['failed', { status: 'failed' }, { kind: 'instance-lost', instance, status: 'failed' }],
-])('people are told that the instance %s', async (_, setting, note) => {
+])('the reconciler reports that the added database instance %s', async (_, setting, note) => {
   expect(await reconcile({ events: withNotes(REQUESTED), ...setting })).toMatchObject({ created: [], notes: [note] });
 });
 
 test.each([
   ['a lasting refusal at once', no('InstanceQuotaExceeded'), 60, ['InstanceQuotaExceeded']],
   ['no busy cluster at first', no('InvalidDBClusterStateFault'), 899, []],
-  ['no silence at first', silence(), 899, []],
-  ['no taken name at first', no('DBInstanceAlreadyExists'), 899, []],
+  ['no timeout at first', silence(), 899, []],
+  ['no name conflict at first', no('DBInstanceAlreadyExists'), 899, []],
   ['a busy cluster after 15 minutes', no('InvalidDBClusterStateFault'), 900, ['InvalidDBClusterStateFault']],
-  ['a taken name after 15 minutes', no('DBInstanceAlreadyExists'), 900, ['DBInstanceAlreadyExists']],
+  ['a name conflict after 15 minutes', no('DBInstanceAlreadyExists'), 900, ['DBInstanceAlreadyExists']],
 ])('when adding an instance fails, Muster reports %s', async (_, CreateDBInstance, waited_s, codes) => {
   const setting = { events: withNotes(REQUESTED), at_s: 300 + waited_s, answers: { CreateDBInstance } };
   expect((await reconcile(setting)).notes).toMatchObject(codes.map((code) => ({ kind: 'instance-refused', code })));
 });
 
-test('after a reported refusal Muster retries, and does not report a transient refusal', async () => {
+test('retries a refused CreateDBInstance without reporting a later timeout', async () => {
   const events = withNotes(REQUESTED, { kind: 'instance-refused', instance, code: 'InstanceQuotaExceeded', says: '' });
   const result = await reconcile({ events, at_s: 2_000, answers: { CreateDBInstance: silence() } });
   expect(result).toMatchObject({ created: [{ DBInstanceIdentifier: instance }], notes: [] });

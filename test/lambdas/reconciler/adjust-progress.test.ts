@@ -57,11 +57,11 @@ async function stage(operations: readonly (readonly Timed[])[], codes: (string |
   return { history, deps: { ...world, ledger }, guard, readLast };
 }
 
-describe('home', () => {
+describe('restoreHome', () => {
   const stopped = (desired: number) =>
     acted('fence', END, 70, { resource: resource('ecs web'), region: HOME, before: { desired }, after: {} });
 
-  test('gets the count from before the first of its stops, however many requests lie between or came since', async () => {
+  test('restores the task count from before the home region was first stopped', async () => {
     const { history, deps, guard } = await stage([
       [stopped(9), end('failed', 80), lifted(90)],
       [stopped(6), end('failed', 80)],
@@ -73,13 +73,13 @@ describe('home', () => {
     await restoreHome(history, deps, guard);
     expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ desiredCount: 6 }]);
   });
-  test('is left alone while its fence stands', async () => {
+  test('does not restore the home region while it is still fenced', async () => {
     const { history, deps, guard } = await stage([[stopped(6), end('failed', 80)]]);
     const calls = fakeAws(ANSWERS);
     await restoreHome(history, deps, guard);
     expect(calls).toEqual([]);
   });
-  test('has one record of a restore that a Retry held up, because the step waits for it', async () => {
+  test('records a restore only once when a Retry blocks it', async () => {
     const { history, deps, guard, readLast } = await stage([[stopped(6), lifted(90)]], ['in-use', 'in-use']);
     const restore = async () => {
       const [operation] = (await loadRecentOperations(deps.ledger, 'shop')).operations;
@@ -94,7 +94,7 @@ describe('home', () => {
 
 const MOVED = approvedOperation([ended('verify', 390), end('succeeded', 400)], planned('healthy'));
 
-describe('another try at the end of a bake', () => {
+describe('endBake retries', () => {
   /** `web` or `web moved` */
   const toEntry = (words: string) => {
     const [name, code = ''] = words.split(' ');
@@ -105,17 +105,29 @@ describe('another try at the end of a bake', () => {
 
   // The guard is asked about web, and then about orders.
   test.each<[string, Progress, (string | undefined)[], Record<string, Answer>, Progress | undefined]>([
-    ['adds to what is done', { done: ['web'], left: ['orders moved'] }, [], {}, { done: ['web', 'orders'], left: [] }],
-    ['does not miss a service that is done', { done: ['web'], left: ['orders silent'] }, [], silent, undefined],
     [
-      'tells one new cause among old ones',
+      'adds to the list of finished services',
+      { done: ['web'], left: ['orders moved'] },
+      [],
+      {},
+      { done: ['web', 'orders'], left: [] },
+    ],
+    [
+      'does not report a finished service as unreadable',
+      { done: ['web'], left: ['orders silent'] },
+      [],
+      silent,
+      undefined,
+    ],
+    [
+      'records a changed reason for one service',
       { left: ['web moved', 'orders moved'] },
       ['moved', 'users-there'],
       {},
       { done: [], left: ['web moved', 'orders users-there'] },
     ],
     [
-      'keeps a refusal of the guard, and no failure of AWS, while the guard cannot see',
+      'keeps the guard’s earlier refusal while AWS cannot be read',
       { left: ['orders moved', 'web Denied'] },
       ['unobserved', 'unobserved'],
       {},
@@ -128,7 +140,7 @@ describe('another try at the end of a bake', () => {
       denied,
       { done: [], left: ['web moved', 'orders Denied'] },
     ],
-    ['is silent while it waits for a newer operation', { left: ['web moved'] }, ['in-use'], denied, undefined],
+    ['records nothing while it waits for a newer operation', { left: ['web moved'] }, ['in-use'], denied, undefined],
     [
       'records what it did before a newer operation came',
       { left: ['web moved', 'orders moved'] },
@@ -136,7 +148,7 @@ describe('another try at the end of a bake', () => {
       {},
       { done: ['web'], left: ['orders in-use'] },
     ],
-  ])('%s', async (_, { done = [], left }, codes, answers, expected) => {
+  ])('a retried scale-in of the old region %s', async (_, { done = [], left }, codes, answers, expected) => {
     const { history, deps, guard, readLast } = await stage([], [...codes]);
     const scaledIn = { region: HOME, done: done.map(toEntry), left: left.map(toEntry), at: later(8_000) };
     fakeAws({ ...ANSWERS, ...answers });
@@ -152,12 +164,12 @@ describe('another try at the end of a bake', () => {
 });
 
 test.each<[string, { from?: string; arn?: string | null; showsPage?: boolean }, string[]]>([
-  ['shows the page that the newest promote replaced, however long ago', {}, ['newer']],
-  ['keeps a page that people have put there', { showsPage: true }, []],
-  ['gets no page of another listener', { arn: 'other' }, []],
+  ['shows the maintenance page that the last promote replaced', {}, ['newer']],
+  ['keeps a maintenance page that an operator set', { showsPage: true }, []],
+  ['does not get another listener’s maintenance page', { arn: 'other' }, []],
   ['is left alone if it is no longer configured', { arn: null }, []],
-  ['stays open if the bake was home’s', { from: HOME }, []],
-])('after a bake the standby’s listener %s', async (_, { from = STANDBY, arn = 'l', showsPage }, expected) => {
+  ['keeps forwarding if users moved to the standby', { from: HOME }, []],
+])('after the bake time, the standby’s listener %s', async (_, { from = STANDBY, arn = 'l', showsPage }, expected) => {
   const change = { resource: resource('listener l'), region: STANDBY, before: '', after: '' };
   const opened = (Type: string) => [acted('switch-listener', END, 70, { ...change, listenerAction: { Type } })];
   const { history, deps, guard } = await stage([opened('older'), opened('newer'), ...declined(5)], [], showsPage);

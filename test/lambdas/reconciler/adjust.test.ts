@@ -55,7 +55,7 @@ async function stage(duty: typeof rollBackEndedOperation, events: readonly Timed
 
 describe('the pre-warm of an expired request', () => {
   const expired = [prewarmed(10), end('expired', 1_000)];
-  test('is kept while users are there, and rolled back when they have left', async () => {
+  test('rolls back pre-warmed capacity only after users have left the standby', async () => {
     const { minute, types } = await stage(rollBackEndedOperation, expired, 4_600);
     const there = { writer: 'none', users: [STANDBY] };
     expect(await minute(there)).toMatchObject({ set: [], left: ['web users-there'] });
@@ -66,7 +66,7 @@ describe('the pre-warm of an expired request', () => {
     expect(calls[0]?.input).toMatchObject({ MinCapacity: 1, MaxCapacity: 2 });
     expect((await minute(AT_HOME)).calls).toEqual([]);
   });
-  test('is left as it is, without a word, if a newer operation has the lock', async () => {
+  test('keeps pre-warmed capacity when a newer operation has the lock', async () => {
     const { run, taken, types } = await stage(rollBackEndedOperation, expired, 4_600);
     place(AT_HOME);
     const calls = fakeAws(ANSWERS);
@@ -85,7 +85,7 @@ describe('an aborted move', () => {
   ];
   const aborted = [...begun, cron(HOME, 90), cron(STANDBY, 91), end('aborted', 500)];
 
-  test('stops each worker in the standby, and starts it at home once it is seen off', async () => {
+  test('a rollback restarts each worker at home once it has stopped in the standby', async () => {
     const { minute } = await stage(rollBackEndedOperation, aborted);
     const draining = { ...AT_HOME, standby: { orders: [0, 3] as const } };
     expect(
@@ -96,7 +96,7 @@ describe('an aborted move', () => {
     });
     expect(await minute(AT_HOME)).toMatchObject({ set: ['us-east-1 orders 3'], left: [] });
   });
-  test('starts no worker at home that could not be stopped in the standby', async () => {
+  test('a rollback does not restart a worker that failed to stop in the standby', async () => {
     const { minute } = await stage(rollBackEndedOperation, aborted);
     const { left } = await minute(
       { ...AT_HOME, standby: WORKING },
@@ -110,7 +110,7 @@ describe('an aborted move', () => {
       'web silent',
     ]);
   });
-  test('starts a worker of one task at home only once it is off in the standby', async () => {
+  test('a rollback restarts a single-task worker only after it has stopped in the standby', async () => {
     const events = [...approvedBy(60), orders('fence', HOME, 1, 0, 70), end('aborted', 500)];
     const { minute } = await stage(rollBackEndedOperation, events);
     expect(await minute({ ...AT_HOME, standby: { orders: [0, 1] } })).toMatchObject({
@@ -119,14 +119,14 @@ describe('an aborted move', () => {
     });
     expect(await minute(AT_HOME)).toMatchObject({ set: ['us-east-1 orders 1'], left: [] });
   });
-  test('stops a worker in the standby even if users are there', async () => {
+  test('a rollback stops a worker in the standby even if users are there', async () => {
     const { minute } = await stage(rollBackEndedOperation, [...begun, end('aborted', 500)]);
     expect(await minute({ writer: 'none', users: [STANDBY] })).toMatchObject({
       set: ['us-west-2 orders 0', 'us-east-1 orders 3'],
       left: ['web users-there'],
     });
   });
-  test('routes users home only if the writer is there', async () => {
+  test('a rollback routes users home only if the writer is there', async () => {
     const flag = {
       resource: { kind: 'flag', name: 'f' },
       region: STANDBY,
@@ -140,7 +140,7 @@ describe('an aborted move', () => {
     expect(await minute(AWAY)).toMatchObject({ set: [], left: ['f cannot-write'] });
     expect(await minute({ ...AWAY, writer: HOME })).toMatchObject({ set: ['us-west-2 DeleteObject'], left: [] });
   });
-  test('starts the worker that stayed off when home was restored, and leaves the rest of home alone', async () => {
+  test('a rollback starts only the worker that an earlier restore left stopped', async () => {
     const data = { done: [{ resource: resource('ecs web'), region: HOME, value: {} }], left: [] };
     const restored = { ...lifted(200), event: { type: 'home-restored', by: 'muster', data } } as const;
     const events = [homeStopped(69), orders('fence', HOME, 3, 0, 70), restored, end('aborted', 500)];
@@ -148,21 +148,21 @@ describe('an aborted move', () => {
   });
 });
 
-describe('home, after its fence was lifted', () => {
+describe('restoreHome', () => {
   const stopped = [...approvedBy(60), homeStopped(70), noReturn(80), end('failed', 400), lifted(500)];
-  test('gets back the capacity that the ledger has', async () => {
+  test('restores the home region to the capacity recorded in the ledger', async () => {
     const { minute, types } = await stage(restoreHome, stopped);
     const { calls, set, left } = await minute(AT_HOME);
     expect([set, left, types()]).toEqual([['us-east-1 web 6'], [], ['home-restored']]);
     expect(calls[0]?.input).toMatchObject({ MinCapacity: 4, MaxCapacity: 24 });
   });
-  test('keeps a higher count that people have set, and is not set while its count is unknown', async () => {
+  test('a restore keeps a higher task count that an operator has set', async () => {
     const { minute } = await stage(restoreHome, stopped);
     expect(await minute({ ...AT_HOME, home: 'apis-silent' })).toMatchObject({ set: [], left: ['web silent'] });
     const { calls, set } = await minute({ ...AT_HOME, home: { web: 30 } });
     expect([set, calls[0]?.input['MaxCapacity']]).toEqual([['us-east-1 web 30'], 30]);
   });
-  test('gets only the workers that do not run in the standby', async () => {
+  test('a restore starts only the workers that are not running in the standby', async () => {
     const events = [...stopped, orders('fence', HOME, 3, 0, 71), cron(HOME, 72)];
     const { minute } = await stage(restoreHome, events);
     expect(await minute({ ...AWAY, standby: { orders: [3, 3] } })).toMatchObject({
@@ -170,7 +170,7 @@ describe('home, after its fence was lifted', () => {
       left: [],
     });
   });
-  test('is left alone by an operation that no longer has the lock', async () => {
+  test('restores nothing when a newer operation has the lock', async () => {
     const { run, types, taken } = await stage(restoreHome, stopped);
     place(AT_HOME);
     const calls = fakeAws(ANSWERS);
@@ -178,7 +178,7 @@ describe('home, after its fence was lifted', () => {
     await run(restoreHome);
     expect([calls, types()]).toEqual([[], []]);
   });
-  test('is named if it refuses the capacity; that is tried again and reported once', async () => {
+  test('retries a failed capacity restore and reports the failure once', async () => {
     const { minute, types } = await stage(restoreHome, stopped);
     for (const _ of [1, 2]) {
       expect(await minute(AT_HOME, { UpdateService: silence() })).toMatchObject({

@@ -44,7 +44,7 @@ async function minute(
   return { calls: calls.length, regions: [...regions], set: set.toSorted(), told: told().map(({ data }) => data) };
 }
 
-test('the old region keeps its capacity until the bake ends, then scales to idle, which is reported once', async () => {
+test('scales the old region down to idle when the bake time ends', async () => {
   expect(await minute(29)).toMatchObject({ calls: 0, told: [] });
   const { regions, set, told } = await minute(30);
   expect(regions).toEqual([HOME]);
@@ -52,7 +52,7 @@ test('the old region keeps its capacity until the bake ends, then scales to idle
   expect(told).toEqual([{ region: HOME, done: [expect.any(Object), expect.any(Object)], left: [] }]);
 });
 
-test('the end of a bake does not raise capacity that people have lowered', async () => {
+test('the scale-in after the bake time never raises capacity that an operator lowered', async () => {
   expect((await minute(30, { DescribeServices: running(0) })).set).not.toContain('web 1');
 });
 
@@ -61,14 +61,14 @@ test.each<[string, Where]>([
   ['no-follower', { ...AWAY, hasNoFollower: true }],
   ['users-there', { ...AWAY, users: [HOME, 'us-west-2'] }],
   ['unobserved', { ...AWAY, writer: 'unknown' }],
-])('the old region keeps every task, including workers, if the guard says %s', async (code, where) => {
+])('the old region keeps all its tasks when the guard refuses with `%s`', async (code, where) => {
   expect(await minute(30, {}, false, where)).toMatchObject({
     set: [],
     told: [{ done: [], left: [{ why: { code } }, { why: { code } }] }],
   });
 });
 
-test('where no database follows any more, people are told to lower the capacity, and not to fail back', async () => {
+test('advises a manual scale-in when the old region has no database replica', async () => {
   const where: Where = { ...AWAY, hasNoFollower: true };
   const [data] = (await minute(30, {}, false, where)).told;
   const scaledIn = { ...(data as EventData['side-scaled-in']), at: later(2_200) };
@@ -86,7 +86,7 @@ test('where no database follows any more, people are told to lower the capacity,
   });
 });
 
-test('the end of a bake changes nothing if a newer operation has taken the lock', async () => {
+test('skips the scale-in after the bake time when a newer operation has the lock', async () => {
   expect(await minute(30, {}, true)).toMatchObject({ set: [], told: [] });
 });
 
@@ -102,7 +102,7 @@ test.each([
   [AT_HOME, 1],
   [{ ...AT_HOME, users: [HOME, STANDBY] }, 0],
 ])(
-  'after a failback the standby’s listener shows its maintenance page again, unless users are there: %j',
+  'restores the standby’s maintenance page after a failback unless users are still there: %j',
   async (where, times) => {
     const page = { Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503', MessageBody: 'Back soon' } };
     const opened = acted('switch-listener', { kind: 'forward-listener', listener: 'l', targetGroup: 'g' }, 300, {
@@ -127,7 +127,7 @@ test.each([
   },
 );
 
-test('the end of a bake waits for the rollback of a newer pre-warm, which would raise the capacity again', () => {
+test('delays the old region’s scale-in until a newer pre-warm is rolled back', () => {
   const failback = { ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } };
   const expired = [prewarmed(500), end('expired', 2_300)];
   const findDue = (events: readonly Timed[]) => findDueScaleIn([operationWith(events), failback], shop(), at_ms(9_000));
@@ -135,7 +135,7 @@ test('the end of a bake waits for the rollback of a newer pre-warm, which would 
   expect(findDue([...expired, undone([], 5_900)])).toBe(failback);
 });
 
-test('a reported refusal is kept while the region cannot be observed, so that it is not posted twice', async () => {
+test('does not report a refused scale-in again while ECS is unreachable', async () => {
   place(AWAY);
   fakeAws({ ...ANSWERS, DescribeServices: silence() });
   const why = { code: 'moved', says: 'so it is' };

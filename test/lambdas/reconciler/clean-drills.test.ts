@@ -47,7 +47,7 @@ async function cleaned(
   return { counts: inputsOf(calls, 'UpdateService').map(({ desiredCount }) => desiredCount), calls, told };
 }
 
-test('the tasks that a rehearsal left in the standby are taken back, a minute after its own clean-up', async () => {
+test('scales in a drill’s leftover tasks one minute after the drill ends', async () => {
   expect((await cleaned([drill()], 159)).calls).toEqual([]);
   const { counts, told } = await cleaned([drill()], 160);
   expect(counts).toEqual([1]);
@@ -62,7 +62,7 @@ test.each<[string, Operation]>([
     operationWith([...approvedBy(60), noReturn(80), end('failed', 400)], approvals),
   ],
   ['users were led there, and no database moved', ledToStandby()],
-])('a standby that may serve users keeps its tasks: %s', async (_, newer) => {
+])('drill clean-up keeps the standby’s tasks when %s', async (_, newer) => {
   expect((await cleaned([newer, drill()])).calls).toEqual([]);
   // A later request that came to nothing changes nothing of that.
   expect((await cleaned([operationWith([end('declined', 500)]), newer, drill()])).calls).toEqual([]);
@@ -74,7 +74,7 @@ test.each<[string, Operation]>([
     'has not restored its own capacity',
     operationWith([prewarmed(200), end('declined', 300), undone([notAdjusted('ecs web')], 301)]),
   ],
-])('a standby on which a newer operation works keeps its tasks: one that %s', async (_, newer) => {
+])('drill clean-up keeps the standby’s tasks when a newer operation %s', async (_, newer) => {
   const { calls, told } = await cleaned([newer, drill()]);
   expect(calls).toEqual([]);
   expect(told).toMatchObject([
@@ -82,7 +82,7 @@ test.each<[string, Operation]>([
   ]);
 });
 
-test('a rehearsal that runs, one that left nothing, and any other operation are left alone', async () => {
+test('drill clean-up ignores everything except finished drills with leftover changes', async () => {
   const { ended: _, ...running } = drill();
   expect((await cleaned([{ ...running, ended: undefined }])).calls).toEqual([]);
   expect((await cleaned([drill([undone([], 110)])])).calls).toEqual([]);
@@ -100,7 +100,7 @@ test.each<[string, readonly Operation[]]>([
   expect((await cleaned(newestFirst)).counts).toEqual([1]);
 });
 
-test('the record of a rehearsal is removed even while a newer operation keeps its tasks', async () => {
+test('deletes a drill’s test DNS record while a newer operation is running', async () => {
   const record = { kind: 'test-record', name: 'standby-test.example.com' } as const;
   const { target } = shop().traffic.standby;
   const change = { resource: record, region: 'us-west-2', before: 'absent', after: target };
@@ -116,7 +116,7 @@ test('the record of a rehearsal is removed even while a newer operation keeps it
   expect(told).toMatchObject([{ done: [{ resource: record }], left: [{ resource: resource('ecs web') }] }]);
 });
 
-test('a rehearsal that changed nothing gets no rollback', async () => {
+test('records no rollback for a drill that changed nothing', async () => {
   expect((await cleaned([{ ...drill(), steps: new Map() }])).told).toEqual([]);
 });
 

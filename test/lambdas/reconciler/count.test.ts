@@ -34,20 +34,20 @@ function minutes({ isRequested = true } = {}) {
   return { ledger, stream, load, minute, size: () => (ledger.streams.get(stream) ?? []).length };
 }
 
-test('no count of running operations is recorded for a single operation', async () => {
+test('does not record the number of running operations when only one runs', async () => {
   const { minute, size } = minutes();
   const before = size();
   expect([await minute(1), size()]).toEqual([1, before]);
 });
 
-test('each operation records the count of running operations, and again only when it changes', async () => {
+test('records the number of running operations only when its rounded value changes', async () => {
   const { minute, size } = minutes();
   const before = size();
   expect([await minute(100), await minute(99), await minute(70), size()]).toEqual([128, 128, 128, before + 1]);
   expect([await minute(3), size()]).toEqual([4, before + 2]);
 });
 
-test('drafts and ended operations are not counted, and record no count', async () => {
+test('drafts and ended operations do not count as running', async () => {
   const drafted = minutes({ isRequested: false });
   expect(isInFlight(await drafted.load())).toBe(false);
   expect(await drafted.minute(100)).toBe(1);

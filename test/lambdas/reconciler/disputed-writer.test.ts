@@ -12,7 +12,7 @@ test.each([
   ['users who were moved without the writer', HOME, STANDBY, 'connected', false],
   ['users in the standby', STANDBY, HOME, 'connected', false],
 ])(
-  'the reconciler detects whether the writer is disputed: %s',
+  'detects whether the regions disagree about the database writer: %s',
   async (_, users, writerInHomeView, SynchronizationStatus, isDisputed) => {
     fakeAws({
       DescribeGlobalClusters: (_input: never, { region }: Call) => ({
@@ -32,7 +32,7 @@ test.each([
   },
 );
 
-test('a home that a detach has left behind disputes nothing', async () => {
+test('a home cluster left alone by a detach does not count as a second writer', async () => {
   const home = { DBClusterArn: `arn:aws:rds:${HOME}:111122223333:cluster:shop`, IsWriter: true };
   const GlobalClusterMembers = [{ ...home, SynchronizationStatus: 'connected' }];
   fakeAws({ DescribeGlobalClusters: () => ({ GlobalClusters: [{ Status: 'available', GlobalClusterMembers }] }) });

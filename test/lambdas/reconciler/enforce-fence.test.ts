@@ -34,8 +34,8 @@ const decide = (
   return decideFence({ listeners, services, workers }, { plan, app: shop(), parts: ALL_FENCE_PARTS });
 };
 
-describe('home after the point of no return', () => {
-  test('is stopped as soon as it answers, and the ledger keeps its old capacity', () => {
+describe('decideFence', () => {
+  test('scales a running home service to zero and records its previous capacity', () => {
     const { changes, fence } = decide([awake, stopped('orders')]);
     expect(changes).toMatchObject([
       {
@@ -46,27 +46,27 @@ describe('home after the point of no return', () => {
     expect(fence).toBe('draining');
   });
 
-  test('counts as fenced only if nothing runs and nothing is left to stop', () => {
+  test('home counts as fenced only when all desired and running counts are zero', () => {
     expect(decide([stopped('web'), stopped('orders')]).fence).toBe('fenced');
     expect(decide([stopped('web', 1), stopped('orders')]).fence).toBe('draining');
     expect(decide([ok({ name: 'web', min: 0, desired: 6, running: 0 }), stopped('orders')]).fence).toBe('draining');
   });
 
-  test('never counts as fenced without an answer', () => {
+  test('home does not count as fenced while any service cannot be read', () => {
     expect(decide([no, no]).fence).toBe('unreachable');
     expect(decide([stopped('web'), no]).fence).toBe('unknown');
     expect(decide([{ ok: false, failure: throttled }, stopped('orders')]).fence).toBe('unknown');
     expect(decide([]).fence).toBe('unreachable');
   });
 
-  test('is named if only people can stop it', () => {
+  test('names a daemon service that must be stopped by hand', () => {
     const daemon = ok({ name: 'orders', desired: 3, running: 3, isDaemon: true });
     const { changes, fence, detail } = decide([stopped('web'), daemon]);
     expect([changes, fence]).toEqual([[], 'draining']);
     expect(detail).toContain(`orders 3 (${DAEMON_STOP_HINT})`);
   });
 
-  test('has its schedules disabled too, and is not fenced before', () => {
+  test('home counts as fenced only after its schedules are disabled', () => {
     const rest = [stopped('web'), stopped('orders')];
     const enabled = decide(rest, cron({ state: 'enabled', awsState: 'ENABLED' }));
     expect(enabled).toMatchObject({ fence: 'draining', changes: [{ action: { part: 'workers', worker: 'nightly' } }] });
@@ -80,12 +80,12 @@ describe('home after the point of no return', () => {
     ['is being disabled', { state: 'changing', awsState: 'Disabling' }, 'draining'],
     ['may not be switched', { state: 'enabled', awsState: 'ENABLED', blocker: 'it has another role' }, 'draining'],
     ['cannot be read', undefined, 'draining'],
-  ])('counts as closed behind its 503 only if no schedule works: one that %s', (_, schedule, expected) => {
+  ])('home counts as `closed` only when its schedules are off: a schedule that %s', (_, schedule, expected) => {
     const listener = { ok: true, value: { arn: 'listener', isBlocking: true, blocker: undefined } } as const;
     expect(decide([stopped('web', 6), stopped('orders')], cron(schedule), [listener]).fence).toBe(expected);
   });
 
-  test('keeps a schedule that Muster may not switch, with the reason', () => {
+  test('reports a schedule that the fence is not allowed to disable', () => {
     const state = {
       state: 'enabled' as const,
       awsState: 'ENABLED',
@@ -97,11 +97,11 @@ describe('home after the point of no return', () => {
   });
 });
 
-describe('the promote that owns home’s fence', () => {
+describe('fence ownership and state', () => {
   const declined = operationWith([end('declined', 500)]);
   const running = operationWith([...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)], approvals);
 
-  test('keeps home fenced if it was forced, and says so until the fence is confirmed', () => {
+  test('a forced promote’s fence stays unconfirmed until home is observed stopped', () => {
     expect(lacksConfirmedFence(promoted('unreachable'))).toBe(true);
     expect(lacksConfirmedFence(promoted('fenced'))).toBe(false);
     const observed = timed(
@@ -113,17 +113,17 @@ describe('the promote that owns home’s fence', () => {
     expect(getLatestFenceVerdict(fenced)).toMatchObject({ fence: 'fenced', isFromReconciler: true });
   });
 
-  test('checks a fenced home again, because scaling or people may undo it', () => {
+  test('a promote keeps enforcing its fence after home has stopped', () => {
     expect(findFenceHolder([promoted('fenced')])).toBeDefined();
   });
 
-  test('enabled workers at home keep it unfenced, even if its tasks are stopped', () => {
+  test('the fence is `unknown` while a worker may still be enabled at home', () => {
     const data = { step: 'switch-workers' as const, outcome: 'unconfirmed' as const, detail: 'nightly in us-east-1' };
     const stranded = timed({ type: 'step-done', by: 'step:switch-workers', data }, 90);
     expect(getLatestFenceVerdict(promoted('fenced', [stranded]))).toMatchObject({ fence: 'unknown' });
   });
 
-  test('home counts as stopped from the later of its tasks and its workers', () => {
+  test('dates the fence from when both tasks and workers had stopped', () => {
     const findStoppedAt = (workersStopped_s: number, outcome: 'done' | 'not-needed' = 'done') =>
       getLatestFenceVerdict(promoted('fenced', [ended('switch-workers', workersStopped_s, outcome)]))?.at;
     expect([findStoppedAt(90), findStoppedAt(65), findStoppedAt(90, 'not-needed')]).toEqual([
@@ -133,18 +133,21 @@ describe('the promote that owns home’s fence', () => {
     ]);
   });
 
-  test('owns it while running, from its point of no return on', () => {
+  test('a running promote owns the fence from its point of no return', () => {
     expect(findFenceHolder([running])).toBe(running);
     expect(findFenceHolder([operationWith([...approvedBy(60), fenceStep('draining', 70)], approvals)])).toBeUndefined();
   });
 
-  test.each(['failed', 'aborted'] as const)('owns it if it %s after something moved', (outcome) => {
-    const over = operationWith([...approvedBy(60), noReturn(80), end(outcome, 400)], approvals);
-    expect(findFenceHolder([over])).toBe(over);
-    expect(lacksConfirmedFence(over)).toBe(true);
-  });
+  test.each(['failed', 'aborted'] as const)(
+    'a promote still owns the fence if it %s after the point of no return',
+    (outcome) => {
+      const over = operationWith([...approvedBy(60), noReturn(80), end(outcome, 400)], approvals);
+      expect(findFenceHolder([over])).toBe(over);
+      expect(lacksConfirmedFence(over)).toBe(true);
+    },
+  );
 
-  test('does not own it after ending before anything moved, or if AWS refused the move', () => {
+  test('a promote that ended without moving anything owns no fence', () => {
     const refused = { step: 'promote-database' as const, act: FAILOVER, error: 'no' };
     const takenBack = timed({ type: 'step-refused', by: 'step:promote-database', data: refused }, 85);
     expect(isFencing(operationWith([...approvedBy(60), end('failed', 400)], approvals))).toBe(false);
@@ -153,7 +156,7 @@ describe('the promote that owns home’s fence', () => {
     );
   });
 
-  test('stays the owner after failed requests and during a new one, if it was forced', () => {
+  test('a forced promote keeps its fence while later requests are pending or declined', () => {
     const moved = promoted('unreachable');
     expect(findDecidingOperation([declined, moved])).toBe(moved);
     expect(findFenceHolder([declined, moved])).toBe(moved);
@@ -162,7 +165,7 @@ describe('the promote that owns home’s fence', () => {
     expect(findFenceHolder([promoted('fenced'), moved])).not.toBe(moved);
   });
 
-  test('loses it once a running failback starts home’s services', () => {
+  test('the fence ends once a failback starts the home region’s services', () => {
     const moved = promoted('unreachable');
     const back = { ...operationWith(), plan: { ...moved.plan, from: moved.plan.to, to: moved.plan.from } };
     expect(findFenceHolder([back, moved])).toBe(moved);
@@ -172,7 +175,7 @@ describe('the promote that owns home’s fence', () => {
     expect(findFenceHolder([{ ...starts, plan: back.plan }, moved])).toBeUndefined();
   });
 
-  test('there is none after the fence was lifted, and no warning', () => {
+  test('a lifted fence has no owner and causes no warning', () => {
     const over = promoted('unreachable', [lifted(900)]);
     expect(findFenceHolder([over])).toBeUndefined();
     expect(lacksConfirmedFence(over)).toBe(false);

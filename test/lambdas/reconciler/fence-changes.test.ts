@@ -53,7 +53,7 @@ async function arrange(events: readonly Timed[], where: Where, answers: Paramete
 }
 const STOPPED = ['web 0', 'orders 0'];
 
-describe('while people decide about a move that AWS gave up, home', () => {
+describe('enforceFence after AWS cancels a failover', () => {
   const paused = [
     ...past,
     timed({ type: 'step-cancelled', by, data: { step, act: FAILOVER, why: 'given up' } }, 100),
@@ -63,7 +63,7 @@ describe('while people decide about a move that AWS gave up, home', () => {
   const retry = { type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } } as const;
   const homeWrites = { ...tasks(0, 0), ...eachNamesItself };
 
-  test('gets its capacity back, once', async () => {
+  test('restores home’s capacity once when home is still the database writer', async () => {
     const { run, runAgain, told, listCounts, calls } = await arrange(paused, AT_HOME, homeWrites);
     await run(enforceFence);
     await run(enforceFence);
@@ -77,20 +77,20 @@ describe('while people decide about a move that AWS gave up, home', () => {
     expect(calls).toEqual([]);
   });
 
-  test('is not stopped, even if it cannot confirm that it is the writer', async () => {
+  test('does not stop home after a cancelled failover when its RDS is unreachable', async () => {
     const { run, types, listCounts } = await arrange(paused, AT_HOME, tasks(6, 6));
     await run(enforceFence);
     expect([types(), listCounts()]).toEqual([[], []]);
   });
 
-  test('stays stopped if Retry comes before the lift', async () => {
+  test('keeps home stopped when Retry is chosen before the fence is lifted', async () => {
     const { run, types, ledger, listCounts } = await arrange(paused, AT_HOME, homeWrites);
     ledger.put(ledger.op(ID), retry);
     await run(enforceFence);
     expect([types(), listCounts()]).toEqual([['step-resumed'], []]);
   });
 
-  test('has its restore recorded if Retry comes right after the lift, because the step waits for that', async () => {
+  test('records home’s restore when Retry is chosen just after the fence is lifted', async () => {
     const { run, types, ledger } = await arrange(paused, AT_HOME, homeWrites);
     const { append } = ledger;
     vi.spyOn(ledger, 'append').mockImplementationOnce(async (...args) => {
@@ -103,8 +103,8 @@ describe('while people decide about a move that AWS gave up, home', () => {
   });
 });
 
-describe('after the end of the move', () => {
-  test('home is restored at once if it is the writer, also behind a newer request that was declined', async () => {
+describe('enforceFence after the move has ended', () => {
+  test('restores a home region that is the writer despite a newer declined request', async () => {
     const { runAgain, types, ledger, listCounts } = await arrange(over, AT_HOME, {
       ...tasks(0, 0),
       ...eachNamesItself,
@@ -117,20 +117,20 @@ describe('after the end of the move', () => {
     expect([types(), listCounts()]).toEqual([['fence-lifted', 'home-restored'], ['web 6']]);
   });
 
-  test('a home that follows again is not started', async () => {
+  test('lifts the fence without starting tasks when home’s database is a replica again', async () => {
     const { run, types, listCounts } = await arrange(over, AWAY, { ...tasks(0, 0), ...eachNamesItself });
     await run(enforceFence);
     expect([types(), listCounts()]).toEqual([['fence-lifted'], []]);
   });
 
-  test('a fence that people have just ended is not lifted again', async () => {
+  test('does not lift a fence that an operator has just lifted', async () => {
     const { run, told, ledger } = await arrange(over, AT_HOME, { ...tasks(0, 0), ...eachNamesItself });
     ledger.put(ledger.op(ID), lifted(600).event);
     await run(enforceFence);
     expect(told()).toMatchObject([{ by: 'ana' }]);
   });
 
-  test('a home that is only draining is not taken for one that follows', async () => {
+  test('keeps the fence while home’s tasks are still draining', async () => {
     const { run, types } = await arrange(over, AWAY, { ...tasks(0, 2), ...eachNamesItself });
     await run(enforceFence);
     expect(types()).toEqual(['fence-observed']);
@@ -145,15 +145,15 @@ describe('after the end of the move', () => {
 });
 
 test.each([
-  ['the approved ones while the move runs', past, STOPPED],
-  ['those of today’s muster.yaml after it', over, ['web 0']],
-])('the services that are stopped are %s', async (_, events, expected) => {
+  ['the approved services while the move runs', past, STOPPED],
+  ['the services in the current muster.yaml after the move', over, ['web 0']],
+])('the fence stops %s', async (_, events, expected) => {
   const { run, listCounts } = await arrange(events, AWAY, tasks(6, 6));
   await run(enforceFence, { app: { ...app, services: app.services.slice(0, 1) } });
   expect(listCounts()).toEqual(expected);
 });
 
-describe('with users at home and each region naming itself as the writer', () => {
+describe('enforceFence with a disputed writer and users at home', () => {
   const moved = [...past, ended(step, 100)];
   const usersHome = { ...AWAY, users: [HOME] };
 
@@ -161,28 +161,28 @@ describe('with users at home and each region naming itself as the writer', () =>
     ['home is stopped right after the move', moved, 200, STOPPED],
     ['nothing is stopped half an hour later', moved, 1_900, []],
     ['nothing is stopped after the operation', over, 600, []],
-  ])('%s', async (_, events, seconds, expected) => {
+  ])('when both regions claim the writer, %s', async (_, events, seconds, expected) => {
     const { run, listCounts } = await arrange(events, usersHome, { ...tasks(6, 6), ...eachNamesItself }, seconds);
     await run(enforceFence);
     expect(listCounts()).toEqual(expected);
   });
 
-  test('a home with nothing to stop is still reported', async () => {
+  test('records a draining home region when both regions claim the writer', async () => {
     const { run, told } = await arrange(over, usersHome, { ...tasks(0, 2), ...eachNamesItself });
     await run(enforceFence);
     expect(told()).toMatchObject([{ type: 'fence-observed', data: { fence: 'draining' } }]);
   });
 });
 
-describe('a refusal of the guard', () => {
-  test('is recorded with its reason, and no change is', async () => {
+describe('enforceFence when the guard refuses', () => {
+  test('records the reason when the guard refuses to stop the home region', async () => {
     const { run, told } = await arrange(over, AT_HOME, tasks(6, 6));
     await run(enforceFence);
     const data = { fence: 'unknown', detail: `the writer may be in ${HOME}`, atWork: ['writer-there'] };
     expect(told()).toMatchObject([{ type: 'fence-observed', data }]);
   });
 
-  test('does not hide the state of a home with nothing to stop', async () => {
+  test('records an already stopped home as fenced despite the guard’s refusal', async () => {
     const { run, told } = await arrange(over, AT_HOME, tasks(0, 0));
     await run(enforceFence);
     expect(told()).toMatchObject([{ type: 'fence-observed', data: { fence: 'fenced' } }]);
@@ -198,18 +198,23 @@ describe('the state of home', () => {
   test.each<[string, readonly Timed[], Parameters<typeof fakeAws>[0], readonly object[]]>([
     ['is recorded if only the step has seen it', [], tasks(0, 0), [{ fence: 'fenced', atWork: [] }]],
     ['is not recorded again while it is fenced', observed('fenced', 'listener'), tasks(0, 0), []],
-    ['is not recorded again while it is silent', observed('unreachable', 'nightly'), {}, []],
+    ['is not recorded again while it is unreachable', observed('unreachable', 'nightly'), {}, []],
     ['is not recorded again while the same tasks drain', draining, tasks(0, 2), []],
-    ['is recorded if fewer drain', draining, tasks(0, 1), [{ fence: 'draining', atWork: ['web:1', 'orders:1'] }]],
-    ['is recorded if a fenced home falls silent', observed('fenced'), {}, [{ fence: 'unreachable' }]],
-  ])('%s', async (_, events, answers, expected) => {
+    [
+      'is recorded when fewer tasks are draining',
+      draining,
+      tasks(0, 1),
+      [{ fence: 'draining', atWork: ['web:1', 'orders:1'] }],
+    ],
+    ['is recorded when it becomes unreachable', observed('fenced'), {}, [{ fence: 'unreachable' }]],
+  ])('the home region’s fence state %s', async (_, events, answers, expected) => {
     const { run, told } = await arrange([...past, ...events], AWAY, answers, 200);
     await run(enforceFence);
     expect(told().map(({ data }) => data)).toMatchObject(expected);
   });
 });
 
-test('a service that wakes up later is recorded too, and one that was recorded is not', async () => {
+test('records the stop of each service only once across reconciler runs', async () => {
   const { run, runAgain, told } = await arrange(over, AWAY, tasks(6, 6));
   await run(enforceFence, { app: { ...app, services: app.services.slice(0, 1) } });
   await runAgain(enforceFence, { app: { ...app, services: app.services.slice(1) } });

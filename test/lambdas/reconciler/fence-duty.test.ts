@@ -29,7 +29,7 @@ const sets = { RegisterScalableTarget: {}, UpdateService: {}, DescribeScalingAct
 const past = [...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)];
 const over = [...past, end('failed', 400)];
 
-describe('the fence of home', () => {
+describe('enforceFence', () => {
   test('records each stop before it stops the resource', async () => {
     const { run, types } = await found(past, 200);
     const order: EventType[] = [];
@@ -50,7 +50,7 @@ describe('the fence of home', () => {
     expect(order.slice(0, 2)).toEqual(['fence-acting', 'fence-acting']);
     expect(types()).toEqual(['fence-acting', 'fence-acting', 'fence-observed']);
   });
-  test('touches nothing once a newer operation has the lock, and says nothing of home', async () => {
+  test('stops nothing once a newer operation has the lock', async () => {
     const { run, types, taken } = await found(past, 200);
     const calls = fakeAws({ ...running, ...sets });
     taken();
@@ -70,7 +70,7 @@ describe('the fence of home', () => {
     expect(calls.filter(({ name }) => name in sets)).toEqual([]);
     expect(types()).toEqual(['fence-acting', 'fence-acting']);
   });
-  test('is not kept before the point of no return, nor after it was lifted', async () => {
+  test('enforces no fence before the point of no return or after it is lifted', async () => {
     for (const events of [past.slice(0, 2), [...over, lifted(500)]]) {
       const { run, types } = await found(events, 600);
       const calls = fakeAws({ ...running, ...sets });
@@ -79,15 +79,15 @@ describe('the fence of home', () => {
     }
   });
   test.each([
-    ['while the operation runs: it is left alone', past, []],
-    ['after the operation has ended: it is disabled', over, [{ Name: 'nightly' }]],
-  ])('handles a cron that was added to muster.yaml after the approval, %s', async (_, events, disabled) => {
+    ['is left alone while the operation runs', past, []],
+    ['is disabled after the operation has ended', over, [{ Name: 'nightly' }]],
+  ])('a cron added to muster.yaml after the approval %s', async (_, events, disabled) => {
     const { run } = await found(events, 600);
     const calls = fakeAws({ ...running, ...sets, DescribeRule: { State: 'ENABLED' }, DisableRule: {} });
     await run(enforceFence, { app: withWorkers() });
     expect(inputsOf(calls, 'DisableRule')).toMatchObject(disabled);
   });
-  test('records a change once, and retries it', async () => {
+  test('retries a failed stop without recording it twice', async () => {
     const { run, runAgain, types } = await found(past, 200);
     fakeAws({ ...running, RegisterScalableTarget: silence(), UpdateService: silence() });
     await run(enforceFence);
@@ -122,7 +122,7 @@ describe('the fence of home', () => {
   };
   const homeWrites = global(HOME_CLUSTER);
 
-  test('is lifted where both regions say that home is the writer, and nothing is stopped', async () => {
+  test('lifts the fence when both regions report home as the writer', async () => {
     const { told, stopped, calls } = await keep(homeWrites, AT_HOME);
     expect(told()).toMatchObject([
       { type: 'fence-lifted', data: { cause: 'home-writes', restores: true } },
@@ -131,31 +131,31 @@ describe('the fence of home', () => {
     expect(stopped).toBe(0);
     expect(calls.filter(({ name }) => name === 'DescribeGlobalClusters').map(({ region }) => region)).toEqual([HOME]);
   });
-  test('is not lifted while its own move runs, though home is still the writer', async () => {
+  test('keeps the fence during the move while home is still the writer', async () => {
     const { types, stopped } = await keep(homeWrites, AT_HOME, past);
     expect([stopped, types().includes('fence-lifted')]).toEqual([2, false]);
   });
   test.each<[string, Answer]>([
-    ['is silent', silence()],
+    ['does not answer', silence()],
     ['has another writer', global(STANDBY_CLUSTER)],
-    ['has none', global(undefined)],
+    ['has no writer', global(undefined)],
     ['is not available', global(HOME_CLUSTER, { status: 'failing-over' })],
     ['has no global cluster', no('GlobalClusterNotFoundFault')],
-  ])('is neither lifted nor enforced where home, asked whether it is the writer, %s', async (_, home) => {
+  ])('neither lifts nor enforces the fence when RDS in the home region %s', async (_, home) => {
     const { told, stopped } = await keep(home, AT_HOME);
     expect(stopped).toBe(0);
     expect(told()).toMatchObject([{ type: 'fence-observed', data: { fence: 'unknown' } }]);
   });
-  test('holds without an answer about the writer only if the move was seen done', async () => {
+  test('with an unknown writer, stops home only if the database promotion completed', async () => {
     const unseen = { ...AWAY, writer: 'unknown' };
     expect((await keep(silence(), unseen)).stopped).toBe(0);
     expect((await keep(silence(), unseen, [...over, stepEnded('promote-database', 90)])).stopped).toBe(2);
   });
-  test('holds where the standby writes, though users are at home and a detached home names itself', async () => {
+  test('stops home when its detached cluster still claims to be the writer', async () => {
     expect((await keep(global(HOME_CLUSTER, { alone: true }), { ...AWAY, users: [HOME] })).stopped).toBe(2);
   });
 
-  describe('without a database', () => {
+  describe('an application without a database', () => {
     const [home, away] = [AT_HOME, AWAY].map((where) => ({ ...where, writer: 'none' })) as [Where, Where];
     const first = async (turns: readonly Where[], data = {}, answers: object = running) => {
       const led = stepEnded('switch-traffic', 300, 'adopted', { pinned: false, ...data });
@@ -165,22 +165,22 @@ describe('the fence of home', () => {
       await run(enforceFence, { app: { ...shop(), database: { kind: 'none' } } });
       return types()[0];
     };
-    test('is lifted if two observations have all users at home', async () => {
+    test('lifts the fence after two observations find all users at home', async () => {
       expect(await first([home])).toBe('fence-lifted');
       expect(await first([home, away])).toBe('fence-acting');
       expect(await first([away, home])).toBe('fence-acting');
     });
-    test('is neither lifted nor enforced while users may be at home', async () => {
+    test('neither lifts nor enforces the fence while the users’ region is unknown', async () => {
       expect(await first([{ ...home, users: 'unknown' }])).toBe('fence-observed');
     });
-    test('stands if only record sets that Muster could not move yet took them there', async () => {
+    test('keeps the fence when users are at home because a DNS change is pending', async () => {
       expect(await first([home], { recordsLeft: true })).toBe('fence-acting');
     });
-    test('stands while home does not answer', async () => {
+    test('keeps the fence while the home region does not answer', async () => {
       expect(await first([home], {}, {})).toBe('fence-observed');
     });
   });
-  test('is lifted once home follows again and is quiet, and not before', async () => {
+  test('lifts the fence once home’s database replicates again and its tasks have stopped', async () => {
     const follows = global(STANDBY_CLUSTER, { synchronization: 'connected' });
     expect((await keep(follows, AWAY, over, quiet)).told()).toMatchObject([
       { type: 'fence-lifted', data: { cause: 'rejoined', restores: false } },
@@ -192,7 +192,7 @@ describe('the fence of home', () => {
         .map(({ type }) => type),
     ).toEqual(['fence-observed']);
   });
-  test('is not lifted by an operation that no longer holds the lock', async () => {
+  test('does not lift the fence when a newer operation has the lock', async () => {
     const { run, types, taken } = await found(over, 600);
     place(AT_HOME);
     fakeAws({ ...running, DescribeGlobalClusters: homeWrites });
@@ -200,7 +200,7 @@ describe('the fence of home', () => {
     await run(enforceFence);
     expect(types()).toEqual([]);
   });
-  test('is reported only once for a home that stays silent', async () => {
+  test('records an unreachable home region only once', async () => {
     const { run, types } = await found(
       [
         ...past,

@@ -34,8 +34,8 @@ const left = { pinned: false, recordsLeft: true };
 const past = [...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)];
 const promoted = [...past, stepEnded('switch-traffic', 300, 'adopted', left), end('succeeded', 400)];
 
-describe('record sets that a promote could not move', () => {
-  test('are moved once Route 53 answers, after the old ones are in the ledger; this is reported once', async () => {
+describe('retryRecordSetMove', () => {
+  test('applies a deferred DNS change once Route 53 answers', async () => {
     const { run, told, types } = await found(promoted, 460);
     const calls = fakeAws({ ListResourceRecordSets: primary(traffic.home.target), ...WRITES });
     await run(retryRecordSetMove, { app });
@@ -54,13 +54,13 @@ describe('record sets that a promote could not move', () => {
     await run(retryRecordSetMove, { app });
     expect(types()).toEqual(['fence-acting', 'step-noted']);
   });
-  test('are moved after an unfence too', async () => {
+  test('applies a deferred DNS change after the fence was lifted', async () => {
     const { run } = await found([...promoted, lifted(450)], 460);
     const calls = fakeAws({ ...WRITES, ListResourceRecordSets: primary(traffic.home.target) });
     await run(retryRecordSetMove, { app });
     expect(inputsOf(calls, 'ChangeResourceRecordSets')).toHaveLength(1);
   });
-  test('wait while Route 53 is silent', async () => {
+  test('postpones a deferred DNS change while Route 53 does not answer', async () => {
     const { run, types } = await found(promoted, 460);
     const calls = fakeAws({ ListResourceRecordSets: silence() });
     await run(retryRecordSetMove, { app });
@@ -70,7 +70,7 @@ describe('record sets that a promote could not move', () => {
     ['the writer is home again', promoted, AT_HOME, false],
     ['the fence was lifted and home serves', [...promoted, seenBackHome(450)], AWAY, false],
     ['a newer operation has the lock', promoted, AWAY, true],
-  ])('stay if %s', async (_, events, where, isTaken) => {
+  ])('does not apply a deferred DNS change if %s', async (_, events, where, isTaken) => {
     place(where);
     const { run, taken } = await found(events, 460);
     const calls = fakeAws({ ...WRITES, ListResourceRecordSets: primary(traffic.home.target) });

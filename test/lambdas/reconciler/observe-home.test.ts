@@ -60,8 +60,8 @@ const look = async (answers: Readonly<Record<string, Answer>> = {}, app = APP) =
 const of = (probes: readonly Probe[], part: Probe['part']): string[] =>
   probes.filter((one) => one.part === part).map(({ result }) => result);
 
-describe('a check of home', () => {
-  test('calls home’s own region and address if all is well', async () => {
+describe('sampleHome', () => {
+  test('reports a healthy home region after calling only its own APIs and address', async () => {
     const { calls, verdict, parts } = await look();
     expect([verdict, parts]).toEqual([
       'healthy',
@@ -76,7 +76,7 @@ describe('a check of home', () => {
       Array(10).fill({ method: 'GET', host: HOME_IP, path: '/healthz', servername: 'shop.example.com' }),
     );
   });
-  test('finds home lost if nothing answers', async () => {
+  test('reports the home region as lost when nothing answers', async () => {
     net.ask = () => 'silence';
     const { verdict, parts } = await look(Object.fromEntries(Object.keys(WELL).map((name) => [name, silence()])));
     expect(verdict).toBe('lost');
@@ -92,7 +92,7 @@ describe('a check of home', () => {
     ['breaks off', new Error('ECONNRESET'), 'silent'],
     ['never answers', 'silence', 'silent'],
     ['is closed by Muster’s own rule', { status: 503, body: 'closed (muster-fence)' }, 'fenced'],
-  ])('judges an application that %s', async (_, reply, result) => {
+  ])('classifies the health probe of an application that %s', async (_, reply, result) => {
     net.ask = () => reply;
     expect(of((await look()).probes, 'frontDoor')).toEqual([result]);
   });
@@ -100,9 +100,9 @@ describe('a check of home', () => {
     ['users have left, and no task is wanted', 'standby', service(0, 0), 'fenced'],
     ['users have left, and tasks should run', 'standby', service(6, 0), 'failing'],
     ['users have left, and ECS does not say', 'standby', fails(), 'failing'],
-    ['some users are, and no task is wanted', 'mixed', service(0, 0), 'failing'],
-    ['users are, and no task is wanted', 'home', service(0, 0), 'failing'],
-  ])('judges a 503 if %s', async (_, answer, DescribeServices, result) => {
+    ['some users remain, and the desired count is 0', 'mixed', service(0, 0), 'failing'],
+    ['all users remain, and the desired count is 0', 'home', service(0, 0), 'failing'],
+  ])('decides whether home’s HTTP 503 comes from the fence when %s', async (_, answer, DescribeServices, result) => {
     net.ask = () => ({ status: 503 });
     fakeAws({ ...WELL, DescribeServices });
     const led = { known: true, value: { answer, addresses: [] } } as const;
@@ -118,7 +118,7 @@ describe('a check of home', () => {
     },
   );
   test.each([undefined, new Error('SERVFAIL')])(
-    'finds the load balancer silent if no resolver can resolve its name (%s)',
+    'reports the load balancer as unreachable when its name does not resolve (%s)',
     async (answer) => {
       net.resolve = () => answer;
       expect(of((await look()).probes, 'frontDoor')).toEqual(['silent']);
@@ -126,11 +126,15 @@ describe('a check of home', () => {
     },
   );
   test.each<[string, Reply, Probe['result']]>([
-    ['the standby in its place says nothing of home', { status: 200, headers: { 'x-region': 'us-west-2' } }, 'silent'],
-    ['a CDN, for an origin that does not answer, is no answer of home', { status: 504 }, 'silent'],
-    ['home itself, and fails, is', { status: 504, headers: { 'x-region': 'us-east-1' } }, 'failing'],
-    ['its load balancer, without a task behind it, is', { status: 503 }, 'failing'],
-  ])('where the application names its region, an answer by %s', async (_, reply, result) => {
+    [
+      'a response from the standby does not count as home’s',
+      { status: 200, headers: { 'x-region': 'us-west-2' } },
+      'silent',
+    ],
+    ['a CDN’s 504 counts as no response from home', { status: 504 }, 'silent'],
+    ['a 504 that names home counts as a failure', { status: 504, headers: { 'x-region': 'us-east-1' } }, 'failing'],
+    ['a load balancer’s 503 counts as a failure', { status: 503 }, 'failing'],
+  ])('with a region header, %s', async (_, reply, result) => {
     net.ask = () => reply;
     const app = shop(
       config((raw) => void Object.assign(raw.applications.shop['verify'] as object, { regionHeader: 'X-Region' })),
@@ -151,11 +155,11 @@ describe('a check of home', () => {
     ['cannot be asked, since RDS is silent', silence(), 'silent', 'untold'],
     ['cannot be asked, since RDS fails', fails(), 'failing', 'untold'],
     ['is left out of the answer', { DBClusters: [] }, 'failing', 'untold'],
-  ])('judges a database that %s', async (_, answer, api, itself) => {
+  ])('classifies the health of a home database that %s', async (_, answer, api, itself) => {
     const { probes } = await look({ DescribeDBClusters: answer });
     expect([of(probes, 'controlPlane')[0], of(probes, 'database')[0]]).toEqual([api, itself]);
   });
-  test('asks an RDS that fails again, and believes the answer', async () => {
+  test('retries a failing RDS call and uses the successful response', async () => {
     const { calls, probes } = await look({
       DescribeDBClusters: inTurn(fails(), fails(), {
         DBClusters: [{ DBClusterArn: HOME_CLUSTER, Status: 'available' }],
@@ -163,7 +167,7 @@ describe('a check of home', () => {
     });
     expect([of(probes, 'database'), inputsOf(calls, 'DescribeDBClusters').length]).toEqual([['ok'], 3]);
   });
-  test('asks no more than three times, and a silence or a refusal only once', async () => {
+  test('tries RDS three times on server errors, and once on timeouts or AccessDenied', async () => {
     expect(inputsOf((await look({ DescribeDBClusters: fails() })).calls, 'DescribeDBClusters')).toHaveLength(3);
     expect(inputsOf((await look({ DescribeDBClusters: silence() })).calls, 'DescribeDBClusters')).toHaveLength(1);
     expect(inputsOf((await look({ DescribeDBClusters: no('AccessDenied') })).calls, 'DescribeDBClusters')).toHaveLength(
@@ -184,13 +188,13 @@ describe('a check of home', () => {
     ['cannot be seen', { DescribeServices: silence() }, 'silent', 'untold'],
     ['may not be seen', { DescribeServices: no('AccessDenied') }, 'refused', 'untold'],
     ['cannot be seen, since ECS throttles', { DescribeServices: no('ThrottlingException') }, 'throttled', 'untold'],
-  ])('judges tasks that %s', async (_, answers, api, capacity) => {
+  ])('classifies the health of home tasks that %s', async (_, answers, api, capacity) => {
     const { probes } = await look(answers);
     expect([of(probes, 'controlPlane')[1], of(probes, 'capacity')[0]]).toEqual([api, capacity]);
   });
 });
 
-describe('an observation of both regions', () => {
+describe('observeTopology', () => {
   const GLOBAL = {
     GlobalClusters: [
       {
@@ -202,7 +206,7 @@ describe('an observation of both regions', () => {
       },
     ],
   };
-  test('has each part’s response, or marks the part as unknown with the reason', async () => {
+  test('marks each resource that cannot be read as unknown, with the reason', async () => {
     fakeAws({
       ...WELL,
       DescribeGlobalClusters: GLOBAL,
@@ -221,7 +225,7 @@ describe('an observation of both regions', () => {
     });
     expect(seen.recordSets?.known).toBe(false);
   });
-  test('a late answer is not waited for, and does not count as an empty one', async () => {
+  test('reports a resource as unknown when its API call times out', async () => {
     const never = () => new Promise<object>(() => undefined);
     fakeAws({
       ...WELL,
@@ -235,7 +239,7 @@ describe('an observation of both regions', () => {
     expect([...seen.standbyServices, ...seen.homeServices].every((one) => !one.known)).toBe(true);
     expect(seen.standbySchedules?.known).toBe(false);
   });
-  test('includes the record sets with the strategy record', async () => {
+  test('reads the DNS record sets for the `record` strategy', async () => {
     const { blog } = config().applications;
     if (blog === undefined) throw new Error('muster.yaml has no application blog');
     const answers = { ...WELL, DescribeGlobalClusters: GLOBAL, GetMetricData: {}, DescribeScheduledActions: {} };
@@ -248,7 +252,7 @@ describe('an observation of both regions', () => {
       code: 'silent',
     });
   });
-  test('an application without a database has none to see', async () => {
+  test('makes no RDS call for an application without a database', async () => {
     const calls = fakeAws();
     expect(await observeAppDatabase({ ...APP, database: { kind: 'none' } }, 0)).toBeUndefined();
     expect(calls).toEqual([]);
@@ -305,7 +309,7 @@ describe('preflight, after the approval', () => {
   beforeEach(() => {
     net.ask = () => 'silence';
   });
-  test('of a home that is still silent goes on, and says since when', async () => {
+  test('preflight passes when the home region is still unreachable', async () => {
     const { decision } = await go(database('home'));
     expect(decision).toMatchObject({
       do: 'done',
@@ -313,7 +317,7 @@ describe('preflight, after the approval', () => {
       data: { home: 'silent', silentSince: '2026-11-20T23:14:03.000Z' },
     });
   });
-  test('bounds the loss by the present time if home serves again, and asks again if that exceeds the approved loss', async () => {
+  test('preflight asks for approval again when a recovered home raises the possible data loss', async () => {
     net.ask = () => ({ status: 200 });
     expect((await go(database('home'), {}, 45)).seen).toMatchObject({ data: { home: 'answered', silentSince: null } });
     expect((await go(database('home'), {}, 70)).decision).toMatchObject({
@@ -321,23 +325,23 @@ describe('preflight, after the approval', () => {
       why: expect.stringContaining('60 s'),
     });
   });
-  test('treats home as having answered if the reconciler saw it back, and does not check it', async () => {
+  test('preflight does not probe home when the reconciler already saw it recover', async () => {
     const back = timed({ type: 'home-observed', by: 'muster:reconciler', data: { verdict: 'healthy', says: '' } }, 40);
     const { calls, seen } = await go(database('home'), { events: [back] }, 45);
     expect(seen).toMatchObject({ data: { home: 'answered', silentSince: null } });
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set(['us-west-2']));
   });
-  test('of a planned move reads the records once, and counts the checks of both regions', async () => {
+  test('preflight of a planned move reads the DNS records only once', async () => {
     const { calls } = await go(database('home'), { from: planned('healthy') });
     expect(net.sent.length).toBeGreaterThanOrEqual(20);
     expect(calls.filter(({ name }) => name === 'ListResourceRecordSets')).toHaveLength(1);
   });
-  test('where the writer has moved meanwhile asks about the plan that fits', async () => {
+  test('preflight requests approval of a new plan when the writer has already moved', async () => {
     const { seen, decision } = await go(database('standby'));
     expect(seen.why).toBeDefined();
     expect(decision).toMatchObject({ do: 'ask', plan: { database: { method: 'adopt' } } });
   });
-  test('where the database cannot be seen goes on only if the loss is bounded without it', async () => {
+  test('with RDS unreachable, preflight passes only if the data loss stays within the approved limit', async () => {
     const unseen = { ...database('home'), DescribeGlobalClusters: silence() };
     expect((await go(unseen, {}, 70)).decision).toMatchObject({ do: 'done', data: { home: 'silent' } });
     net.ask = () => ({ status: 200 });
@@ -347,7 +351,7 @@ describe('preflight, after the approval', () => {
   });
 });
 
-describe('home, checked every minute', () => {
+describe('recordPlacementChanges', () => {
   const services = ['web', 'orders'].map((serviceName) => ({ serviceName, status: 'ACTIVE' }));
   const NAMED = { ...WELL, DescribeServices: { services } };
   const back = timed({ type: 'home-observed', by: 'muster:reconciler', data: { verdict: 'healthy', says: '' } }, 80);
@@ -357,13 +361,13 @@ describe('home, checked every minute', () => {
     await played(recordPlacementChanges(seen, world));
     return told().filter(({ type }) => type === 'home-observed');
   };
-  test('is reported once when it answers again', async () => {
+  test('records the home region’s recovery only once', async () => {
     expect(await watch()).toMatchObject([
       { type: 'home-observed', data: { verdict: 'healthy', says: expect.stringContaining('RDS') } },
     ]);
     expect(await watch([back])).toEqual([]);
   });
-  test('that falls silent again is reported after two checks, and a short burst is not', async () => {
+  test('records home as lost again only after two failed checks', async () => {
     const silent = Object.fromEntries(Object.keys(WELL).map((name) => [name, silence()]));
     const again = async (second: Readonly<Record<string, Answer>>) => {
       const { watch: seen, world, told } = await found([back], 90, []);
@@ -379,7 +383,7 @@ describe('home, checked every minute', () => {
     expect(await again(silent)).toMatchObject([{ data: { verdict: 'lost' } }]);
     expect(await again(NAMED)).toEqual([]);
   });
-  test('of an operation that ended meanwhile is not reported', async () => {
+  test('records nothing about home for an operation that has just ended', async () => {
     const { watch: seen, world, told, ledger } = await found([], 90, []);
     fakeAws(NAMED);
     const looked = recordPlacementChanges(seen, world);

@@ -10,24 +10,24 @@ const over = (outcome: Parameters<typeof end>[0], more: Parameters<typeof operat
   operationWith([...approvedBy(60), noReturn(80), ...more, end(outcome, 400)], approvals);
 
 test.each(['succeeded', 'failed', 'aborted'] as const)(
-  'users who were moved are pinned to the standby after the operation %s',
+  'the health check must still be forced unhealthy after a move that %s',
   (outcome) => {
     expect(lacksConfirmedPin(over(outcome))).toBe(true);
   },
 );
 
-test('a step that gave up after it had set the flag may have moved users', () => {
+test('the health check must be forced unhealthy when a failed step wrote the S3 flag', () => {
   const flag = acted('switch-traffic', PUT_FLAG, 290);
   expect(lacksConfirmedPin(over('failed', [flag, ended('switch-traffic', 300, 'failed')]))).toBe(true);
 });
 
-test('nothing is pinned if no user was moved, nor while the operation runs, nor twice', () => {
+test('the health check override is due only after a finished move that left it unset', () => {
   expect(lacksConfirmedPin(over('failed', []))).toBe(false);
   expect(lacksConfirmedPin(over('failed', [ended('switch-traffic', 300, 'skipped')]))).toBe(false);
   expect(lacksConfirmedPin(operationWith([...approvedBy(60), noReturn(80), ...led], approvals))).toBe(false);
   expect(lacksConfirmedPin(over('succeeded', [ended('switch-traffic', 300, 'done', { pinned: true })]))).toBe(false);
 });
 
-test('once home serves again, users are not kept away from it', () => {
+test('the health check is not forced unhealthy after the fence is lifted', () => {
   expect(lacksConfirmedPin(over('failed', [...led, lifted(500)]))).toBe(false);
 });

@@ -34,8 +34,8 @@ const world = (MinCapacity: number, more: Readonly<Record<string, Answer>> = {})
     ...more,
   });
 
-describe('the scaling bounds that a move could not set', () => {
-  test('are set in the region that took over, and told once they are seen to hold', async () => {
+describe('retryScalingBounds', () => {
+  test('sets missing scaling bounds in the new region and reports them once confirmed', async () => {
     const { run, runAgain, told } = await found(lacking, 460, approvals);
     const calls = world(1);
     await run(retryScalingBounds);
@@ -55,20 +55,20 @@ describe('the scaling bounds that a move could not set', () => {
   test.each<[string, Readonly<Record<string, Answer>>, Where]>([
     ['scaling does not answer', { DescribeScalableTargets: silence() }, AWAY],
     ['a person has moved the writer back', {}, AT_HOME],
-  ])('are neither set nor claimed while %s', async (_, answers, where) => {
+  ])('does not set scaling bounds when %s', async (_, answers, where) => {
     place(where);
     const { run, types } = await found(lacking, 460, approvals);
     const calls = world(1, answers);
     await run(retryScalingBounds);
     expect([inputsOf(calls, 'RegisterScalableTarget'), types()]).toEqual([[], []]);
   });
-  test('are not reported if AWS refuses them only during another update', async () => {
+  test('does not report a ConcurrentUpdateException from Application Auto Scaling', async () => {
     const { run, types } = await found(lacking, 460, approvals);
     world(1, { RegisterScalableTarget: no('ConcurrentUpdateException') });
     await run(retryScalingBounds);
     expect(types()).toEqual([]);
   });
-  test('that AWS refuses are reported once, with its answer', async () => {
+  test('reports refused scaling bounds once, with the AWS error', async () => {
     const { run, told } = await found(lacking, 460, approvals);
     world(1, { RegisterScalableTarget: no('AccessDeniedException') });
     await run(retryScalingBounds);
@@ -78,7 +78,7 @@ describe('the scaling bounds that a move could not set', () => {
       { note: { kind: 'scaling-bounds-refused', service: 'orders' } },
     ]);
   });
-  test('are left alone if none is missing, or if a newer operation exists', async () => {
+  test('sets no scaling bounds when none are missing or a newer operation exists', async () => {
     const whole = await found(moved([]), 460, approvals);
     expect(world(1)).toEqual([]);
     await whole.run(retryScalingBounds);
@@ -90,7 +90,7 @@ describe('the scaling bounds that a move could not set', () => {
   });
 });
 
-describe('the minimum capacity that a move raised to the task count', () => {
+describe('releaseHeldMinimums', () => {
   const raised = (from: number, to = 6) =>
     acted('prewarm', setCapacity('ecs web', 'us-west-2', [to, 6, 24]), 10, {
       resource: resource('ecs web'),
@@ -106,22 +106,22 @@ describe('the minimum capacity that a move raised to the task count', () => {
     expect(inputsOf(calls, 'UpdateService')).toEqual([]);
     return [inputsOf(calls, 'RegisterScalableTarget').map(({ MinCapacity }) => MinCapacity), types().length];
   };
-  test('is restored once, 15 minutes after the verification, without setting the count', async () => {
+  test('lowers a temporarily raised minimum capacity 15 minutes after verification', async () => {
     expect(await release(raised(1), 390 + 899)).toEqual([[], 0]);
     expect(await release(raised(1), 390 + 900)).toEqual([[4], 1]);
   });
-  test('goes no lower than people had it, and stays where they have put it since', async () => {
+  test('respects a minimum capacity that an operator set before or after the move', async () => {
     expect(await release(raised(5), 1_400)).toEqual([[5], 1]);
     expect(await release(raised(6), 1_400)).toEqual([[], 0]);
     expect(await release(raised(1), 1_400, 10)).toEqual([[], 1]);
   });
-  test('is not restored after a move by an older version of Muster', async () => {
+  test('leaves the minimum capacity unchanged after a move by an older Muster version', async () => {
     expect(await release(raised(1, 4), 1_400)).toEqual([[], 0]);
   });
-  test('is tried again if AWS does not take it', async () => {
+  test('retries lowering the minimum capacity when the AWS call times out', async () => {
     expect(await release(raised(1), 1_400, 6, { RegisterScalableTarget: silence() })).toEqual([[4, 4], 0]);
   });
-  test('waits for the rollback of a later request only in its own region, until that is done', () => {
+  test('a later request’s pending rollback delays lowering the minimum only in the same region', () => {
     const move = operationWith(moved([]));
     const declined = [prewarmed(10), end('declined', 50)];
     const waitsIn = (region: string, events: typeof declined) =>
@@ -129,7 +129,7 @@ describe('the minimum capacity that a move raised to the task count', () => {
     expect([waitsIn(STANDBY, declined), waitsIn(HOME, declined)]).toEqual([true, false]);
     expect(waitsIn(STANDBY, [...declined, undone([], 60)])).toBe(false);
   });
-  test('stays if people have moved the application', async () => {
+  test('keeps the raised minimum capacity when the application was moved by hand', async () => {
     place(AT_HOME);
     expect(await release(raised(1), 1_400)).toEqual([[], 0]);
   });

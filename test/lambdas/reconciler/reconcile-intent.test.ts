@@ -61,12 +61,12 @@ describe('a worker that runs in both regions', () => {
     [{ writer: 'none', users: [HOME, STANDBY] }, HOME],
     [{ ...AWAY, writer: 'unknown' }, undefined],
     [{ ...AWAY, writer: null }, undefined],
-  ])('with %j is stopped in %s, and no other service is', async (where, region) => {
+  ])('given %j, stops duplicate workers in %s', async (where, region) => {
     const { minute, told } = await stage();
     expect(await minute(twice(where))).toEqual(region === undefined ? [] : [`${region} nightly`, `${region} orders`]);
     if (region !== undefined) expect(told()[0]).toMatchObject({ type: 'fence-acting', data: { runsTwice: true } });
   });
-  test('after the move has left it enabled is noted once, and only when it is seen disabled', async () => {
+  test('records once that a worker left enabled by the move is now disabled', async () => {
     const data = { stranded: [{ worker: 'nightly', why: 'HTTP 503' }], idle: [] };
     const stranded = timed(
       {
@@ -84,18 +84,18 @@ describe('a worker that runs in both regions', () => {
     await minute({ ...AWAY, standby: WORKING });
     expect(listNotes()).toEqual([{ kind: 'old-worker-disabled', worker: 'nightly' }]);
   });
-  test('is left alone if it is stopping, runs in one region after all, or was observed only once', async () => {
+  test('stops a worker only after seeing it enabled in both regions twice', async () => {
     const { minute } = await stage();
     expect(await minute({ ...AWAY, standby: WORKING, home: { orders: [0, 3] } })).toEqual([]);
     expect(await minute({ ...AWAY, home: WORKING })).toEqual([]);
     expect(await minute(twice(AWAY), { ...AWAY, standby: WORKING })).toEqual([]);
     expect(await minute({ ...AWAY, standby: WORKING, home: { nightly: true } })).toEqual([`${HOME} nightly`]);
   });
-  test('is stopped in the region that a running move leaves, though the writer is still there', async () => {
+  test('during a move, stops duplicate workers in the region being left', async () => {
     const { minute } = await stage([...approvedBy(60), ended('preflight', 4_990)]);
     expect(await minute(twice(AT_HOME))).toEqual([`${HOME} nightly`, `${HOME} orders`]);
   });
-  test('is left alone after an interruption, and follows the writer once that was found at home', async () => {
+  test('after an interrupted move, stops duplicate workers only once the writer’s region is confirmed', async () => {
     const interrupted = [...approvedBy(60), ended('preflight', 62)];
     const data = { observedAt: later(4_980), sign: `the writer is in ${HOME}` };
     const checked = timed({ type: 'interruption-checked', by: 'muster:reconciler', data }, 4_990);
@@ -108,7 +108,7 @@ describe('a worker that runs in both regions', () => {
 });
 
 describe('a move outside Muster', () => {
-  test('is reported once, with what Muster did and the next command', async () => {
+  test('reports a manual move once, with the command to run next', async () => {
     const { minute, messages } = await stage();
     const after = { ...AT_HOME, home: WORKING };
     await minute(twice(AT_HOME), twice(AT_HOME), after);
@@ -132,23 +132,23 @@ describe('a move outside Muster', () => {
       'Users of shop were moved to us-east-1 outside Muster. /dr promote shop',
     ],
     [{ writer: 'none', users: [HOME] }, 'shop was moved to us-east-1 outside Muster. /dr failback shop'],
-  ])('says only what was observed: %#', async (where, message) => {
+  ])('the notice of a manual move states only what was observed (%#)', async (where, message) => {
     const { minute, messages } = await stage();
     await minute(where);
     expect(messages()).toEqual([message]);
   });
-  test('says so if that leaves a worker running nowhere', async () => {
+  test('warns when a manual move leaves a worker running in neither region', async () => {
     const { minute, messages } = await stage();
     const leftBehind = { ...AT_HOME, standby: WORKING };
     await minute(leftBehind, leftBehind, AT_HOME);
     expect(messages()).toEqual([expect.stringContaining('are stopped, and not all run in us-east-1.')]);
   });
-  test('into a lost region is ignored: the workers keep running, and no one is sent there', async () => {
+  test('keeps the standby’s workers running when DNS points at a lost region', async () => {
     const { minute, messages } = await stage();
     expect(await minute({ writer: 'none', users: [HOME], home: 'lost', standby: WORKING })).toEqual([]);
     expect(messages()).toEqual([]);
   });
-  test('stops the workers that were left behind, until people have read of it', async () => {
+  test('stops workers left behind by a manual move only until the move is reported', async () => {
     const { minute } = await stage();
     const leftBehind = { ...AT_HOME, standby: WORKING };
     expect(await minute(leftBehind)).toEqual([`${STANDBY} nightly`, `${STANDBY} orders`]);
@@ -157,15 +157,18 @@ describe('a move outside Muster', () => {
   test.each([
     [4_900, 0],
     [4_500, 1],
-  ])('of the writer alone, seen since second %i, gives users time to follow', async (seconds, count) => {
-    vi.useFakeTimers({ now: Date.parse(later(5_000)), toFake: ['Date'] });
-    const { minute, ledger, messages } = await stage();
-    const half = { ...AWAY, writer: HOME };
-    for (let at = seconds; at <= 5_000; at += 100) await recordPlacement(ledger, 'shop', placed(half, at));
-    await minute(half);
-    expect(messages()).toHaveLength(count);
-  });
-  test('is one message that mentions the people of the move', async () => {
+  ])(
+    'waits for users to follow before reporting a manual writer move (seen since second %i)',
+    async (seconds, count) => {
+      vi.useFakeTimers({ now: Date.parse(later(5_000)), toFake: ['Date'] });
+      const { minute, ledger, messages } = await stage();
+      const half = { ...AWAY, writer: HOME };
+      for (let at = seconds; at <= 5_000; at += 100) await recordPlacement(ledger, 'shop', placed(half, at));
+      await minute(half);
+      expect(messages()).toHaveLength(count);
+    },
+  );
+  test('the notice of a manual move mentions the last move’s approver', async () => {
     const { minute, ledger, watch, world } = await stage();
     await minute(AT_HOME);
     const [operation] = watch.operations as [Operation];
@@ -174,7 +177,7 @@ describe('a move outside Muster', () => {
     expect(format(events.length - 1)).toMatch(/<@U0BO> shop was moved .* Type `\/dr failback shop`/);
     expect(format(events.length)).toBeUndefined();
   });
-  test('needs two observations, and is told again if it happens again', async () => {
+  test('reports each manual move only after observing it twice', async () => {
     const { minute, types } = await stage();
     await minute(AT_HOME, AWAY);
     expect(types()).toEqual([]);
@@ -184,7 +187,7 @@ describe('a move outside Muster', () => {
   test.each<[string, Where, readonly string[], number]>([
     ['gets back the workers that Muster stopped', AWAY, [`${STANDBY} nightly`, `${STANDBY} orders`], 0],
     ['gets no worker that runs at home', { ...AWAY, home: WORKING }, [], 2],
-  ])('that is undone %s', async (_, back, started, leftCount) => {
+  ])('when a manual move is reverted, the standby %s', async (_, back, started, leftCount) => {
     const { minute, told } = await stage();
     expect(await minute({ ...AT_HOME, standby: WORKING })).toHaveLength(2);
     expect(await minute({ ...AWAY, home: { orders: [0, 1] } })).toEqual([]);
@@ -193,7 +196,7 @@ describe('a move outside Muster', () => {
     // Muster stops nothing this time, so it starts nothing.
     for (const where of [back, AT_HOME, back]) expect(await minute(where)).toEqual([]);
   });
-  test('is looked for in AWS only if the watch has recorded a sign of it', async () => {
+  test('queries AWS for a manual move only when monitoring has recorded a change', async () => {
     vi.useFakeTimers({ now: Date.parse(later(5_060)), toFake: ['Date'] });
     const { run, ledger, messages } = await stage();
     const observed = place(AT_HOME);
@@ -222,13 +225,16 @@ describe('a refusal of the guard', () => {
     ['unobserved', 341, [`${says} /dr status shop`]],
     ['users-there', 340, []],
     ['AccessDenied', 341, []],
-  ])('is reported once, after DNS has had time to propagate: %s at second %i', async (code, seconds, expected) => {
-    const { minute, messages } = await stage(refused(code), seconds);
-    await minute(AT_HOME);
-    await minute(AT_HOME);
-    expect(messages()).toEqual(expected);
-  });
-  test('is not reported once a later move has decided what runs where', () => {
+  ])(
+    'reports a blocked rollback only after DNS propagation time (`%s` at second %i)',
+    async (code, seconds, expected) => {
+      const { minute, messages } = await stage(refused(code), seconds);
+      await minute(AT_HOME);
+      await minute(AT_HOME);
+      expect(messages()).toEqual(expected);
+    },
+  );
+  test('does not report a blocked rollback that a later move has superseded', () => {
     const declined = operationWith(refused('users-there'));
     const moved = promoted('fenced');
     const laterMove = { ...moved, request: { ...moved.request, draftedAt: later(200) } };
@@ -240,7 +246,7 @@ describe('a refusal of the guard', () => {
       );
     expect([describe(undefined)?.cause, describe(laterMove)]).toEqual(['refused', undefined]);
   });
-  test('leaves the capacity to people where the records may always send users to the standby', () => {
+  test('advises a manual scale-in when DNS records may always send users to the standby', () => {
     const traffic = { ...app.traffic, strategy: 'record' } as typeof app.traffic;
     const placement = placed({ ...AT_HOME, users: [HOME, STANDBY] });
     const facts = { app: { ...app, traffic }, placement, intentHolder: undefined, otherRunningOperation: undefined };
@@ -248,7 +254,7 @@ describe('a refusal of the guard', () => {
       /^shop keeps its active capacity in us-west-2 \(ecs web\).*lower it yourself/,
     );
   });
-  test('advises no move where the records send users to both regions', async () => {
+  test('suggests `/dr status` when DNS sends users to both regions', async () => {
     const { minute, messages } = await stage(refused('users-there'), 341);
     await minute({ ...AT_HOME, users: [HOME, STANDBY] });
     expect(messages()).toEqual([`${says} /dr status shop`]);

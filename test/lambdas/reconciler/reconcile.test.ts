@@ -9,14 +9,14 @@ const seen = (status: 'RUNNING' | 'SUCCEEDED' | 'FAILED' | 'TIMED_OUT' | 'ABORTE
   cause: undefined,
 });
 
-describe('a lock that is held', () => {
-  test('is left alone while its execution runs, and while it is young', () => {
+describe('decideLockAction', () => {
+  test('does nothing for an operation that is running, new or already ended', () => {
     expect(decideLockAction(operationWith(), seen('RUNNING'), 9_999).do).toBe('nothing');
     expect(decideLockAction(operationWith(), seen('MISSING'), 119).do).toBe('nothing');
     expect(decideLockAction(operationWith([end('expired', 900)]), seen('FAILED'), 9_999).do).toBe('nothing');
   });
 
-  test('without an execution behind it is started again, but not long after it was asked for', () => {
+  test('starts a missing execution only while the request is recent', () => {
     expect(decideLockAction(operationWith(), seen('MISSING'), 121).do).toBe('revive');
     expect(decideLockAction(operationWith(), seen('MISSING'), 16 * 60)).toMatchObject({
       do: 'end',
@@ -24,14 +24,17 @@ describe('a lock that is held', () => {
     });
   });
 
-  test.each(['FAILED', 'TIMED_OUT', 'ABORTED', 'SUCCEEDED'] as const)('is released when its execution is %s', (how) => {
-    expect(decideLockAction(operationWith(), seen(how), 121)).toMatchObject({
-      do: 'end',
-      why: expect.stringContaining(how),
-    });
-  });
+  test.each(['FAILED', 'TIMED_OUT', 'ABORTED', 'SUCCEEDED'] as const)(
+    'releases the lock when the execution is %s',
+    (how) => {
+      expect(decideLockAction(operationWith(), seen(how), 121)).toMatchObject({
+        do: 'end',
+        why: expect.stringContaining(how),
+      });
+    },
+  );
 
-  test('of a request that was never written is released', () => {
+  test('releases the lock of a draft that was never submitted', () => {
     const drafted = fold(opening(lost.plan, lost.facts).slice(0, 1));
     expect(decideLockAction(drafted, undefined, 121)).toMatchObject({
       do: 'end',
@@ -46,7 +49,7 @@ test('the message about a failback’s dead execution advises another failback',
   expect(formatDeadExecution(home, 'FAILED', undefined)).toContain('/dr failback shop');
 });
 
-test('the message about a dead execution names the next command, and says if nothing is rolled back', () => {
+test('the message about a dead execution says how to continue', () => {
   const early = formatDeadExecution(operationWith(), 'TIMED_OUT', 'a day passed');
   expect(early).toMatch(/TIMED_OUT.*\/dr promote shop/);
   const late = operationWith([...approvedBy(60), noReturn(80)], approvals);

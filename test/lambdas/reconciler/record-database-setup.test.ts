@@ -38,7 +38,7 @@ async function recorded(
   return ledger.streams.get(ledger.shape('shop')) ?? [];
 }
 
-test('home’s database is recorded once an hour, and again only when it has changed', async () => {
+test('records the home database’s settings hourly when they have changed', async () => {
   const normal = [cluster('available'), INSTANCES] as const;
   expect(await recorded([normal], { now_ms: AT_MINUTE + 60_000 })).toEqual([]);
   expect(await recorded([normal, normal])).toHaveLength(1);
@@ -49,15 +49,15 @@ test.each<[string, Answer, object]>([
   ['is being deleted', cluster('deleting'), INSTANCES],
   ['has no instance yet', cluster('available'), { DBInstances: [] }],
   ['does not answer', silence(), INSTANCES],
-])('a database that %s does not replace the record of its normal setup', async (_, DescribeDBClusters, instances) => {
+])('does not record the settings of a database that %s', async (_, DescribeDBClusters, instances) => {
   expect(await recorded([[DescribeDBClusters, instances]])).toEqual([]);
 });
 
-test('a database is not recorded while an operation changes it', async () => {
+test('does not record the database’s settings while an operation is running', async () => {
   expect(await recorded([[cluster('available'), INSTANCES]], { events: [] })).toEqual([]);
 });
 
-test('the record keeps the deletion protection that people lift to delete a stale database', async () => {
+test('with `mayDelete: false`, does not record that deletion protection was turned off', async () => {
   const looks = [true, false].map(
     (DeletionProtection) => [cluster('available', { DeletionProtection }), INSTANCES] as const,
   );

@@ -17,28 +17,28 @@ const seen = (verdict: 'lost' | 'impaired' | 'healthy', seconds: number) =>
 const changes = (scene: Scene, operation = operationWith()) =>
   listPlacementEvents(operation, shop(), placementOf({ seconds: 200, ...scene }));
 
-test('no placement is recorded while home is still lost, as the plan assumed', () => {
+test('records nothing while the home region is still lost', () => {
   expect(changes({ home: 'lost', takesRemoteWrites: true })).toEqual([]);
 });
 
-test('a home that is back is recorded, and that its users are served', () => {
+test('records that the home region has recovered and serves users', () => {
   expect(changes({})).toMatchObject([
     { type: 'home-observed', data: { verdict: 'healthy' } },
     { type: 'users-observed', data: { canWrite: 'all', regions: [HOME] } },
   ]);
 });
 
-test('users whom Route 53 has moved are recorded', () => {
+test('records that Route 53 has sent users to the standby', () => {
   expect(changes({ home: 'lost', dns: [STANDBY] })).toMatchObject([
     { data: { canWrite: 'none', routedTo: [STANDBY] } },
   ]);
 });
 
 test.each([
-  ['unknown within a TTL of the switch', 170, true, 'unknown'],
-  ['served after that', 130, true, 'all'],
+  ['unknown for one TTL if a resolver does not answer', 170, true, 'unknown'],
+  ['served after one TTL if a resolver does not answer', 130, true, 'all'],
   ['served at once if every resolver answers', 170, false, 'all'],
-])('users of a silent resolver are %s', (_, switchedAt_s, isSilent, canWrite) => {
+])('users’ status after a DNS switch is %s', (_, switchedAt_s, isSilent, canWrite) => {
   const placement = placementOf({ seconds: 200, home: 'lost', dns: [STANDBY], writer: STANDBY });
   const operation = operationWith([ended('switch-traffic', switchedAt_s, 'done', { pinned: true })]);
   const events = listPlacementEvents(operation, shop(), { ...placement, ...(isSilent && { hasSilentResolver: true }) });
@@ -48,7 +48,7 @@ test.each([
   ]);
 });
 
-test('a silent resolver does not hide that some users write in the old region', () => {
+test('records users in both regions when one resolver does not answer', () => {
   const placement = placementOf({ seconds: 200, dns: [HOME, STANDBY], writer: STANDBY, takesRemoteWrites: true });
   const operation = operationWith([ended('switch-traffic', 170, 'done', { pinned: true })]);
   expect(listPlacementEvents(operation, shop(), { ...placement, hasSilentResolver: true }).at(-1)).toMatchObject({
@@ -70,29 +70,29 @@ describe('an outage that was recorded at second 100', () => {
       ended('verify', 130, 'done', { writtenAt: later(seconds), checks: 3, starting: [], unseen: [], silent: [] }),
     ]);
 
-  test('is recorded again if it is back after the write of `verify`', () => {
+  test('records an outage again when it returns after the test write of `verify`', () => {
     const operation = verifiedWithWriteAt(120);
     expect(describeUsers(operation)?.sentence).toBe(`Users are served in ${STANDBY}.`);
     expect(changes(failing, operation)).toMatchObject([{ type: 'users-observed', data: { canWrite: 'none' } }]);
   });
-  test('is not recorded again only because AWS still shows the move', () => {
+  test('does not record an outage again just because RDS still shows the failover', () => {
     const moving: Scene = { home: 'lost', dns: [STANDBY], writer: null };
     const users = summarizeUsers(placementOf({ ...moving, seconds: 100 }));
     expect([users.canWrite, changes(moving, verifiedWithWriteAt(120, users))]).toEqual(['none', []]);
   });
-  test('stands if `verify` wrote before it, and only ended later', () => {
+  test('an outage stays recorded when the test write of `verify` came before it', () => {
     const operation = verifiedWithWriteAt(90);
     expect(describeUsers(operation)?.sentence).toBe('Users are not served.');
     expect(changes(failing, operation)).toEqual([]);
   });
 });
 
-test('the record that home answered once survives later observations', () => {
+test('remembers when home last answered after it is lost again', () => {
   expect(operationWith([seen('impaired', 60), seen('lost', 120)]).home.answeredAt).toBe(later(60));
   expect(operationWith([seen('lost', 60)]).home.answeredAt).toBeUndefined();
 });
 
-test('a planned move learns once that home is lost, and once that it is back', () => {
+test('a planned move records the loss and the recovery of home once each', () => {
   const data = { region: HOME, isLost: true };
   const lost = timed({ type: 'region-observed', by: 'muster:reconciler', data }, 100);
   const recorded = (scene: Scene, events: (typeof lost)[]) =>
@@ -103,7 +103,7 @@ test('a planned move learns once that home is lost, and once that it is back', (
   expect([recorded({ home: 'lost' }, [lost]), recorded({}, [lost])]).toEqual([[], [{ ...data, isLost: false }]]);
 });
 
-describe('without credentials for the application’s account', () => {
+describe('missing credentials for the application’s account', () => {
   function observe(result: 'ok' | 'silent'): Placement {
     const placement = placementOf({ seconds: 200, home: result === 'ok' ? 'ok' : 'lost' });
     const notAsked = { ...unknown('STS fails', NO_CREDENTIALS_CODE), at: placement.at };
@@ -118,17 +118,17 @@ describe('without credentials for the application’s account', () => {
     planned('healthy'),
   );
 
-  test('no API of home counts as failing', () => {
+  test('missing credentials do not count as an API failure in the home region', () => {
     const probes = listRegionProbes(observe('ok'), shop(), HOME);
     expect(new Set(probes.map(({ result }) => result))).toEqual(new Set(['ok', 'untold']));
   });
 
-  test('a silent load balancer changes nothing that is known of home', () => {
+  test('without credentials, an unreachable load balancer does not change home’s recorded health', () => {
     for (const operation of [operationWith(), operationWith([seen('impaired', 60)]), lostWhilePlanned])
       expect(listHomeChanges('silent', operation)).toEqual([]);
   });
 
-  test('a planned move records that it would miss the loss of home, unless that is known or home answers', () => {
+  test('without credentials, a planned move records that an unreachable home cannot be checked', () => {
     const isUnchecked = (result: 'ok' | 'silent', operation: Operation): boolean =>
       listPlacementEvents(operation, shop(), observe(result)).some(
         (event) => event.type === 'users-observed' && event.data.isHomeUnchecked === true,
@@ -140,7 +140,7 @@ describe('without credentials for the application’s account', () => {
     expect(isUnchecked('silent', operationWith())).toBe(false);
   });
 
-  test('a load balancer that answers ends the silence, and proves no health', () => {
+  test('without credentials, a responding load balancer changes home from `lost` to `impaired`', () => {
     expect(listHomeChanges('ok', operationWith())).toMatchObject([{ data: { verdict: 'impaired' } }]);
     expect(listHomeChanges('ok', lostWhilePlanned)).toMatchObject([{ data: { isLost: false } }]);
   });

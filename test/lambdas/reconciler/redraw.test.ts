@@ -11,14 +11,14 @@ test('an up-to-date message is not redrawn', () => {
   expect(isMessageStale(op, [], told(4), at_ms(5_000))).toBe(false);
 });
 
-test('a message that is incomplete after five minutes is drawn again, for a day', () => {
+test('refreshes a Slack message that is between five minutes and a day out of date', () => {
   expect(isMessageStale(op, [], told(3), at_ms(1_000 + 299))).toBe(false);
   expect(isMessageStale(op, [], told(3), at_ms(1_000 + 301))).toBe(true);
   expect(isMessageStale(op, [], [], at_ms(400))).toBe(true);
   expect(isMessageStale(op, [], told(3), at_ms(1_000 + 25 * 3_600))).toBe(false);
 });
 
-test('a message is drawn again for a vote that the channel does not show yet', () => {
+test('refreshes a Slack message that does not show the latest vote', () => {
   const data = { round: 1, planHash: '', identity: null, slackUser: 'U0X', accepted: false, click: 'c' };
   const votes = chain(`vote#us-west-2#${ID}`, [
     timed({ type: 'vote', by: 'U0X', data: { ...data, choice: 'approve' } }, 1_100),

@@ -56,7 +56,7 @@ async function looks(
   return { copies, states: told().map(({ data }) => (data as { state?: string }).state) };
 }
 
-test('the rescue snapshot is copied when it appears, even days later, and the finished copy is reported', async () => {
+test('copies Aurora’s failover snapshot when it appears days later', async () => {
   const seen = await looks(
     movedBy('failover'),
     [1_000, []],
@@ -80,7 +80,7 @@ test('a missing rescue snapshot is reported once, after home has answered for th
   expect(seen).toEqual({ copies: [], states: ['never-came'] });
 });
 
-test('a silent home is not reported as a home without a snapshot', async () => {
+test('does not report a missing rescue snapshot while home is unreachable', async () => {
   const events = [...movedBy('failover'), seenAt('unreachable', 450)];
   expect(await looks(events, [20 * DAY_S, []])).toEqual({ copies: [], states: [] });
   const { world, watch, types } = await found(movedBy('failover'), 500);
@@ -101,12 +101,12 @@ test.each(['detach', 'switchover'])('after a %s there is no rescue snapshot, and
   expect(calls).toEqual([]);
 });
 
-test('a failed copy is left to people', async () => {
+test('reports a failed copy of the rescue snapshot', async () => {
   const seen = await looks(movedBy('failover'), [1_000, [snapshot(RESCUE)]], [2_000, [snapshot(COPY, 'failed')]]);
   expect(seen.states).toEqual(['copying', 'failed']);
 });
 
-test('a copy that AWS refuses for good is reported once, with cause and command, and tried again', async () => {
+test('retries a refused snapshot copy and reports the refusal once', async () => {
   const { world, watch, told } = await found(movedBy('failover'), 500);
   const at = async (seconds: number, answer: object) => {
     const calls = fakeAws({
@@ -137,7 +137,7 @@ test('a copy that AWS refuses for good is reported once, with cause and command,
   expect(told().at(-1)).toMatchObject({ data: { state: 'copying' } });
 });
 
-test('a copy that people have deleted is noticed once, and is not made again', async () => {
+test('does not recreate a snapshot copy that an operator deleted', async () => {
   const both = [snapshot(RESCUE), snapshot(COPY)];
   const seen = await looks(
     movedBy('failover'),
@@ -149,7 +149,7 @@ test('a copy that people have deleted is noticed once, and is not made again', a
   expect(seen).toEqual({ copies: [], states: ['kept', 'deleted'] });
 });
 
-test('the copy of an earlier failover is not taken for this one’s', async () => {
+test('ignores the snapshot copy from an earlier failover', async () => {
   const earlier = { ...snapshot('muster-rescue-shop-use1-2026-10-01'), SnapshotCreateTime: new Date(at_ms(-DAY_S)) };
   const own = { ...snapshot(RESCUE), SnapshotCreateTime: new Date(at_ms(1_500)) };
   const seen = await looks(movedBy('failover'), [1_000, [earlier]], [2_000, [earlier, own]]);
@@ -159,30 +159,30 @@ test('the copy of an earlier failover is not taken for this one’s', async () =
 test.each([
   ['adopted', [COPY, COPY], ['copying']],
   ['not-needed', [], []],
-] as const)(
-  'after a failover that was %s, the copies are %j, and are reported once',
-  async (outcome, copies, states) => {
-    const shown = [snapshot(RESCUE)];
-    expect(await looks(movedBy('failover', outcome), [1_000, shown], [2_000, shown])).toEqual({ copies, states });
-  },
-);
+] as const)('a failover with the outcome `%s` leads to the snapshot copy calls %j', async (outcome, copies, states) => {
+  const shown = [snapshot(RESCUE)];
+  expect(await looks(movedBy('failover', outcome), [1_000, shown], [2_000, shown])).toEqual({ copies, states });
+});
 
 test.each([
   [HOME, STANDBY, 'shop-use1'],
   [STANDBY, HOME, 'shop-usw2'],
-])('after a failover from %s, that region is asked every ten minutes', async (from, to, DBClusterIdentifier) => {
-  const { world, watch } = await found(movedBy('failover'), 500, approvals, {
-    ...lost,
-    plan: { ...lost.plan, from, to },
-  });
-  const calls = fakeAws({ DescribeDBClusterSnapshots: {} });
-  for (let minute = 0; minute < 20; minute += 1)
-    await preserveRescueSnapshot(watch, { ...world, now_ms: at_ms(1_000 + 60 * minute) });
-  const call = { region: from, input: { DBClusterIdentifier } };
-  expect(calls).toMatchObject([call, call]);
-});
+])(
+  'after a failover from %s, lists that region’s snapshots every ten minutes',
+  async (from, to, DBClusterIdentifier) => {
+    const { world, watch } = await found(movedBy('failover'), 500, approvals, {
+      ...lost,
+      plan: { ...lost.plan, from, to },
+    });
+    const calls = fakeAws({ DescribeDBClusterSnapshots: {} });
+    for (let minute = 0; minute < 20; minute += 1)
+      await preserveRescueSnapshot(watch, { ...world, now_ms: at_ms(1_000 + 60 * minute) });
+    const call = { region: from, input: { DBClusterIdentifier } };
+    expect(calls).toMatchObject([call, call]);
+  },
+);
 
-test('the search period for the snapshot starts at home’s return, or at the move if the fence was lifted', async () => {
+test('the search for a rescue snapshot is timed from when a fenced home recovers', async () => {
   const silent = [...movedBy('failover'), seenAt('unreachable', 450)];
   expect((await looks([...silent, seenAt('fenced', 5 * DAY_S)], [12 * DAY_S - 1_000, []])).states).toEqual([]);
   expect((await looks([...silent, lifted(460)], [8 * DAY_S, []])).states).toEqual(['never-came']);
@@ -191,7 +191,7 @@ test('the search period for the snapshot starts at home’s return, or at the mo
 test.each([
   ['has taken no snapshot', []],
   [`left the snapshot ${RESCUE} failed`, [snapshot(RESCUE, 'failed')]],
-])('when the search ends, the message says that Aurora %s', async (words, DBClusterSnapshots) => {
+])('when no usable rescue snapshot appears, reports that Aurora %s', async (words, DBClusterSnapshots) => {
   const { world, watch, told } = await found(movedBy('failover'), 500);
   fakeAws({ DescribeDBClusterSnapshots: { DBClusterSnapshots } });
   await preserveRescueSnapshot(watch, { ...world, now_ms: lookingAt(8 * DAY_S) });

@@ -26,7 +26,7 @@ const foundStopped = (seconds: number) =>
 const moved = (...more: ReturnType<typeof timed>[]) =>
   operationWith([...approvedBy(60), noReturn(80), end('failed', 400), ...more], approvals);
 
-test('home is restored to its state before the first of several operations that adopted each other’s work', () => {
+test('restores home to its capacity before the first of several consecutive moves', () => {
   const [first, second, last] = [
     moved(homeStopped(70)),
     moved(foundStopped(500)),
@@ -39,7 +39,7 @@ test('home is restored to its state before the first of several operations that 
   expect(before([last, second, moved(foundStopped(90), lifted(100)), first])).toEqual([NOTHING_RUNS]);
 });
 
-test('restoring home also routes back users who moved early, unless the move has since kept them in the standby', () => {
+test('restoring home reverts an early traffic switch unless switch-traffic has started', () => {
   const flag = {
     resource: { kind: 'flag', name: 'f' },
     region: 'us-west-2',
@@ -54,7 +54,7 @@ test('restoring home also routes back users who moved early, unless the move has
   expect([listKinds(), listKinds(switched)]).toEqual([['traffic'], []]);
 });
 
-test('a fence is found behind many requests that moved nothing', async () => {
+test('finds the promote that owns the fence despite 21 newer declined requests', async () => {
   let now = later(0);
   const ledger = memoryLedger({ now: () => now });
   const put = (id: string, events: readonly ReturnType<typeof timed>[]): void => {
@@ -76,7 +76,7 @@ test('a fence is found behind many requests that moved nothing', async () => {
   expect(findFenceHolder((await loadOperationsBackTo(ledger, 'shop')).operations)?.id).toBe(owner);
 });
 
-test('a fence is found behind years of drills without reading them', async () => {
+test('finds the last move without loading 1,200 newer drills', async () => {
   const ledger = memoryLedger({ now: () => later(0) });
   const start = (id: string) =>
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: id, by: 'ana' } });
@@ -98,7 +98,7 @@ test('a fence is found behind years of drills without reading them', async () =>
   expect(read).toHaveLength(3 * (5 + 1));
 });
 
-test('home is restored for the newest lifted fence, for a day, unless a newer move decides what runs there', () => {
+test('restoring home stays due for a day after its fence is lifted', () => {
   const opened = moved(homeStopped(70), lifted(500));
   expect(findDueHomeRestore([opened], at_ms(560))).toBe(opened);
   expect(findDueHomeRestore([opened], at_ms(501 + 24 * 3_600))).toBeUndefined();

@@ -19,7 +19,7 @@ const fakeServices = (desiredCount: number, runningCount: number) =>
     UpdateService: {},
   });
 
-test('the reconciler sets skipped capacity, claims only running tasks, and lets people lower it afterwards', async () => {
+test('the reconciler completes a skipped scale-out only once', async () => {
   place(AWAY);
   const { run, runAgain, told } = await found(ENDED, 460, approvals);
   const calls = fakeServices(1, 1);
@@ -37,7 +37,7 @@ test.each([
   ['people have moved the writer back', AT_HOME, ENDED, 460],
   ['the move has not reached the users', AWAY, RUNNING, 260],
   ['a day has passed', AWAY, ENDED, 90_000],
-] as const)('the reconciler starts no skipped capacity if %s', async (_, where, events, now_s) => {
+] as const)('the reconciler does not complete a skipped scale-out if %s', async (_, where, events, now_s) => {
   place(where);
   const calls = fakeServices(1, 1);
   await (await found(events, now_s, approvals)).run(retryScaleOut);

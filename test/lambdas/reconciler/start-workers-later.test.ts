@@ -33,7 +33,7 @@ async function startedAt(seconds: number, events: readonly Timed[], minutes: rea
   return [...changes.map(({ region, input }) => `${region} ${input['Name'] ?? input['desiredCount']}`), ...types()];
 }
 
-test('the reconciler starts the workers that a move left off, until it has seen them enabled', async () => {
+test('the reconciler starts workers that a move left disabled', async () => {
   expect(await started(GAVE_UP, AWAY, { ...AWAY, standby: WORKING }, AWAY)).toEqual([
     'us-west-2 nightly',
     'us-west-2 3',
@@ -45,18 +45,18 @@ test.each<[string, Timed, Where]>([
   ['it still runs at home', GAVE_UP, { ...AWAY, home: WORKING }],
   ['people have moved the application back', GAVE_UP, AT_HOME],
   ['the step saw it start', ended('switch-workers', 300, 'unconfirmed', { stranded: [], idle: [] }), AWAY],
-])('no worker is started late if %s', async (_, step, where) => {
+])('the reconciler does not start a worker if %s', async (_, step, where) => {
   expect(await started(step, where)).toEqual([]);
 });
 
-test('only the workers that the step left idle are started', async () => {
+test('the reconciler starts only the workers that switch-workers left disabled', async () => {
   const leftIdle = (worker: string) =>
     ended('switch-workers', 300, 'unconfirmed', { stranded: [], idle: [{ worker, why: 'Updating' }] });
   expect(await started(leftIdle('nightly'), AWAY)).toEqual(['us-west-2 nightly']);
   expect(await started(leftIdle('removed-since'), AWAY)).toEqual(['step-noted']);
 });
 
-test('a worker that was once seen enabled is not enabled again, even while another fails to start', async () => {
+test('does not enable a worker again after once seeing it enabled', async () => {
   expect(await started(GAVE_UP, { ...AWAY, standby: { nightly: true } }, AWAY)).toEqual([
     'us-west-2 3',
     'us-west-2 3',
@@ -74,7 +74,7 @@ test.each<[string, number, Where, readonly string[]]>([
   expect(await startedAt(seconds, [...events, ended('switch-traffic', 320)], [where])).toEqual(expected);
 });
 
-test('no worker is started late while an abort could still roll the move back', async () => {
+test('the reconciler starts no worker while the move can still be aborted', async () => {
   const events = [ended('fence', 90, 'done'), ended('promote-database', 200, 'done'), GAVE_UP];
   expect(await startedAt(480, events, [AWAY])).toEqual([]);
 });
@@ -93,11 +93,11 @@ test.each<[string, Where, readonly string[]]>([
     { ...AWAY, standby: 'apis-silent' },
     ['us-west-2 nightly', 'us-west-2 3'],
   ],
-])('each worker is judged by itself: %s', async (_, where, expected) => {
+])('when the reconciler starts workers, %s', async (_, where, expected) => {
   expect(await started(GAVE_UP, where)).toEqual(expected);
 });
 
-test('a service that was once seen running is not started again, even while a rule fails to start', async () => {
+test('does not start a worker service again after once seeing it running', async () => {
   expect(await started(GAVE_UP, { ...AWAY, standby: { orders: [3, 3] } }, AWAY)).toEqual([
     'us-west-2 nightly',
     'us-west-2 nightly',
@@ -111,7 +111,7 @@ test.each<[string, number, number | 'silent', readonly number[]]>([
   ['no less than its active count', 1, 0, [3]],
   ['no call if people have started it meanwhile', 3, 5, []],
   ['no call if its count cannot be read', 3, 'silent', []],
-])('a late service gets %s', async (_, desired, count, expected) => {
+])('a worker service that the reconciler starts gets %s', async (_, desired, count, expected) => {
   const planned = deriveIntent(lost.plan);
   const services = planned.capacity.services.map((entry) => ({
     ...entry,
@@ -133,6 +133,6 @@ test.each<[string, number, number | 'silent', readonly number[]]>([
   expect(inputsOf(calls, 'UpdateService').map((input) => input['desiredCount'])).toEqual(expected);
 });
 
-test('the workers of a step that people skipped are started too', async () => {
+test('the reconciler starts the workers when switch-workers was skipped', async () => {
   expect(await started(ended('switch-workers', 300, 'skipped'), AWAY)).toEqual(['us-west-2 nightly', 'us-west-2 3']);
 });

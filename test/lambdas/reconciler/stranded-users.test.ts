@@ -38,8 +38,8 @@ test.each<[string, Case, boolean]>([
   ['its old tasks still run', { running: 6 }, false],
   ['its database has not rejoined', { synchronization: 'pending-resync' }, false],
   ['its database still copies, and Aurora has given up the old volume', COPYING, true],
-  ['that is so, and its old tasks still run', { ...COPYING, running: 6 }, false],
-  ['that is so, and it names itself as the writer', { ...COPYING, isWriterInOwnView: true }, false],
+  ['its database is resynchronising and its old tasks still run', { ...COPYING, running: 6 }, false],
+  ['its resynchronising database claims to be the writer', { ...COPYING, isWriterInOwnView: true }, false],
   ['the snapshot is of an earlier failover', { ...COPYING, snapshot_s: 10 }, false],
   ['its tasks do not reach the writer, as after a detach', { takesRemoteWrites: false }, false],
   ['the writer is unknown', { writer: 'unknown' }, false],
@@ -51,7 +51,7 @@ test.each<[string, Case, boolean]>([
   ['it is open, and people detach it', { events: [waiting, opened], takesRemoteWrites: false }, false],
   ['caches may still lead there', { events: [waiting, opened, ...moved], dns: [STANDBY], seconds: 600 }, true],
   ['users have left', { events: [waiting, opened, ...moved], dns: [STANDBY], seconds: 900 }, false],
-])('whether a fenced home serves users if %s', async (_, options, expected) => {
+])('decides whether a fenced home region may serve users when %s', async (_, options, expected) => {
   const { events = [waiting], app = shop(), running = 0, synchronization = 'connected', ...scene } = options;
   const { snapshot_s, isWriterInOwnView = false } = options;
   const listMembers = (isHomeWriter: boolean) => [

@@ -8,7 +8,7 @@ const silent = (says: string, what = 'test-record a') => [notAdjusted(what, 'sil
 const SILENT = silent('no answer in 41.2 s');
 const DENIED = [notAdjusted('test-record a', 'AccessDenied', 'AccessDenied: not allowed')];
 
-test('a leftover is reported again if it or its reason changes, and not if only the words change', () => {
+test('reports a failed clean-up again only when the resource or error code changes', () => {
   expect(areFailuresRecorded(undefined, SILENT)).toBe(false);
   expect(areFailuresRecorded(SILENT, silent('no answer in 41.8 s'))).toBe(true);
   expect(areFailuresRecorded(DENIED, [notAdjusted('test-record a', 'AccessDenied', 'AccessDenied: request 7f')])).toBe(
@@ -20,7 +20,7 @@ test('a leftover is reported again if it or its reason changes, and not if only 
   expect(areFailuresRecorded([], [])).toBe(true);
 });
 
-test('a leftover that the clean-up has just reported is not reported again', async () => {
+test('does not record the same clean-up failure twice', async () => {
   const written: NewEvent[] = [];
   const ledger = {
     op: (id: string) => `op#us-west-2#${id}`,

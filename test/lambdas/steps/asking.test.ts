@@ -81,7 +81,7 @@ const ABORT = timed(
 const OVER = timed({ type: 'operation-ended', by: 'step:close', data: { outcome: 'declined', why: '' } }, 70);
 
 describe('request-approval', () => {
-  test('asks once about the plan that was chosen, until 15 minutes from now', async () => {
+  test('requests approval of the chosen plan once, with a 15-minute deadline', async () => {
     const of = at(100, drafted);
     await of.run(requestApproval);
     await of.run(requestApproval);
@@ -99,7 +99,7 @@ describe('request-approval', () => {
       },
     ]);
   });
-  test('stores the token of each wait, and does not wake the execution while people are asked', async () => {
+  test('stores the task token and keeps the execution waiting while approval is pending', async () => {
     const calls = fakeAws({ SendTaskSuccess: {} });
     const of = at(100, asked);
     shown(of);
@@ -109,10 +109,10 @@ describe('request-approval', () => {
   });
   test.each<[string, readonly Timed[], readonly Timed[], number]>([
     ['a vote completed the quorum before its token was there', asked, [yes], 100],
-    ['it was decided', [...asked, decision(1, 'declined', 80)], [], 100],
-    ['it is over', [...asked, OVER], [], 100],
-    ['it has expired', asked, [], 1_000],
-  ])('wakes the execution if %s', async (_, events, votes, seconds) => {
+    ['the request was decided', [...asked, decision(1, 'declined', 80)], [], 100],
+    ['the operation has ended', [...asked, OVER], [], 100],
+    ['the request has expired', asked, [], 1_000],
+  ])('request-approval resumes the execution if %s', async (_, events, votes, seconds) => {
     const calls = fakeAws({ SendTaskSuccess: {} });
     await at(seconds, events, votes).run(requestApproval, 'one');
     expect(inputsOf(calls, 'SendTaskSuccess')).toEqual([{ taskToken: 'one', output: '{}' }]);
@@ -128,21 +128,35 @@ function shown(of: ReturnType<typeof at>): void {
 describe('read-approval', () => {
   test.each<[string, readonly Timed[], readonly Timed[], readonly Timed[], StepResult['status'], readonly EventType[]]>(
     [
-      ['there is no vote yet', asked, [], [], 'again', []],
-      ['the quorum is there, which it writes down', asked, [yes], [], 'done', ['approval-decided']],
-      ['one approver declined', asked, [vote('chen', 'decline', 50, from.plan)], [], 'stop', ['approval-decided']],
-      ['it was aborted, whatever the votes say', asked, [yes], [ABORT], 'stop', []],
-      ['it is over, whatever the votes say', [...asked, OVER], [yes], [], 'stop', []],
-      ['a vote is not by an approver', asked, [vote('dee', 'approve', 50, from.plan)], [], 'again', []],
-      ['a vote was refused', asked, [vote('bo', 'approve', 50, from.plan, { accepted: false })], [], 'again', []],
+      ['`again` when there is no vote yet', asked, [], [], 'again', []],
+      ['`done` when the quorum is reached', asked, [yes], [], 'done', ['approval-decided']],
+      [
+        '`stop` when one approver declined',
+        asked,
+        [vote('chen', 'decline', 50, from.plan)],
+        [],
+        'stop',
+        ['approval-decided'],
+      ],
+      ['`stop` when the operation was aborted', asked, [yes], [ABORT], 'stop', []],
+      ['`stop` when the operation has ended', [...asked, OVER], [yes], [], 'stop', []],
+      ['`again` when the voter is not an approver', asked, [vote('dee', 'approve', 50, from.plan)], [], 'again', []],
+      [
+        '`again` when the vote was refused',
+        asked,
+        [vote('bo', 'approve', 50, from.plan, { accepted: false })],
+        [],
+        'again',
+        [],
+      ],
     ],
-  )('%s', async (_, events, votes, aborts, status, types) => {
+  )('read-approval returns %s', async (_, events, votes, aborts, status, types) => {
     const of = at(100, events, votes, aborts);
     shown(of);
     expect([await of.run(readApproval), of.types()]).toEqual([status, types]);
   });
 
-  test('after the first deadline people are asked again, for as long, even if AWS shows nothing', async () => {
+  test('requests approval a second time when the first request expires', async () => {
     fakeAws({});
     const of = at(1_000, asked);
     expect(await of.run(readApproval)).toBe('ask');
@@ -158,7 +172,7 @@ describe('read-approval', () => {
       },
     ]);
   });
-  test('after the second deadline it ends', async () => {
+  test('stops the operation when the second approval request expires', async () => {
     const again = timed(
       {
         type: 'approval-asked',
@@ -176,7 +190,7 @@ describe('read-approval', () => {
     const of = at(2_000, [...asked, decision(1, 'expired', 1_000), again]);
     expect([await of.run(readApproval), of.types()]).toEqual(['stop', ['approval-decided']]);
   });
-  test('asks once if it runs twice at the same time', async () => {
+  test('two concurrent invocations repeat the approval request only once', async () => {
     fakeAws({});
     const of = at(1_000, asked);
     await Promise.all([of.run(readApproval), of.run(readApproval)]);
@@ -209,10 +223,10 @@ describe('close', () => {
       { outcome: 'failed', why: expect.stringContaining('no decision') },
     ],
     ['an unknown reason', [...asked, decision(1, 'approved', 60)], [yes], [], { outcome: 'failed' }],
-  ])('gives the reason for the end: %s', async (_, events, votes, aborts, expected) => {
+  ])('records why the operation ended: %s', async (_, events, votes, aborts, expected) => {
     expect(await ending(at(100, events, votes, aborts))).toMatchObject(expected);
   });
-  test('names the abort, not the step that failed because of it', async () => {
+  test('records the outcome `aborted` when an abort made a step fail', async () => {
     const of = at(100, [...asked, ended('scale-out', 90, 'failed')], [], [ABORT]);
     expect(getCloseOutcome(await requireOperation(of.world, ID), of.world.config).outcome).toBe('aborted');
   });
@@ -225,7 +239,7 @@ describe('close', () => {
       { step: 'close', act: END, how: 'ended' },
     ]);
   });
-  test('undoes what was begun, and names what it could not undo', async () => {
+  test('rolls back a declined request’s changes and records any that remain', async () => {
     place(AT_HOME);
     const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
     const of = at(100, [...asked, prewarmed(10), decision(1, 'declined', 80)]);
@@ -239,7 +253,7 @@ describe('close', () => {
       data: { done: [], left: [{ resource: resource('ecs web'), why: { code: 'silent' } }] },
     });
   });
-  test('keeps the pre-warm of a request that expired, for as long as muster.yaml says', async () => {
+  test('keeps an expired request’s pre-warmed capacity for the configured time', async () => {
     const calls = fakeAws({});
     const of = at(100, [...asked, prewarmed(10), decision(1, 'expired', 80)]);
     await of.run(close);
@@ -249,7 +263,7 @@ describe('close', () => {
       data: { note: { kind: 'prewarm-kept', until: later(3_700) } },
     });
   });
-  test('changes nothing once something moved', async () => {
+  test('rolls back nothing after the point of no return', async () => {
     const calls = fakeAws({});
     const gone = timed(
       {
@@ -299,18 +313,18 @@ describe('report', () => {
   test.each<[string, readonly Timed[], readonly Timed[]]>([
     ['was not verified', [...asked, decision(1, 'approved', 60)], []],
     ['was aborted', verified('done'), [ABORT]],
-  ])('stops if the operation %s', async (_, events, aborts) => {
+  ])('the report step stops if the operation %s', async (_, events, aborts) => {
     const of = at(100, events, [yes], aborts);
     expect([await of.run(report), of.types()]).toEqual(['stop', []]);
   });
-  test('writes to the abort stream ahead of any abort, and records everything once', async () => {
+  test('the report step blocks later aborts and ends the operation only once', async () => {
     const of = at(100, verified('done'), [yes]);
     await of.run(report);
     expect(await of.run(report)).toBe('done');
     expect(of.types()).toEqual(['step-started', 'step-done', 'operation-ended']);
     expect((of.ledger.streams.get(of.ledger.abort(ID)) ?? []).map(({ event }) => event.type)).toEqual(['no-return']);
   });
-  test('warns of a home that was left by force, and of no other', async () => {
+  test('the report warns about the home region only after a forced move', async () => {
     const notesOf = async (verdict: 'lost' | 'healthy') => {
       const { plan, facts } = planned(verdict);
       const events = [...opening(plan, facts), decision(1, 'approved', 60), ended('verify', 90)];
@@ -322,7 +336,7 @@ describe('report', () => {
     expect(await notesOf('lost')).toContain(HOME);
     expect(await notesOf('healthy')).toBe('');
   });
-  test('checks home once more if the bound of the loss rests on its silence', async () => {
+  test('checks that home is still unreachable before reporting a data loss limit', async () => {
     const events = [
       ...asked,
       decision(1, 'approved', 60),
@@ -349,7 +363,7 @@ describe('report', () => {
 
 describe('confirm, the self-test’s last step', () => {
   const approved = [...asked, decision(1, 'approved', 60)];
-  test('succeeds once its message is posted and edited', async () => {
+  test('the self-test succeeds once its Slack message is posted and edited', async () => {
     const of = at(70, approved, [yes]);
     expect([await of.run(confirm), of.types()]).toEqual(['again', []]);
     shown(of);
@@ -359,12 +373,12 @@ describe('confirm, the self-test’s last step', () => {
     await of.run(confirm);
     expect(of.told()).toMatchObject([{ type: 'operation-ended', data: { outcome: 'succeeded' } }]);
   });
-  test('fails after six minutes without a message, and not before', async () => {
+  test('the self-test fails when no Slack message is posted within six minutes', async () => {
     expect(await at(60 + 359, approved, [yes]).run(confirm)).toBe('again');
     const of = at(60 + 360, approved, [yes]);
     expect([await of.run(confirm), of.told()]).toMatchObject(['done', [{ data: { outcome: 'failed' } }]]);
   });
-  test('fails after six minutes without an edit, and says what a request would lack', async () => {
+  test('the self-test fails when its Slack message is not edited within six minutes', async () => {
     const of = at(60 + 360, approved, [yes]);
     shown(of);
     await of.run(confirm);
@@ -372,7 +386,7 @@ describe('confirm, the self-test’s last step', () => {
       { data: { outcome: 'failed', why: expect.stringMatching(/^no edit.*Approve button/) } },
     ]);
   });
-  test('stops if the ledger shows no approval, whatever the execution says', async () => {
+  test('the self-test stops when the ledger has no approving vote', async () => {
     const of = at(70, approved);
     shown(of);
     expect([await of.run(confirm), of.types()]).toEqual(['stop', []]);

@@ -43,8 +43,8 @@ function createContext(data: readonly StoreConfig[], movedAt_s?: number) {
   return { ...failback, configuredApp: { ...app, data: [...data] }, ledger, environment };
 }
 
-describe('the stores of a failback', () => {
-  test('need no call if there are none, and no S3 call for a table', async () => {
+describe('observeStoreSync', () => {
+  test('calls only the AWS APIs that the configured data stores need', async () => {
     const calls = fakeAws(storeAnswers());
     expect((await observeStoreSync(createContext([]))).stores).toEqual([]);
     expect(calls).toEqual([]);
@@ -56,7 +56,7 @@ describe('the stores of a failback', () => {
     expect(namesOf(calls).toSorted()).toEqual([`${HOME} DescribeTable`, `${STANDBY} GetMetricData`]);
   });
 
-  test('are judged since the move away, and may have been written a day earlier', async () => {
+  test('counts only the replication failures since the move to the standby', async () => {
     const published = {
       [`${STANDBY} OperationsFailedReplication Sum files-usw2 files-use1`]: [[at(3, 19 * DAY_S), at(5, 20.5 * DAY_S)]],
       [`${HOME} OperationsPendingReplication Maximum files-usw2 files-use1 all`]: [[at(0, 20.5 * DAY_S)]],
@@ -69,14 +69,14 @@ describe('the stores of a failback', () => {
     });
   });
 
-  test.each([ID, 'away'])('have the job of the operation %s as evidence', async (id) => {
+  test.each([ID, 'away'])('finds the S3 batch job that was started for the operation `%s`', async (id) => {
     fakeAws({ ...storeAnswers(), ListJobs: { Jobs: [completeJob(`${id}/files-usw2`, 100)] } });
     expect((await observeStoreSync(createContext([FILES], -DAY_S))).backfillEvidence).toMatchObject([
       { doRulesPredateMove: known(false), job: { value: { id: 'j-1' } } },
     ]);
   });
 
-  test('get 20 s to answer', async () => {
+  test('reports a data store as unknown after 20 seconds without an answer', async () => {
     fakeAws({ ...storeAnswers(), DescribeTable: neverAnswer });
     const { stores } = await outwait(() => observeStoreSync(createContext([CARTS])));
     expect(stores).toMatchObject([{ known: false, why: expect.stringMatching(/ 20 s/) }]);
@@ -93,18 +93,18 @@ describe('a failback with two tables', () => {
     decideStoreSync({ stores, backfillEvidence: [], earliestWriteAt: undefined }, context, waited_s);
 
   test.each([
-    ['goes on when both follow', [well, well], 0, 'done'],
-    ['waits for the second', [well, behind], 0, 'wait'],
+    ['continues when both are in sync', [well, well], 0, 'done'],
+    ['waits when the second is behind', [well, behind], 0, 'wait'],
     ['waits for one that was not observed', [well], 0, 'wait'],
     ['waits an hour for one that is behind', [behind, well], 3_600, 'wait'],
-    ['asks people after that hour', [behind, well], 3_601, 'pause'],
+    ['pauses when one is still behind after an hour', [behind, well], 3_601, 'pause'],
     ['waits 10 minutes for one that it cannot read', [behind, unread], 600, 'wait'],
-    ['asks people after those minutes', [behind, unread], 601, 'pause'],
-  ])('%s', (_, stores, waited_s, expected) => {
+    ['pauses when one is still unreadable after 10 minutes', [behind, unread], 601, 'pause'],
+  ])('a failback with two tables %s', (_, stores, waited_s, expected) => {
     expect(decide(stores, waited_s).do).toBe(expected);
   });
 
-  test('tells people of each table, and how to fix the first', () => {
+  test('the pause message lists each table’s problem and a fix for the first', () => {
     expect(decide([behind, unread], 601)).toMatchObject({
       why: expect.stringMatching(
         /carts.*45 s behind.*bills.*AccessDenied\. To fix it: aws dynamodb describe-table --region us-east-1/,
@@ -113,7 +113,7 @@ describe('a failback with two tables', () => {
     expect(decide([unread, well], 601)).toMatchObject({ why: expect.stringMatching(/AccessDenied\. Check it$/) });
   });
 
-  test('asks people early if users have been unable to write for 10 minutes', () => {
+  test('pauses early when users have been unable to write for 10 minutes', () => {
     const outage = { at: later(100), canWrite: 'none', regions: [], routedTo: [STANDBY], writer: STANDBY } as const;
     const operation = { ...context.operation, users: [outage] };
     const state = approvedOperation([ended('await-sync', 100)], promote).steps.get('await-sync');

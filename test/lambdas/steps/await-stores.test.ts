@@ -34,18 +34,18 @@ const decide = (seen: BucketObserved | undefined, waited_s = 60, older: Backfill
     waited_s,
   );
 
-test('users return when no object waits for its copy', () => {
+test('a failback continues once no S3 object is pending replication', () => {
   expect(decide(bucket(0))).toMatchObject({ do: 'done', outcome: 'done' });
   expect(decide(bucket(2))).toMatchObject({ do: 'wait' });
 });
 
-test('people are asked about a bucket that stays busy, or that Muster cannot see, and may skip it', () => {
+test('a failback pauses and offers Skip when a bucket stays behind or unreadable', () => {
   expect(decide(bucket(2), 3_601)).toMatchObject({ do: 'pause', options: { canSkip: true } });
   expect(decide(undefined)).toMatchObject({ do: 'wait' });
   expect(decide(undefined, 601)).toMatchObject({ do: 'pause', options: { canSkip: true } });
 });
 
-test('without a rule people get the commands, with the rules that the bucket has', () => {
+test('the command to add a missing replication rule keeps the bucket’s existing rules', () => {
   const archive = { ID: 'to-archive', Priority: 1, Filter: { Prefix: '' } };
   const decision = decide(bucket(0, { rules: known([archive]), role: 'arn:aws:iam::111122223333:role/copies' }));
   if (decision.do !== 'pause') throw new Error(decision.do);
@@ -66,7 +66,7 @@ test('the suggested rule uses a free priority, and replaces Muster’s own disab
   expect(JSON.parse(written).Rules).toMatchObject([archive, { ID: 'to-photos-use1', Priority: 3 }]);
 });
 
-test('rules of S3’s old format are written in the new one, and keep their meaning', () => {
+test('the suggested command converts legacy S3 replication rules to the current format', () => {
   const to = (name: string) => ({ Status: 'Enabled', Destination: { Bucket: `arn:aws:s3:::${name}` } });
   const Rules = [
     { ID: 'a', Prefix: 'invoices/', ...to('archive') },
@@ -84,7 +84,7 @@ test('rules of S3’s old format are written in the new one, and keep their mean
   ]);
 });
 
-test('a rule that leaves out KMS objects is overruled by one that copies them, and people wait before the job', () => {
+test('suggests a higher-priority replication rule when the existing one omits KMS-encrypted objects', () => {
   const old = wholeRule('photos-use1', { ID: 'to-photos-use1' });
   const seen = bucket(0, { rules: known([old]), usesKms: known(true), prefix: "ana's/" });
   const decision = decide(seen, 60, { ...OLD_RULE, replicaKeyArn: 'arn:aws:kms:us-east-1:111122223333:key/k' });
@@ -108,7 +108,7 @@ const job = (change: Partial<CopyJob>): BackfillEvidence => ({
   job: known({ id: 'j-1', status: 'Complete', createdAt_ms: 0, attemptedCount: 5, failedCount: 0, ...change }),
 });
 
-test('a rule that is newer than the move away needs a job that has copied every older object', () => {
+test('a replication rule created after the move requires a successful S3 batch job', () => {
   expect(decide(bucket(0), 60, job({}))).toMatchObject({ do: 'done' });
   const open: readonly (readonly [BackfillEvidence, RegExp, number])[] = [
     [{ doRulesPredateMove: known(false), job: known(undefined) }, /no job has copied them/, 1],
@@ -130,7 +130,7 @@ test('a rule that is newer than the move away needs a job that has copied every 
   }
 });
 
-test('failed copies need a newer batch job; Retry alone does not clear them', () => {
+test('a failback pauses on failed S3 replications until a newer batch job completes', () => {
   const failing = bucket(0, {
     failedCopies: failed(4),
   });
@@ -152,7 +152,7 @@ test('objects do not count as copied if AWS does not report the job or the rule�
   });
 });
 
-test('the newest job of the operation decides', () => {
+test('finds the newest S3 batch job that belongs to the given operations', () => {
   const created = (JobId: string, hour: number, Description = 'op') =>
     ({ JobId, Description, Operation: 'S3ReplicateObject', CreationTime: new Date(hour * 3_600_000) }) as const;
   const jobs = [created('a', 1), created('b', 2), created('c', 3, 'another')];

@@ -29,20 +29,20 @@ const copying = members('standby').map((one) =>
 
 const NO_STORES = { stores: [], backfillEvidence: [], earliestWriteAt: later(0) };
 
-describe('home’s database counts as in sync', () => {
-  test('after exactly five minutes of low lag', () => {
+describe('decideSync', () => {
+  test('the database counts as in sync after five minutes of low lag', () => {
     expect(decideSync(lag(999), context([since(NOW - 299)]))).toMatchObject({ do: 'wait' });
     expect(decideSync(lag(999), context([since(NOW - 300)]))).toMatchObject({ do: 'done', outcome: 'done' });
   });
-  test('not at the first check, however low the lag', () => {
+  test('one low lag reading does not count as in sync', () => {
     expect(decideSync(lag(0), context())).toMatchObject({ do: 'wait' });
   });
-  test('only after a new wait if the lag rose again', () => {
+  test('the five-minute wait restarts when the lag rises again', () => {
     const fell = [since(100), noted({ kind: 'out-of-sync', says: '3 s behind' }, 200)];
     expect(decideSync(lag(0), context(fell))).toMatchObject({ do: 'wait' });
     expect(decideSync(lag(0), context([...fell, since(NOW - 301)]))).toMatchObject({ do: 'done' });
   });
-  test('when it is the writer already', () => {
+  test('does not wait for sync when home is already the writer', () => {
     const seen = home({ members: members('home') });
     expect(decideSync(seen, context())).toMatchObject({ do: 'done', outcome: 'adopted' });
   });
@@ -56,7 +56,7 @@ describe('home’s database counts as in sync', () => {
     ['it has no instance', standby({ instances: [] }), /no instance/],
     ['its cluster cannot be seen', home({ standbyCluster: unknown('AccessDenied') }), /AccessDenied/],
     ['nothing can be seen', unknown('TimeoutError'), /TimeoutError/],
-  ])('not while %s, however long it was in sync before, which is reported once', (_, seen, why) => {
+  ])('the home database is out of sync when %s', (_, seen, why) => {
     const was = context([since(100)]);
     expect(decideSync(seen, was)).toMatchObject({ do: 'wait', why: expect.stringMatching(why) });
     const told = awaitSync.listEventsToRecord?.({ database: seen, storeSync: NO_STORES }, was as never) ?? [];
@@ -68,7 +68,7 @@ describe('home’s database counts as in sync', () => {
       ),
     ).toEqual([]);
   });
-  test('never again without people, once it is out of the global cluster', () => {
+  test('pauses when the home database has left the global cluster', () => {
     const left = home({ members: members('standby').filter(({ region }) => region !== HOME) });
     const { standbyCluster } = movedAtHome();
     const kept = standbyCluster.known ? known({ ...standbyCluster.value, memberOf: 'another' }) : standbyCluster;
@@ -82,12 +82,12 @@ describe('home’s database counts as in sync', () => {
     [3_599, 60],
     [3_600, 120],
     [4 * 3_600, 300],
-  ])('by checks that, after %i s, come every %i s', (elapsed_s, every_s) => {
+  ])('after %i s of waiting, checks the lag every %i s', (elapsed_s, every_s) => {
     expect(decideSync(lag(9_999), context([], elapsed_s))).toMatchObject({ every_s });
   });
 });
 
-test('Retry gives the stores their full time, however long the database has been in sync', () => {
+test('Retry restarts the 10-minute wait for an unreadable data store', () => {
   const data = [{ kind: 'dynamodb-table', name: 'carts' } as const];
   const stores = { ...NO_STORES, stores: [unknown('AccessDenied')] };
   const decideAfter = (elapsed_s: number) =>

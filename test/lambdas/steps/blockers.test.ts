@@ -36,23 +36,23 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-describe('before a planned promote', () => {
-  test('nothing is in the way of record sets that Muster can move', async () => {
+describe('blockers of a planned promote', () => {
+  test('finds no blocker when the DNS records can be moved', async () => {
     hasSets(alias(home.target));
     expect(await findPlannedMoveBlocker(promote())).toBeUndefined();
   });
-  test('a record that was deleted since the plan needs people', async () => {
+  test('a DNS record deleted since the plan blocks the move', async () => {
     hasSets();
     expect(await findPlannedMoveBlocker(promote())).toEqual({ why: expect.stringContaining('no such record') });
   });
-  test('a deleted load balancer needs people, but a silent resolver does not', async () => {
+  test('a load balancer name that no longer exists blocks the move', async () => {
     hasSets(alias(home.target));
     net.resolve = () => undefined;
     expect(await findPlannedMoveBlocker(promote())).toEqual({ why: expect.stringContaining(standby.target) });
     net.resolve = () => new Error('ETIMEOUT');
     expect(await findPlannedMoveBlocker(promote())).toBeUndefined();
   });
-  test('a throttled Route 53 is a transient blocker, and only if it has to move the users', async () => {
+  test('Route 53 throttling temporarily blocks a move only with the `record` strategy', async () => {
     fakeAws({ ListResourceRecordSets: no('Throttling') });
     expect(await findPlannedMoveBlocker(promote())).toMatchObject({ isTransient: true });
     expect(await findPlannedMoveBlocker(promote(shop()))).toBeUndefined();
@@ -61,7 +61,7 @@ describe('before a planned promote', () => {
     ['ACTIVE', undefined],
     ['UPDATING', undefined],
     ['CREATING', { why: expect.stringContaining('carts'), isTransient: true }],
-  ])('a table with one writing region is %s', async (TableStatus, blocker) => {
+  ])('a single-writer table blocks the move only when it is not ready (status %s)', async (TableStatus, blocker) => {
     const Replicas = [{ RegionName: HOME, ReplicaStatus: 'ACTIVE' }];
     fakeAws({
       ListResourceRecordSets: { ResourceRecordSets: [alias(home.target)] },
@@ -70,7 +70,7 @@ describe('before a planned promote', () => {
     const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
     expect(await findPlannedMoveBlocker({ ...promote({ ...byRecord, data }), now_ms: Date.now() })).toEqual(blocker);
   });
-  test('people read every finding, because one Skip accepts them all', async () => {
+  test('lists all blockers in one message', async () => {
     fakeAws({
       ListResourceRecordSets: { ResourceRecordSets: [] },
       DescribeTable: { Table: { TableStatus: 'CREATING', MultiRegionConsistency: 'STRONG', Replicas: [] } },
@@ -94,7 +94,7 @@ test.each([
   expect([await findPlannedMoveBlocker(createContext()), calls]).toEqual([undefined, []]);
 });
 
-describe('before a failback', () => {
+describe('blockers of a failback', () => {
   const weighted = { Weight: 100, SetIdentifier: 'a' };
   const moved = { before: alias(home.target, weighted), after: alias(standby.target, weighted) };
   function failback(configured = byRecord) {
@@ -124,11 +124,11 @@ describe('before a failback', () => {
       operation: { ...context.operation, plan },
     };
   }
-  test('a set that a person changed needs people, who read both versions', async () => {
+  test('a manually changed DNS record blocks the failback, showing old and new values', async () => {
     hasSets({ ...moved.after, Weight: 7 });
     expect((await findPlannedMoveBlocker(failback()))?.why).toContain('weight 100, now weight 7');
   });
-  test('a rebuilt load balancer is in the way until muster.yaml names it', async () => {
+  test('a recreated load balancer blocks the failback until muster.yaml names it', async () => {
     hasSets(moved.after);
     net.resolve = (_, name) => (name === home.target ? undefined : ['203.0.113.1']);
     expect((await findPlannedMoveBlocker(failback()))?.why).toContain(home.target);
@@ -146,17 +146,17 @@ test.each([
   expect(decideOnMoveBlocker(blocker, elapsed_s).do).toBe(expected);
 });
 
-describe('right before a switchover', () => {
+describe('blockers just before a switchover', () => {
   const ready = (checked_s: number) =>
     promote(byRecord, [ended('preflight', checked_s), ended('fence', 120), ended('scale-out', 129)]);
   test.each([
-    ['again if preflight was a while ago', 100, true],
-    ['not twice within seconds', 115, false],
-  ])('Muster checks %s', async (_, checked_s, isBlocked) => {
+    ['checks for blockers again 30 seconds after preflight', 100, true],
+    ['does not check for blockers again 15 seconds after preflight', 115, false],
+  ])('a switchover %s', async (_, checked_s, isBlocked) => {
     hasSets();
     expect((await promoteDatabase.observe(ready(checked_s))).blocker !== undefined).toBe(isBlocked);
   });
-  test('a transient blocker is waited for, however long the fence took', () => {
+  test('a switchover waits for a transient blocker after a slow fence', () => {
     const seen = {
       database: known(database()),
       homeFence: undefined,
@@ -164,7 +164,7 @@ describe('right before a switchover', () => {
     };
     expect(promoteDatabase.decide(seen, { ...ready(100), elapsed_s: 600 }).do).toBe('wait');
   });
-  test('a blocker prevents the call', () => {
+  test('a blocker pauses the step before the switchover is called', () => {
     const seen = { database: known(database()), homeFence: undefined };
     expect(promoteDatabase.decide(seen, ready(100)).do).toBe('change');
     expect(promoteDatabase.decide({ ...seen, blocker: { why: 'x' } }, ready(100)).do).toBe('pause');
@@ -179,11 +179,11 @@ describe('a table with one writing region', () => {
   const secondary = alias(standby.target, { Failover: 'SECONDARY', SetIdentifier: 'b' });
   const listener = { arn: 'arn:listener', activeTargetGroupArn: 'arn:group', page: false };
   test.each([
-    ['is defeated by a failover pair with a health check', [checked, secondary], app, true],
-    ['but not by one without', [primary, secondary], app, false],
-    ['nor if no set leads to the standby', [checked], app, false],
-    ['nor behind a closed listener', [checked, secondary], { ...app, listener }, false],
-  ])('%s', async (_, sets, configured, isBlocked) => {
+    ['is blocked by failover records with a health check', [checked, secondary], app, true],
+    ['is allowed with failover records that have no health check', [primary, secondary], app, false],
+    ['is allowed when no record points to the standby', [checked], app, false],
+    ['is allowed when the standby’s listener is closed', [checked, secondary], { ...app, listener }, false],
+  ])('a move with a single-writer table %s', async (_, sets, configured, isBlocked) => {
     hasSets(...sets);
     expect(
       (await findPlannedMoveBlocker(promote(configured)))?.why.includes('carts. Abort, and configure a listener') ??
@@ -201,11 +201,11 @@ describe('the check for deleted resources that a move needs', () => {
     [redirect('us-east-1'), 'bucket muster-flag-usw2 is in us-east-1'],
     [no('Forbidden'), undefined],
     [silence(), undefined],
-  ])('the flag’s bucket answers %s', async (HeadBucket, why) => {
+  ])('blocks the move only if the S3 flag’s bucket is missing or misplaced (%s)', async (HeadBucket, why) => {
     fakeAws({ HeadBucket });
     expect(await findPlannedMoveBlocker(promote(shop()))).toEqual(why && { why: expect.stringContaining(why) });
   });
-  test('runs once, in preflight', async () => {
+  test('does not check the S3 flag’s bucket again after preflight', async () => {
     const calls = fakeAws({ ListResourceRecordSets: sets, HeadBucket: no('NotFound') });
     await findPlannedMoveBlocker(promote(shop(), [ended('preflight', 110)]));
     expect(calls.map(({ name }) => name)).toEqual(['ListResourceRecordSets']);
@@ -213,7 +213,7 @@ describe('the check for deleted resources that a move needs', () => {
   test.each([
     [no('NoSuchHealthCheck'), 'health check hc does not exist'],
     [no('AccessDenied'), undefined],
-  ])('the health check of the pair answers %s', async (GetHealthCheck, why) => {
+  ])('blocks the move only if the Route 53 health check is confirmed missing (%s)', async (GetHealthCheck, why) => {
     const { traffic } = shop();
     const app = {
       ...shop(),
@@ -268,7 +268,7 @@ describe('routing controls', () => {
     ['a switch that blocks while it is On', gates([on], [controls.standby], true), true],
     ['a closed gate of other controls', gates([off], [on]), false],
     ['a gate that cannot be read', gates([unreadable]), false],
-  ])('%s', async (_, rule, refuses) => {
+  ])('predicts whether an ARC safety rule blocks the move: %s', async (_, rule, refuses) => {
     fakeAws({ GetRoutingControlState, ListSafetyRules: inTurn({ NextToken: 'next' }, { SafetyRules: [rule] }) });
     expect((await findPlannedMoveBlocker(promote(app)))?.why.includes('safety rule r1') ?? false).toBe(refuses);
   });
@@ -276,7 +276,7 @@ describe('routing controls', () => {
     [no('ResourceNotFoundException'), { why: expect.stringContaining(controls.home) }],
     [silence(), { why: expect.stringContaining('No endpoint'), isTransient: true }],
     [no('AccessDeniedException'), undefined],
-  ])('are checked for a blocker if a control answers %s', async (answer, blocker) => {
+  ])('decides whether an ARC routing control error blocks the move (%s)', async (answer, blocker) => {
     fakeAws({ GetRoutingControlState: answer });
     expect(await findPlannedMoveBlocker(promote(app))).toEqual(blocker);
   });
@@ -287,7 +287,7 @@ test.each([
   ['900', true, expect.stringContaining('wait 15 min while web drains in us-east-1')],
   ['900', false, undefined],
 ])(
-  'a long drain blocks only a move with a one-region table (%s s, such a table: %s)',
+  'a long deregistration delay blocks only moves with a single-writer table (%s s, table: %s)',
   async (Value, isOneRegion, why) => {
     fakeAws({
       ListResourceRecordSets: { ResourceRecordSets: [alias(home.target)] },

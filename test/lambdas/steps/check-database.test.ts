@@ -22,7 +22,7 @@ describe('a drill’s check of the cluster, its membership and its lag', () => {
     ['all is well', {}, ['pass', 'pass', 'pass']],
     ['a lag beyond what may be lost', { lag: known({ lag_ms: 60_001, age_s: 5 }) }, ['pass', 'pass', 'fail']],
     [
-      'a lag of a quarter of an hour ago is none',
+      'a lag reading that is 15 minutes old',
       { lag: known({ lag_ms: 5, age_s: 900 }) },
       ['pass', 'pass', 'not-measured'],
     ],
@@ -40,12 +40,12 @@ describe('a drill’s check of the cluster, its membership and its lag', () => {
       { members: members('home').map((one) => ({ ...one, synchronization: 'pending-resync' })) },
       ['pass', 'fail', 'pass'],
     ],
-  ] as const)('%s', (_, change, expected) => {
+  ] as const)('a drill grades the standby database: %s', (_, change, expected) => {
     expect(results(change)).toEqual(expected);
   });
 });
 
-test('a standby that is headless on purpose is a warning, which says that a rehearsal creates no instance', () => {
+test('a drill only warns about a standby without instances when `addInstance` is configured', () => {
   const app = { ...shop(), database: { ...shop().database, addInstance: { class: 'db.r6g.large' } } };
   const [check] = getDatabaseRules(app).checkStandby(database({ standbyCluster: cluster({ instances: [] }) }));
   expect(JSON.stringify(check)).toMatch(/"warn.*a drill creates none/);

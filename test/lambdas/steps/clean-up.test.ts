@@ -51,7 +51,7 @@ async function cleanedUp(holder: string, where = AT_HOME) {
   };
 }
 
-test('the end of a rehearsal stops the tasks that it started in the standby', async () => {
+test('a drill’s clean-up stops the tasks that the drill started in the standby', async () => {
   expect(await cleanedUp(DRILL)).toMatchObject({ counts: [1], rollback: { left: [] }, isOver: true });
 });
 
@@ -62,7 +62,7 @@ test('a drill’s clean-up keeps the standby’s tasks if Route 53 has sent user
   });
 });
 
-test('a drill’s clean-up leaves the tasks to an operation that now holds the lock, and names it', async () => {
+test('a drill’s clean-up keeps its tasks when another operation has the lock', async () => {
   const promote = 'promote-shop-20261120-2316-0bad';
   expect(await cleanedUp(promote)).toMatchObject({
     counts: [],

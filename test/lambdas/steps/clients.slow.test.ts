@@ -39,7 +39,7 @@ afterAll(async () => {
 
 const both = <T>(one: T) => ({ home: one, standby: one });
 
-test('a rule is enabled and disabled, and its other fields stay as they were', async () => {
+test('enables and disables an EventBridge rule without changing its other fields', async () => {
   const events = new EventBridge({});
   await events.putRule({ Name: 'nightly', ScheduleExpression: 'rate(1 day)', State: 'DISABLED', Description: 'why' });
   const worker: WorkerConfig = {
@@ -56,7 +56,7 @@ test('a rule is enabled and disabled, and its other fields stay as they were', a
   expect((await client.observe(worker)).state).toBe('disabled');
 });
 
-test('a schedule is enabled with its whole definition', async () => {
+test('enables a schedule without changing the rest of its definition', async () => {
   const scheduler = new Scheduler({});
   const target = {
     Arn: 'arn:aws:lambda:eu-central-1:123456789012:function:f',
@@ -99,7 +99,7 @@ test('a schedule is enabled with its whole definition', async () => {
   expect((await read()).State).toBe('ENABLED');
 });
 
-test('a worker that does not exist is a refusal, not a missing answer', async () => {
+test('reading a nonexistent EventBridge rule fails with ResourceNotFoundException', async () => {
   const worker: WorkerConfig = { kind: 'eventbridge-rule', name: 'ghost', ...both({ name: 'ghost', bus: 'default' }) };
   const error = await createWorkerClient(STANDBY, 'standby', OWN)
     .observe(worker)
@@ -109,7 +109,7 @@ test('a worker that does not exist is a refusal, not a missing answer', async ()
 
 const group = (name: string): string => world.elb.seedTargetGroup({ region: STANDBY, name, port: 80 });
 
-test('a listener is set to forward to another target group, and is observed to', async () => {
+test('forwards a listener to another target group and restores it', async () => {
   const [maintenance, active] = [group('maintenance'), group('active')];
   world.elb.seedLoadBalancer({
     region: STANDBY,
@@ -157,7 +157,7 @@ async function running(name: string, controller: 'ECS' | 'CODE_DEPLOY'): Promise
   return { kind: 'ecs', name, worker: false, ...both({ cluster, service: name }), active: numbers, idle: numbers };
 }
 
-test('a redeployment replaces every task, and the client shows only those that stay', async () => {
+test('a redeployment replaces every task of an ECS service', async () => {
   const service = await running('web', 'ECS');
   const client = createEcsTaskClient(service, STANDBY, 'standby', OWN);
   const before = await client.observe();
@@ -174,7 +174,7 @@ test('a redeployment replaces every task, and the client shows only those that s
   expect(tasks.every((task) => (task.startedAt_ms ?? 0) > at_ms)).toBe(true);
 });
 
-test('a service under CodeDeploy refuses a redeployment; a task of it that is stopped is replaced', async () => {
+test('a CodeDeploy service refuses a redeployment but replaces a stopped task', async () => {
   const service = await running('pay', 'CODE_DEPLOY');
   const client = createEcsTaskClient(service, STANDBY, 'standby', OWN);
   const error = await client.redeploy().catch((thrown: unknown) => thrown);

@@ -46,14 +46,14 @@ test.each([
   ['healthy', 'pass', `1 of 1 targets healthy; ${CLOSED}`],
   ['unhealthy', 'fail', `0 of 1 targets healthy; ${CLOSED}`],
   ['unavailable', 'not-measured', CLOSED],
-])('behind a closed load balancer, a drill judges %s targets as %s', async (state, result, says) => {
+])('when the load balancer rejects Muster, a drill grades %s targets as `%s`', async (state, result, says) => {
   targetState = state;
   expect(healthChecks.decide(await healthChecks.observe(context), context)).toMatchObject({
     data: { checks: [{ result, says: expect.stringContaining(says) }] },
   });
 });
 
-test('a closed load balancer neither fails nor passes an HTTP smoke test', async () => {
+test('an HTTP smoke test is `not-measured` when both load balancers reject Muster', async () => {
   expect(await smokeTests.observe(context)).toMatchObject(
     Array(2).fill({ result: 'not-measured', says: `${CLOSED}: use \`kind: lambda\`` }),
   );
@@ -67,7 +67,7 @@ test('a smoke test fails if only the standby refuses Muster', async () => {
 test.each([
   ['Target.InvalidState', 'fail'],
   ['Target.NotInUse', 'not-measured'],
-])('behind a closed load balancer, a drill judges targets that are unused for %s as %s', async (Reason, result) => {
+])('when the load balancer rejects Muster, a drill grades %s targets as `%s`', async (Reason, result) => {
   vi.spyOn(ElasticLoadBalancingV2Client.prototype, 'send').mockImplementation(async () => ({
     TargetHealthDescriptions: [{ Target: { Id: 'i-0abc' }, TargetHealth: { State: 'unused', Reason } }],
   }));

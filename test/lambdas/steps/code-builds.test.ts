@@ -40,7 +40,7 @@ async function seen(): Promise<readonly BuildObserved[]> {
   return found.value;
 }
 
-test('a build is found by its operation and purpose, and repeating an attempt starts no second build', async () => {
+test('starting the same CodeBuild attempt twice creates only one build', async () => {
   simulated.seedProject({ region: STANDBY, name: 'shop-plan', commands: planWithoutChanges });
   expect(await seen()).toEqual([]);
   await builds.start(ASKED, 1, { STACK: 'home' });
@@ -55,7 +55,7 @@ test('a build is found by its operation and purpose, and repeating an attempt st
   expect(done).toMatchObject({ id: begun?.id, status: 'SUCCEEDED', isComplete: true, exitStatus: undefined });
 });
 
-test('a build that failed tells its exit status, and its log ends with what it found', async () => {
+test('returns the exit status and log tail of a failed build', async () => {
   simulated.setCommands(STANDBY, 'shop-plan', () => planWithChanges(['  # aws_ecs_service.web will be updated']));
   await builds.start(ASKED, 2);
   await pass(15 * MINUTE);
@@ -74,7 +74,7 @@ test('a build that failed tells its exit status, and its log ends with what it f
   });
 });
 
-test('a missing project is an error, not an empty list', async () => {
+test('listing the builds of a missing CodeBuild project gives an error', async () => {
   const found = await builds.list({ ...ASKED, project: 'other' });
   expect(found).toMatchObject({ known: false, why: expect.any(String) });
 });

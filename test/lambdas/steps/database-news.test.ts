@@ -22,7 +22,7 @@ const before = known(database());
 const moved = known(database({ members: members('standby') }));
 
 describe('the writer’s location', () => {
-  test('is stored only when it changes', () => {
+  test('records the database writer’s region only when it changes', () => {
     expect(listDatabaseEvents(before, at(100))).toEqual([]);
     expect(listDatabaseEvents(moved, at(100))).toMatchObject([{ data: { writer: STANDBY, movement: 'settled' } }]);
     expect(listDatabaseEvents(before, at(100, [observed(HOME, 'settled', 99)]))).toEqual([]);
@@ -31,7 +31,7 @@ describe('the writer’s location', () => {
     ]);
     expect(listDatabaseEvents(unknown('silent'), at(100))).toEqual([]);
   });
-  test('is the point of no return when it is the target, even if other people moved it', () => {
+  test('seeing the writer in the target region marks the point of no return', () => {
     expect(at(100, [observed(HOME, 'moving', 90)]).operation.noReturn).toBeUndefined();
     expect(at(100, [observed(STANDBY, 'settled', 90)]).operation.noReturn).toMatchObject({ how: 'seen' });
   });

@@ -49,7 +49,7 @@ const decide = (change: Change, events: readonly Timed[] = [], elapsed_s = 60) =
 const withHome = (change: Partial<typeof STALE_CLUSTER>): Change => ({ homeCluster: { ...STALE_CLUSTER, ...change } });
 
 describe('the request to approve a deletion', () => {
-  test('about an idle cluster names its snapshot, and needs a whole new approval of fresh facts', () => {
+  test('deleting an idle cluster requires a new approval that names its snapshot', () => {
     expect(decide({})).toEqual({
       do: 'ask',
       why: expect.stringMatching(`deletes shop-use1 in ${HOME} for good.*stays in the snapshot ${SNAPSHOT_NAME}`),
@@ -59,7 +59,7 @@ describe('the request to approve a deletion', () => {
     });
   });
 
-  test('waits until people were told to stop an application without services', () => {
+  test('asks operators to stop a connected application that has no configured services', () => {
     const context = createContext();
     const configuredApp = { ...context.configuredApp, services: [] };
     expect(deleteStale.decide({ ...IDLE, ...IN_USE }, { ...context, configuredApp, elapsed_s: 45 * 60 })).toMatchObject(
@@ -67,7 +67,7 @@ describe('the request to approve a deletion', () => {
     );
   });
 
-  test('about an application without services that still writes comes after Retry, and says which writes are lost', () => {
+  test('after Retry, asks to delete a cluster still in use and warns of lost writes', () => {
     const context = createContext([retried('delete-stale', 3_000)]);
     const configuredApp = { ...context.configuredApp, services: [] };
     expect(deleteStale.decide({ ...IDLE, ...IN_USE }, { ...context, configuredApp, elapsed_s: 45 * 60 })).toMatchObject(
@@ -79,11 +79,11 @@ describe('the request to approve a deletion', () => {
     );
   });
 
-  test('names what Muster could not check', () => {
+  test('the deletion request names what Muster could not check', () => {
     expect(decide({})).toMatchObject({ why: expect.stringMatching(/Not checked: .*free instance.*key policy or SCP/) });
   });
 
-  test('about a cluster in use comes after 45 minutes, and says which writes are lost', () => {
+  test('waits 45 minutes for clients to disconnect before requesting the deletion', () => {
     expect(decide(IN_USE, [], 45 * 60 - 1)).toMatchObject({ do: 'wait', why: expect.stringContaining('2 clients') });
     expect(decide(IN_USE, [], 45 * 60)).toMatchObject({
       why: expect.stringContaining(`Writes after ${formatUtc(later(600))} are LOST`),
@@ -93,17 +93,21 @@ describe('the request to approve a deletion', () => {
 
   const expired = askDeletion(DELETION, 'expired');
   test.each<[string, readonly Timed[], string]>([
-    ['is open', askDeletion(DELETION), 'wait'],
-    ['was declined', askDeletion(DELETION, 'declined'), 'stop'],
-    ['has expired', expired, 'pause'],
-    ['has expired since the last Retry', [retried('delete-stale', 750), ...expired], 'pause'],
-    ['has expired before a Retry', [...expired, retried('delete-stale', 1_000)], 'ask'],
-    ['was approved for another snapshot', askDeletion({ snapshot: 'other', despiteClients: true }, 'approved'), 'ask'],
-  ])('%s', (_, events, next) => {
+    ['waits while the deletion request is open', askDeletion(DELETION), 'wait'],
+    ['stops when the deletion was declined', askDeletion(DELETION, 'declined'), 'stop'],
+    ['pauses when the deletion request has expired', expired, 'pause'],
+    ['pauses when the request expires again after Retry', [retried('delete-stale', 750), ...expired], 'pause'],
+    ['repeats an expired request after Retry', [...expired, retried('delete-stale', 1_000)], 'ask'],
+    [
+      'asks again when the approval names another snapshot',
+      askDeletion({ snapshot: 'other', despiteClients: true }, 'approved'),
+      'ask',
+    ],
+  ])('delete-stale %s', (_, events, next) => {
     expect(decide({}, events).do).toBe(next);
   });
 
-  test('is repeated with the same plan if its approval has become too old', async () => {
+  test('renews an outdated deletion approval with the same plan', async () => {
     expect(await deleteStale.replan?.(createContext(APPROVED))).toMatchObject({
       ok: true,
       value: { plan: planFailback({ stale: STALE, deletion: DELETION }), facts: { observedAt: later(3_600) } },
@@ -114,7 +118,7 @@ describe('the request to approve a deletion', () => {
 describe('an approved deletion', () => {
   const leaving = { id: 'shop-use1-2', status: 'deleting' };
 
-  test('marks each call as one that destroys, and makes it at home', async () => {
+  test('deletes the instance in the home region and marks the call as destructive', async () => {
     const changes = changesOf(decide({}, APPROVED));
     expect(changes).toMatchObject([{ act: DELETE_INSTANCE, destroysResource: true }]);
     const calls = fakeStaleHome({ DeleteDBInstance: {} });
@@ -122,12 +126,12 @@ describe('an approved deletion', () => {
     expect(calls).toEqual([{ name: 'DeleteDBInstance', region: HOME, input: { DBInstanceIdentifier: 'shop-use1-1' } }]);
   });
 
-  test('cuts clients off only if people approved that', () => {
+  test('deletes a cluster with connected clients only when that was approved', () => {
     expect(decide(IN_USE, APPROVED).do).toBe('wait');
     expect(actsIn(decide(IN_USE, askDeletion(DESPITE_CLIENTS, 'approved')))).toEqual([DELETE_INSTANCE]);
   });
 
-  test('needs its snapshot even if it cuts clients off', () => {
+  test('pauses an approved deletion when the snapshot is missing', () => {
     expect(decide({ ...IN_USE, snapshot: undefined }, askDeletion(DESPITE_CLIENTS, 'approved')).do).toBe('pause');
   });
 
@@ -135,23 +139,23 @@ describe('an approved deletion', () => {
     ['no instance', [], [{ kind: 'delete-cluster', cluster: 'shop-use1' }]],
     ['only an instance that is being deleted', [leaving], [{ kind: 'delete-cluster', cluster: 'shop-use1' }]],
     ['one instance left', [leaving, ...STALE_CLUSTER.instances], []],
-  ])('needs connection metrics only if an instance could have clients: a cluster with %s', (_, instances, acts) => {
+  ])('requires connection metrics only while instances remain: a cluster with %s', (_, instances, acts) => {
     expect(actsIn(decide({ ...withHome({ instances }), connectionSamples: [] }, APPROVED))).toEqual(acts);
   });
 
-  test('waits while AWS deletes the cluster, but not for another one of its name', () => {
+  test('waits for a cluster in `deleting` only if it is the planned cluster', () => {
     expect(decide(withHome({ status: 'deleting' }), APPROVED).do).toBe('wait');
     expect(decide(withHome({ status: 'deleting', id: 'cluster-NEW' }), APPROVED).do).toBe('pause');
   });
 });
 
-describe('another snapshot', () => {
+describe('repeated snapshots', () => {
   const requested = [...APPROVED, retaken(AGAIN, 3_000)];
   const withRetaken = (status: string): Change => ({
     snapshot: { ...SNAPSHOT, id: AGAIN, status, createdAt: later(3_000) },
   });
 
-  test('is taken at home before people are asked, if a client came after the first', async () => {
+  test('takes a second snapshot when a client connected after the first', async () => {
     const calls = fakeStaleHome();
     for (const { action } of changesOf(decide(USED_AFTER_SNAPSHOT))) await deleteStale.perform(action, createContext());
     expect(calls).toMatchObject([
@@ -159,12 +163,12 @@ describe('another snapshot', () => {
     ]);
   });
 
-  test('is taken if the first has no time and a client came during the failback', () => {
+  test('takes a second snapshot when a client connected and the first has no timestamp', () => {
     const decision = decide({ ...USED_AFTER_SNAPSHOT, snapshot: { ...SNAPSHOT, createdAt: undefined } }, APPROVED);
     expect(actsIn(decision)).toMatchObject([{ snapshot: AGAIN }]);
   });
 
-  test('is requested again under the same name while AWS does not list it', () => {
+  test('requests a snapshot again under the same name while RDS does not list it', () => {
     const act = { kind: 'take-snapshot', snapshot: AGAIN, cluster: HOME_CLUSTER };
     expect(actsIn(decide({ snapshot: undefined }, requested))).toEqual([act]);
     const twice = [...requested, retaken('third', 3_100), retaken('fourth', 3_200)];
@@ -183,17 +187,17 @@ describe('another snapshot', () => {
       'pause',
     ],
     ['is not taken of a new cluster', { ...withHome({ id: 'cluster-NEW' }), snapshot: undefined }, requested, 'pause'],
-  ])('%s', (_, change, events, next) => {
+  ])('a repeated snapshot %s', (_, change, events, next) => {
     expect(decide(change, events).do).toBe(next);
   });
 
-  test('that failed is followed by one of a new name after Retry', () => {
+  test('Retry replaces a failed snapshot with one under a new name', () => {
     const decision = decide(withRetaken('failed'), [...requested, retried('delete-stale', 3_100)]);
     expect(actsIn(decision)).toMatchObject([{ kind: 'take-snapshot', snapshot: `${AGAIN}-2` }]);
   });
 });
 
-describe('once the cluster is gone, the step', () => {
+describe('delete-stale after the deletion', () => {
   test.each<[string, DeleteStaleObservation['activeDatabase'], object]>([
     ['ends', IDLE.activeDatabase, { do: 'done', outcome: 'done', detail: 'shop-use1 is deleted' }],
     ['waits for RDS', unknown('silent'), { do: 'wait', why: 'silent', isUnobserved: true }],
@@ -203,7 +207,7 @@ describe('once the cluster is gone, the step', () => {
       known(database({ members: [] })),
       { changes: [{ act: { kind: 'delete-global-cluster' } }] },
     ],
-  ])('%s', (_, activeDatabase, decision) => {
+  ])('once the cluster is gone, delete-stale %s', (_, activeDatabase, decision) => {
     expect(decide({ homeCluster: undefined, activeDatabase }, APPROVED)).toMatchObject(decision);
   });
 });
@@ -233,26 +237,26 @@ describe('a deletion call that AWS refuses', () => {
     ['InvalidDBInstanceState', DELETE_INSTANCE, 'retry'],
     ['InvalidGlobalClusterStateFault', leave, 'retry'],
     ['AccessDenied', leave, undefined],
-  ])('with %s is retried only if it is transient', (code, act, next) => {
+  ])('retries a refused call only when the error is transient (%s)', (code, act, next) => {
     expect(handle(act, code)).toBe(next);
   });
 
   test.each<[string, readonly Timed[], string | undefined]>([
     ['within 20 minutes of the last call', calledAt(900, 1_000, 2_401), 'retry'],
-    ['20 minutes after it', calledAt(2_400), undefined],
+    ['20 minutes after the last call', calledAt(2_400), undefined],
     ['soon after a Retry', [...calledAt(900), retried('delete-stale', 3_000)], 'retry'],
     ['soon after a call that followed a Retry', [retried('delete-stale', 900), ...calledAt(3_000)], 'retry'],
-  ])('by a busy cluster %s', (_, events, next) => {
+  ])('retries deleting from a busy cluster for 20 minutes: %s', (_, events, next) => {
     expect(handle(DELETE_INSTANCE, 'InvalidDBClusterStateFault', events)).toBe(next);
   });
 });
 
-describe('the step observes', () => {
+describe('deleteStale.observe', () => {
   test.each<[string, readonly Timed[], string, number]>([
     ['two minutes before the first snapshot', [], SNAPSHOT_NAME, 480],
     ['two minutes before the newest', [retaken('a', 900), retaken('b', 950), retaken(AGAIN, 1_000)], AGAIN, 880],
     ['at least 20 minutes ago', [retaken(AGAIN, 3_500)], AGAIN, 2_400],
-  ])('the newest snapshot, and clients since %s', async (_, events, id, since_s) => {
+  ])('reads database connection metrics starting %s', async (_, events, id, since_s) => {
     const calls = fakeStaleHome();
     expect((await deleteStale.observe(createContext(events))).snapshot?.id).toBe(id);
     expect(inputsOf(calls, 'GetMetricData')).toMatchObject([
@@ -260,7 +264,7 @@ describe('the step observes', () => {
     ]);
   });
 
-  test('both clusters, the key, and whether the recorded shape can be created in the writer’s version', async () => {
+  test('reads both clusters, the KMS key and any obstacle to recreating the cluster', async () => {
     fakeStaleHome();
     expect(await deleteStale.observe(createContext())).toMatchObject({
       homeCluster: STALE,
@@ -273,14 +277,14 @@ describe('the step observes', () => {
   test.each([
     ['home’s cluster is gone', no('DBClusterNotFoundFault'), { DBClusters: [{ DBClusterArn: STANDBY_CLUSTER }] }],
     ['the writer is silent', { DBClusters: [{ DBClusterArn: HOME_CLUSTER }] }, silence()],
-  ])('what it can if %s and no snapshot is recorded', async (_, home, standby) => {
+  ])('returns a partial observation if %s and no snapshot is recorded', async (_, home, standby) => {
     fakeStaleHome({ DescribeDBClusters: (_: never, { region }: Call) => (region === HOME ? home : standby) });
     const observation = await deleteStale.observe(createFailbackContext('delete-stale'));
     expect(observation).toMatchObject({ snapshot: undefined, rebuildBlocker: undefined });
   });
 });
 
-test('a deployment of mayDelete: false stops the question, and a deletion that is approved', () => {
+test('deploying `mayDelete: false` pauses a pending or approved deletion', () => {
   for (const context of [createContext(), createContext(APPROVED)]) {
     const config = { ...context.config, applications: { shop: withoutDeletion(context.configuredApp) } };
     expect(deleteStale.decide(IDLE, { ...context, config })).toEqual({

@@ -143,12 +143,12 @@ const yes = (who: string, of: Plan = deletion, round = 2, at_s = 300): NewEvent 
   vote(who, 'approve', at_s, of, { round }).event;
 const both = [yes('bo'), yes('chen')];
 
-test('two people other than the requester approve the deletion, and it begins', async () => {
+test('the deletion starts once two approvers other than the requester approve it', async () => {
   const { called } = await asked({ votes: both });
   expect(called[0]).toEqual({ kind: 'delete-instance', instance: 'shop-use1-1' });
 });
 
-describe('nothing is deleted', () => {
+describe('deletion safeguards', () => {
   test.each<[string, Setting]>([
     ['without a vote', { votes: [] }],
     ['by one person', { votes: [yes('bo')] }],
@@ -157,7 +157,7 @@ describe('nothing is deleted', () => {
     ['by an approval of another plan', { votes: [yes('bo', plan), yes('chen', plan)] }],
     ['by an approval of another round', { votes: [yes('bo', deletion, 1), yes('chen', deletion, 1)] }],
     ['by an approval of another operation', { votes: both, votesOf: 'failback-shop-20261120-2315-0bad' }],
-  ])('%s', async (_, setting) => {
+  ])('nothing is deleted %s', async (_, setting) => {
     expect((await asked(setting)).called).toEqual([]);
     // A forged "approved" event without its votes moves nothing either.
     const claimed = await asked({ ...setting, isClaimed: true });
@@ -165,7 +165,7 @@ describe('nothing is deleted', () => {
     expect(claimed.said).not.toBe('');
   });
 
-  test('by an approval that has expired', async () => {
+  test('nothing is deleted after the approval has expired', async () => {
     expect((await asked({ votes: both, at_s: 200 + 31 * 60 })).called).toEqual([]);
   });
 
@@ -198,7 +198,7 @@ describe('nothing is deleted', () => {
     ['that is the writer', { activeDatabase: known(database({ members: members('home') })) }, /is not the writer/],
     ['that AWS could not create again', { rebuildBlocker: 'there is no db.r6g.large' }, /there is no db.r6g.large/],
     ['while the active one is not seen', { activeDatabase: { known: false, why: 'RDS is silent' } }, /RDS is silent/],
-  ])('%s', async (_, change, why) => {
+  ])('does not delete a cluster %s', async (_, change, why) => {
     const { called, said } = await asked({ votes: both, seen: look(change) });
     expect(called).toEqual([]);
     expect(said).toMatch(why);
@@ -208,12 +208,12 @@ describe('nothing is deleted', () => {
     ['while clients are connected', [{ count: 2, age_s: 600 }, ...quiet]],
     ['while CloudWatch lacks minutes', quiet.slice(0, 5)],
     ['while CloudWatch has nothing', []],
-  ])('%s', async (_, connectionSamples) => {
+  ])('nothing is deleted %s', async (_, connectionSamples) => {
     expect((await asked({ votes: both, seen: look({ connectionSamples }) })).called).toEqual([]);
   });
 });
 
-test('a cluster that has left already, because a function died after its call, raises no question', () => {
+test('does not pause when the cluster has already left the global cluster', () => {
   const left = { kind: 'refused', code: 'InvalidParameterValue', text: 'is not found in global cluster shop' } as const;
   const context = { state: undefined, now_ms: 0 } as unknown as StepContext;
   const tried = (act: Act) => deleteStale.handleRefusal?.({ act, apply: async () => {} }, left, context);
@@ -239,19 +239,22 @@ describe('a client that was connected after the snapshot began', () => {
     return asked({ votes: both, at_s, seen, recorded });
   };
 
-  test('causes another snapshot, even after the approval', async () => {
+  test('a connection after the snapshot causes a new snapshot despite the approval', async () => {
     const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(300) }) });
     expect(new Set(called.map((one) => JSON.stringify(one)))).toEqual(new Set([JSON.stringify(act)]));
   });
-  test.each([240, 131])('may be one that was last counted shortly before it, at second %i', async (seconds) => {
-    const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(seconds) }) });
-    expect(called[0]).toEqual(act);
-  });
-  test('is not one whose last data point is from two minutes before it', async () => {
+  test.each([240, 131])(
+    'a connection under two minutes before the snapshot causes a new snapshot (second %i)',
+    async (seconds) => {
+      const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(seconds) }) });
+      expect(called[0]).toEqual(act);
+    },
+  );
+  test('a connection two minutes before the snapshot does not delay the deletion', async () => {
     const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(130) }) });
     expect(called[0]).toMatchObject({ kind: 'delete-instance' });
   });
-  test('lets people be asked only when the new snapshot is available, and about that one', async () => {
+  test('requests approval again only once the new snapshot is available', async () => {
     expect(await runWithRetaken('creating')).toMatchObject({ called: [], questions: [] });
     expect(await runWithRetaken('failed')).toMatchObject({ called: [], said: expect.stringContaining('is failed') });
     expect(await runWithRetaken('available')).toMatchObject({
@@ -259,7 +262,7 @@ describe('a client that was connected after the snapshot began', () => {
       questions: [{ plan: { database: { rebuild: { deletion: { snapshot: AGAIN } } } } }],
     });
   });
-  test('and is still connected is named in the request, with the time from which its writes are lost', async () => {
+  test('the deletion request says which writes a still connected client will lose', async () => {
     const seen = look({ connectionSamples: [{ count: 1, age_s: 60 }, ...quiet] });
     const data = { step: 'delete-stale', region: 'us-east-1' } as const;
     const started: NewEvent = { type: 'step-started', by: 'step:delete-stale', data };

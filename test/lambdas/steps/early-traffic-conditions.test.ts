@@ -59,21 +59,21 @@ afterEach(() => vi.restoreAllMocks());
 
 describe('a maintenance page', () => {
   test.each([
-    ['that the standby shows gets users before the database is called', answersWith('fixed-response'), 'change'],
-    ['that was replaced by the application gets none', answersWith('forward'), 'wait'],
-    ['that cannot be seen gets none', silence(), 'wait'],
-  ])('%s', async (_, DescribeListeners, verb) => {
+    ['in the standby lets users move before the failover starts', answersWith('fixed-response'), 'change'],
+    ['that is no longer shown does not let users move early', answersWith('forward'), 'wait'],
+    ['that cannot be confirmed does not let users move early', silence(), 'wait'],
+  ])('a maintenance page %s', async (_, DescribeListeners, verb) => {
     const { calls, decision } = await look([silent], { DescribeListeners }, withListener(true));
     expect([calls[0], decision.do]).toEqual([`${STANDBY} DescribeListeners`, verb]);
   });
   test.each([
     ['unless muster.yaml names one', withListener(false), [silent]],
     ['once users are there', withListener(true), [silent, led]],
-  ])('is not looked for %s', async (_, app, events) => {
+  ])('does not check for a maintenance page %s', async (_, app, events) => {
     const { calls } = await look(events, { DescribeListeners: answersWith('fixed-response') }, app);
     expect(calls).not.toContain(`${STANDBY} DescribeListeners`);
   });
-  test('lets users move before the team’s step `ready`, which they otherwise wait for', async () => {
+  test('a maintenance page lets users move before the custom `ready` step', async () => {
     const page = { DescribeListeners: answersWith('fixed-response') };
     expect((await look(ready, page, withListener(true, withReadyStep))).decision.do).toBe('change');
     const { decision } = await look(ready, failingOver(), withReadyStep);
@@ -83,39 +83,39 @@ describe('a maintenance page', () => {
   });
 });
 
-describe('users follow the database', () => {
+describe('conditions for moving users early', () => {
   const detach = { ...lost, plan: { ...plan, database: { ...plan.database, method: 'detach' } } } as typeof lost;
   test.each([
-    ['in a failover that may lose data', lost, failingOver(), 'change'],
-    ['not in one that AWS may give up', lost, failingOver(false), 'wait'],
-    ['not in a failover whose target has left the global cluster', lost, globalCluster([HOME_CLUSTER]), 'wait'],
-    ['in a detach once the standby has left', detach, globalCluster([HOME_CLUSTER]), 'change'],
-    ['not in a detach before that', detach, globalCluster(BOTH), 'wait'],
-    ['not while RDS is silent', detach, { DescribeGlobalClusters: silence() }, 'wait'],
-  ])('%s', async (_, from, answers, verb) => {
+    ['moves users during a failover that allows data loss', lost, failingOver(), 'change'],
+    ['waits during a failover that does not allow data loss', lost, failingOver(false), 'wait'],
+    ['waits when the failover’s target has left the global cluster', lost, globalCluster([HOME_CLUSTER]), 'wait'],
+    ['moves users once a detach has removed the standby cluster', detach, globalCluster([HOME_CLUSTER]), 'change'],
+    ['waits until a detach has removed the standby cluster', detach, globalCluster(BOTH), 'wait'],
+    ['waits while RDS does not answer', detach, { DescribeGlobalClusters: silence() }, 'wait'],
+  ])('early-traffic %s', async (_, from, answers, verb) => {
     expect((await look(ready, answers, plain, from)).decision.do).toBe(verb);
   });
   test.each([
     ['runs', [], { do: 'wait', waitsForStep: true }],
     ['was skipped', [ended('own-capacity', 120, 'skipped')], { do: 'wait' }],
     ['is done', [ended('own-capacity', 120)], { do: 'change' }],
-  ])('only with the team’s own capacity: its step %s', async (_, events, expected) => {
+  ])('moves users early only after the custom capacity step succeeds (step %s)', async (_, events, expected) => {
     expect((await look([...ready, ...events], failingOver(), withCapacityStep)).decision).toMatchObject(expected);
   });
-  test('in a move that Muster saw and did not call', async () => {
+  test('moves users early during a failover that Muster did not start', async () => {
     const data = { step: 'promote-database', writer: HOME, movement: 'moving', says: '' } as const;
     const moving = timed({ type: 'database-observed', by: 'step:promote-database', data }, 101);
     expect((await look([silent, moving, ended('scale-out', 110)], failingOver())).decision.do).toBe('change');
   });
-  test('without a change if the flag stands already', async () => {
+  test('changes nothing when the S3 flag already exists', async () => {
     const { decision } = await look(ready, { ...failingOver(), HeadObject: {} });
     expect(decision).toEqual({ do: 'wait', why: 'users are sent there already' });
   });
-  test('and the step then waits for the result of promote-database', async () => {
+  test('waits for promote-database after moving users early', async () => {
     const { decision } = await look([...ready, led], { ...globalCluster(BOTH), HeadObject: {} });
     expect(decision).toMatchObject({ do: 'wait', waitsForStep: true });
   });
-  test('not through a switch that cannot be moved, and people read why', async () => {
+  test('waits and gives the reason when Route 53 does not answer', async () => {
     const { blog } = base.config.applications;
     if (blog === undefined) throw new Error('muster.yaml has no application blog');
     const app = { ...plain, traffic: blog.traffic };
@@ -129,12 +129,12 @@ describe('a sign of life at home', () => {
     [2, undefined],
     [3, undefined],
     [4, `${HOME} has answered meanwhile`],
-  ])('at second %i counts only after the silence began, at second 3', (seconds, blocker) => {
+  ])('only a response after home went down blocks early traffic (response at second %i)', (seconds, blocker) => {
     const operation = approvedOperation(ready, lost);
     const home = { ...operation.home, answeredAt: later(seconds) };
     expect(findEarlyTrafficBlocker({ ...operation, home }, SILENT_HOME)).toBe(blocker);
   });
-  test('does not end the step once users were moved: it has to see whether Aurora gives up', async () => {
+  test('keeps watching the failover when home answers after users were moved', async () => {
     const data = { verdict: 'healthy', says: '' } as const;
     const answered = timed({ type: 'home-observed', by: 'reconciler', data }, 145);
     const { calls, decision } = await look([...ready, led, answered], { ...failingOver(), HeadObject: {} });
@@ -158,7 +158,7 @@ describe('users who were moved early', () => {
     ['are away after a change that the ledger does not describe', [led, undone('record a')], 'away'],
     ['are home once all is undone, by whoever', [...both, undone('record a'), restored('record b')], 'home-again'],
     ['are left to switch-traffic once it has begun', [...both, acted('switch-traffic', PUT_FLAG, 200)], undefined],
-  ])('%s', (_, events, state) => {
+  ])('users who were moved early %s', (_, events, state) => {
     expect(getEarlyTrafficState(approvedOperation(events, lost))).toBe(state);
   });
 });

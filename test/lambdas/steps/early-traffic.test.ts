@@ -37,18 +37,18 @@ const seen = (change: Partial<EarlyTrafficObservation>): EarlyTrafficObservation
 const decide = (of: EarlyTrafficObservation, events: readonly ReturnType<typeof timed>[], seconds = 150) =>
   decideEarlyTraffic(of, contextOf('early-traffic', seconds, { from: lost, events }) as StepContext);
 
-describe('users are moved to the standby while Aurora works', () => {
-  test('once its conditions hold, and not before', () => {
+describe('early-traffic during an Aurora failover', () => {
+  test('moves users once the standby is scaled out and Aurora is failing over', () => {
     expect(actsIn(decide(seen({ pendingChanges: [lead] }), [silent, scaled]))).toEqual([PUT_FLAG]);
     expect(decide(seen({ pendingChanges: [lead], membership: settled }), [silent, scaled]).do).toBe('wait');
     expect(decide(seen({ pendingChanges: [lead] }), [silent]).do).toBe('wait');
   });
 
-  test('a change without effect is made again', () => {
+  test('writes the S3 flag again when the first write had no effect', () => {
     expect(actsIn(decide(seen({ pendingChanges: [lead] }), [silent, scaled, led]))).toEqual([PUT_FLAG]);
   });
 
-  test('the step runs until Aurora has ended, and says that users were moved', () => {
+  test('early-traffic finishes only after the database promotion has ended', () => {
     expect(decide(seen({}), [silent, scaled, led]).do).toBe('wait');
     expect(decide(seen({}), [silent, scaled, led, ended('promote-database', 140)])).toMatchObject({
       do: 'done',
@@ -57,7 +57,7 @@ describe('users are moved to the standby while Aurora works', () => {
     });
   });
 
-  test('each poll reads the ledger only while the step waits for another step', () => {
+  test('distinguishes waiting for another step from waiting for Aurora', () => {
     const forStep = (of: Partial<EarlyTrafficObservation>, events: readonly ReturnType<typeof timed>[]): boolean =>
       'waitsForStep' in decide(seen(of), events);
     // Aurora is at work, and no event in the ledger ends that.
@@ -67,7 +67,7 @@ describe('users are moved to the standby while Aurora works', () => {
     expect(forStep({ pendingChanges: [lead] }, [silent])).toBe(true);
   });
 
-  test('no user is moved if the writer was there first, or if home was not silent twice', () => {
+  test('skips early traffic when the promotion has finished or home answered preflight', () => {
     expect(decide(seen({ pendingChanges: [lead] }), [silent, scaled, ended('promote-database', 140)])).toMatchObject({
       outcome: 'not-needed',
       data: { led: false },
@@ -76,13 +76,13 @@ describe('users are moved to the standby while Aurora works', () => {
     expect(decide(seen({ pendingChanges: [lead] }), [answered, scaled])).toMatchObject({ outcome: 'not-needed' });
   });
 
-  test('a record that cannot be moved delays nothing: switch-traffic moves it', () => {
+  test('early-traffic waits without failing when a DNS record cannot be moved', () => {
     expect(decide(seen({ fault: 'a failover pair' }), [silent, scaled])).toMatchObject({ do: 'wait' });
   });
 });
 
 describe('a move that Aurora cancels', () => {
-  test('fails the step, and names the location of writer and users', () => {
+  test('early-traffic fails when Aurora cancels the failover after users were moved', () => {
     const events = [silent, scaled, led, gaveUp];
     expect(decide(seen({ membership: settled }), events, 235)).toMatchObject({
       do: 'done',
@@ -96,7 +96,7 @@ describe('a move that Aurora cancels', () => {
     ['in checks within half a minute, which may show an old state', settled, 229],
     ['if the writer has moved', { ...settled, members: members('standby') }, 230],
     ['while AWS shows an unknown state', { ...settled, failover: { status: 'checking' } }, 230],
-  ])('is not believed %s', (_, membership, seconds) => {
+  ])('does not treat the failover as cancelled %s', (_, membership, seconds) => {
     const events = [silent, scaled, led, gaveUp];
     expect(decide(seen({ membership }), events, seconds).do).toBe('wait');
   });
@@ -108,15 +108,15 @@ describe('a move that Aurora cancels', () => {
   const whilePlanned = { plan: planned('healthy').plan };
   const homeLost = { ...whilePlanned, lostRegion: { region: HOME, since: later(150) } };
   test.each<readonly [string, object, { promotion?: object; [field: string]: unknown }, string]>([
-    ['keeps users there while home is lost and people are asked to force it', asked, homeLost, 'wait'],
-    ['keeps users there while home is lost and people are asked about the detach', asked, {}, 'wait'],
-    ['keeps users there until the approved forced move is called', decided('approved'), {}, 'wait'],
-    ['keeps users there until RDS shows that call', decided('approved'), calledAt(230), 'wait'],
-    ['leads users back to a home that answers, although people are asked', asked, whilePlanned, 'done'],
-    ['leads users back if people declined to force it', decided('declined'), {}, 'done'],
+    ['keeps users in the standby while a failover awaits approval', asked, homeLost, 'wait'],
+    ['keeps users in the standby while a detach awaits approval', asked, {}, 'wait'],
+    ['keeps users in the standby until the approved fallback is called', decided('approved'), {}, 'wait'],
+    ['keeps users in the standby until RDS shows the fallback', decided('approved'), calledAt(230), 'wait'],
+    ['sends users back to a reachable home despite a pending request', asked, whilePlanned, 'done'],
+    ['sends users back if the fallback was declined', decided('declined'), {}, 'done'],
     ['leads users back if the forced move is paused', decided('approved'), promotion({ status: 'paused' }), 'done'],
     ['leads users back if it was the forced move', decided('approved'), calledAt(192), 'done'],
-  ])('%s', (_, round, { promotion, ...change }, expected) => {
+  ])('after Aurora cancels a move, early-traffic %s', (_, round, { promotion, ...change }, expected) => {
     const context = contextOf('early-traffic', 235, { from: lost, events: [silent, scaled, led, gaveUp] });
     const { rounds, steps } = context.operation;
     const operation = {
@@ -132,7 +132,7 @@ describe('a move that Aurora cancels', () => {
     expect(decision.do).toBe(expected);
   });
 
-  test('changes nothing if no user was moved', () => {
+  test('a cancelled failover does not fail early-traffic when no users were moved', () => {
     expect(decide(seen({ membership: settled }), [silent, scaled, gaveUp], 235).do).toBe('wait');
   });
 });

@@ -35,14 +35,14 @@ test.each<[string, typeof lost, readonly Timed[], boolean]>([
   ['a switchover that AWS accepted', healthy, [...accepted(SWITCHOVER, 100), ...forced], true],
   ['a failover without an answer', healthy, [...forced, called(FAILOVER, 205)], true],
   ['a failover that AWS accepted', healthy, [called(SWITCHOVER, 100), ...forced, ...accepted(FAILOVER, 205)], false],
-])('home is checked before the call only if it may still serve: %s', async (_, from, events, isChecked) => {
+])('checks home again before a failover only if it may still serve users: %s', async (_, from, events, isChecked) => {
   const { context } = looking(step, 210, { app, from, events: [fenced, ...events] });
   const calls = fakeAws();
   expect((await observeFallbackFence(context))?.services.length).toBe(isChecked ? 2 : undefined);
   expect([...new Set(calls.map(({ region }) => region))]).toEqual(isChecked ? [HOME] : []);
 });
 
-test('the fence before a fallback stops a service at home', async () => {
+test('stops a service in the home region before a fallback failover', async () => {
   const { context } = looking(step, 210, { app, from: healthy, events: [fenced, ...forced] });
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {}, DescribeScalableTargets: {} });
   await applyFallbackFence({ part: 'services', service: 'web', capacity: { min: 0, desired: 0, max: 24 } }, context);
@@ -50,7 +50,7 @@ test('the fence before a fallback stops a service at home', async () => {
   expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME]));
 });
 
-describe('the forced call', () => {
+describe('decideFallbackFence', () => {
   const homeWith = (desired: number, running: number): FenceObservation => ({
     listeners: [],
     workers: [],
@@ -77,26 +77,26 @@ describe('the forced call', () => {
   test.each<[string, FenceObservation, number, readonly Timed[], 'call' | 'wait' | 'change']>([
     ['follows at once if home is stopped', stopped, 200, [], 'call'],
     ['follows at once if home turns users away', closed, 200, [], 'call'],
-    ['waits for a silent home within the bound', unreachable, 202, [], 'wait'],
-    ['waits no longer than the bound', unreachable, 203, [], 'call'],
+    ['waits for an unreachable home within the time limit', unreachable, 202, [], 'wait'],
+    ['starts at the time limit if home is unreachable', unreachable, 203, [], 'call'],
     ['never comes before one try to stop home', serving, 900, [], 'change'],
-    ['follows a second try within the bound', serving, 502, [stop(500)], 'change'],
+    ['tries again to stop home within the time limit', serving, 502, [stop(500)], 'change'],
     ['waits for tasks from the first stop on', draining, 502, [stop(500)], 'wait'],
     ['is not delayed by more tries', serving, 503, [stop(500), stop(502)], 'call'],
     ['counts a stop in the instant of the decision', serving, 203, [stop(200)], 'call'],
-    ['takes an earlier call for no stop', serving, 900, [called(FAILOVER, 201)], 'change'],
-    ['takes a new instance for no stop', serving, 900, [instance], 'change'],
+    ['stops home first despite an earlier failover call', serving, 900, [called(FAILOVER, 201)], 'change'],
+    ['stops home first after creating a database instance', serving, 900, [instance], 'change'],
     ['needs a new stop after Retry', serving, 900, [stop(201), retry], 'change'],
     ['waits again after Retry', unreachable, 302, [stop(201), retry], 'wait'],
-    ['waits while home is being set back', stopped, 249, [lifted(190)], 'wait'],
-    ['stops nothing while home is being set back', serving, 249, [lifted(190)], 'wait'],
-    ['waits a minute at most for that', serving, 250, [lifted(190)], 'change'],
-    ['does not wait once home was set back', serving, 201, [lifted(190), restored], 'change'],
-  ])('%s', (_, home, seconds, events, expected) => {
+    ['waits while home is being restored', stopped, 249, [lifted(190)], 'wait'],
+    ['stops nothing while home is being restored', serving, 249, [lifted(190)], 'wait'],
+    ['waits at most a minute for home’s restore', serving, 250, [lifted(190)], 'change'],
+    ['does not wait once home was restored', serving, 201, [lifted(190), restored], 'change'],
+  ])('a fallback failover %s', (_, home, seconds, events, expected) => {
     expect(decide(home, seconds, events).decisionBeforeCall?.do ?? 'call').toBe(expected);
   });
 
-  test('waits 15 s for a home that was not lost', () => {
+  test('a fallback failover waits 15 seconds for a reachable home region to drain', () => {
     const from = { ...lost, facts: { ...lost.facts, verdict: healthy.facts.verdict } };
     const decideAt = (seconds: number) =>
       decideFallbackFence(draining, contextOf(step, seconds, { app, from, events: [stop(100)] })).decisionBeforeCall
@@ -104,7 +104,7 @@ describe('the forced call', () => {
     expect([114, 115].map(decideAt)).toEqual(['wait', undefined]);
   });
 
-  test('says what to stop, why it waits, and in which state it leaves home', () => {
+  test('returns the services to stop, the reason for waiting and the fence state', () => {
     expect(decide(serving, 200)).toMatchObject({
       decisionBeforeCall: { changes: [{ act: STOP_WEB }] },
       fence: 'draining',

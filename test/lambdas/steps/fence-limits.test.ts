@@ -104,13 +104,13 @@ test.each<[Move, number, boolean]>([
   ['a planned move whose users are served again', 130, true],
   ['a planned move of a read replica', 430, false],
   ['a failback', 900, true],
-])('the fence of %s has %i s, and then asks people: %s', (move, limit_s, asks) => {
+])('the fence of %s has a limit of %i s (pauses at the limit: %s)', (move, limit_s, asks) => {
   const { operation } = MOVES[move];
   expect([fence.getTimeLimit_s(app, operation), fence.needsDecisionAtLimit?.(operation)]).toEqual([limit_s, asks]);
   expect(fence.delaysUsers?.(operation)).toBe(move === 'a failback');
 });
 
-test('the fence is best effort, and ends its pause when the workers stop', () => {
+test('the fence step is best effort and retries a throttled call', () => {
   expect(fence).toMatchObject({ atLimit: 'go-on', pollsWhilePaused: true });
   const refused = fence.handleRefusal?.({ part: 'users', listener: 'arn:listener' }, throttled, PLANNED);
   expect(refused).toMatchObject({ do: 'retry', note: { kind: 'fence-refused' } });
@@ -129,7 +129,7 @@ test.each<[Move, keyof typeof HOMES, string, number, string]>([
   ['a planned move whose users fail in an impaired home', 'drains', 'wait', 128, 'draining'],
   ['a planned move of a read replica', 'runs', 'change', 430, 'unknown'],
   ['a planned move of a read replica', 'is silent', 'wait', 428, 'unreachable'],
-])('in %s, a home that %s gets a %s for %i s, and is then reported as %s', (move, home, first, end_s, state) => {
+])('in %s, when home %s, the fence returns `%s` for %i s, then reports `%s`', (move, home, first, end_s, state) => {
   const decide = (elapsed_s: number) => fence.decide(HOMES[home], elapse(elapsed_s, MOVES[move]));
   expect(decide(end_s - 1).do).toBe(first);
   expect(decide(end_s)).toMatchObject({ do: 'done', outcome: 'unconfirmed', data: { fence: state } });
@@ -138,13 +138,13 @@ test.each<[Move, keyof typeof HOMES, string, number, string]>([
 test.each([
   ['a planned move', PLANNED],
   ['a failback', { ...MOVES['a failback'], app }],
-])('the fence of %s never ends by itself before the workers are seen stopped', (_, context) => {
+])('the fence of %s waits until the workers have stopped', (_, context) => {
   const decide = (seen: FenceObservation) => fence.decide(seen, elapse(5_000, context));
   expect(Object.values(HOMES).map((seen) => decide(seen).do)).toEqual(['change', 'wait', 'wait', 'wait']);
   expect(decide(tasks(0, 0))).toMatchObject({ do: 'done', outcome: 'done', data: { fence: 'fenced' } });
 });
 
-test('crons and consumers are left to switch-workers, unless a read replica needs all writes stopped', () => {
+test('the fence disables crons and consumers only for a planned read replica promotion', () => {
   expect(getFenceScope(MOVES['a forced move']).parts).toEqual(['users', 'services']);
   expect(getFenceScope(MOVES['a planned move of a read replica']).parts).toEqual(['users', 'services', 'workers']);
 });
@@ -158,7 +158,7 @@ describe('the fence of a read replica', () => {
     ['has not begun', [], app],
     ['is starting', [started('scale-out', 100)], app],
     ['lacks the team’s own step', [SCALED], withOwnStep],
-  ])('cuts no user off while the capacity %s', (_, events, of) => {
+  ])('the fence keeps home serving while the standby’s scale-up %s', (_, events, of) => {
     const context = elapse(1_000, begin(replica, events, of));
     expect(fence.decide(HOMES.runs, context)).toMatchObject({ do: 'wait', waitsForStep: true });
     expect(fence.getTimeLimit_s(of, context.operation)).toBe(430 + DAY_S);
@@ -167,7 +167,7 @@ describe('the fence of a read replica', () => {
     ['the scale-out', [scaled(700)], app, 600],
     ['a later own step', [scaled(700), ended('own-capacity', 900)], withOwnStep, 800],
     ['a Retry after the scale-out', [scaled(700), retried('fence', 1_200)], app, 0],
-  ])('counts its time from %s', (_, events, of, waited_s) => {
+  ])('a read replica’s fence starts its time limit after %s', (_, events, of, waited_s) => {
     const context = begin(replica, events, of);
     expect(fence.getTimeLimit_s(of, context.operation)).toBe(430 + waited_s);
     const decide = (own_s: number) => fence.decide(HOMES.runs, elapse(waited_s + own_s, context)).do;
@@ -175,7 +175,7 @@ describe('the fence of a read replica', () => {
   });
 });
 
-describe('with a headless standby, the fence', () => {
+describe('the fence when the standby database has no instance', () => {
   const step = withInstanceWait(fence);
   const adding = (when: string, from = impaired) =>
     withDatabase(from, { addInstance: { id: 'added', cluster: 'shop-usw2', class: 'db.r6g.large', when } });
@@ -184,7 +184,7 @@ describe('with a headless standby, the fence', () => {
     timed({ type: 'step-noted', by: 'step:promote-database', data: { step: 'promote-database', note } }, seconds);
   const serves = (seconds: number) => noted({ kind: 'instance-serves', instance: 'added' }, seconds);
 
-  test('stops nothing in a home that answers until the instance serves', () => {
+  test('the fence keeps a reachable home running until the standby’s new instance is available', () => {
     const context = elapse(
       600,
       begin(headless, [started('promote-database', 100), noted({ kind: 'writes-again' }, 110)]),
@@ -198,13 +198,13 @@ describe('with a headless standby, the fence', () => {
     ['no instance is planned', impaired, [], 15],
     ['the writer has moved', headless, [ended('promote-database', 99)], 15],
     ['the instance served before it began', headless, [serves(70)], 15],
-  ])('does not wait if %s', (_, from, events, limit_s) => {
+  ])('the fence does not wait for a new database instance if %s', (_, from, events, limit_s) => {
     const context = begin(from, events);
     expect(step.getTimeLimit_s(app, context.operation)).toBe(limit_s);
     const decide = (elapsed_s: number) => step.decide(HOMES.runs, elapse(elapsed_s, context)).do;
     expect([decide(limit_s - 1), decide(limit_s)]).toEqual(['change', 'done']);
   });
-  test('starts its time limit only once the instance is available', async () => {
+  test('the fence’s time limit starts once the new database instance is available', async () => {
     const context = begin(headless, [serves(500)]);
     expect(step.getTimeLimit_s(app, context.operation)).toBe(415);
     expect([414, 415].map((elapsed_s) => step.decide(HOMES.runs, elapse(elapsed_s, context)).do)).toEqual([
@@ -264,7 +264,7 @@ test.each([
   [2_000, 'if that is the rest of the limit', elapse(13, MOVES['a forced move'])],
   [2_000, 'also after a wait for capacity', elapse(600 + 428, begin(replica, [ended('scale-out', 700)]))],
   [500, 'at least', elapse(20, MOVES['a forced move'])],
-])('a silent home gets %i ms for an answer %s', async (limit_ms, _, context) => {
+])('a fence call to an unresponsive region times out after %i ms %s', async (limit_ms, _, context) => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const reasons = leaveEcsUnanswered();
   const observation = fence.observe(context);

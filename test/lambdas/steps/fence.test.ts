@@ -28,7 +28,7 @@ const decideFence = (
   listeners: FenceObservation['listeners'] = [],
 ) => decideFenceStep({ listeners, services, workers: [] }, context);
 
-describe('the state of home', () => {
+describe('evaluateServicesFence', () => {
   test.each<[string, Seen[]]>([
     ['fenced', [stopped('web'), stopped('orders')]],
     ['draining', [stopped('web', 2), stopped('orders')]],
@@ -38,7 +38,9 @@ describe('the state of home', () => {
     // No task runs yet, but ECS is starting one.
     ['unknown', [ok({ desired: 1, running: 0 }), stopped('orders')]],
     ['unknown', [{ ok: false, failure: throttled }, no]],
-  ])('is %s', (verdict, seen) => expect(evaluateServicesFence(seen)).toBe(verdict));
+  ])('derives the fence state `%s` from the services’ task counts', (verdict, seen) =>
+    expect(evaluateServicesFence(seen)).toBe(verdict),
+  );
 });
 
 describe('the fence of a forced move', () => {
@@ -46,39 +48,39 @@ describe('the fence of a forced move', () => {
     ok({ min: 4, desired: 6, max: 24, running: 6 }),
     ok({ name: 'orders', min: 2, desired: 3, max: 12 }),
   ];
-  test('sets all of home to zero', () => {
+  test('scales every service in the home region to zero', () => {
     expect(actsIn(decideFence(running, at(100)))).toEqual([
       setCapacity('ecs web', 'us-east-1', [0, 0, 24]),
       setCapacity('ecs orders', 'us-east-1', [0, 0, 12]),
     ]);
   });
-  test('fences the services that answer though another does not', () => {
+  test('stops the reachable services when another service cannot be read', () => {
     expect(actsIn(decideFence([no, running[1] ?? no], at(100)))).toHaveLength(1);
   });
-  test('waits for draining tasks, but never beyond its time limit', () => {
+  test('the fence waits for draining tasks only until its time limit', () => {
     const draining = [stopped('web', 2), stopped('orders')];
     expect(decideFence(draining, at(105)).do).toBe('wait');
     expect(decideFence(draining, at(113))).toMatchObject({ outcome: 'unconfirmed', data: { fence: 'draining' } });
   });
-  test('changes nothing after its time limit', () => {
+  test('the fence changes nothing after its time limit', () => {
     expect(decideFence(running, at(115))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
   });
-  test('is done when nothing runs', () => {
+  test('the fence is done when no task is running', () => {
     expect(decideFence([stopped('web'), stopped('orders')], at(101))).toMatchObject({
       outcome: 'done',
     });
   });
-  test('does not ask again a home that was judged lost and does not answer', () => {
+  test('the fence gives up immediately when a lost home region does not answer', () => {
     expect(decideFence([no, no], at(100, lost))).toMatchObject({
       outcome: 'unconfirmed',
       data: { fence: 'unreachable' },
     });
   });
-  test('keeps polling a home that answered a moment ago, until its time limit', () => {
+  test('the fence polls a recently reachable home region until its time limit', () => {
     expect(decideFence([no, no], at(103)).do).toBe('wait');
     expect(decideFence([no, no], at(113))).toMatchObject({ outcome: 'unconfirmed', data: { fence: 'unreachable' } });
   });
-  test('waits 3 s for a home that was lost, and 15 s otherwise', () => {
+  test('the fence’s time limit is 3 seconds for a lost home and 15 otherwise', () => {
     expect(getBestEffortFenceLimit_s(at(100, lost).operation)).toBe(3);
     expect(getBestEffortFenceLimit_s(at(100).operation)).toBe(15);
   });
@@ -99,7 +101,7 @@ describe('the fence of a home whose load balancer Muster may close', () => {
   const closed = door({ isBlocking: true });
   const atHome = (seconds: number) => at(seconds, impaired, closable);
 
-  test('first turns users away, then stops its tasks, in one round', () => {
+  test('blocks the listener before it stops the tasks', () => {
     const decision = decideFence([ok({ min: 4, desired: 6, max: 24, running: 6 }), stopped('orders')], atHome(100), [
       door(),
     ]);
@@ -108,7 +110,7 @@ describe('the fence of a home whose load balancer Muster may close', () => {
       setCapacity('ecs web', 'us-east-1', [0, 0, 24]),
     ]);
   });
-  test('is confirmed while tasks behind the load balancer still drain, and says which part is', () => {
+  test('a blocked listener confirms the fence while the tasks behind it still drain', () => {
     expect(decideFence([stopped('web', 6), stopped('orders')], atHome(101), [closed])).toMatchObject({
       do: 'done',
       outcome: 'done',
@@ -116,20 +118,20 @@ describe('the fence of a home whose load balancer Muster may close', () => {
       detail: naming(503, 'web 6'),
     });
   });
-  test('is not confirmed while a task runs that works without users', () => {
+  test('the fence waits for a task that is not behind the load balancer', () => {
     expect(decideFence([stopped('web', 6), stopped('orders', 1)], atHome(101), [closed]).do).toBe('wait');
   });
-  test('is not confirmed until the listener is seen closed', () => {
+  test('the fence waits while the listener cannot be read', () => {
     expect(decideFence([stopped('web', 6), stopped('orders')], atHome(101), [no]).do).toBe('wait');
   });
-  test('is not confirmed until both listeners are seen closed', () => {
+  test('the fence waits until both listeners are confirmed blocked', () => {
     expect(decideFence([stopped('web', 6), stopped('orders')], atHome(101), [closed, no]).do).toBe('wait');
   });
-  test('is not confirmed while a worker drains behind the load balancer', () => {
+  test('the fence waits while a worker service drains behind a blocked listener', () => {
     const app = { ...closable, services: closable.services.map((one) => ({ ...one, worker: true })) };
     expect(decideFence([stopped('web', 6), stopped('orders')], at(101, impaired, app), [closed]).do).toBe('wait');
   });
-  test('stops the tasks even if the 503 rule is not possible, and names the reason and its fix', () => {
+  test('the fence ends unconfirmed with the reason when the 503 rule cannot be created', () => {
     const barred = door({ blocker: 'priority 1 is taken by another rule: give that rule a higher number' });
     const decision = decideFence([stopped('web', 6), stopped('orders')], atHome(114), [barred]);
     expect(decision).toMatchObject({
@@ -137,7 +139,7 @@ describe('the fence of a home whose load balancer Muster may close', () => {
       detail: naming('priority 1'),
     });
   });
-  test('leaves it open in a planned move, because home serves users until the writer moves', () => {
+  test('a planned move does not block the home region’s listener', () => {
     expect(fence.definition.describe(planned('healthy').plan, closable)).toMatchObject({ applies: false });
     expect(fence.definition.describe(impaired.plan, closable)).toMatchObject({
       calls: ['elasticloadbalancing:CreateRule', 'application-autoscaling:RegisterScalableTarget', 'ecs:UpdateService'],
@@ -152,13 +154,13 @@ describe('a planned move', () => {
       Object.assign((raw.applications.shop['services'] as object[])[1] ?? {}, { worker: true });
     }),
   );
-  test('fences nothing: a switchover does that for the writer', () => {
+  test('a planned move without worker services needs no fence', () => {
     expect(fence.definition.describe(healthy.plan, shop())).toEqual({
       applies: false,
       why: expect.any(String),
     });
   });
-  test('stops the workers, which must run in one region only, and nothing else', () => {
+  test('the fence of a planned move stops only worker services', () => {
     const running = ok({ name: 'orders', min: 2, desired: 3, max: 12, running: 3 });
     const decision = decideFence([running], at(100, healthy, working));
     expect(actsIn(decision)).toEqual([setCapacity('ecs orders', 'us-east-1', [0, 0, 12])]);
@@ -166,7 +168,7 @@ describe('a planned move', () => {
       outcome: 'done',
     });
   });
-  test('waits until its workers are seen stopped, and pauses at its time limit unless home is lost', () => {
+  test('a planned move waits for its workers to stop unless there is an outage', () => {
     const draining = [stopped('orders', 1)];
     expect(getFenceTimeLimit_s(at(100, healthy, working).operation)).toBe(130);
     expect(decideFence(draining, at(120, healthy, working)).do).toBe('wait');

@@ -55,13 +55,13 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-test('a failing target holds the change for three minutes, and then people may overrule that', async () => {
+test('an unhealthy target region delays the switch for three minutes, then offers Skip', async () => {
   expect(await poll(110)).toMatchObject({ gate: 'closed', do: 'wait', ignoresTimeLimit: true });
   expect(await poll(289, [closed])).toMatchObject({ do: 'wait' });
   expect(await poll(290, [closed])).toMatchObject({ do: 'pause', options: { canSkip: true, isGate: true } });
 });
 
-test('one good observation passes an open gate, but does not open a closed one', async () => {
+test('after a failed target health check, one passing sample does not unblock the switch', async () => {
   failStandbyAfter(10);
   expect(await poll(110)).toMatchObject({ do: 'change' });
   failStandbyAfter(10);
@@ -73,15 +73,15 @@ test('one good observation passes an open gate, but does not open a closed one',
 test.each([
   ['a Skip', timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'skip', by: 'bo' } }, 300)],
   ['the loss of home', timed({ type: 'region-observed', by: 'muster', data: { region: app.home, isLost: true } }, 300)],
-])('%s opens the gate', async (_, event) => {
+])('%s unblocks a switch to an unhealthy target region', async (_, event) => {
   expect(await poll(310, [closed, event])).toMatchObject({ gate: 'opening' });
 });
 
-test('after a total loss of home the gate makes no check', async () => {
+test('does not check the target region’s health when home is lost', async () => {
   expect([await poll(110, [], planned('lost')), net.sent]).toMatchObject([{ do: 'change' }, []]);
 });
 
-test('an objection that people have approved does not stop the move again', async () => {
+test('a target failure that the approvers accepted does not block the move again', async () => {
   const { plan, facts } = planned('healthy');
   const assessment = {
     users: unknown(''),
@@ -94,7 +94,7 @@ test('an objection that people have approved does not stop the move again', asyn
 test.each([
   [4, 1],
   [0, 0],
-])('while %i checks of users pass, a target without a task has %i objections', (passing, count) => {
+])('with %i health checks passing at home, a target without tasks raises %i objections', (passing, count) => {
   const { operation } = looking('fence', 110, {
     app,
     from: planned('impaired'),

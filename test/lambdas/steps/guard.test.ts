@@ -43,7 +43,7 @@ function stage(recent: readonly Operation[] = [], events?: readonly Timed[], own
 }
 
 describe('the guard’s observation', () => {
-  test('is shared while it runs, and for 5 seconds after its end', async () => {
+  test('the guard reuses an observation for 5 seconds', async () => {
     const { guard, seen } = stage();
     seen.whileObserving = () => (seen.now_ms += 9_000);
     await Promise.all([guard.observePlacement(), guard.check(LOWER)]);
@@ -54,19 +54,19 @@ describe('the guard’s observation', () => {
     await guard.check(LOWER);
     expect(seen.count).toBe(2);
   });
-  test('is not used again after the stop of a worker', async () => {
+  test('the guard observes again after a worker is stopped', async () => {
     const { guard, seen } = stage();
     await guard.check({ kind: 'stop-worker', region: STANDBY });
     await guard.check({ kind: 'start-worker', region: HOME, section: 'workers', name: 'nightly' });
     expect(seen.count).toBe(2);
   });
-  test('is refreshed on request after 5 seconds, but never by a peek', async () => {
+  test('waitAndObserve refreshes the observation, while peekPlacement only returns the cached one', async () => {
     const { guard, seen } = stage();
     expect(guard.peekPlacement()).toBeUndefined();
     const times = [await guard.observePlacement(), await guard.waitAndObserve(), await guard.peekPlacement()];
     expect([times.map((placement) => placement?.at), seen.count]).toEqual([[0, 5, 5].map(later), 2]);
   });
-  test('that failed lets no change through', async () => {
+  test('the guard’s check throws when its observation fails', async () => {
     const { guard, seen } = stage();
     seen.whileObserving = () => {
       throw new Error('no placement');
@@ -75,9 +75,9 @@ describe('the guard’s observation', () => {
   });
 });
 
-describe('the ledger is read right before a change', () => {
+describe('the guard’s ledger check', () => {
   const asking = operationWith();
-  test('so a request that took the lock during the observation holds it up', async () => {
+  test('refuses a change when another request takes the lock during the observation', async () => {
     const { guard, seen, lock } = stage([operationWith([end('declined', 9)])], [end('declined', 9)]);
     seen.whileObserving = () => lock('newer');
     expect(await guard.check(KEEP)).toEqual({ code: 'in-use', operation: 'newer' });
@@ -88,14 +88,14 @@ describe('the ledger is read right before a change', () => {
     ['has begun to move', [...approvedBy(60), ended('preflight', 62)], KEEP, 'in-use'],
     ['was declined', [end('declined', 60)], LOWER, undefined],
     ['has succeeded', [...approvedBy(60), end('succeeded', 400)], LOWER, 'moved'],
-  ])('so an operation that asked for approval and %s counts as it is now', async (_, events, change, code) => {
+  ])('uses the current ledger state of a request that %s', async (_, events, change, code) => {
     expect((await stage([asking], events).guard.check(change))?.code).toBe(code);
   });
-  test('and an operation does not hold up its own rollback', async () => {
+  test('an operation does not block its own rollback', async () => {
     expect(await stage([asking], [], ID).guard.check(LOWER)).toBeUndefined();
     expect(await stage([asking], [], 'another').guard.check(LOWER)).toEqual({ code: 'in-use', operation: ID });
   });
-  test('and an older move’s intent stays in force while a newer request waits', async () => {
+  test('checks changes against the last move while a newer request is pending', async () => {
     expect((await stage([asking, promoted('fenced')], []).guard.check(KEEP))?.code).toBe('moved');
   });
 });

@@ -82,7 +82,7 @@ async function perform(observation: IsolationObservation, context: StepContext):
   for (const { action } of changesOf(isolate.decide(observation, context))) await isolate.perform?.(action, context);
 }
 
-test('the experiment starts in the standby with the operation as its token, and people get the command that stops it', async () => {
+test('starts the FIS experiment in the standby and records the command to stop it', async () => {
   const calls = fakeAws({ StartExperiment: { experiment: { id: 'EXP1' } } });
   // Late, but nothing speaks against it.
   const context = at(400, VERIFIED);
@@ -100,7 +100,7 @@ test('the experiment starts in the standby with the operation as its token, and 
   ]);
 });
 
-test('a failing health check alone stops the experiment that was started', async () => {
+test('a failing health check stops the running FIS experiment', async () => {
   net.ask = ({ method }) => ({ status: method === 'GET' ? 503 : 200 });
   const calls = fakeAws({ GetExperiment: { experiment: { state: { status: 'running' } } }, StopExperiment: {} });
   await perform(await observe(STARTED), at(200));
@@ -109,7 +109,7 @@ test('a failing health check alone stops the experiment that was started', async
   );
 });
 
-test('the alarms of the standby allow the start, each by its own state', async () => {
+test('an unrelated firing alarm does not block the FIS experiment', async () => {
   const MetricAlarms = [
     { AlarmName: 'another', StateValue: 'ALARM' },
     ...app.verify.alarms.map((AlarmName) => ({ AlarmName, StateValue: 'OK' })),
@@ -119,7 +119,7 @@ test('the alarms of the standby allow the start, each by its own state', async (
   expect(calls).toMatchObject([{ region: STANDBY, input: { AlarmNames: app.verify.alarms } }]);
 });
 
-test('the step gives up with the reason: an alarm after five minutes, a start without an answer after seven', () => {
+test('gives up starting the experiment when an alarm keeps firing or FIS never answers', () => {
   const ringing = { usersProblem: undefined, alarmsProblem: 'the alarm rings' };
   expect(isolate.decide(ringing, at(400, VERIFIED))).toMatchObject({ do: 'done', detail: naming('the alarm rings') });
   expect([519, 520].map((seconds) => isolate.decide({ usersProblem: undefined }, at(seconds, CALLED)))).toMatchObject([
@@ -128,7 +128,7 @@ test('the step gives up with the reason: an alarm after five minutes, a start wi
   ]);
 });
 
-test('a silent FIS is waited for, and the users are still checked', async () => {
+test('keeps checking the application while FIS does not answer', async () => {
   fakeAws({ GetExperiment: silence() });
   expect(isolate.decide(await observe(STARTED), at(200))).toEqual({
     do: 'wait',
@@ -137,7 +137,7 @@ test('a silent FIS is waited for, and the users are still checked', async () => 
   expect(net.sent.map(({ method }) => method)).toContain('POST');
 });
 
-test('the isolate step has time for the start, the experiment and FIS, and never continues unconfirmed after the cut', () => {
+test('the isolate step’s time limit is the experiment’s duration plus 17 minutes', () => {
   const withMinutes = (for_minutes: number) =>
     ({ ...app, drill: { ...app.drill, isolate: { subnets: [], for_minutes } } }) as typeof app;
   expect([5, 30].map((minutes) => isolate.getTimeLimit_s(withMinutes(minutes), BASE.operation) / 60)).toEqual([22, 47]);
@@ -148,7 +148,7 @@ test('the isolate step has time for the start, the experiment and FIS, and never
   expect(isolate).toMatchObject({ atLimit: 'go-on', pollsWhilePaused: true, pollInterval_s: 5 });
 });
 
-test('only health checks during the experiment are recorded, and those of verify do not count', () => {
+test('records health check results only while the FIS experiment is running', () => {
   const notes = (observation: IsolationObservation) =>
     isolate.listEventsToRecord?.(observation, at(200)).map(({ data }) => data);
   expect(notes(fis('running'))).toEqual([{ step: 'isolate', note: { kind: 'checks-pass', since: later(200) } }]);
@@ -160,7 +160,7 @@ test('only health checks during the experiment are recorded, and those of verify
   expect(isolate.decide(fis('completed'), at(410))).toMatchObject({ data: { result: 'not-measured' } });
 });
 
-test('if people have moved the writer back, the step ends with the experiment, and measures nothing', () => {
+test('the isolate step ends unconfirmed when the writer was moved back by hand', () => {
   const data = { step: 'isolate', writer: HOME, movement: 'settled' };
   const back = [
     ended('promote-database', 80),
@@ -180,7 +180,7 @@ test.each([
   ['stopped', 'an alarm', [...STARTED, ended('isolate', 410, 'unconfirmed', { result: 'stopped' }, 'an alarm')]],
   ['stopped', 'skipped', [...FAILED, ended('isolate', 410, 'skipped', undefined, 'skipped')]],
   ['not-measured', 'it did not run', VERIFIED],
-])('the drill’s result is %s: %s', (result, detail, events) => {
+])('a drill’s isolation result is `%s` with the detail "%s"', (result, detail, events) => {
   const { operation } = at(500, events);
   expect([findIsolationResult(operation), wasIsolationStopped(operation)]).toEqual([
     { result, detail },

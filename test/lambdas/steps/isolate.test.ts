@@ -36,7 +36,7 @@ const fis = (status: string, users: IsolationObservation = SERVED) =>
     experimentResult: { ok: true, value: { state: { status, reason: 'Its reason.' }, endTime: new Date(later(400)) } },
   }) as IsolationObservation;
 
-test('the isolate step applies only to a live drill that has isolation configured and is still a planned move', () => {
+test('the isolate step applies only to an unforced live drill with isolation configured', () => {
   const applies = (change: object, of = app) => isolate.definition.describe({ ...drill.plan, ...change }, of).applies;
   expect(applies({})).toBe(true);
   const others = [{ drill: undefined }, { forced: true }, { kind: 'failback' }].map((change) => applies(change));
@@ -47,7 +47,7 @@ describe('the start of the experiment', () => {
   const RINGING = { ...SERVED, alarmsProblem: 'the alarm rings' };
   const notMeasured = (text: string) => ({ do: 'done', outcome: 'unconfirmed', detail: naming(text) });
 
-  test('is given up after five minutes of waiting for healthy alarms and users', () => {
+  test('skips the FIS experiment after five minutes of firing alarms or failing health checks', () => {
     expect(actsIn(isolate.decide(SERVED, at(101)))).toEqual([START]);
     for (const observation of [RINGING, DOWN]) {
       expect(isolate.decide(observation, at(399)).do).toBe('wait');
@@ -55,14 +55,14 @@ describe('the start of the experiment', () => {
     }
   });
 
-  test('needs a verified move, a template, and a home that is not truly lost', () => {
+  test('the FIS experiment requires a verified move, a template and a reachable home', () => {
     expect(isolate.decide(SERVED, at(101, [ended('verify', 99, 'skipped')]))).toEqual(notMeasured('not verified'));
     expect(isolate.decide(SERVED, at(101, VERIFIED, {}))).toEqual(notMeasured('no experiment template'));
     const lost = timed({ type: 'region-observed', by: 'x', data: { region: HOME, isLost: true } }, 100);
     expect(isolate.decide(SERVED, at(101, [...VERIFIED, lost]))).toEqual({ do: 'wait', why: naming(HOME) });
   });
 
-  test('without an answer is repeated, also while users fail: only its id can stop the experiment', () => {
+  test('repeats an unanswered StartExperiment call while health checks fail', () => {
     expect(actsIn(isolate.decide(DOWN, at(410, CALLED)))).toEqual([START]);
     expect(isolate.decide(RINGING, at(410, CALLED)).do).toBe('wait');
     expect(isolate.decide(SERVED, at(520, CALLED))).toEqual(notMeasured('it ends by itself'));
@@ -71,13 +71,13 @@ describe('the start of the experiment', () => {
 
 describe('the experiment', () => {
   test.each(['pending', 'initiating', 'running', 'stopping', 'a-new-status'])(
-    'is not over while it is %s',
+    'keeps waiting while the FIS experiment is `%s`',
     (status) => {
       expect(isolate.decide(fis(status), at(900, CHECKED)).do).toBe('wait');
     },
   );
 
-  test('is stopped when users fail, also if FIS does not show it, or if they have recovered since', () => {
+  test('stops the FIS experiment once a health check has failed', () => {
     const unseen = { ...DOWN, experimentResult: { ok: false, failure: silent } } as const;
     expect(actsIn(isolate.decide(unseen, at(200, STARTED)))).toEqual([STOP]);
     expect(actsIn(isolate.decide(fis('running'), at(200, FAILED)))).toEqual([STOP]);
@@ -91,33 +91,33 @@ describe('the experiment', () => {
     ['stopped', 'checks passed', 'stopped', CHECKED],
     ['cancelled', 'no check ran', 'not-measured', STARTED],
     ['failed', 'checks passed', 'not-measured', CHECKED],
-  ])('that is %s after %s is %s', (status, _, result, events) => {
+  ])('an experiment that is `%s` after %s has the result `%s`', (status, _, result, events) => {
     const outcome = result === 'passed' ? 'done' : 'unconfirmed';
     const detail = expect.stringMatching(/EXP1.*Its reason/);
     expect(isolate.decide(fis(status), at(410, events))).toEqual({ do: 'done', outcome, detail, data: { result } });
   });
 
-  test('is not measured if the step was not running when it ended', () => {
+  test('the result is `not-measured` when the step missed the experiment’s end', () => {
     expect(isolate.decide(fis('completed'), at(520, CHECKED))).toMatchObject({ data: { result: 'not-measured' } });
   });
 
-  test('that FIS has not named yet counts as stopped if users fail, and one that was not started does not', () => {
+  test('records a failed health check only after StartExperiment was called', () => {
     const count = (events: typeof CALLED) => isolate.listEventsToRecord?.(DOWN, at(200, events)).length;
     expect([count(CALLED), count(VERIFIED)]).toEqual([1, 0]);
   });
 
-  test('asks people if users still fail two minutes after its end', () => {
+  test('pauses when health checks still fail two minutes after the experiment ends', () => {
     const decide = (seconds: number) => isolate.decide(fis('stopped', DOWN), at(seconds, FAILED)).do;
     expect([decide(519), decide(520)]).toEqual(['wait', 'pause']);
   });
 
-  test('stays stopped if people skip the step after users have failed', () => {
+  test('skipping the step after failed health checks keeps the result `stopped`', () => {
     const skip = (events: typeof FAILED) =>
       findIsolationResult(at(900, [...events, ended('isolate', 800, 'skipped')]).operation);
     expect([skip(FAILED)?.result, skip(CHECKED)?.result]).toEqual(['stopped', 'not-measured']);
   });
 
-  test('has one note for its first passed check, and one for its first failure', () => {
+  test('records only the first passing and first failing health check of an experiment', () => {
     const kinds = (observation: IsolationObservation, events: typeof STARTED) =>
       isolate.listEventsToRecord?.(observation, at(200, events)).map(({ data }) => 'note' in data && data.note.kind);
     expect([kinds(fis('running'), STARTED), kinds(fis('running', DOWN), CHECKED)]).toEqual([
@@ -162,11 +162,11 @@ describe('the isolate step’s observation', () => {
     ['INSUFFICIENT_DATA', alarm('INSUFFICIENT_DATA')],
     ['missing', {}],
     ['cannot read', fails()],
-  ])('allows no start with the alarm %s', async (text, answer) => {
+  ])('an alarm that is not OK blocks the FIS experiment (%s)', async (text, answer) => {
     expect((await observe(answer)).alarmsProblem).toContain(text);
   });
 
-  test('counts a failure of the users only if two checks in a row fail', async () => {
+  test('reports an outage only after two consecutive failed checks', async () => {
     expect(await observe(alarm('OK'), 1)).toEqual({});
     expect(await observe(alarm('OK'), 2)).toEqual({ usersProblem: naming('HTTP 503') });
   });

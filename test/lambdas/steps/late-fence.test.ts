@@ -43,24 +43,24 @@ function decide(
 const listTargets = (decision: ReturnType<typeof decide>) =>
   actsIn(decision).map((act) => (act.kind === 'set-capacity' ? `${act.service.name} in ${act.region}` : act.kind));
 
-describe('workers behind a fence that is not confirmed', () => {
+describe('scale-out after an unconfirmed fence', () => {
   test.each([false, true])(
-    'wait while those of home are stopped, and no other service does (lost: %s)',
+    'stops home’s worker service before starting the standby’s (home lost: %s)',
     (isHomeLost) => {
       expect(listTargets(decide(atHome(3, 3), { isHomeLost }))).toEqual([`web in ${STANDBY}`, `orders in ${HOME}`]);
     },
   );
 
-  test('start once those of home have stopped', () => {
+  test('starts the standby’s worker service once home’s has stopped', () => {
     expect(listTargets(decide(atHome(0, 0)))).toContain(`orders in ${STANDBY}`);
   });
 
-  test('start if home is lost, and wait if it serves users', () => {
+  test('when home’s ECS is unreachable, starts worker services only if home is lost', () => {
     expect(listTargets(decide(silent, { isHomeLost: true }))).toContain(`orders in ${STANDBY}`);
     expect(listTargets(decide(silent))).toEqual([`web in ${STANDBY}`]);
   });
 
-  test('wait for tasks that drain only within the limit of the fence, unless users are served', () => {
+  test('waits for a lost home’s draining workers only until the fence’s time limit', () => {
     const events = remembered('scale-out', decide(atHome(3, 3)), 150);
     const startsWorker = (seconds: number, isHomeLost: boolean) =>
       listTargets(decide(atHome(0, 1), { isHomeLost, seconds, events })).includes(`orders in ${STANDBY}`);

@@ -35,7 +35,7 @@ async function decideOn(listeners: Record<string, object>, events: readonly Time
 test.each([
   ['is open', open],
   ['does not answer', silence()],
-])('a closed listener at home is opened while the other %s', async (_, other) => {
+])('unblocks one home listener while the other %s', async (_, other) => {
   expect((await decideOn({ public: other, internal: closed })).decision).toEqual({
     do: 'change',
     changes: [
@@ -48,14 +48,14 @@ test.each([
   });
 });
 
-test('only the rule of Muster for this application is deleted, and only home is called', async () => {
+test('deletes only Muster’s 503 rule for this application', async () => {
   const { context, calls } = await decideOn({ public: open, internal: closed });
   await liftFence.perform('internal', context);
   expect(inputsOf(calls, 'DeleteRule')).toEqual([{ RuleArn: 'muster' }]);
   expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME]));
 });
 
-test('the step waits while one listener cannot be read', async () => {
+test('lift-fence waits while one listener cannot be read', async () => {
   const { decision } = await decideOn({ public: open });
   expect(decision).toEqual({ do: 'wait', why: expect.stringMatching(/^not seen: .*no answer/) });
 });
@@ -63,7 +63,7 @@ test('the step waits while one listener cannot be read', async () => {
 test.each([
   ['adopted', []],
   ['done', [acted('lift-fence', { kind: 'open-listener', listener: 'public' }, 105)]],
-])('with all listeners open the step ends as %s, by whether it opened one', async (outcome, events) => {
+])('lift-fence ends as `%s` depending on whether it unblocked a listener itself', async (outcome, events) => {
   const { decision } = await decideOn({ public: open, internal: open }, events);
   expect(decision).toEqual({ do: 'done', outcome, detail: expect.stringContaining(HOME) });
 });

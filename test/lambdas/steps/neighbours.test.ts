@@ -26,16 +26,16 @@ function contextOf(verdict: 'healthy' | 'lost', blogs: ReturnType<typeof opening
 const moved = planned('healthy');
 const began = opening(moved.plan, moved.facts);
 
-test('a neighbour that works in the region being left still writes to the cache', async () => {
+test('another application in the old region counts as writing to a shared cache', async () => {
   expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy'))).toBe('blog');
   expect(await findOtherAppWritingToCache('ldgnf-own', contextOf('healthy'))).toBeUndefined();
 });
 
-test('a neighbour in a lost region does not count as writing to the cache', async () => {
+test('an application in a lost region does not count as writing to a shared cache', async () => {
   expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('lost'))).toBeUndefined();
 });
 
-test('a neighbour that has left, or is leaving, takes the cache along', async () => {
+test('a shared cache may move once the other application’s move is approved', async () => {
   expect(
     await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', [...began, ...approvedBy(60)])),
   ).toBeUndefined();
@@ -45,11 +45,11 @@ test('a neighbour that has left, or is leaving, takes the cache along', async ()
   expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', declined))).toBe('blog');
 });
 
-test('a neighbour keeps the cache while its move is not approved', async () => {
+test('a shared cache stays while the other application’s move awaits approval', async () => {
   expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', began))).toBe('blog');
 });
 
-test('a neighbour keeps the cache during an unfence, and until the second approval of its failback', async () => {
+test('a shared cache stays during the other application’s unfence or partly approved failback', async () => {
   const { from, to } = moved.plan;
   const findWriter = (plan: Partial<typeof moved.plan>) =>
     findOtherAppWritingToCache(

@@ -87,7 +87,7 @@ describe('a verification in which all is well', () => {
     expect(inputsOf(calls, 'DescribeAlarms')).toMatchObject([{ AlarmNames: ['shop-no-healthy-targets'] }]);
     expect(calls.find(({ name }) => name === 'DescribeAlarms')?.region).toBe('us-west-2');
   });
-  test('asks the address that was just resolved, by the name that users use', async () => {
+  test('sends requests to the resolved IP address with the public host name', async () => {
     await look();
     for (const { host, port, servername, headers } of net.sent) {
       expect([host, port, servername, headers['host']]).toEqual([STANDBY_IP, 443, RECORD, RECORD]);
@@ -106,8 +106,8 @@ describe('a verification in which all is well', () => {
   });
 });
 
-describe('a verification notices', () => {
-  test.each([1, 2, 3, 4, 5, 6])('that the request %i of six fails', async (nth) => {
+describe('verification failures', () => {
+  test.each([1, 2, 3, 4, 5, 6])('verify waits when health request %i of six fails', async (nth) => {
     atCheck(nth, { status: 503, body: 'no database' });
     const { decision } = await look();
     expect(decision).toMatchObject({
@@ -117,7 +117,7 @@ describe('a verification notices', () => {
     expect(writes()).toEqual([]);
   });
   test.each([100, 199, 300, 301, 304, 400, 404, 429, 500, 502, 503, undefined])(
-    'HTTP %s from the health endpoint',
+    'verify waits when the health endpoint returns HTTP %s',
     async (status) => {
       atCheck(1, status === undefined ? {} : { status });
       expect((await look()).decision).toMatchObject({
@@ -126,18 +126,18 @@ describe('a verification notices', () => {
       });
     },
   );
-  test.each([200, 204, 299])('nothing wrong with HTTP %i', async (status) => {
+  test.each([200, 204, 299])('verify passes when the health endpoint returns HTTP %i', async (status) => {
     atCheck(1, { status });
     expect((await look()).decision).toMatchObject({ do: 'done' });
   });
-  test('a connection that breaks', async () => {
+  test('verify waits when a connection to the health endpoint breaks', async () => {
     atCheck(2, new Error('socket hang up'));
     expect((await look()).decision).toMatchObject({
       do: 'wait',
       why: expect.stringContaining('203.0.113.1'),
     });
   });
-  test('a health endpoint that never answers', async () => {
+  test('verify waits when the health endpoint never answers', async () => {
     net.ask = ({ path }) => (path === '/healthz' ? 'silence' : { status: 200 });
     expect((await look()).decision).toMatchObject({
       do: 'wait',
@@ -146,7 +146,7 @@ describe('a verification notices', () => {
   });
 
   test.each(['1.1.1.1', '8.8.8.8'])(
-    'that users of %s are still led home: one resolver is not enough',
+    'verify waits while the resolver %s still returns the home region',
     async (stale) => {
       const well = net.resolve;
       net.resolve = (resolver, name, type) =>
@@ -161,41 +161,38 @@ describe('a verification notices', () => {
     ['an address of neither side', ['198.51.100.9'], '198.51.100.9'],
     ['both sides at once', [HOME_IP, STANDBY_IP], HOME_IP],
     ['no address', [], 'shop.example.com'],
-  ])('%s', async (_, addresses, why) => {
+  ])('verify waits when DNS returns %s', async (_, addresses, why) => {
     const well = net.resolve;
     net.resolve = (resolver, name, type) => (name === RECORD ? addresses : well(resolver, name, type));
     expect((await look()).decision).toMatchObject({ do: 'wait', why: naming(why) });
   });
-  test.each(['1.1.1.1', '8.8.8.8'])(
-    'that %s does not answer, and goes by the other, as the switch did',
-    async (silent) => {
-      const well = net.resolve;
-      net.resolve = (resolver, name, type) => (resolver === silent ? servfail : well(resolver, name, type));
-      const { decision } = await look();
-      expect(decision).toMatchObject({
-        do: 'done',
-        detail: naming(silent),
-        data: { silent: [silent], writtenAt: expect.any(String) },
-      });
-    },
-  );
-  test('that no resolver answers, and does not report success', async () => {
+  test.each(['1.1.1.1', '8.8.8.8'])('verify uses the other resolver when %s does not answer', async (silent) => {
+    const well = net.resolve;
+    net.resolve = (resolver, name, type) => (resolver === silent ? servfail : well(resolver, name, type));
+    const { decision } = await look();
+    expect(decision).toMatchObject({
+      do: 'done',
+      detail: naming(silent),
+      data: { silent: [silent], writtenAt: expect.any(String) },
+    });
+  });
+  test('verify waits when no resolver answers', async () => {
     const well = net.resolve;
     net.resolve = (resolver, name, type) => (name === RECORD ? servfail : well(resolver, name, type));
     expect((await look()).decision).toEqual({ do: 'wait', why: naming('1.1.1.1', '8.8.8.8') });
   });
-  test('that one resolver points elsewhere while the other is silent', async () => {
+  test('verify waits when the only responding resolver returns the home region', async () => {
     const well = net.resolve;
     net.resolve = (resolver, name, type) =>
       name !== RECORD ? well(resolver, name, type) : resolver === '1.1.1.1' ? servfail : [HOME_IP];
     expect((await look()).decision).toMatchObject({ do: 'wait', why: expect.stringMatching(/8\.8\.8\.8 .*home/) });
   });
-  test('that a lost home’s name does not resolve, and does not wait for it', async () => {
+  test('verify passes when the lost home’s load balancer name does not resolve', async () => {
     const well = net.resolve;
     net.resolve = (resolver, name, type) => (name === HOME_LB ? servfail : well(resolver, name, type));
     expect((await look()).decision).toMatchObject({ do: 'done' });
   });
-  test('an application that says that it is at home, whatever its address', async () => {
+  test('verify waits when the region header names the home region', async () => {
     net.ask = () => ({ status: 200, headers: { 'X-Region': 'us-east-1' } });
     const of = app((raw) => void Object.assign(raw, { regionHeader: 'x-region' }));
     expect((await look(quiet, of)).decision).toMatchObject({ do: 'wait', why: naming(STANDBY_IP) });
@@ -207,7 +204,7 @@ describe('a verification notices', () => {
     ['is led elsewhere', { status: 302 }, 302],
     ['breaks off', new Error('ECONNRESET'), 'ECONNRESET'],
     ['is never answered', 'silence', '203.0.113.1'],
-  ])('that the write %s, and does not claim one', async (_, reply, why) => {
+  ])('verify waits when the test write %s', async (_, reply, why) => {
     net.ask = ({ path }) => (path === '/healthz' ? { status: 200 } : reply);
     const { decision, seen } = await look();
     expect(decision).toMatchObject({ do: 'wait', why: naming('check-write', why) });
@@ -219,7 +216,7 @@ describe('a verification notices', () => {
     ['its header names home', '198.51.100.1', 'us-east-1', 'wait'],
     ['its header names the standby', HOME_IP, 'us-west-2', 'done'],
     ['nothing tells its side', '198.51.100.1', undefined, 'done'],
-  ])('whether home answered a write to another host: %s', async (_, address, region, expected) => {
+  ])('a test write to another host counts unless home answered it: %s', async (_, address, region, expected) => {
     const { resolve } = net;
     net.resolve = (resolver, name, type) => (name === 'api.example.com' ? [address] : resolve(resolver, name, type));
     net.ask = ({ method }) => ({ status: 200, headers: method === 'POST' && region ? { 'x-region': region } : {} });
@@ -231,7 +228,7 @@ describe('a verification notices', () => {
     expect([decision?.do, seen?.writtenAt !== undefined]).toEqual([expected, expected === 'done']);
   });
 
-  test('that the write address has no answer, and posts nothing', async () => {
+  test('verify sends no test write when the host of `writeUrl` does not resolve', async () => {
     const of = app((raw) => void Object.assign(raw, { writeUrl: 'https://api.shop.example.com/muster/check-write' }));
     expect((await look(quiet, of)).decision).toEqual({
       do: 'wait',
@@ -243,17 +240,20 @@ describe('a verification notices', () => {
   const ringing = (list: 'MetricAlarms' | 'CompositeAlarms'): Answer => ({
     [list]: [{ AlarmName: 'shop-no-healthy-targets', StateValue: 'ALARM' }],
   });
-  test.each(['MetricAlarms', 'CompositeAlarms'] as const)('a firing alarm among the %s', async (list) => {
-    expect((await look(ringing(list))).decision).toEqual({ do: 'wait', why: naming('shop-no-healthy-targets') });
-  });
+  test.each(['MetricAlarms', 'CompositeAlarms'] as const)(
+    'verify waits for a firing alarm among the %s',
+    async (list) => {
+      expect((await look(ringing(list))).decision).toEqual({ do: 'wait', why: naming('shop-no-healthy-targets') });
+    },
+  );
   test.each([
     [silence(), 'no answer'],
     [fails(), 'InternalFailure'],
-  ])('that CloudWatch does not report the alarms, and claims nothing about them (%s)', async (error, why) => {
+  ])('verify lists the alarms as unchecked when CloudWatch fails (%s)', async (error, why) => {
     const unseen = [expect.stringMatching(new RegExp(`alarms .*${why}`))];
     expect((await look(error)).decision).toMatchObject({ do: 'done', detail: naming(why), data: { unseen } });
   });
-  test('that an alarm is not there, and says so at the end', async () => {
+  test('verify passes and names a configured alarm that does not exist', async () => {
     expect((await look({})).decision).toMatchObject({
       do: 'done',
       detail: naming('shop-no-healthy-targets'),
@@ -261,7 +261,7 @@ describe('a verification notices', () => {
   });
 });
 
-describe('the region that users reach', () => {
+describe('observeTraffic', () => {
   const seen = (of: ApplicationConfig = app()) => observeTraffic(of);
   const withNames = (...names: string[]): ApplicationConfig => ({ ...app(), traffic: { ...app().traffic, names } });
   const answers = (table: Readonly<Record<string, readonly string[] | Error>>) => {
@@ -282,29 +282,37 @@ describe('the region that users reach', () => {
       { [`8.8.8.8 ${RECORD}`]: [HOME_IP] },
       { value: { answer: 'mixed', addresses: [HOME_IP, STANDBY_IP] } },
     ],
-    ['as the one says that answers', { [`8.8.8.8 ${RECORD}`]: servfail }, { value: { answer: 'standby' } }],
     [
-      'as the one says that answers, home too',
+      'the standby when the only responding resolver says so',
+      { [`8.8.8.8 ${RECORD}`]: servfail },
+      { value: { answer: 'standby' } },
+    ],
+    [
+      'home when the only responding resolver says so',
       { [`8.8.8.8 ${RECORD}`]: servfail, [`1.1.1.1 ${RECORD}`]: [HOME_IP] },
       { value: { answer: 'home' } },
     ],
     ['unknown where none answers', { [RECORD]: servfail }, { known: false }],
-    ['neither where the standby’s own name is not told', { [STANDBY_LB]: servfail }, { value: { answer: 'neither' } }],
-  ])('is %s', async (_, table, expected) => {
+    [
+      '`neither` when the standby’s load balancer does not resolve',
+      { [STANDBY_LB]: servfail },
+      { value: { answer: 'neither' } },
+    ],
+  ])('the users’ region is %s', async (_, table, expected) => {
     answers(table);
     expect(await seen()).toMatchObject(expected);
   });
-  test('is the standby only when every name points there', async () => {
+  test('reports `standby` only when every host name points to the standby', async () => {
     answers({ 'www.shop.example.com': [HOME_IP] });
     expect(await seen(withNames('www.shop.example.com'))).toMatchObject({ value: { answer: 'mixed' } });
     answers({ 'www.shop.example.com': [STANDBY_IP] });
     expect(await seen(withNames('www.shop.example.com'))).toMatchObject({ value: { answer: 'standby' } });
   });
-  test('is not known by a resolver that leaves out one of the names', async () => {
+  test('the users’ region is unknown when one host name fails to resolve', async () => {
     answers({ 'www.shop.example.com': servfail });
     expect(await seen(withNames('www.shop.example.com'))).toMatchObject({ known: false });
   });
-  test('is asked over IPv6, too, and a record that stayed behind is seen', async () => {
+  test('reports `mixed` when the AAAA record still points to the home region', async () => {
     const six: ApplicationConfig = { ...app(), traffic: { ...requireZone(app().traffic), ipv6: true } };
     const families = (aaaa: readonly string[] | undefined) => {
       net.resolve = (_, name, type) =>
@@ -318,7 +326,7 @@ describe('the region that users reach', () => {
     // A missing AAAA record routes no user away.
     expect(await families(undefined)).toMatchObject({ value: { answer: 'standby', addresses: [STANDBY_IP] } });
   });
-  test('is the one that the application reports when called by the users’ host name', async () => {
+  test('takes the users’ region from the region header of each host name', async () => {
     net.ask = ({ servername }) => ({
       status: 503,
       headers: { 'x-region': servername === RECORD ? 'us-west-2' : 'us-east-1' },
@@ -352,19 +360,19 @@ describe('an HTTP request', () => {
   });
 });
 
-describe('a DNS resolver', () => {
-  test.each(['ENOTFOUND', 'ENODATA'])('that says %s has no addresses', async (code) => {
+describe('resolveAddresses', () => {
+  test.each(['ENOTFOUND', 'ENODATA'])('returns no addresses when the resolver answers %s', async (code) => {
     net.resolve = () => Object.assign(new Error(code), { code });
     expect(await resolveAddresses('1.1.1.1', RECORD, 1_000)).toEqual([]);
   });
   test.each(['ETIMEOUT', 'ESERVFAIL', 'ECONNREFUSED', undefined])(
-    'that fails with %s does not count as an empty answer',
+    'throws when the resolver fails with %s',
     async (code) => {
       net.resolve = () => Object.assign(new Error('no'), { code });
       await expect(resolveAddresses('1.1.1.1', RECORD, 1_000)).rejects.toThrow('no');
     },
   );
-  test('receives the query itself, with the requested record type', async () => {
+  test('queries the given resolver for the requested record type', async () => {
     net.resolve = (resolver, _, type) =>
       resolver === '9.9.9.9' && type === 'AAAA' ? ['2001:db8::9', '2001:db8::1'] : [];
     expect(await resolveAddresses('9.9.9.9', RECORD, 1_000, 'AAAA')).toEqual(['2001:db8::1', '2001:db8::9']);

@@ -20,7 +20,7 @@ test.each([
   { region: STANDBY, writeStatus: 500, isWatched: true, isServing: false },
   { region: HOME, writeStatus: 200, isWatched: true, isServing: false },
 ])(
-  'an unverified wave serves only with a write in its standby: %j',
+  'an application counts as moved only when a test write succeeds in its standby: %j',
   async ({ region, writeStatus, isWatched, isServing }) => {
     const placement = placementOf({ dns: [region], writer: region });
     readRecord.mockResolvedValue(isWatched ? { placement } : undefined);

@@ -12,17 +12,14 @@ test.each([
   ...['', 'null', 'OK', '"done"', '{"status":"DONE"}', '{"statusCode":200}', '{"status":"done","detail":7}'].map(
     (body) => [body, 'failed', /^pods gave no valid answer\. It must return/] as const,
   ),
-] as const)(
-  'the response of a team’s function is parsed into a status and a description (%#)',
-  (body, status, says) => {
-    expect(parseOwnFunctionAnswer('pods', { body, error: undefined })).toEqual({
-      status,
-      description: typeof says === 'string' ? says : expect.stringMatching(says),
-    });
-  },
-);
+] as const)('parses a custom step’s response into a status and a description (%#)', (body, status, says) => {
+  expect(parseOwnFunctionAnswer('pods', { body, error: undefined })).toEqual({
+    status,
+    description: typeof says === 'string' ? says : expect.stringMatching(says),
+  });
+});
 
-test('an exception in a team’s function is a failure, whatever it contains', () => {
+test('a custom step fails when its function throws, regardless of the payload', () => {
   const body = '{"status":"done","errorMessage":"Task timed out"}';
   expect(parseOwnFunctionAnswer('pods', { body, error: body })).toEqual({
     status: 'failed',
@@ -34,7 +31,7 @@ test.each([
   ['CodeArtifactUserPendingException', 'again'],
   ['SnapStartNotReadyException', 'again'],
   ['CodeArtifactUserFailedException', 'failed'],
-])('Lambda’s refusal %s counts as %s', async (code, status) => {
+])('the Lambda error %s gives a custom step the status `%s`', async (code, status) => {
   onTestFinished(() => void vi.restoreAllMocks());
   fakeAws({ Invoke: no(code) });
   expect(await callOwnFunction(shop(), 'pods', { to: 'us-west-2' } as OwnStepEvent)).toMatchObject({ status });

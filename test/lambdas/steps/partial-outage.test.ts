@@ -59,15 +59,15 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-describe('a target without a task holds the move', () => {
-  test('also after a Skip of scale-out', () => {
+describe('a target region without running tasks', () => {
+  test('a target without tasks blocks the move after scale-out is skipped', () => {
     const skipped = [ended('scale-out', 105, 'skipped')];
     const listWith = (running: number) =>
       listObjections(shop(), planInOutage(shop(), 4), withTasks(countedPlacement(4, 10 * running), running), skipped);
     expect([listWith(0), listWith(1)]).toEqual([[expect.stringContaining('web has no task')], []]);
   });
 
-  test('also if one sample misses the few users who are served', () => {
+  test('a target without tasks blocks the move if the plan found some users served', () => {
     const placement = withTasks(countedPlacement(0, 0), 0);
     expect(listObjections(shop(), planInOutage(shop(), 1), placement)).toHaveLength(1);
     expect(listObjections(shop(), planInOutage(shop(), 0), placement)).toEqual([]);
@@ -78,13 +78,13 @@ test.each([
   [7, 1, ['us-west-2 runs too few tasks so far: web 1 of 6']],
   [7, 6, []],
   [1, 1, []],
-])('a forced move from %i passing checks to %i tasks has the objections %j', (ok, running, expected) => {
+])('with %i of 10 home checks passing and %i target tasks, the objections are %j', (ok, running, expected) => {
   expect(listObjections(shop(), planInOutage(shop(), ok), withTasks(countedPlacement(ok, 10), running))).toEqual(
     expected,
   );
 });
 
-test('a standby that the watch could never check holds a move only while most users are served', () => {
+test('a failing cold standby blocks a move only while home serves most users', () => {
   const cold = withServices(({ idle }) => ({ idle: { ...idle, min: 0, desired: 0 } }));
   const listFor = (app: ApplicationConfig, ok: number) =>
     listObjections(app, planInOutage(app, ok), countedPlacement(ok, 0), [ended('scale-out', 105)]);
@@ -97,11 +97,11 @@ test('a standby that the watch could never check holds a move only while most us
   ]).toEqual([[], [], []]);
 });
 
-describe('without a database', () => {
+describe('an application without a database', () => {
   const isSpared = (app: ApplicationConfig, ok: number) =>
     shouldFenceSpareUsers(lookAt(app, planInOutage(app, ok)).operation);
 
-  test('a home that serves some users keeps its tasks until they have left, unless something may move a writer', () => {
+  test('the fence spares a partly working home when no database writer can move', () => {
     const ready = { on: ['promote'], title: 'Promote our database', ask: 'Done?', within_minutes: 5 };
     const withOwnStep = { ...bare, steps: { ready } } as unknown as ApplicationConfig;
     expect([isSpared(bare, 7), isSpared(bare, 0), isSpared(shop(), 7), isSpared(withOwnStep, 7)]).toEqual([
@@ -113,7 +113,7 @@ describe('without a database', () => {
     expect(isOpenForUsers(lookAt(bare, planInOutage(bare, 7)).operation)).toBe(true);
   });
 
-  test('the standby is checked once its listener is open, although workers were stopped before', async () => {
+  test('checks the standby’s health after its listener is switched', async () => {
     const app = { ...bare, listener: { arn: 'listener', activeTargetGroupArn: 'group' } };
     const movesUsers: Step<null, null> = {
       definition: switchTraffic,
@@ -146,11 +146,11 @@ describe('a home that has recovered since the approval', () => {
   };
   afterEach(() => vi.useRealTimers());
 
-  test('holds a move that has waited', async () => {
+  test('blocks a delayed move when the home region has recovered', async () => {
     expect(await findAt(200, 4)).toMatchObject({ why: expect.stringContaining('Users are served again') });
   });
 
-  test('holds no move that was just approved, was planned without an outage, or saw ten checks pass by chance', async () => {
+  test('passing home checks block a move only after a lasting recovery from an outage', async () => {
     expect([await findAt(110, 4), await findAt(200, 10), await findAt(200, 4, 10)]).toEqual([
       undefined,
       undefined,
@@ -159,7 +159,7 @@ describe('a home that has recovered since the approval', () => {
   });
 });
 
-test('users of an impaired home wait for no worker', () => {
+test('scale-out does not wait for worker services when home is impaired', () => {
   const app = withServices(({ name }) => ({ worker: name === 'orders' }));
   const services = [
     known(service({ min: 6, desired: 6, max: 24, running: 6, healthy: 6 })),
@@ -169,7 +169,7 @@ test('users of an impaired home wait for no worker', () => {
   expect([decideFor(planInOutage(app, 0)), decideFor(planned('lost', { app }))]).toEqual(['done', 'wait']);
 });
 
-test('a stalled scale-out counts while failing users wait for the switchover behind it', () => {
+test('a slow scale-out counts as stalled only while users’ requests are failing', () => {
   const started = timed({ type: 'step-started', by: 'x', data: { step: 'scale-out', region: STANDBY } }, 100);
   const getStallWith = (ok: number) => {
     const { operation, now_ms } = lookAt(shop(), planInOutage(shop(), ok, 'healthy'), [started], 230);
@@ -178,7 +178,7 @@ test('a stalled scale-out counts while failing users wait for the switchover beh
   expect([getStallWith(4), getStallWith(10)]).toEqual([130, undefined]);
 });
 
-test('Route 53’s API in an impaired home is asked again within seconds, and later every minute', () => {
+test('when home is impaired, retries Route 53 every 5 seconds, then every minute', () => {
   const started = timed({ type: 'step-started', by: 'x', data: { step: 'switch-traffic', region: STANDBY } }, 100);
   const decideAt = (seconds: number, from: PlanWithFacts) =>
     createRoute53WaitDecision('503', lookAt(shop(), from, [started], seconds));

@@ -162,11 +162,11 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   ],
 };
 
-describe('the rights of a step', () => {
-  test.each(Object.entries(RIGHTS))('%s', (id, rights) => {
+describe('step permissions', () => {
+  test.each(Object.entries(RIGHTS))('the %s step has exactly the listed permissions', (id, rights) => {
     expect([...getStepDefinition(id as StepId).permissions].sort()).toEqual([...rights].sort());
   });
-  test('nothing that people have not approved yet may move the writer, the traffic or a worker', () => {
+  test('steps that run before approval cannot move the writer, traffic or workers', () => {
     const early = STEP_DEFINITIONS.filter(
       ({ runsWithoutApproval, id }) => runsWithoutApproval && id !== 'close' && id !== 'clean-up',
     ).flatMap(({ permissions }) => permissions);
@@ -191,7 +191,7 @@ describe('the rights of a step', () => {
       'wake-execution',
     ]);
   });
-  test('the requester alone may skip only steps whose omission costs nothing but time', () => {
+  test('only the listed low-risk steps can be skipped without a second person', () => {
     const alone = STEP_DEFINITIONS.filter(
       (one) => one.afterCrash === 'ask-people' && one.noSkipReason === undefined && !one.skipNeedsSecondPerson,
     );
@@ -208,7 +208,7 @@ describe('the rights of a step', () => {
       'scale-test',
     ]);
   });
-  test('only fence and stop-writes act in the region being left', () => {
+  test('only fence and stop-writes run against the region being left', () => {
     const atHome = STEP_DEFINITIONS.filter(({ side }) => side === 'from').map(({ id }) => id);
     expect(atHome).toEqual(['fence', 'stop-writes']);
   });
@@ -217,7 +217,7 @@ describe('the rights of a step', () => {
     ['failover', true],
     ['detach', true],
     ['adopt', false],
-  ] as const)('a %s is a point of no return: %s', (method, irreversible) => {
+  ] as const)('the database method `%s` is irreversible: %s', (method, irreversible) => {
     const { plan } = planned('lost');
     if (plan.database.method === 'none') throw new Error('the example has a database');
     const does = promoteDatabase.definition.describe({ ...plan, database: { ...plan.database, method } }, shop());

@@ -66,10 +66,13 @@ const app = shop();
 const limitOf = (step: Pinned, operation = approvedOperation()): number => step.getTimeLimit_s(app, operation);
 
 describe('the time limit of a step', () => {
-  test.each([...LIMITS, ...HOME_LIMITS])('%s', (_, step, limit_s, atLimit) => {
-    expect([limitOf(step), step.atLimit]).toEqual([limit_s, atLimit]);
-  });
-  test('fence waits 3 s for a home that was lost, 15 s for one that answered, and longer only in a planned move', () => {
+  test.each([...LIMITS, ...HOME_LIMITS])(
+    'the %s step has the expected time limit and timeout behaviour',
+    (_, step, limit_s, atLimit) => {
+      expect([limitOf(step), step.atLimit]).toEqual([limit_s, atLimit]);
+    },
+  );
+  test('the fence’s time limit is 3, 15 or 130 seconds depending on home’s health', () => {
     const bound = (from: ReturnType<typeof planned>) => limitOf(fence, approvedOperation([], from));
     const answered = planned('lost');
     expect(bound(planned('lost'))).toBe(3);
@@ -77,7 +80,7 @@ describe('the time limit of a step', () => {
     expect(bound(planned('healthy'))).toBe(130);
     expect(fence.atLimit).toBe('go-on');
   });
-  test('promote-database has three hours once people were asked about its fallback', () => {
+  test('promote-database has a three-hour limit once a fallback has been proposed', () => {
     const { plan, facts } = planned();
     const asked = { round: 2, planHash: 'x', deadline: later(9_000), why: 'stuck', plan, facts, nonce: 'n' };
     const operation = approvedOperation([timed({ type: 'approval-asked', by: 'muster', data: asked }, 700)]);
@@ -87,7 +90,7 @@ describe('the time limit of a step', () => {
     const longer = { ...app, verify: { ...app.verify, within_minutes: 25 } };
     expect(verify.getTimeLimit_s(longer, approvedOperation())).toBe(1_500);
   });
-  test('steps that others wait for check every second, and some continue their checks while they are paused', () => {
+  test('only the listed steps poll every second or poll while paused', () => {
     const steps = [...LIMITS, ...HOME_LIMITS].map(([id, step]) => [id, step] as const);
     expect(steps.flatMap(([id, step]) => (step.pollInterval_s === 1 ? [id] : []))).toEqual([
       'promote-database',
@@ -109,7 +112,7 @@ describe('the number and length of requests', () => {
   test('a request has at most three rounds, each with at most two extensions of 15 minutes', () => {
     expect([MAX_ROUNDS, MAX_EXTENSIONS, EXTENSION_MINUTES]).toEqual([3, 2, 15]);
   });
-  test('only the self-test’s user approves the self-test, and its request is not an approval', () => {
+  test('the self-test needs one explicit approval from its own test user', () => {
     const rules = getOperationConfig(config(), 'self-test-20261120-2314-7f3a');
     expect(rules.approvals['self-test']).toMatchObject({ people: 1, requesterCounts: false, expires_minutes: 3 });
     expect([Object.keys(rules.people), Object.keys(rules.applications)]).toEqual([['self-test'], []]);
@@ -123,7 +126,7 @@ describe('the state machine', () => {
     JSON.parse(JSON.stringify(compileStateMachine(machines[kind]))) as AslMachine;
   const state = (name: string) => allStates(compiled('promote')).find(([found]) => found === name)?.[1];
 
-  test('of a promote ends after a day, of a failback after three, the self-test’s after half an hour, the end of a fence after a day, a rehearsal after two hours', () => {
+  test('each operation’s state machine has the expected timeout', () => {
     const ends = (['promote', 'failback', 'self-test', 'unfence', 'drill'] as const).map(
       (kind) => compiled(kind).TimeoutSeconds,
     );
@@ -132,7 +135,7 @@ describe('the state machine', () => {
   test.each([
     ['promote', LIMITS],
     ['failback', [...LIMITS, ...HOME_LIMITS]],
-  ] as const)('of a %s has time for all step limits, all approval rounds and one pause', (kind, limits) => {
+  ] as const)('the %s timeout covers all step limits, approval rounds and one pause', (kind, limits) => {
     const trying_s = limits
       .filter(([, { atLimit }]) => atLimit === 'pause')
       .reduce((sum, [, , limit_s]) => sum + limit_s, 10_800);
@@ -140,7 +143,7 @@ describe('the state machine', () => {
     const pause_s = 4 * 3_600;
     expect(compiled(kind).TimeoutSeconds).toBeGreaterThan(trying_s + asking_s + pause_s);
   });
-  test('has fixed retry counts for a step, with the most for Lambda’s own errors', () => {
+  test('the state machine retries a step a fixed number of times per error type', () => {
     expect(state('verify')?.Retry).toEqual([
       {
         ErrorEquals: [
@@ -161,14 +164,14 @@ describe('the state machine', () => {
       { ErrorEquals: ['States.ALL'], IntervalSeconds: 1, BackoffRate: 2, MaxDelaySeconds: 10, MaxAttempts: 2 },
     ]);
   });
-  test('waits for a step’s function ten seconds longer than Lambda does, and asks people again every half minute', () => {
+  test('the step, crash and approval tasks time out after 120, 40 and 30 seconds', () => {
     expect([
       state('verify')?.TimeoutSeconds,
       state('verify-crashed')?.TimeoutSeconds,
       state('request-approval')?.TimeoutSeconds,
     ]).toEqual([120, 40, 30]);
   });
-  test('warms up the next step’s function, and continues even if that fails', () => {
+  test('the state machine continues when warming up a Lambda function fails', () => {
     const warm = state('warm-preflight');
     expect([warm?.Retry?.map((one) => one.MaxAttempts), warm?.Catch?.map((one) => one.Next)]).toEqual([
       [1],

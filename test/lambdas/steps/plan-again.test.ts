@@ -25,11 +25,11 @@ describe('the second approval of a failback', () => {
     if (round === undefined) throw new Error('no one was asked');
     return { ...planRepeatedRound(operation, round, shop(), seen), first: round };
   };
-  test('finds home’s cluster as the target, and reports no change if there is none', () => {
+  test('a repeated failback request keeps its plan when nothing has changed', () => {
     const same = again(seenForHome(AFTER));
     expect(same.planHash).toBe(same.first.planHash);
   });
-  test('says so if home has left the global cluster', () => {
+  test('a repeated failback request reports that home has left the global cluster', () => {
     const [, standby] = members('standby');
     const alone = { members: standby === undefined ? [] : [standby] };
     const gone = again(
@@ -39,8 +39,8 @@ describe('the second approval of a failback', () => {
   });
 });
 
-describe('the round after an unanswered one', () => {
-  test('asks about the same plan and hash if the facts still allow it, and says so', () => {
+describe('a repeated approval request', () => {
+  test('a repeated request keeps its plan while home is still lost', () => {
     const lost = planned('lost');
     // Home is still silent, so there is no new data point.
     const again = secondRound(
@@ -51,7 +51,7 @@ describe('the round after an unanswered one', () => {
     expect(again.facts).toBe(again.first.facts);
   });
 
-  test('asks about a switchover if home is healthy again', () => {
+  test('a repeated request proposes a switchover when home has recovered', () => {
     const again = secondRound(planned('lost'), topology('healthy', AFTER));
     expect(again.planHash).not.toBe(again.first.planHash);
     expect(again.plan.database.method).toBe('switchover');
@@ -59,12 +59,12 @@ describe('the round after an unanswered one', () => {
     expect(again.facts.observedAt).toBe(AFTER.at);
   });
 
-  test('asks about a failover if a healthy home has died', () => {
+  test('a repeated request proposes a failover when home has since been lost', () => {
     const again = secondRound(planned('healthy'), topology('lost', AFTER));
     expect(again.plan.database.method).toBe('failover');
   });
 
-  test('asks about a failover if only the database has died', () => {
+  test('a repeated request proposes a failover when only home’s database is lost', () => {
     const home = (parts: Parameters<typeof homeOf>[0], at: string) => ({ home: homeOf(parts, at) });
     const first = planned('impaired', { topology: home({ frontDoor: 'impaired' }, later(0)) });
     expect(first.plan.database.method).toBe('switchover');
@@ -73,7 +73,7 @@ describe('the round after an unanswered one', () => {
     expect(again.plan.database.method).toBe('failover');
   });
 
-  test('keeps the method that a person chose, with the new facts', () => {
+  test('a repeated request keeps the manually chosen method and updates the data loss', () => {
     const chosen = planned('healthy', { choice: 'failover' });
     const seen = topology('healthy', {
       ...AFTER,
@@ -102,7 +102,7 @@ describe('the round after an unanswered one', () => {
     expect(again.plan.maxLoss_s).toBeGreaterThan(500);
   });
 
-  test('keeps the plan, with the reason, if no new one is possible', () => {
+  test('a repeated request keeps its plan and explains why when replanning fails', () => {
     const there = topology('lost', {
       ...AFTER,
       database: known(database({ members: members('standby') })),
@@ -116,7 +116,7 @@ describe('the round after an unanswered one', () => {
   });
 });
 
-test('a pause that advises a new request says to abort first, because this operation holds the lock', () => {
+test('advice to make a new request says to abort the current operation first', () => {
   const format = (next: string) => formatReplanRefusal({ code: 'patch-first', sentence: 'Refused.', next });
   expect(format('Type `/dr promote shop` again.')).toMatch(/Abort this operation before you request another\.$/);
   expect(format('Type `/dr status shop`.')).not.toContain('Abort');

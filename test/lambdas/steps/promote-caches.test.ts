@@ -12,8 +12,8 @@ const seen = (primaryRegion: string | undefined, status = 'available') => [
   { cache, observed: { known: true, value: { status, primaryRegion } } satisfies Observed<CacheObserved> },
 ];
 
-describe('the cache of the region that takes over', () => {
-  test('is made the primary, whatever the group’s status is called, but never while it is being changed', () => {
+describe('promote-caches', () => {
+  test('promotes the target region’s cache in any status except `modifying`', () => {
     for (const status of ['available', 'primary-only', 'something new']) {
       const [change, ...more] = changesOf(decideCachePromotion(seen('us-east-1', status), at()));
       expect(more).toEqual([]);
@@ -23,7 +23,7 @@ describe('the cache of the region that takes over', () => {
     expect(decideCachePromotion(seen('us-west-2', 'modifying'), at())).toMatchObject({ do: 'wait' });
   });
 
-  test('is adopted if it already takes writes, or done if Muster promoted it', () => {
+  test('a primary cache gives `done` if Muster promoted it, otherwise `adopted`', () => {
     expect(decideCachePromotion(seen('us-west-2'), at())).toMatchObject({ do: 'done', outcome: 'adopted' });
     const acted = remembered('promote-caches', decideCachePromotion(seen('us-east-1'), at()), 100);
     expect(decideCachePromotion(seen('us-west-2'), at({ events: acted }))).toMatchObject({
@@ -32,7 +32,7 @@ describe('the cache of the region that takes over', () => {
     });
   });
 
-  test('is the point of no return if no database move was, because a rollback cannot move it home', () => {
+  test('without a database, promoting the cache is the point of no return', () => {
     const { operation, state } = at();
     const plan = { ...operation.plan, database: { method: 'none' } } as const;
     expect(changesOf(decideCachePromotion(seen('us-east-1'), at()))[0]?.closesAbort).toBeUndefined();
@@ -40,12 +40,12 @@ describe('the cache of the region that takes over', () => {
     expect(change?.closesAbort).toBe(true);
   });
 
-  test('that cannot be seen is waited for, with the reason', () => {
+  test('waits and gives the reason when the cache cannot be read', () => {
     const unseen = [{ cache, observed: { known: false, why: 'no answer in 10 s' } as const }];
     expect(decideCachePromotion(unseen, at())).toEqual({ do: 'wait', why: 'ldgnf-sessions: no answer in 10 s' });
   });
 
-  test('stays where another application writes to it, and the report says whose it is', () => {
+  test('does not move a cache that another application still writes to', () => {
     const needed = seen('us-east-1').map((one) => ({ ...one, otherWritingApp: 'blog' }));
     expect(decideCachePromotion(needed, at())).toEqual({
       do: 'done',
@@ -57,14 +57,14 @@ describe('the cache of the region that takes over', () => {
     expect(changesOf(decideCachePromotion(both, at())).map(({ action }) => action)).toEqual([own]);
   });
 
-  test('is tried again if ElastiCache is busy with it; any other refusal is reported', () => {
+  test('retries a refused cache promotion only when ElastiCache is busy', () => {
     const no = (code: string) =>
       promoteCaches.handleRefusal?.(cache, { kind: 'refused', code, text: code }, at() as never);
     expect(no('InvalidGlobalReplicationGroupStateFault')).toMatchObject({ do: 'retry' });
     expect(no('GlobalReplicationGroupNotFoundFault')).toBeUndefined();
   });
 
-  test('is home’s on the way home, and there is nothing to do where none is configured', () => {
+  test('a failback targets the home region’s cache when one is configured', () => {
     const app = { ...shop(), caches: [cache] };
     expect(orientAppForMove(app, { from: app.standby }).caches).toEqual([
       { ...cache, home: cache.standby, standby: cache.home },

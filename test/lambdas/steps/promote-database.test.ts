@@ -20,7 +20,7 @@ import { naming } from '../../core/naming.ts';
 import { actsIn, changesOf, ended, remembered } from './fixture.ts';
 import { accepted, at, before, cluster, healthy, moved, observed, resumed } from './promotion.ts';
 
-test('an application without a database needs nothing', () => {
+test('promote-database does not apply to an application without a database', () => {
   const app = shop(
     config((raw) => {
       raw.applications.shop['database'] = { kind: 'none' };
@@ -36,21 +36,21 @@ test('an application without a database needs nothing', () => {
 describe('a failover', () => {
   const first = decidePromotion(before, at(100));
   const events = remembered('promote-database', first, 100);
-  test('is called at once, in the standby, and is the point of no return', () => {
+  test('calls the failover immediately and marks it as the point of no return', () => {
     expect(changesOf(first)).toMatchObject([
       { act: FAILOVER, noReturn: true, change: { region: STANDBY, before: { copiedUntil: later(89.8) } } },
     ]);
   });
-  test('is not called a second time while the first may not be visible yet', () => {
+  test('waits 30 seconds before repeating an unanswered failover call', () => {
     expect(decidePromotion(before, at(101, events)).do).toBe('wait');
     expect(decidePromotion(before, at(129, events)).do).toBe('wait');
     expect(actsIn(decidePromotion(before, at(130, events)))).toEqual([FAILOVER]);
   });
-  test('that was called late is not called twice either', () => {
+  test('does not immediately repeat a failover that was called late in the step', () => {
     const late = remembered('promote-database', first, 400);
     expect(decidePromotion(before, at(401, late)).do).toBe('wait');
   });
-  test.each(['failing-over', 'switching-over'])('is waited for while the global cluster is %s', (status) => {
+  test.each(['failing-over', 'switching-over'])('waits while the global cluster is `%s`', (status) => {
     expect(decidePromotion(known(database({ status })), at(160, events)).do).toBe('wait');
   });
   test.each([
@@ -60,7 +60,7 @@ describe('a failover', () => {
       'no instance of the target serves',
       database({ members: members('standby'), standbyCluster: cluster('available', 'rebooting') }),
     ],
-  ])('is not done while %s', (_, seen) => {
+  ])('a failover is not done while %s', (_, seen) => {
     expect(decidePromotion(known(seen), at(101, events)).do).not.toBe('done');
   });
   test.each([
@@ -68,28 +68,31 @@ describe('a failover', () => {
     ['the target still promotes', { standbyCluster: cluster('promoting') }],
     ['the target has an unknown status', { standbyCluster: cluster('polishing', 'polishing-too') }],
     ['AWS still shows the move', { failover: { status: 'failing-over', toArn: STANDBY_CLUSTER } }],
-  ])('is done when the target is the writer, though %s', (_, more) => {
+  ])('a failover is done when the target is the writer, though %s', (_, more) => {
     const seen = known(database({ members: members('standby'), ...more }));
     expect(decidePromotion(seen, at(200, events)).do).toBe('done');
   });
-  test.each(['available', 'rebooting'])('is never called again once the target is the writer (instances: %s)', (of) => {
-    const seen = known(database({ members: members('standby'), standbyCluster: cluster('available', of) }));
-    for (const seconds of [101, 200, 900, 4_000]) {
-      expect(changesOf(decidePromotion(seen, at(seconds, events)))).toEqual([]);
-    }
-  });
-  test('whose target never shows a working instance is left to the final verification', () => {
+  test.each(['available', 'rebooting'])(
+    'a failover is never called again once the target is the writer (instances: %s)',
+    (of) => {
+      const seen = known(database({ members: members('standby'), standbyCluster: cluster('available', of) }));
+      for (const seconds of [101, 200, 900, 4_000]) {
+        expect(changesOf(decidePromotion(seen, at(seconds, events)))).toEqual([]);
+      }
+    },
+  );
+  test('a failover ends unconfirmed when no target instance becomes available in ten minutes', () => {
     const seen = known(database({ members: members('standby'), standbyCluster: cluster('available', 'rebooting') }));
     const there = observed(STANDBY, 'settled', 150);
     expect(decidePromotion(seen, at(700, [...events, there])).do).toBe('wait');
     expect(decidePromotion(seen, at(760, [...events, there]))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
   });
-  test('whose target has no instance at all waits for people', () => {
+  test('a failover pauses when the target cluster has no instances', () => {
     const standbyCluster = known({ arn: STANDBY_CLUSTER, status: 'available', engineVersion: '16', instances: [] });
     const seen = known(database({ members: members('standby'), standbyCluster }));
     expect(decidePromotion(seen, at(760, [...events, observed(STANDBY, 'settled', 150)])).do).toBe('pause');
   });
-  test('is done when the target is the writer, and its loss is what was measured before the call', () => {
+  test('a completed failover reports the data loss measured before the call', () => {
     expect(decidePromotion(moved, at(200, events))).toMatchObject({
       do: 'done',
       outcome: 'done',
@@ -97,42 +100,42 @@ describe('a failover', () => {
       data: { by: 'failover', copiedUntil: later(89.8) },
     });
   });
-  test('after an unmeasured lag has an unknown loss, never zero', () => {
+  test('a failover’s data loss is unknown when the lag was never measured', () => {
     const blind = planned('lost', { topology: { database: known(database({ lag: unknown('silent') })) } });
     const call = decidePromotion(known(database({ lag: unknown('silent') })), at(100, [], blind));
     const done = decidePromotion(moved, at(200, remembered('promote-database', call, 100), blind));
     expect(done).toMatchObject({ data: { by: 'failover', copiedUntil: null } });
   });
-  test('into an unfinished copy has an unknown loss, whatever the lag says', () => {
+  test('a failover’s data loss is unknown when the standby was still resynchronising', () => {
     const copying = members('home').map((one) => (one.isWriter ? one : { ...one, synchronization: 'pending-resync' }));
     const call = decidePromotion(known(database({ members: copying })), at(100));
     const done = decidePromotion(moved, at(200, remembered('promote-database', call, 100)));
     expect(done).toMatchObject({ data: { copiedUntil: null, why: naming('resynchronising') } });
   });
-  test('uses the lag of the plan if it is no longer measured', () => {
+  test('uses the plan’s lag when the current lag cannot be measured', () => {
     const call = decidePromotion(known(database({ lag: unknown('silent') })), at(100));
     const done = decidePromotion(moved, at(200, remembered('promote-database', call, 100)));
     expect(done).toMatchObject({ data: { copiedUntil: later(-10.2) } });
   });
-  test('that another person made is adopted, and no loss is claimed for it', () => {
+  test('accepts a failover made outside Muster and leaves its data loss unknown', () => {
     expect(decidePromotion(moved, at(100))).toMatchObject({
       outcome: 'adopted',
       data: { by: null, copiedUntil: null },
     });
   });
-  test('waits while the database cannot be seen', () => {
+  test('waits while the database state cannot be read', () => {
     expect(decidePromotion(unknown('silent'), at(100))).toMatchObject({ do: 'wait', why: 'silent' });
   });
 });
 
-test('a plan that adopts a move calls nothing: it waits, and asks people if nothing moves', () => {
+test('an `adopt` plan waits for the existing failover and pauses if none is running', () => {
   const adopting = planned('lost', { topology: { database: known(database({ status: 'failing-over' })) } });
   expect(decidePromotion(known(database({ status: 'failing-over' })), at(100, [], adopting)).do).toBe('wait');
   expect(decidePromotion(before, at(100, [], adopting)).do).toBe('pause');
   expect(decidePromotion(moved, at(100, [], adopting))).toMatchObject({ outcome: 'adopted' });
 });
 
-test('a detachment is done when the standby is a cluster of its own', () => {
+test('a detach is done once the standby has left the global cluster', () => {
   const detaching = planned('lost', { topology: { database: known(database({ homeVersion: known('16.3') })) } });
   const first = decidePromotion(before, at(100, [], detaching));
   expect(actsIn(first)).toEqual([DETACH]);
@@ -152,7 +155,7 @@ describe('a switchover', () => {
   const called = [...scaled, ...remembered('promote-database', first, 705)];
   const switching = known(database({ status: 'switching-over' }));
 
-  test('waits until the standby can carry the load, while home still serves', () => {
+  test('a switchover waits for the fence and scale-out steps to finish', () => {
     expect(decidePromotion(before, at(100, [], healthy))).toMatchObject({ do: 'wait' });
     expect(decidePromotion(before, at(705, scaled.slice(0, 1), healthy))).toMatchObject({
       do: 'wait',
@@ -164,20 +167,20 @@ describe('a switchover', () => {
     expect(changesOf(first)).toMatchObject([{ act: SWITCHOVER, change: { region: HOME } }]);
   });
   test.each(['modifying', 'upgrading', 'switching-over'])(
-    'is done when the target is the writer, though the global cluster is %s',
+    'a switchover is done when the target is the writer, though the global cluster is %s',
     (status) => {
       const seen = known(database({ status, members: members('standby') }));
       expect(decidePromotion(seen, at(800, called, healthy))).toMatchObject({ do: 'done', outcome: 'done' });
     },
   );
-  test('is not called twice, even if it began long after its step did', () => {
+  test('does not immediately repeat a switchover that was called late in the step', () => {
     expect(decidePromotion(before, at(706, called, healthy)).do).toBe('wait');
   });
-  test('does not count the time of scaling out as a hang', () => {
+  test('time spent scaling out does not count towards the switchover’s timeout', () => {
     expect(decidePromotion(switching, at(720, called, healthy)).do).toBe('wait');
     expect(decidePromotion(switching, at(1304, called, healthy)).do).toBe('wait');
   });
-  test('that hangs for ten minutes leads to an approval request for its fallback', () => {
+  test('proposes a failover when a switchover hangs for ten minutes', () => {
     expect(decidePromotion(switching, at(1305, called, healthy))).toMatchObject({
       do: 'ask',
       plan: {
@@ -210,14 +213,14 @@ describe('a switchover', () => {
   });
   const asking = [...called, timed(asked, 1305)];
 
-  test('that still hangs while people are asked causes no other call', () => {
+  test('makes no RDS call while the fallback awaits approval', () => {
     expect(decidePromotion(switching, at(1400, asking, healthy)).do).toBe('wait');
     expect(decidePromotion(before, at(1400, asking, healthy)).do).toBe('wait');
   });
-  test('that recovers while people are asked is done', () => {
+  test('finishes when the switchover completes while its fallback awaits approval', () => {
     expect(decidePromotion(moved, at(1400, asking, healthy))).toMatchObject({ do: 'done', data: { by: 'switchover' } });
   });
-  test('that AWS cancels while people decide about its fallback can be aborted', () => {
+  test('allows an abort when AWS cancels a switchover after a fallback was proposed', () => {
     const back = [...called, accepted(SWITCHOVER, 706), observed(HOME, 'moving', 710), observed(HOME, 'settled', 1350)];
     for (const more of [[timed(asked, 1305)], [timed(asked, 1305), timed(decided('approved'), 1410)]]) {
       const until = [...back, ...more].toSorted((a, b) => (a.at < b.at ? -1 : 1));
@@ -235,14 +238,14 @@ describe('a switchover', () => {
       expect(decidePromotion(before, at(1422, after, healthy)).do).toBe(more.length === 1 ? 'wait' : 'change');
     }
   });
-  test('is replaced by the failover that people approved, once', () => {
+  test('calls the approved failover once in place of a hanging switchover', () => {
     const approved = [...asking, timed(decided('approved'), 1410)];
     const next = decidePromotion(switching, at(1411, approved, healthy));
     expect(actsIn(next)).toEqual([FAILOVER]);
     const forced = [...approved, ...remembered('promote-database', next, 1411)];
     expect(decidePromotion(switching, at(1412, forced, healthy)).do).toBe('wait');
   });
-  test('is not reported as the method if its fallback’s response was lost, but is if AWS refused the fallback', () => {
+  test('attributes the move to the fallback failover unless AWS refused it', () => {
     const approved = [...called, accepted(SWITCHOVER, 706), timed(asked, 1305), timed(decided('approved'), 1410)];
     const next = decidePromotion(switching, at(1411, approved, healthy));
     const forced = [...approved, ...remembered('promote-database', next, 1411)];
@@ -255,7 +258,7 @@ describe('a switchover', () => {
     const refused = [...forced, timed({ type: 'step-noted', by: 'step:promote-database', data }, 1412)];
     expect(decidePromotion(moved, at(1500, refused, healthy))).toMatchObject({ data: { by: 'switchover' } });
   });
-  test('is not reported as the method if people forced a failover by hand', () => {
+  test('does not report a switchover when an operator forced a failover by hand', () => {
     const hanging = [...called, accepted(SWITCHOVER, 706)];
     const listNews = (dataLossAllowed: boolean, events: typeof hanging) => {
       const seen = known(database({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } }));
@@ -273,7 +276,7 @@ describe('a switchover', () => {
       data: { by: null, copiedUntil: null, why: expect.stringContaining('failover by hand') },
     });
   });
-  test('whose fallback was declined gets its full time again before the next request', () => {
+  test('waits another ten minutes before proposing a declined fallback again', () => {
     const declined = [...asking, timed(decided('declined'), 1410)];
     expect(decidePromotion(switching, at(1411, declined, healthy)).do).toBe('wait');
     expect(decidePromotion(switching, at(2010, declined, healthy)).do).toBe('ask');
@@ -286,24 +289,24 @@ describe('a failover that AWS accepted', () => {
   const moving = known(database({ status: 'available', failover: { status: 'pending', toArn: STANDBY_CLUSTER } }));
   const cancelling = known(database({ failover: { status: 'cancelling' } }));
 
-  test('is under way while it is pending, though the status says available', () => {
+  test('waits for a pending failover while the global cluster reports `available`', () => {
     expect(decidePromotion(moving, at(130, events)).do).toBe('wait');
     expect(decidePromotion(moving, at(600, events)).do).toBe('wait');
   });
-  test('and that shows nothing for two minutes is not called again without a decision', () => {
+  test('pauses when an accepted failover shows no progress for two minutes', () => {
     expect(decidePromotion(before, at(220, events)).do).toBe('wait');
     expect(decidePromotion(before, at(221, events))).toMatchObject({ do: 'pause', cancelled: FAILOVER });
   });
   test.each([
     ['an unknown FailoverState', { failover: { status: 'checking', toArn: STANDBY_CLUSTER } }],
     ['another status of the global cluster', { status: 'modifying' }],
-  ])('still counts while AWS shows %s: nothing is called, and after ten minutes people are asked', (_, more) => {
+  ])('waits ten minutes before proposing a detach while AWS shows %s', (_, more) => {
     const odd = known(database(more));
     const until = [...events, observed(HOME, 'moving', 105), observed(HOME, 'settled', 110)];
     for (const seconds of [112, 300, 700]) expect(decidePromotion(odd, at(seconds, until)).do).toBe('wait');
     expect(decidePromotion(odd, at(701, until))).toMatchObject({ do: 'ask', plan: { database: { method: 'detach' } } });
   });
-  test('and cancelled is reported, and people decide about another call', () => {
+  test('pauses with Retry and Abort when AWS cancels an accepted failover', () => {
     const until = [...events, observed(HOME, 'moving', 105), observed(HOME, 'cancelling', 130)];
     expect(decidePromotion(cancelling, at(140, until)).do).toBe('wait');
     const back = [...until, observed(HOME, 'settled', 150)];
@@ -315,7 +318,7 @@ describe('a failover that AWS accepted', () => {
       why: naming('us-east-1', 'Retry', 'Abort'),
     });
   });
-  test('and cancelled can be aborted, and is called again only after a Retry', () => {
+  test('repeats a cancelled failover only after Retry', () => {
     const given: NewEvent = {
       type: 'step-cancelled',
       by: 'step:promote-database',
@@ -335,7 +338,7 @@ describe('a failover that AWS accepted', () => {
     expect(decidePromotion(before, at(161, open)).do).toBe('pause');
     expect(actsIn(decidePromotion(before, at(200, [...open, resumed(190)])))).toEqual([FAILOVER]);
   });
-  test('and that hangs for ten minutes leads to a question about a detach, with AWS’s status', () => {
+  test('proposes a detach when a failover hangs for ten minutes', () => {
     const hanging = known(database({ status: 'failing-over', failover: { status: 'failing-over' } }));
     expect(decidePromotion(hanging, at(700, events)).do).toBe('wait');
     expect(decidePromotion(hanging, at(701, events))).toMatchObject({
@@ -343,7 +346,7 @@ describe('a failover that AWS accepted', () => {
       plan: { forced: true, database: { method: 'detach', fallback: null, callRegion: STANDBY } },
     });
   });
-  test('and that still hangs after the last question leads to the question whether to wait', () => {
+  test('pauses when a failover still hangs after the detach was declined twice', () => {
     const hanging = known(database({ status: 'failing-over' }));
     const ask = decidePromotion(hanging, at(701, events));
     if (ask.do !== 'ask') throw new Error('no one was asked');
@@ -381,7 +384,7 @@ describe('a failover that AWS accepted', () => {
     });
     expect(decidePromotion(hanging, at(2_100, [...asked, resumed(2_050)])).do).toBe('wait');
   });
-  test('has the loss of the accepted try, not of the first one', () => {
+  test('reports the data loss measured for the failover attempt that AWS accepted', () => {
     expect(decidePromotion(moved, at(200, events))).toMatchObject({ data: { copiedUntil: later(90) } });
   });
 });

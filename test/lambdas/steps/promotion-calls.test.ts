@@ -44,14 +44,14 @@ const sawFailover = (seconds: number) => noted({ kind: 'failover-observed' }, se
 const decide = (from: Planned, events: History, seconds: number, seen = before) =>
   decidePromotion(seen, createContext(from, events, seconds));
 
-describe('before the call', () => {
+describe('promotion preconditions', () => {
   test.each<[string, Planned, History, string]>([
     ['a lost home', lost, [], 'change'],
     ['a lost home that has answered since the plan', lost, [homeAnswered(70)], 'wait'],
     ['a lost home whose last answer is no newer than the plan', lost, [homeAnswered(0)], 'change'],
     ['a home that has answered and was fenced', lost, [homeAnswered(70), ended('fence', 90)], 'change'],
     ['an impaired home', planned('impaired'), [], 'wait'],
-  ])('the failover waits only for the fence of a home that answers: %s', (_, from, events, expected) => {
+  ])('a failover waits for the fence only when home is reachable: %s', (_, from, events, expected) => {
     const decision = decide(from, events, 100);
     expect(decision).toMatchObject(expected === 'wait' ? { do: 'wait', waitsForStep: true } : { do: 'change' });
   });
@@ -68,13 +68,17 @@ describe('before the call', () => {
     await search;
   });
 
-  test.each(['fence', 'scale-out', 'own-capacity'] as const)('a transient blocker has 3 minutes after %s', (step) => {
-    const decideAt = (seconds: number) =>
-      decideBlockedBeforeCall({ why: 'x', isTransient: true }, createContext(healthy, [ended(step, 500)], seconds)).do;
-    expect([decideAt(679), decideAt(680)]).toEqual(['wait', 'pause']);
-  });
+  test.each(['fence', 'scale-out', 'own-capacity'] as const)(
+    'waits for a transient blocker until 3 minutes after %s',
+    (step) => {
+      const decideAt = (seconds: number) =>
+        decideBlockedBeforeCall({ why: 'x', isTransient: true }, createContext(healthy, [ended(step, 500)], seconds))
+          .do;
+      expect([decideAt(679), decideAt(680)]).toEqual(['wait', 'pause']);
+    },
+  );
 
-  test('the record names both writers, and only a forced call says what was copied', () => {
+  test('records the last replicated time for a failover but not for a switchover', () => {
     expect(changesOf(decide(healthy, READY, 100)).map(({ change }) => [change?.before, change?.after])).toEqual([
       [{ writer: HOME_CLUSTER }, { writer: STANDBY_CLUSTER }],
     ]);
@@ -84,27 +88,27 @@ describe('before the call', () => {
     });
   });
 
-  describe('of a fallback', () => {
+  describe('a fallback failover', () => {
     const decideWithTasks = (count: number, seen = before) => {
       const value = service({ region: HOME, min: count, desired: count, running: count, healthy: count });
       const services = SHOP.services.map(({ name }) => ({ ok: true, value: { ...value, name } }) as const);
       const observation = { database: seen, homeFence: { listeners: [], services, workers: [] } };
       return promoteDatabase.decide(observation, createContext(healthy, [...READY, ...FORCED], 161));
     };
-    test('tasks that run at home are stopped first', () => {
+    test('stops the tasks at home before calling a fallback failover', () => {
       expect(actsIn(decideWithTasks(2))).toMatchObject(
         SHOP.services.map(() => ({ region: HOME, capacity: { desired: 0 } })),
       );
     });
-    test('the call records that home was fenced', () => {
+    test('a fallback failover records that home was fenced', () => {
       expect(changesOf(decideWithTasks(0))).toMatchObject([{ act: FAILOVER, change: { before: { home: 'fenced' } } }]);
     });
-    test('a writer that has arrived does not wait for the fence', () => {
+    test('finishes without waiting for the fence when the writer has already moved', () => {
       expect(decideWithTasks(2, moved).do).toBe('done');
     });
   });
 
-  test('the instance of a headless standby is created first, whatever blocks the call', async () => {
+  test('creates the standby’s missing database instance despite a blocker', async () => {
     const standbyCluster = known({ arn: STANDBY_CLUSTER, status: 'available', engineVersion: '16.4', instances: [] });
     const headless = known(database({ standbyCluster }));
     const app = { ...SHOP, database: { ...SHOP.database, addInstance: { class: 'db.r6g.large' } } };
@@ -122,7 +126,7 @@ describe('before the call', () => {
     expect(promoteDatabase.handleRefusal?.(action, failure, context)).toMatchObject({ do: 'pause' });
   });
 
-  test('nothing is called while RDS is silent, or by a plan that adopts a move', () => {
+  test('calls no promotion when RDS is unreachable or the plan’s method is `adopt`', () => {
     expect(decide(lost, [], 100, unknown('silent'))).toEqual({ do: 'wait', why: 'silent', isUnobserved: true });
     expect(decide(planned('lost', { topology: { database: moved } }), [], 100).do).toBe('pause');
   });
@@ -142,35 +146,44 @@ describe('a second call', () => {
     ['is made at once after a refusal', [called(FAILOVER, 100), refused(FAILOVER, 101)], 102, 'change'],
     ['is not made after an accepted call', FAILED_OVER, 200, 'wait'],
     ['needs a Retry if AWS gave the move up', cancelled, 900, 'pause'],
-    ['needs a Retry that is newer than that', [...FAILED_OVER, resumed(160), givenUp(FAILOVER, 160)], 170, 'pause'],
-    ['is made after that Retry', [...cancelled, resumed(161)], 170, 'change'],
+    [
+      'needs a Retry made after AWS cancelled the first',
+      [...FAILED_OVER, resumed(160), givenUp(FAILOVER, 160)],
+      170,
+      'pause',
+    ],
+    ['is made when Retry follows a cancellation', [...cancelled, resumed(161)], 170, 'change'],
     [
       'needs no Retry if AWS gave up another method',
       [called(SWITCHOVER, 100), givenUp(SWITCHOVER, 160)],
       170,
       'change',
     ],
-  ])('%s', (_, events, seconds, expected) => {
+  ])('a second failover call %s', (_, events, seconds, expected) => {
     expect(decide(lost, events, seconds).do).toBe(expected);
   });
 });
 
-describe('a move counts as given up', () => {
+describe('detection of a cancelled promotion', () => {
   const seenBack = [observed(HOME, 'moving', 105), observed(HOME, 'settled', 110)];
   test.each<[string, History, number]>([
     ['2 minutes after AWS accepted it, if nothing ever moved', FAILED_OVER, 221],
     ['30 s after it was last seen', [...FAILED_OVER, ...seenBack], 140],
-    ['by no check older than its acceptance', [called(FAILOVER, 100), ...seenBack, accepted(FAILOVER, 110)], 230],
-  ])('%s', (_, events, seconds) => {
+    [
+      'only from observations made after AWS accepted it',
+      [called(FAILOVER, 100), ...seenBack, accepted(FAILOVER, 110)],
+      230,
+    ],
+  ])('a failover counts as cancelled %s', (_, events, seconds) => {
     expect(decide(lost, events, seconds - 1).do).toBe('wait');
     expect(decide(lost, events, seconds)).toMatchObject({ do: 'pause', cancelled: FAILOVER });
     expect(decide(lost, events, seconds, known(database({ status: 'modifying' }))).do).toBe('wait');
   });
 
   test.each<[string, History]>([
-    ['asked about', FORCED.slice(0, 1)],
+    ['were asked about', FORCED.slice(0, 1)],
     ['have approved', FORCED],
-  ])('without a pause if people %s its fallback', (_, round) => {
+  ])('records a cancelled switchover without pausing when approvers %s its fallback', (_, round) => {
     expect(decide(healthy, [...SWITCHED, ...round], 220).do).not.toBe('cancelled');
     expect(decide(healthy, [...SWITCHED, ...round], 221)).toMatchObject({ do: 'cancelled', cancelled: SWITCHOVER });
   });
@@ -181,7 +194,7 @@ describe('a move counts as given up', () => {
     140,
   );
   const unanswered = [...READY, called(SWITCHOVER, 100), homeLost];
-  test('30 s after the question, if a lost home never answered the switchover', () => {
+  test('an unanswered switchover counts as cancelled 30 seconds after a failover is proposed', () => {
     expect(decide(healthy, [...unanswered, lostRound], 189).do).toBe('wait');
     expect(decide(healthy, [...unanswered, lostRound], 190)).toMatchObject({ do: 'cancelled', isUnanswered: true });
   });
@@ -194,7 +207,7 @@ describe('a move counts as given up', () => {
       [...unanswered, accepted(SWITCHOVER, 150), lostRound, decided('declined', 170)],
       {},
     ],
-  ])('but not if %s', (_, events, change) => {
+  ])('a switchover does not count as cancelled if %s', (_, events, change) => {
     expect(decide(healthy, events, 200, known(database(change))).do).not.toBe('cancelled');
   });
 });
@@ -217,7 +230,7 @@ describe('the result of promote-database', () => {
       [...FAILED_OVER, called(DETACH, 170), accepted(DETACH, 171)],
       'failover',
     ],
-  ])('credits a switchover only if no failover can have replaced it: %s', (_, events, by) => {
+  ])('reports which method moved the writer after %s', (_, events, by) => {
     const decision = decide(healthy, events, 200, moved);
     expect(decision).toMatchObject({ do: 'done', outcome: by === null ? 'adopted' : 'done', data: { by } });
     expect(decision).not.toHaveProperty('data.standalone');
@@ -236,7 +249,7 @@ describe('the result of promote-database', () => {
     });
   });
 
-  test('of a detach gives the new address, and does not credit the failover before it', () => {
+  test('a completed detach reports the database’s new endpoint', () => {
     const endpoint = 'shop-usw2.cluster.example.com';
     const instances = [{ id: 'shop-usw2-1', status: 'available' }];
     const standbyCluster = known({
@@ -254,7 +267,7 @@ describe('the result of promote-database', () => {
     });
   });
 
-  test('is unconfirmed 10 minutes after the writer arrived without an instance that serves', () => {
+  test('a promotion ends unconfirmed after 10 minutes without an available instance', () => {
     const seen = known(database({ members: members('standby'), standbyCluster: cluster('available', 'rebooting') }));
     const decideAt = (seconds: number, writer: string) =>
       decide(lost, [...FAILED_OVER, observed(writer, 'moving', 150)], seconds, seen);
@@ -263,29 +276,41 @@ describe('the result of promote-database', () => {
   });
 });
 
-describe('the ledger', () => {
+describe('the ledger events of promote-database', () => {
   const failing = { status: 'failing-over' };
   test.each<[string, Planned, History, Partial<DatabaseObserved>, number]>([
-    ['before the switchover', healthy, READY, failing, 1],
+    ['records a failover seen before the switchover', healthy, READY, failing, 1],
     [
-      'in its place, while a fallback is approved',
+      'records a failover seen after an unanswered fallback call',
       healthy,
       [...SWITCHED, ...FORCED, called(FAILOVER, 170)],
       failing,
       1,
     ],
-    ['by its flag', healthy, SWITCHED, { failover: { status: 'pending', dataLossAllowed: true } }, 1],
     [
-      'not against its flag',
+      'recognises a failover by IsDataLossAllowed',
+      healthy,
+      SWITCHED,
+      { failover: { status: 'pending', dataLossAllowed: true } },
+      1,
+    ],
+    [
+      'records no failover when IsDataLossAllowed is false',
       healthy,
       SWITCHED,
       { ...failing, failover: { status: 'pending', dataLossAllowed: false } },
       0,
     ],
-    ['not twice', healthy, [...READY, sawFailover(150)], failing, 0],
-    ['not if it is Muster’s own', healthy, [...SWITCHED, called(FAILOVER, 170), accepted(FAILOVER, 171)], failing, 0],
-    ['not in a forced move', lost, [], failing, 0],
-  ])('notes a failover: %s', (_, from, events, change, count) => {
+    ['records an observed failover only once', healthy, [...READY, sawFailover(150)], failing, 0],
+    [
+      'does not record its own accepted failover as external',
+      healthy,
+      [...SWITCHED, called(FAILOVER, 170), accepted(FAILOVER, 171)],
+      failing,
+      0,
+    ],
+    ['records no external failover during a forced move', lost, [], failing, 0],
+  ])('promote-database %s', (_, from, events, change, count) => {
     expect(listFailoverEvents(database(change), createContext(from, events, 200))).toHaveLength(count);
   });
 
@@ -315,7 +340,7 @@ test.each<[string, History, boolean]>([
   ['after a call that moved nothing', [called(FAILOVER, 100)], true],
   ['after a refusal', [called(FAILOVER, 100), refused(FAILOVER, 101), observed(HOME, 'moving', 105)], true],
   ['not once a call without an answer moves the writer', [called(FAILOVER, 100), observed(HOME, 'moving', 105)], false],
-])('the lag is read while a call may follow: %s', async (_, events, isRead) => {
+])('reads the lag only while a promotion call may still follow: %s', async (_, events, isRead) => {
   const calls = fakeAws({
     DescribeGlobalClusters: { GlobalClusters: [{ Status: 'available', GlobalClusterMembers: [] }] },
   });
@@ -323,7 +348,7 @@ test.each<[string, History, boolean]>([
   expect(namesOf(calls).includes('us-west-2 GetMetricData')).toBe(isRead);
 });
 
-test('the step pauses after an hour, or three if people were asked again, and checks on while paused', () => {
+test('promote-database pauses after one hour, or three after a second approval request', () => {
   const getLimit_s = (events: History) =>
     promoteDatabase.getTimeLimit_s(SHOP, createContext(healthy, events, 200).operation);
   expect([getLimit_s([]), getLimit_s(FORCED)]).toEqual([3_600, 10_800]);

@@ -37,27 +37,27 @@ describe('the new plan when home is lost during a planned promote', () => {
     return renewed.value;
   }
   const FAILOVER = { plan: { forced: true, database: { method: 'failover', callRegion: STANDBY } } };
-  test('is a failover before the switchover', () => {
+  test('replans as a failover when home is lost before the switchover', () => {
     expect(renew({})).toMatchObject(FAILOVER);
   });
-  test('is a failover during the switchover, which cannot finish', () => {
+  test('replans as a failover when home is lost during the switchover', () => {
     expect(renew({ database: switching }, [called, accepted(SWITCHOVER, 111)])).toMatchObject(FAILOVER);
   });
-  test('adopts the writer after the switchover, and the database loses nothing', () => {
+  test('replans with no data loss when home is lost after the switchover', () => {
     const done = ended('promote-database', 150, 'done', { by: 'switchover', copiedUntil: null, why: '' });
     expect(renew({ database: moved }, [done])).toMatchObject({
       plan: { forced: true, database: { method: 'adopt' } },
       facts: { expectedLoss_s: known(0) },
     });
   });
-  test('leaves the workers to the same step as the scale-out did', () => {
+  test('the new plan keeps its single-writer tables only if scale-out has finished', () => {
     const app = { ...shop(), data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] };
     expect(renew({}, [ended('scale-out', 120)], app)).toMatchObject({ plan: { oneRegion: ['carts'] } });
     expect(renew({}, [], app)).not.toHaveProperty('plan.oneRegion');
   });
 });
 
-test('a fallback that is asked about again counts its loss until the last Extend', () => {
+test('a repeated fallback request estimates data loss up to its latest possible deadline', () => {
   const events = [called, accepted(SWITCHOVER, 111)];
   const { context } = looking('promote-database', 200, { from: lost, events });
   const getLoss_s = (maxLoss_s: number | null): number => {
@@ -80,17 +80,17 @@ describe('a switchover that home never answered', () => {
     timed({ type: 'region-observed', by: 'muster:reconciler', data: { region: HOME, isLost: true } }, 140),
     timed({ type: 'approval-asked', by: 'step:promote-database', data: { ...data, lostRegion: HOME } }, 160),
   ];
-  test('no longer prevents an abort if RDS shows no move half a minute after the last try', () => {
+  test('an unanswered switchover counts as cancelled when RDS shows no move for 30 seconds', () => {
     const decide = (seconds: number) => decidePromotion(before, at(seconds, [called, ...asked], healthy));
     expect(decide(189).do).toBe('wait');
     expect(decide(190)).toMatchObject({ do: 'cancelled', cancelled: SWITCHOVER, isUnanswered: true });
   });
-  test('still prevents an abort while RDS shows a move', () => {
+  test('keeps waiting for an unanswered switchover while RDS shows it in progress', () => {
     expect(decidePromotion(switching, at(400, [called, ...asked], healthy)).do).toBe('wait');
   });
 });
 
-test('preflight asks about the remaining steps if people have moved the writer and the users meanwhile', () => {
+test('preflight requests a new approval when the application was already moved by hand', () => {
   const running = known(service({ desired: 99, running: 99 }));
   const traffic = known({ answer: 'standby' as const, addresses: [] });
   const there = topology('healthy', { database: moved, standbyServices: [running, running], traffic });
@@ -101,7 +101,7 @@ test('preflight asks about the remaining steps if people have moved the writer a
   });
 });
 
-test('a switchover towards a lost home does not keep people from a promote, which tries its failover over it', () => {
+test('a promote fails over despite a running switchover towards the lost home region', () => {
   const failover = { status: 'switching-over', toArn: HOME_CLUSTER, dataLossAllowed: false };
   const homeward = known(database({ status: 'switching-over', failover }));
   const from = planned('lost', { topology: { database: homeward } });
@@ -110,7 +110,7 @@ test('a switchover towards a lost home does not keep people from a promote, whic
   expect(() => planned('healthy', { topology: { database: homeward } })).toThrow('already moving');
 });
 
-test('a pause of preflight begins with why no plan is possible', () => {
+test('preflight’s pause message starts with the reason that replanning failed', () => {
   const { context } = looking('preflight', 130, { from: healthy });
   const unseen = topology('lost', { database: { known: false, why: 'RDS is silent' } });
   expect(preflight.decide({ why: 'the writer has changed', topology: unseen }, context)).toMatchObject({

@@ -96,17 +96,17 @@ describe('the old region’s tasks', () => {
     [[0, 1], [0, 0], 'restarted'],
     ['silent', [1, 1], 'restarted'],
     [[0, 0], 'silent', 'unseen'],
-  ])('with the counts %j and %j are %s', async (web, orders, expected) => {
+  ])('old-region services with desired and running counts %j and %j count as `%s`', async (web, orders, expected) => {
     const calls = answer(web, orders);
     expect(await observeOldRegionTasks(createContext(PLANNED, FENCED, 130, APP))).toBe(expected);
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME]));
   });
-  test('include those of the target behind a switch', async () => {
+  test('also checks the target region’s tasks when the database’s DNS name is switched', async () => {
     const calls = answer([0, 0], [0, 0]);
     await observeOldRegionTasks(createContext(PLANNED, FENCED, 130, { ...APP, switches: [DATABASE_NAME] }));
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME, STANDBY]));
   });
-  test('are checked from the fence until AWS accepts the call, and never for Aurora', async () => {
+  test('checks the old region’s tasks between the fence and an accepted replica promotion', async () => {
     answer([0, 0], [0, 0]);
     const tried = [...FENCED, called(PROMOTION, 120)];
     const contexts = [[SCALED], tried, [...tried, accepted(PROMOTION, 121)]].map((events) =>
@@ -116,12 +116,12 @@ describe('the old region’s tasks', () => {
     expect(states).toEqual([undefined, 'stopped', undefined, undefined]);
   });
   test.each<[string, Moment, number]>([
-    ['a restart', { tasks: 'restarted' }, 1],
-    ['not twice', { tasks: 'restarted', events: BROKEN }, 0],
-    ['not if they never stopped', { tasks: 'restarted', events: UNCONFIRMED }, 0],
-    ['not silence', { tasks: 'unseen' }, 0],
-    ['not a stop', {}, 0],
-  ])('are noted if they break the fence: %s', (_, moment, count) => {
+    ['is recorded when stopped tasks restart', { tasks: 'restarted' }, 1],
+    ['is recorded only once', { tasks: 'restarted', events: BROKEN }, 0],
+    ['is not recorded when the tasks never stopped', { tasks: 'restarted', events: UNCONFIRMED }, 0],
+    ['is not recorded when the tasks cannot be read', { tasks: 'unseen' }, 0],
+    ['is not recorded while the tasks stay stopped', {}, 0],
+  ])('a broken fence %s', (_, moment, count) => {
     const notes = promoteDatabase.listEventsToRecord?.(...arrange(moment)).filter(({ type }) => type === 'step-noted');
     expect(notes).toMatchObject(Array(count).fill({ data: { note: { kind: 'fence-broken' } } }));
   });
@@ -152,21 +152,37 @@ describe('other clients of the old database', () => {
     timed({ type: 'step-resumed', by: 'bo', data: { step: 'promote-database', choice, by: 'bo' } }, 230),
   ];
   test.each<[string, Parameters<typeof decideOn>, string]>([
-    ['none after the fence', [{ 60: 40, 120: 0 }, 200, 111], 'change'],
-    ['only a count from before the fence', [{ 60: 0 }, 200, 111], 'wait'],
-    ['one after the fence', [{ 120: 1 }, 200, 111], 'pause'],
-    ['one that keeps the replica behind', [{ 120: 1 }, 200, 0], 'pause'],
-    ['no count for a while', ['silent', 319, 111], 'wait'],
-    ['no count for long', ['silent', 320, 111], 'pause'],
-    ['an old count after Retry', [{ 180: 1 }, 260, 111, resumed('retry')], 'wait'],
-    ['a new count after Retry', [{ 240: 1 }, 320, 111, resumed('retry')], 'pause'],
-    ['gone, and their last writes are not copied', [{ 180: 1, 240: 0 }, 320, 239, resumed('retry')], 'wait'],
-    ['gone, and their last writes are copied', [{ 180: 1, 240: 0 }, 320, 241, resumed('retry')], 'change'],
-    ['skipped, with the writes until the fence', [{ 240: 1 }, 320, 0, resumed('skip'), 111], 'change'],
-    ['skipped, without them', [{ 240: 1 }, 320, 0, resumed('skip'), 109], 'wait'],
-    ['skipped, behind a broken fence', [{ 240: 1 }, 320, 0, resumed('skip', BROKEN), 111], 'ask'],
-    ['unseen, and the source stays busy', [{ 240: 0 }, 320, 0, FENCED, 111], 'wait'],
-  ])('%s', (_, moment, expected) => {
+    ['starts when no client is connected after the fence', [{ 60: 40, 120: 0 }, 200, 111], 'change'],
+    ['waits for a connection count from after the fence', [{ 60: 0 }, 200, 111], 'wait'],
+    ['pauses when a client is connected after the fence', [{ 120: 1 }, 200, 111], 'pause'],
+    ['pauses when a connected client keeps the replica behind', [{ 120: 1 }, 200, 0], 'pause'],
+    ['waits while the connection count is briefly unavailable', ['silent', 319, 111], 'wait'],
+    ['pauses when the connection count stays unavailable', ['silent', 320, 111], 'pause'],
+    ['waits for a new connection count after Retry', [{ 180: 1 }, 260, 111, resumed('retry')], 'wait'],
+    ['pauses again when a client is still connected after Retry', [{ 240: 1 }, 320, 111, resumed('retry')], 'pause'],
+    ['waits for a disconnected client’s last writes', [{ 180: 1, 240: 0 }, 320, 239, resumed('retry')], 'wait'],
+    [
+      'starts once a disconnected client’s last writes have replicated',
+      [{ 180: 1, 240: 0 }, 320, 241, resumed('retry')],
+      'change',
+    ],
+    [
+      'starts after Skip once writes up to the fence have replicated',
+      [{ 240: 1 }, 320, 0, resumed('skip'), 111],
+      'change',
+    ],
+    [
+      'waits after Skip until writes up to the fence have replicated',
+      [{ 240: 1 }, 320, 0, resumed('skip'), 109],
+      'wait',
+    ],
+    [
+      'needs a new approval after Skip when the fence was broken',
+      [{ 240: 1 }, 320, 0, resumed('skip', BROKEN), 111],
+      'ask',
+    ],
+    ['waits when the source keeps writing without visible connections', [{ 240: 0 }, 320, 0, FENCED, 111], 'wait'],
+  ])('a replica promotion %s', (_, moment, expected) => {
     expect(decideOn(...moment).do).toBe(expected);
   });
 });
@@ -181,22 +197,22 @@ describe('the planned promotion of a replica', () => {
   const WAIT = { do: 'wait', every_s: 3 };
   test.each<[string, Moment, object]>([
     ['is called once the replica has the last writes', {}, CALL],
-    ['waits for a proof from after the fence', { copied_s: 110 }, WAIT],
+    ['waits until replication has passed the time of the fence', { copied_s: 110 }, WAIT],
     ['waits while the tasks cannot be seen', { tasks: 'unseen' }, WAIT],
     ['is given up if tasks run again', { tasks: 'restarted' }, FALLBACK],
     ['is given up if tasks ran meanwhile', { events: BROKEN }, FALLBACK],
     ['is given up if the stop was not confirmed', { events: UNCONFIRMED }, FALLBACK],
-    ['waits for the proof for 10 minutes', { copied_s: 0, seconds: 709 }, WAIT],
-    ['is given up after them', { copied_s: 0, seconds: 710 }, FALLBACK],
+    ['waits 10 minutes for the replica to catch up', { copied_s: 0, seconds: 709 }, WAIT],
+    ['is given up when the replica is still behind after 10 minutes', { copied_s: 0, seconds: 710 }, FALLBACK],
     ['is given up earlier after a slow fence', { events: slowFence, copied_s: 0, seconds: 710 }, FALLBACK],
-    ['is called late if the proof is there', { events: slowFence, copied_s: 501, seconds: 710 }, CALL],
+    ['is called late if the replica has caught up', { events: slowFence, copied_s: 501, seconds: 710 }, CALL],
     ['is called again after a refusal', { events: refusal, copied_s: 501, seconds: 709 }, CALL],
     ['is given up if AWS refuses at the outage’s limit', { events: refusal, copied_s: 501, seconds: 710 }, FALLBACK],
-  ])('%s', (_, moment, expected) => {
+  ])('a planned replica promotion %s', (_, moment, expected) => {
     expect(decide(moment)).toMatchObject(expected);
   });
 
-  test('pauses without a fallback, if writes could be lost', () => {
+  test('pauses when writes could be lost and the plan has no fallback', () => {
     const plan = { ...PLANNED.plan, database: { ...PLANNED.plan.database, fallback: null } } as typeof PLANNED.plan;
     const [observation] = arrange({ tasks: 'restarted' });
     expect(promoteDatabase.decide(observation, createContext({ ...PLANNED, plan }, FENCED, 130, APP))).toMatchObject({
@@ -205,15 +221,18 @@ describe('the planned promotion of a replica', () => {
     });
   });
 
-  describe('while a forced promotion awaits approval', () => {
+  describe('a pending request for a forced promotion', () => {
     const forced = { ...PLANNED.plan, forced: true };
     const question = asked(forced, 125);
     const events = [...FENCED, question];
-    test.each([130, 1_769])('is called after all, and closes the question (second %i)', (seconds) => {
-      expect(decide({ events, seconds })).toMatchObject({ ...CALL, closesRound: 2 });
-    });
+    test.each([130, 1_769])(
+      'promotes a caught-up replica and withdraws the request to force it (second %i)',
+      (seconds) => {
+        expect(decide({ events, seconds })).toMatchObject({ ...CALL, closesRound: 2 });
+      },
+    );
     test.each<[string, Moment]>([
-      ['the proof is missing', { copied_s: 110 }],
+      ['the replica has not caught up', { copied_s: 110 }],
       ['the tasks cannot be seen', { tasks: 'unseen' }],
       ['the tasks run', { tasks: 'restarted' }],
       ['the first approval ends within 30 s', { seconds: 1_770 }],
@@ -224,10 +243,10 @@ describe('the planned promotion of a replica', () => {
       ['AWS gave it up', { events: [...FENCED, called(PROMOTION, 120), givenUp(PROMOTION, 121), question] }],
       ['the question renews the approval', { events: [...FENCED, asked(forced, 125, { isRenewal: true })] }],
       ['the question is about a planned move', { events: [...FENCED, asked(PLANNED.plan, 125)] }],
-    ])('waits if %s', (_, moment) => {
+    ])('the planned promotion keeps waiting if %s', (_, moment) => {
       expect(decide({ events, ...moment }).do).toBe('wait');
     });
-    test('closes no question that people have answered', () => {
+    test('does not withdraw a request that was already declined', () => {
       const decision = decide({ events: [...events, decided('declined', 126)] });
       expect(decision).toMatchObject(CALL);
       expect(decision).not.toHaveProperty('closesRound');
@@ -235,7 +254,7 @@ describe('the planned promotion of a replica', () => {
   });
 });
 
-test('an adopted writer loses the tag that calls it stale before the step ends', () => {
+test('removes the stale tag from an instance that is already the writer', () => {
   const plan = { ...PLANNED.plan, database: { ...PLANNED.plan.database, method: 'adopt' } } as typeof PLANNED.plan;
   const context = createContext({ ...PLANNED, plan }, FENCED, 130, APP);
   const decideOn = (instance: RdsInstance) =>

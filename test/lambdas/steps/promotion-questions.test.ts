@@ -46,60 +46,63 @@ describe('a promotion that AWS refuses', () => {
     ['is retried for 3 minutes after Retry', lost, [...TRIED, resumed(300)], 479, RETRY],
     ['is retried for 3 minutes after a decision', lost, [...ASKING, decided('declined', 300)], 479, RETRY],
     [
-      'then leads to the detach',
+      'leads to a detach request after 3 minutes',
       lost,
       TRIED,
       280,
       { ...ASK, allowsAbortUntilRetry: true, why: expect.stringContaining('goes on trying') },
     ],
-    ['then pauses if home is healthy', byChoice, TRIED, 280, PAUSE],
+    ['pauses after 3 minutes if home is healthy', byChoice, TRIED, 280, PAUSE],
     [
-      'then pauses a switchover',
+      'pauses after 3 minutes if it is a switchover',
       healthy,
       switchover,
       280,
       { ...PAUSE, why: expect.stringContaining('engine versions') },
     ],
     [
-      'then pauses a switchover, though home is impaired',
+      'pauses if it is a switchover from an impaired home',
       { ...healthy, facts: { ...healthy.facts, verdict: 'impaired' } },
       switchover,
       280,
       PAUSE,
     ],
     [
-      'then pauses a detach',
+      'pauses after 3 minutes if it is a detach',
       detaching,
       [called(DETACH, 100)],
       280,
       { ...PAUSE, why: expect.not.stringContaining('engine versions') },
     ],
     [
-      'is retried without end over a switchover',
+      'is retried indefinitely while a switchover is running',
       lost,
       [...switchover, ...TRIED],
       900,
       { do: 'retry', note: { kind: 'failover-waits-for-switchover' } },
     ],
-    ['leaves an abort open while people decide', lost, ASKING, 900, { do: 'retry', allowsAbortUntilRetry: true }],
-  ])('that may be transient %s', (_, from, events, seconds, expected) => {
+    ['can be aborted while a detach awaits approval', lost, ASKING, 900, { do: 'retry', allowsAbortUntilRetry: true }],
+  ])('a promotion refused by a busy cluster %s', (_, from, events, seconds, expected) => {
     expect(refuse(BUSY, from, events, seconds)).toMatchObject(expected);
   });
 
-  test.each(['InvalidParameterCombination', 'InvalidParameterValue'])('with %s is not retried', (code) => {
-    const question = refuse(code, lost, TRIED, 101);
-    expect(question).toMatchObject({ ...ASK, why: expect.not.stringContaining('goes on trying') });
-    expect(question).not.toHaveProperty('allowsAbortUntilRetry');
-    expect(refuse(code, healthy, switchover, 101)).toMatchObject({ do: 'pause', surelyHadNoEffect: false });
-  });
-  test('of the caller, or in an adopted move, proposes nothing', () => {
+  test.each(['InvalidParameterCombination', 'InvalidParameterValue'])(
+    'does not retry a promotion refused with %s',
+    (code) => {
+      const question = refuse(code, lost, TRIED, 101);
+      expect(question).toMatchObject({ ...ASK, why: expect.not.stringContaining('goes on trying') });
+      expect(question).not.toHaveProperty('allowsAbortUntilRetry');
+      expect(refuse(code, healthy, switchover, 101)).toMatchObject({ do: 'pause', surelyHadNoEffect: false });
+    },
+  );
+  test('proposes no fallback on AccessDenied or for an `adopt` plan', () => {
     expect(refuse('AccessDenied', lost, TRIED, 101)).toBeUndefined();
     expect(refuse(BUSY, planned('lost', { topology: { database: moved } }), [], 101)).toBeUndefined();
   });
 });
 
-describe('while people decide about the detach', () => {
-  test('the refused failover is called again every 30 s', () => {
+describe('a pending request for a detach', () => {
+  test('retries a refused failover every 30 seconds while the detach awaits approval', () => {
     const listActs = (seconds: number) => actsIn(decidePromotion(before, createContext(lost, ASKING, seconds)));
     expect([319, 320, 321, 322, 335, 350].map(listActs)).toEqual([[], [FAILOVER], [FAILOVER], [], [], [FAILOVER]]);
   });
@@ -115,13 +118,17 @@ describe('while people decide about the detach', () => {
 
   const late = [...ASKING, accepted(FAILOVER, 300)];
   test.each<[string, History, number]>([
-    ['after the question', late, 1],
-    ['after another note', [...late, noted({ kind: 'fence-broken' }, 301)], 1],
-    ['not twice', [...late, noted({ kind: 'failover-accepted-late' }, 301)], 0],
-    ['not before the question', [...TRIED, accepted(FAILOVER, 290), asked(detaching.plan, 290)], 0],
-    ['not without a question', [...TRIED, accepted(FAILOVER, 300)], 0],
-    ['not while AWS refuses', ASKING, 0],
-  ])('they are told that AWS accepted the failover: %s', (_, events, count) => {
+    ['is reported once a detach has been proposed', late, 1],
+    ['is reported despite an unrelated note', [...late, noted({ kind: 'fence-broken' }, 301)], 1],
+    ['is reported only once', [...late, noted({ kind: 'failover-accepted-late' }, 301)], 0],
+    [
+      'is not reported if it preceded the detach request',
+      [...TRIED, accepted(FAILOVER, 290), asked(detaching.plan, 290)],
+      0,
+    ],
+    ['is not reported without a detach request', [...TRIED, accepted(FAILOVER, 300)], 0],
+    ['is not reported while AWS still refuses', ASKING, 0],
+  ])('a late acceptance of the failover %s', (_, events, count) => {
     const news = promoteDatabase.listEventsToRecord?.(
       { database: before, homeFence: undefined },
       createContext(lost, events, 320),
@@ -137,27 +144,30 @@ describe('a renewed approval', () => {
     topology(verdict, { at: later(2_000), ...change });
   const underWay = [called(SWITCHOVER, 90), refused(SWITCHOVER, 91), called(FAILOVER, 100), accepted(FAILOVER, 101)];
 
-  test.each(['lost', 'healthy'] as const)('keeps a forced move that AWS accepted, with new facts: %s', (verdict) => {
-    const from = { ...lost, facts: { ...lost.facts, lossIfStillDown_s: 5 } };
-    const lag = known({ lag_ms: 1_000, age_s: 20 });
-    const result = renew(from, underWay, observe(verdict, { database: known(database({ lag })) }));
-    const facts = { observedAt: later(2_000), verdict, lag, expectedLoss_s: known(21 + APPROVAL_ALLOWANCE_S) };
-    expect(result).toMatchObject({ ok: true, value: { plan: lost.plan, facts } });
-    expect(result).not.toHaveProperty('value.facts.lossIfStillDown_s');
-  });
-  test('gives the loss as unknown if the database is not seen', () => {
+  test.each(['lost', 'healthy'] as const)(
+    'replanning keeps an accepted failover and refreshes its lag (home %s)',
+    (verdict) => {
+      const from = { ...lost, facts: { ...lost.facts, lossIfStillDown_s: 5 } };
+      const lag = known({ lag_ms: 1_000, age_s: 20 });
+      const result = renew(from, underWay, observe(verdict, { database: known(database({ lag })) }));
+      const facts = { observedAt: later(2_000), verdict, lag, expectedLoss_s: known(21 + APPROVAL_ALLOWANCE_S) };
+      expect(result).toMatchObject({ ok: true, value: { plan: lost.plan, facts } });
+      expect(result).not.toHaveProperty('value.facts.lossIfStillDown_s');
+    },
+  );
+  test('replanning reports unknown data loss when the database cannot be read', () => {
     expect(renew(lost, underWay, observe('lost', { database: unknown('silent') }))).toMatchObject({
       value: { facts: { lag: { known: false }, expectedLoss_s: { known: false } } },
     });
   });
-  test('keeps an accepted switchover unless home is lost', () => {
+  test('replanning keeps an accepted switchover unless home is lost', () => {
     const events = [called(SWITCHOVER, 100), accepted(SWITCHOVER, 101)];
     expect(renew(healthy, events, observe('impaired'))).toMatchObject({ value: { plan: healthy.plan } });
     expect(renew(healthy, events, observe('lost'))).toMatchObject({
       value: { plan: { database: { method: 'failover' } } },
     });
   });
-  test('plans again if AWS has accepted nothing, and says if it cannot', () => {
+  test('replanning starts from the current state when AWS has accepted no call', () => {
     expect(renew(lost, TRIED, observe('lost', { database: moved }))).toMatchObject({
       value: { plan: { database: { method: 'adopt' } } },
     });
@@ -167,7 +177,7 @@ describe('a renewed approval', () => {
     ['switchover', true],
     ['failover', false],
     [null, false],
-  ])('claims that nothing is lost only after Muster’s switchover: %s', (by, isLossless) => {
+  ])('replanning claims zero data loss only after Muster’s own switchover (moved by: %s)', (by, isLossless) => {
     const done = ended('promote-database', 150, 'done', { by, copiedUntil: null, why: '' });
     const result = renew(healthy, [done], observe('lost', { database: moved }));
     const loss = result.ok ? result.value.facts.expectedLoss_s : expect.unreachable();
@@ -175,7 +185,7 @@ describe('a renewed approval', () => {
   });
 });
 
-describe('a read replica whose approved plan does not rule out writes through a switch', () => {
+describe('a read replica whose old writer may still receive writes', () => {
   const app = { ...shop(), switches: [DATABASE_NAME] };
   const toReplica = <Plan extends Planned['plan']>(plan: Plan): Plan => ({
     ...plan,
@@ -187,12 +197,12 @@ describe('a read replica whose approved plan does not rule out writes through a 
   };
   const IN_DOUBT = { value: { facts: { expectedLoss_s: { known: false, why: expect.stringContaining('a switch') } } } };
 
-  test('is promised no lossless move when an accepted promotion is approved again', () => {
+  test('an unknown data loss stays unknown when a replica promotion is approved again', () => {
     const context = createContext(replica, [called(SWITCHOVER, 100), accepted(SWITCHOVER, 101)], 2_000, app);
     expect(replanPromotion(context, topology('healthy', { at: later(2_000) }))).toMatchObject(IN_DOUBT);
   });
 
-  test('has no measured loss after a plan that adopts the promotion', () => {
+  test('an unknown data loss stays unknown when replanning after the replica’s promotion', () => {
     const data = { by: 'switchover', copiedUntil: null, why: '' } as const;
     const context = createContext(replica, [ended('promote-database', 150, 'done', data)], 2_000, app);
     const renewed = replanPromotion(context, topology('lost', { at: later(2_000), database: moved }));

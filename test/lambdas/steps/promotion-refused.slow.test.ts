@@ -8,7 +8,7 @@ import { database, later, planned, timed } from '../../core/fixture.ts';
 import { actsIn, changesOf, remembered } from './fixture.ts';
 import { accepted, at, before, type Events, lost, moved, resumed } from './promotion.ts';
 
-describe('AWS refuses the failover', () => {
+describe('a failover that AWS refuses', () => {
   const refused = (code: string) => ({ kind: 'refused', code, text: `${code}: no` }) as const;
   const first = decidePromotion(before, at(100));
   const tried = remembered('promote-database', first, 100);
@@ -18,7 +18,7 @@ describe('AWS refuses the failover', () => {
     handlePromotionRefusal(action, refused(code), at(seconds, events, from));
 
   test.each(['InvalidGlobalClusterStateFault', 'InvalidDBClusterStateFault'])(
-    '%s is tried again for minutes',
+    'retries a failover refused with %s for three minutes',
     (code) => {
       expect(answer(code, 101, [])?.do).toBe('retry');
       expect(answer(code, 279)?.do).toBe('retry');
@@ -31,12 +31,12 @@ describe('AWS refuses the failover', () => {
     },
   );
   test.each(['InvalidGlobalClusterSomethingElse', 'InvalidClientTokenId', 'AccessDenied', 'DBClusterNotFoundFault'])(
-    '%s is not retried: people are asked at once, with AWS’s response',
+    'does not retry a failover refused with %s',
     (code) => {
       expect(answer(code, 101)).toBeUndefined();
     },
   );
-  describe('and people are asked about the detach', () => {
+  describe('a pending request for a detach', () => {
     const CODE = 'InvalidDBClusterStateFault';
     const note = {
       step: 'promote-database',
@@ -65,12 +65,12 @@ describe('AWS refuses the failover', () => {
       );
     const moving = known(database({ status: 'failing-over', failover: { status: 'failing-over' } }));
 
-    test('the failover is tried twice a minute, and an abort stays possible', () => {
+    test('retries the failover twice a minute while the detach awaits approval', () => {
       const tries = Array.from({ length: 120 }, (_, second) => decidePromotion(before, at(300 + second, asking)));
       expect(tries.filter((one) => one.do === 'change')).toHaveLength(8);
       expect(answer(CODE, 311, asking)).toMatchObject({ do: 'retry', allowsAbortUntilRetry: true });
     });
-    test('a failover that AWS then accepts is reported, and has its own ten minutes before an approved detach', () => {
+    test('a failover accepted late gets ten minutes before the approved detach starts', () => {
       const taken = [...asking, accepted(FAILOVER, 400)];
       const news =
         promoteDatabase.listEventsToRecord?.({ database: moving, homeFence: undefined }, at(401, taken) as never) ?? [];
@@ -80,20 +80,20 @@ describe('AWS refuses the failover', () => {
       expect(actsIn(decidePromotion(moving, at(1_000, approved)))).toEqual([DETACH]);
       expect(decidePromotion(moved, at(600, approved))).toMatchObject({ do: 'done', data: { by: 'failover' } });
     });
-    test('an approved detach is called at once, and a declined one gives the failover more minutes', () => {
+    test('calls an approved detach immediately and retries the failover after a declined one', () => {
       expect(actsIn(decidePromotion(before, at(402, [...asking, decided('approved', 401)])))).toEqual([DETACH]);
       expect(answer(CODE, 402, [...asking, decided('declined', 401)])?.do).toBe('retry');
       expect(answer(CODE, 582, [...asking, decided('declined', 401)])?.do).toBe('ask');
     });
   });
-  test('of a healthy home: that never leads to a detach', () => {
+  test('a refused failover pauses without proposing a detach when home is healthy', () => {
     const chosen = planned('healthy', { choice: 'failover' });
     expect(answer('InvalidGlobalClusterStateFault', 281, tried, chosen)).toMatchObject({
       do: 'pause',
       why: expect.any(String),
     });
   });
-  test('and nothing is under way: it is called again at once', () => {
+  test('repeats a refused failover immediately when no move is in progress', () => {
     const note = (refusedAct: Act) =>
       timed(
         {

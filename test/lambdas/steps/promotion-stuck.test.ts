@@ -34,12 +34,12 @@ function isAskedAbout(seconds: number, events: readonly (typeof called)[]) {
   return escalateIfStuck(context, newest, 'something moves') !== undefined;
 }
 
-describe('a move hangs', () => {
-  test('ten minutes after AWS took it, whatever AWS shows meanwhile', () => {
+describe('escalateIfStuck', () => {
+  test('a failover counts as stuck ten minutes after AWS accepted it', () => {
     const events = [called, accepted, ...movesSince];
     expect([isAskedAbout(700, events), isAskedAbout(701, events)]).toEqual([false, true]);
   });
-  test('but not one that AWS always refused: the move under way is another one, with its own ten minutes', () => {
+  test('after a refused failover, the ten-minute limit starts when another move is observed', () => {
     const events = [called, refused, ...movesSince];
     expect([isAskedAbout(915, events), isAskedAbout(1513, events), isAskedAbout(1514, events)]).toEqual([
       false,
@@ -52,7 +52,7 @@ describe('a move hangs', () => {
 test.each([
   ['healthy', 'switchover', 'failover'],
   ['lost', 'failover', 'detach'],
-] as const)('if a move from a %s home hangs, people are asked to replace the %s by a %s', (verdict, method, next) => {
+] as const)('when a move from a %s home hangs, proposes replacing the %s with a %s', (verdict, method, next) => {
   const act = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
   const context = contextOf(STEP, 701, { events: [act], from: planned(verdict) });
   const asked = escalateIfStuck(context, context.state?.acts[0], 'it moves');
@@ -76,20 +76,20 @@ describe('the data loss in the request to approve a fallback', () => {
   }
   const getLoss_s = (...args: Parameters<typeof ask>) => ask(...args).facts.lossIfStillDown_s;
 
-  test('covers both Extends, and has a second figure that ends with the silence of home, and does not grow', () => {
+  test('the data loss estimate for a home that stays down does not grow over time', () => {
     const { plan, facts } = ask(700, [silent]);
     expect(getLoss_s(1_500, [silent])).toBe(facts.lossIfStillDown_s);
     expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 1_597 + 30 * 60 });
     expect(formatLoss(plan as MovePlan, facts, later(0))).toContain('if us-east-1 stays down');
   });
-  test('stays unknown if the plan could not bound it, whatever the lag was', () => {
+  test('a fallback’s data loss stays unknown when the plan could not estimate it', () => {
     const { operation, ...context } = contextOf(STEP, 700, { events: [silent] });
     const facts = { ...operation.facts, expectedLoss_s: { known: false, why: 'it is not synchronised' } as const };
     expect(proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs')).toMatchObject({
       facts: { expectedLoss_s: facts.expectedLoss_s, lossIfStillDown_s: undefined },
     });
   });
-  test('counts until the fence of a home that recovered, and has no second figure without a fence', () => {
+  test('a fallback’s data loss counts a recovered home’s writes until it was fenced', () => {
     expect(getLoss_s(700, [silent, answered, fenced])).toBe((getLoss_s(700, [silent]) ?? 0) + 200);
     expect(getLoss_s(700, [silent, answered])).toBeUndefined();
     expect(getLoss_s(700, [silent, answered, fenced], 'it writes through the global endpoint')).toBeUndefined();
@@ -104,7 +104,7 @@ describe('the warnings in the request to approve a fallback', () => {
     return question?.do === 'ask' ? question.facts : expect.unreachable();
   }
 
-  test('are its own, and then those of the earlier approval, each once', () => {
+  test('a fallback request lists its own warnings before earlier ones, without duplicates', () => {
     const earlier = ['Users cannot move.', ENDPOINT_CHANGE_NOTICE];
     const warnings = [ENDPOINT_CHANGE_NOTICE, DETACH_REFUSAL_NOTICE, 'Users cannot move.'];
     expect(ask('lost', { warnings: earlier, notices: [...earlier, 'A detail.'] })).toMatchObject({
@@ -112,7 +112,7 @@ describe('the warnings in the request to approve a fallback', () => {
       notices: [...warnings, 'A detail.'],
     });
   });
-  test('name the writes that a failover loses beyond its figure', () => {
+  test('a fallback request warns that forwarded writes would also be lost', () => {
     expect(ask('healthy', { warnings: [], writesAcross: 'it forwards writes' }).warnings).toEqual([
       expect.stringContaining('during the move would be lost too'),
     ]);

@@ -74,16 +74,16 @@ test.each<[string, Setting, string, string | undefined]>([
 });
 
 test.each([
-  ['stays while people may answer', 210, [], []],
-  ['stays when they are asked again', 901, [], []],
+  ['stays open while the request is pending', 210, [], []],
+  ['stays open when the request is repeated', 901, [], []],
   ['is cleared by an approval', 210, [BO], ['OK']],
   ['is cleared by a decline', 210, [vote('bo', 'decline', 9, PLAN)], ['OK']],
-])('the page to the approvers %s', async (_, seconds, votes, pages) => {
+])('the approvers’ pager alert %s', async (_, seconds, votes, pages) => {
   expect((await read(seconds, { events: [page(1, 1, 200)], votes })).pages).toEqual(pages);
 });
 
-describe('after a request has expired', () => {
-  test('people are asked once more, for the whole time and with a new nonce', async () => {
+describe('an expired approval request', () => {
+  test('repeats an expired request with a full deadline and a new nonce', async () => {
     const { status, rounds } = await read(901, { found: topology('lost'), invocations: 2 });
     expect(status).toBe('ask');
     expect(rounds).toMatchObject([
@@ -92,18 +92,18 @@ describe('after a request has expired', () => {
     ]);
     expect(rounds[1]?.why).toMatch(/last one.*the plan still holds/);
   });
-  test('a second time in a row, the operation ends', async () => {
+  test('stops the operation after two consecutive requests expire', async () => {
     const { status, rounds } = await read(1802, { events: [decide(1, 'expired', 901), ask(2, 901)] });
     expect([status, rounds.length]).toEqual(['stop', 2]);
   });
-  test('a renewal is repeated as a renewal, and keeps its plan if nothing can be observed', async () => {
+  test('repeats an expired renewal with the same plan when AWS cannot be read', async () => {
     const facts = { ...FACTS, observedAt: later(20) };
     const renewal = { isRenewal: true, plan: { ...PLAN, maxLoss_s: 900 }, planHash: 'other', facts } as const;
     const { status, rounds } = await read(921, { events: [APPROVED, ask(2, 20, renewal)], votes: [BO] });
     expect(status).toBe('ask');
     expect(rounds[2]).toMatchObject({ ...renewal, round: 3, why: expect.stringContaining('could not be observed') });
   });
-  test('people are asked about a new plan if the loss has grown', async () => {
+  test('a repeated request has a new plan when the expected data loss has grown', async () => {
     const lagging = known(database({ lag: known({ lag_ms: 600_000, age_s: 10 }) }));
     const [, round] = (await read(901, { found: topology('lost', { at: later(901), database: lagging }) })).rounds;
     if (round === undefined) throw new Error('people are asked again');

@@ -40,7 +40,7 @@ describe('the test record', () => {
   const decide = (sets: readonly RecordSetSummary[], answers: ReturnType<typeof answer> = []) =>
     checksIn(decideTestRecord({ sets, answers }, context(200)));
 
-  test('is created if it is missing, and every resolver that answers must have it', () => {
+  test('creates the test DNS record and waits until every responding resolver returns it', () => {
     expect(decide([])).toBe('change');
     expect(decide([own])).toBe('wait');
     expect(decide([own], answer(['203.0.113.1'], []))).toBe('wait');
@@ -48,12 +48,12 @@ describe('the test record', () => {
     expect(decide([own], answer(undefined, undefined))).toBe('wait');
   });
 
-  test('is not looked up before it exists, however long the dialog was open', () => {
+  test('does not resolve the test DNS record before it exists', () => {
     expect(isTestRecordPropagated([], context(600))).toBe(false);
     expect(isTestRecordPropagated([own], context(600))).toBe(true);
   });
 
-  test('never replaces another record of that name', () => {
+  test('a drill fails rather than overwrite an existing DNS record', () => {
     expect(decide([{ ...own, target: app.traffic.home.target }])).toEqual(['fail']);
     expect(decide([own, { ...own, type: 'AAAA', target: '2001:db8::1' }])).toEqual(['fail']);
   });
@@ -69,14 +69,18 @@ describe('a smoke test', () => {
     within_ms: 100,
   } as const;
   test.each([
-    ['as it should be', { status: 200, body: 'The Shop', took_ms: 100 }, 'pass'],
-    ['another status', { status: 500, body: 'The Shop', took_ms: 5 }, 'fail'],
-    ['without the words', { status: 200, body: 'Back soon', took_ms: 5 }, 'fail'],
-    ['too slow', { status: 200, body: 'The Shop', took_ms: 101 }, 'fail'],
-  ] as const)('%s', (_, answered, result) => {
+    [
+      'passes on a timely response with the expected status and text',
+      { status: 200, body: 'The Shop', took_ms: 100 },
+      'pass',
+    ],
+    ['fails on an unexpected status', { status: 500, body: 'The Shop', took_ms: 5 }, 'fail'],
+    ['fails when the expected text is missing', { status: 200, body: 'Back soon', took_ms: 5 }, 'fail'],
+    ['fails when the response is too slow', { status: 200, body: 'The Shop', took_ms: 101 }, 'fail'],
+  ] as const)('an HTTP smoke test %s', (_, answered, result) => {
     expect(evaluateSmokeTest(http, answered).result).toBe(result);
   });
-  test('a function that throws has failed, whatever its message', () => {
+  test('a Lambda smoke test fails when its function throws', () => {
     const test_ = { kind: 'lambda', name: 'checkout', function: 'f', within_ms: 100 } as const;
     expect(evaluateSmokeTest(test_, { body: '{}', took_ms: 5, error: undefined }).result).toBe('pass');
     expect(evaluateSmokeTest(test_, { body: '{}', took_ms: 5, error: 'no stock' })).toMatchObject({
@@ -86,7 +90,7 @@ describe('a smoke test', () => {
   });
 });
 
-test('one failed health check of ten is a failure, and without an answer nothing is measured', () => {
+test('a drill fails when one of ten health checks fails', () => {
   const good = { took_ms: 20, fault: undefined };
   expect(evaluateHealthResponses({ addressProblem: undefined, responses: Array(10).fill(good) }, {}).result).toBe(
     'pass',
@@ -103,7 +107,7 @@ test('one failed health check of ten is a failure, and without an answer nothing
   expect(evaluateHealthResponses({ addressProblem: 'no address', responses: [] }, {}).result).toBe('not-measured');
 });
 
-test('a 503 is blamed on the closed listener only if there is one and no host name bypasses it', () => {
+test('attributes HTTP 503 to the standby’s closed listener unless `drill.host` bypasses it', () => {
   const closed = { addressProblem: undefined, responses: Array(10).fill({ took_ms: 3, fault: 'HTTP 503' }) };
   const listener = { arn: 'listener', activeTargetGroupArn: 'group' };
   expect(evaluateHealthResponses(closed, { listener })).toMatchObject({
@@ -129,7 +133,7 @@ test.each([
   });
 });
 
-describe('the share of the capacity', () => {
+describe('a drill’s scale-up', () => {
   const seen = (web: number, orders: number) => [
     known(service({ desired: web, running: web, healthy: web, min: web, max: 24 })),
     known(service({ name: 'orders', desired: orders, running: orders, healthy: undefined, min: orders, max: 12 })),
@@ -137,14 +141,14 @@ describe('the share of the capacity', () => {
   const decide = (list: ReturnType<typeof seen>, elapsed_s: number) =>
     checksIn(decideScaleTest(list, { app, elapsed_s, state: context(200).state }));
 
-  test('is at least one and never more than a promote starts', () => {
+  test('a drill starts at least one task and at most the active count', () => {
     const web = { active: { min: 4, desired: 6, max: 24 } } as const;
     expect(computeCapacityShare(web as never, 1).desired).toBe(1);
     expect(computeCapacityShare(web as never, 50)).toEqual({ min: 3, desired: 3, max: 4 });
     expect(computeCapacityShare(web as never, 100)).toEqual({ min: 6, desired: 6, max: 6 });
   });
 
-  test('is started, waited for, and has failed when it does not come up', () => {
+  test('a drill’s scale-up fails when its tasks do not start in time', () => {
     expect(decide(seen(1, 0), 1)).toBe('change');
     expect(decide(seen(3, 2), 40)).toEqual(['pass', 'pass']);
     const short = [known(service({ desired: 3, running: 1, healthy: 1, min: 3, max: 24 })), ...seen(3, 2).slice(1)];
@@ -153,6 +157,6 @@ describe('the share of the capacity', () => {
   });
 });
 
-test('a rehearsal works in the standby alone', () => {
+test('a drill’s plan involves only the standby region', () => {
   expect([planned.value.plan.from, planned.value.plan.to]).toEqual([STANDBY, STANDBY]);
 });

@@ -33,21 +33,21 @@ const silentPreflight = ended('preflight', 70, 'done', { home: 'silent', silentS
 const forced = approvedOperation([silentPreflight], planned('lost', { app, topology }), termsWith(app));
 const plannedMove = approvedOperation([], planned('healthy', { app, topology }), termsWith(app));
 
-describe('the report of a failover, whose home fell silent a minute after its last copy', () => {
+describe('the reported data loss of a failover', () => {
   const failover = { by: 'failover', copiedUntil: later(-57), why: '' } as const;
   const fence = (state: 'fenced' | 'draining' | 'unreachable') => ({
     fence: { fence: state, detail: '', at: later(600) },
   });
 
   test.each<[string, Partial<HomeHistory>, number | null]>([
-    ['has that bound if the fence found home unreachable', fence('unreachable'), 60],
-    ['has that bound if home answered only before', { answeredAt: later(2) }, 60],
-    ['has no bound if the fence saw tasks there', fence('draining'), null],
-  ])('%s', (_, home, rpo_s) => {
+    ['ends at home’s outage if the fence found home unreachable', fence('unreachable'), 60],
+    ['ends at home’s outage if home has not answered since', { answeredAt: later(2) }, 60],
+    ['is unbounded if the fence saw tasks running at home', fence('draining'), null],
+  ])('a failover’s data loss %s', (_, home, rpo_s) => {
     expect(computeLargestLoss(withHome(forced, home), failover, 'silent', undefined).rpo_s).toBe(rpo_s);
   });
 
-  test('names both ends of its bound', () => {
+  test('the report gives the start and end of the data loss window', () => {
     expect(computeLargestLoss(forced, failover, 'silent', undefined).how).toMatch(
       /until 23:13:03 UTC .* us-east-1 was silent in every look from 23:14:03 UTC on$/,
     );
@@ -62,14 +62,14 @@ describe('the report of a failover, whose home fell silent a minute after its la
       'writes are forwarded',
       { rpo_s: null, isUnbounded: true, how: expect.stringMatching(/writes are forwarded.*old writer$/) },
     ],
-  ])('counts until the fence only if the standby cannot write there: %s', (writesAcross, expected) => {
+  ])('the fence limits data loss only if the standby cannot write to home: %s', (writesAcross, expected) => {
     const operation = { ...withHome(forced, fence('fenced')), facts: { ...forced.facts, writesAcross } };
     expect(computeLargestLoss(operation, failover, 'answered', undefined)).toMatchObject(expected);
   });
 
   test.each([
-    ['does not count, because the application goes on writing', undefined, null],
-    ['counts if it has closed the listeners', { listeners: ['arn:listener'] }, 657],
+    ['does not limit the data loss by itself', undefined, null],
+    ['limits the data loss if it has blocked the listeners', { listeners: ['arn:listener'] }, 657],
   ])('a fence without services %s', (_, listeners, rpo_s) => {
     const terms = termsWith({ ...app, services: [], ...(listeners && { fence: listeners }) });
     const facts = { ...forced.facts, writesAcross: null };
@@ -77,34 +77,37 @@ describe('the report of a failover, whose home fell silent a minute after its la
     expect(computeLargestLoss(operation, failover, 'answered', undefined).rpo_s).toBe(rpo_s);
   });
 
-  test.each(['silent', 'answered'] as const)('has measured nothing without a data point, if home is %s', (home) => {
-    const stopped = withHome(forced, {
-      ...fence('unreachable'),
-      previousFence: { ...fence('fenced').fence, at: later(200) },
-    });
-    expect(
-      computeLargestLoss(stopped, { ...failover, copiedUntil: null, why: 'no data point' }, home, undefined),
-    ).toEqual({ rpo_s: null, how: 'not measured: no data point' });
-  });
+  test.each(['silent', 'answered'] as const)(
+    'data loss is not measured without a lag data point (home: `%s`)',
+    (home) => {
+      const stopped = withHome(forced, {
+        ...fence('unreachable'),
+        previousFence: { ...fence('fenced').fence, at: later(200) },
+      });
+      expect(
+        computeLargestLoss(stopped, { ...failover, copiedUntil: null, why: 'no data point' }, home, undefined),
+      ).toEqual({ rpo_s: null, how: 'not measured: no data point' });
+    },
+  );
 
   const acting = (kind: Act['kind'], region: string, seconds: number) => ({
     fenceActs: [{ act: { kind, region }, at: later(seconds) }] as unknown as HomeHistory['fenceActs'],
   });
   test.each<[string, Partial<HomeHistory>, string]>([
-    ['a verdict that it answers', { states: [{ state: 'impaired', at: later(120) }] }, '23:16'],
-    ['no verdict that it is lost', { states: [{ state: 'lost', at: later(120) }] }, '23:19'],
-    ['no lifted fence', { states: [{ state: 'open', at: later(120) }] }, '23:19'],
-    ['no verdict from before its silence', { states: [{ state: 'impaired', at: later(2) }] }, '23:19'],
-    ['a stop of its tasks', acting('set-capacity', HOME, 180), '23:17'],
-    ['no stop in the standby', acting('set-capacity', STANDBY, 180), '23:19'],
-    ['no change of a worker', acting('disable-worker', HOME, 180), '23:19'],
-  ])('dates home’s return by the first sign of it: %s', (_, home, time) => {
+    ['is when home was first seen answering', { states: [{ state: 'impaired', at: later(120) }] }, '23:16'],
+    ['ignores an observation that home is lost', { states: [{ state: 'lost', at: later(120) }] }, '23:19'],
+    ['ignores a lifted fence', { states: [{ state: 'open', at: later(120) }] }, '23:19'],
+    ['ignores an observation from before the outage', { states: [{ state: 'impaired', at: later(2) }] }, '23:19'],
+    ['is when Muster stopped its tasks, if that came first', acting('set-capacity', HOME, 180), '23:17'],
+    ['ignores tasks stopped in the standby', acting('set-capacity', STANDBY, 180), '23:19'],
+    ['ignores a disabled worker', acting('disable-worker', HOME, 180), '23:19'],
+  ])('the reported time of home’s recovery %s', (_, home, time) => {
     const operation = withHome(forced, { answeredAt: later(300), ...home });
     expect(computeLargestLoss(operation, failover, 'answered', undefined).how).toContain(`(seen at ${time} UTC)`);
   });
 });
 
-test('a move without a database loses what its stores lose', () => {
+test('without a database, the data loss is the largest loss of any data store', () => {
   const operation = { ...forced, plan: { ...forced.plan, database: { method: 'none' } } } as Operation;
   const data: StoreLoss[] = [{ kind: 's3-bucket', name: 'files', loss: 'up-to', rpo_s: 90, how: '' }];
   expect(computeLargestLoss(operation, undefined, 'silent', data)).toEqual({
@@ -115,7 +118,7 @@ test('a move without a database loses what its stores lose', () => {
   expect(computeLargestLoss(operation, undefined, 'silent', undefined).rpo_s).toBeNull();
 });
 
-describe('the report of a bucket that is 10 s behind by a data point of a minute ago', () => {
+describe('the reported data loss of a lagging bucket', () => {
   const published = { [`${STANDBY} ReplicationLatency Maximum files-use1 files-usw2`]: [[at(10)]] };
   async function report(
     operation: Operation,
@@ -128,26 +131,26 @@ describe('the report of a bucket that is 10 s behind by a data point of a minute
     return (await observeStoreLoss(operation, app, NOW_MS, faults))?.[0];
   }
 
-  test('has no loss after a planned move, unless home is lost by then', async () => {
+  test('a bucket loses nothing in a planned move unless home is lost', async () => {
     expect(await report(plannedMove, { isHomeUp: true })).toMatchObject({ loss: 'none', rpo_s: 0 });
     expect(await report(plannedMove)).toMatchObject({ loss: 'up-to', rpo_s: 70 });
   });
   test.each([
     ['the plan’s 90 s if home last answered before the plan', -1, 90],
     ['the new figure if home answered at the time of the plan', 0, 70],
-  ])('of a forced move has %s', async (_, seconds, rpo_s) => {
+  ])('a forced move’s bucket loss is %s', async (_, seconds, rpo_s) => {
     expect((await report(withHome(forced, { answeredAt: later(seconds) })))?.rpo_s).toBe(rpo_s);
   });
-  test('of a forced move has the new figure if the plan has none', async () => {
+  test('uses the bucket’s current lag when the plan has no loss estimate', async () => {
     expect((await report(approvedOperation()))?.rpo_s).toBe(70);
   });
-  test('has no bound if copies have failed since the plan', async () => {
+  test('a bucket’s loss is unknown when replications have failed since the plan', async () => {
     const faults: StoreCopyFaults[] = [
       { kind: 's3-bucket', name: FILES.home, faults: [{ kind: 'failed', says: 'two failed' }] },
     ];
     expect(await report(plannedMove, { isHomeUp: true, faults })).toMatchObject({ rpo_s: null, how: 'two failed' });
   });
-  test('waits 5 s for its metrics', async () => {
+  test('a bucket’s loss is not measured when CloudWatch takes over 5 seconds', async () => {
     const loss = await outwait(() => report(approvedOperation(), { answers: { GetMetricData: neverAnswer } }));
     expect(loss).toMatchObject({ loss: 'not-measured', how: expect.stringMatching(/ 5 s/) });
   });

@@ -53,22 +53,22 @@ const judge = (operation: Operation, behind_s: number, isLeftLost: boolean, afte
   assessStoreLoss(operation, app.data, [bucket(behind_s)], isLeftLost, Date.parse(later(after_s)))[0]?.rpo_s;
 
 describe('the loss of a bucket', () => {
-  test('is none after a planned move while home delivers', () => {
+  test('a bucket loses nothing in a planned move while home keeps replicating', () => {
     expect(judge(move('healthy'), 10, false)).toBe(0);
   });
-  test('is its lag and the age of that figure if home was lost during a planned move', () => {
+  test('when home is lost mid-move, a bucket’s loss is its lag plus the metric’s age', () => {
     expect(judge(move('healthy'), 600, true)).toBe(660);
   });
-  test('is not measured if S3 shows no lag, and home last answered before the metrics begin', () => {
+  test('distrusts zero S3 lag when home last answered before the metrics begin', () => {
     expect(judge(move('healthy'), 0, true)).toBe(60);
     expect(judge(move('healthy'), 0, true, 3600)).toBeNull();
     expect(judge(move('lost', [answered]), 0, false, 3600)).toBeNull();
   });
-  test('is not measured if S3 shows no lag, and home was not well for the plan', () => {
+  test('distrusts zero S3 lag when home was impaired at planning time', () => {
     const forced = move('lost');
     expect(judge({ ...forced, facts: { ...forced.facts, verdict: 'impaired' } }, 0, false)).toBeNull();
   });
-  test('keeps the faults that the plan knew, if home can no longer tell them', () => {
+  test('keeps the plan’s replication faults when the home bucket can no longer be read', () => {
     const copied = wellCopied('files-use1', 'files-usw2');
     const stores = [known({ ...copied, usesKms: known(true) })];
     const operation = approvedOperation([], planned('healthy', { app, topology: { stores } }), termsWith(app));
@@ -82,25 +82,25 @@ describe('the loss of a bucket', () => {
     ['no lag, and an outage that may be old', 'lost', 0, { homeLost: later(-60) }, 'not-measured'],
     ['no lag, and a recent outage', 'lost', 0, { homeLost: later(-60), wasHomeServingRecently: true }, 'up-to'],
     ['a lag from before the loss, and no watch', 'lost', 10, undefined, 'up-to'],
-  ])('in a plan with %s', (_, verdict, behind_s, since, loss) => {
+  ])('a plan classifies a bucket’s data loss given %s', (_, verdict, behind_s, since, loss) => {
     const { facts } = planned(verdict, { app, topology: { stores: [bucket(behind_s)], since } });
     expect(facts.data?.[0]?.loss).toBe(loss);
   });
-  test('is never none after a forced move, although home answers', () => {
+  test('a forced move reports a bucket loss although home is reachable', () => {
     expect(judge(move('lost'), 10, false)).toBe(70);
   });
-  test('is not measured if people skipped the wait for it', () => {
+  test('a bucket’s loss is not measured when await-sync was skipped', () => {
     expect(judge(move('healthy', [ended('await-sync', 90, 'skipped')]), 10, false)).toBeNull();
     expect(judge(move('healthy', [ended('await-sync', 90, 'skipped')]), 600, true)).toBeNull();
     expect(judge(move('healthy', [ended('await-sync', 90)]), 10, false)).toBe(0);
   });
-  test('depends on a new check of home after a planned promote, and not after a failback', async () => {
+  test('the loss report checks home again after a planned promote but not a failback', async () => {
     const promote = move('healthy');
     expect((await reportInSilence(promote)).calls).toContain(`${HOME} DescribeServices`);
     const failback = { ...promote, plan: { ...promote.plan, from: STANDBY, to: HOME } };
     expect((await reportInSilence(failback)).calls).not.toContain(`${HOME} DescribeServices`);
   });
-  test('is the bound of the plan if home has been silent since', async () => {
+  test('reuses the plan’s bucket loss when home has been unreachable ever since', async () => {
     expect(await reportInSilence(move('lost'))).toMatchObject({ loss: { rpo_s: 70 }, calls: [] });
   });
   test.each([
@@ -109,15 +109,15 @@ describe('the loss of a bucket', () => {
       'was not lost for the plan',
       () => ({ ...move('lost'), facts: { ...move('lost').facts, verdict: 'impaired' as const } }),
     ],
-  ])('is read again if home %s', async (_, createOperation) => {
+  ])('measures a bucket’s loss again if home %s', async (_, createOperation) => {
     expect((await reportInSilence(createOperation())).loss).toMatchObject({ loss: 'not-measured' });
   });
-  test('is that of the forced plan if the move began as a planned one', async () => {
+  test('uses the forced plan’s bucket loss when a planned move was later forced', async () => {
     const [first, { plan, facts }] = [move('healthy'), plannedWith('lost', 300)];
     const rounds = first.rounds.flatMap((round) => [round, { ...round, plan, facts }]);
     expect((await reportInSilence({ ...first, rounds, plan, facts })).loss?.rpo_s).toBe(360);
   });
-  test('is left out if muster.yaml names no store', async () => {
+  test('reports no store loss when muster.yaml names no data store', async () => {
     expect(await observeStoreLoss(approvedOperation(), shop(), 0)).toBeUndefined();
   });
 });
@@ -135,10 +135,10 @@ describe('the loss of the whole application', () => {
     ['is none only if every store has everything', [store('none', 0)], 0],
     ['is the largest of any store', [store('up-to', 20), store('up-to', 600), store('none', 0)], 600],
     ['is unknown if a store was not measured', [store('none', 0), store('not-measured', null)], null],
-  ])('%s', (_, data, rpo_s) => {
+  ])('the total data loss %s', (_, data, rpo_s) => {
     expect(computeLargestLoss(move('healthy'), switched, 'not-asked', data)).toMatchObject({ rpo_s, data });
   });
-  test('is unknown if that of the database is, and still names the stores', () => {
+  test('the total data loss is unknown when the database’s loss is unknown', () => {
     const data = [store('up-to', 20)];
     expect(computeLargestLoss(move('lost'), undefined, 'silent', data)).toMatchObject({ rpo_s: null, data });
   });
@@ -147,14 +147,14 @@ describe('the loss of the whole application', () => {
 describe('a failover', () => {
   const failed = { by: 'failover', copiedUntil: later(-57), why: '' } as const;
   const silent = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
-  test('loses what home wrote between the last copy and its silence', () => {
+  test('a failover loses the writes between the last replication and home’s outage', () => {
     expect(computeLargestLoss(move('lost', [silent]), failed, 'silent', undefined).rpo_s).toBe(60);
   });
   test.each([
     ['answers at the end', [silent], 'answered', failed],
     ['answered in between', [silent, answered], 'silent', failed],
     ['sent data after it fell silent', [silent], 'silent', { ...failed, copiedUntil: later(30) }],
-  ] as const)('has no bound if home %s', (_, events, home, database) => {
+  ] as const)('a failover’s data loss is unbounded if home %s', (_, events, home, database) => {
     expect(computeLargestLoss(move('lost', events), database, home, undefined)).toMatchObject({
       rpo_s: null,
       isUnbounded: true,
@@ -171,10 +171,10 @@ describe('a failover', () => {
       { ...failed, copiedUntil: later(30) },
       'us-east-1 was alive, and was not seen to stop writing',
     ],
-  ] as const)('says what is known of a silent home that %s', (_, events, database, words) => {
+  ] as const)('explains the unbounded data loss when an unreachable home %s', (_, events, database, words) => {
     expect(computeLargestLoss(move('lost', events), database, 'answered', undefined).how).toBe(`not bounded: ${words}`);
   });
-  test('counts until the fence of a home that woke, and names the parts unless a store lost more', () => {
+  test('counts a recovered home’s writes as lost until it was fenced', () => {
     const fenced = timed({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 600);
     const lost = move('lost', [silent, answered, fenced]);
     const operation = { ...lost, facts: { ...lost.facts, writesAcross: null } };
@@ -185,7 +185,7 @@ describe('a failover', () => {
     const store = { kind: 's3-bucket', name: 'files', loss: 'up-to', rpo_s: 900, how: '' } as const;
     expect(computeLargestLoss(operation, failed, 'answered', [store]).breakdownText).toBeUndefined();
   });
-  test('says when home was stopped, if it fell silent afterwards', () => {
+  test('the report says when home was stopped if it later became unreachable', () => {
     const seen = (fence: 'fenced' | 'draining' | 'unreachable', seconds: number) =>
       timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, seconds);
     const report = (...events: ReturnType<typeof seen>[]) =>
@@ -196,7 +196,7 @@ describe('a failover', () => {
     });
     expect(report(seen('fenced', 200), seen('draining', 300), seen('unreachable', 400)).how).toContain('was alive');
   });
-  test('keeps its own bound beside that of a store that lost more', () => {
+  test('reports the database’s loss separately when another data store lost more', () => {
     const report = (rpo_s: number | null) =>
       computeLargestLoss(move('lost', [silent]), failed, 'silent', [
         { kind: 's3-bucket', name: 'files', loss: rpo_s === null ? 'not-measured' : 'up-to', rpo_s, how: '' },
@@ -205,7 +205,7 @@ describe('a failover', () => {
     expect(report(null).databaseRpo_s).toBeUndefined();
     expect(report(20).databaseRpo_s).toBeUndefined();
   });
-  test('that replaced a switchover counts from the check for its own plan', () => {
+  test('a failover that replaced a switchover dates home’s outage from its own plan', () => {
     const { plan, facts } = plannedWith('lost', 10);
     const begun = move('healthy', [ended('preflight', 70, 'done', { home: 'not-asked', silentSince: null })]);
     const lostRegion = { region: HOME, since: later(190) };

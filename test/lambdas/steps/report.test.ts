@@ -37,7 +37,7 @@ test.each([
   ['detach', false],
   ['failover', true],
   ['failover', false],
-] as const)('a planned %s needs a new address only if the cluster ended detached: %s', async (method, isDetached) => {
+] as const)('the report of a %s mentions a new database address only if detached (%s)', async (method, isDetached) => {
   const { database } = lost.plan;
   if (database.method === 'none') expect.unreachable();
   const plan = { ...lost.plan, database: { ...database, method } };
@@ -48,12 +48,12 @@ test.each([
 test.each([
   ['skipped', 'the writer of shop moved to us-west-2, but its users were not moved'],
   ['done', 'shop was moved to us-west-2 and not verified'],
-] as const)('a move that is not verified says whether users moved: switch-traffic is %s', async (outcome, why) => {
+] as const)('an unverified move’s report says whether users moved (switch-traffic %s)', async (outcome, why) => {
   const events = [promoted(false), ended('switch-traffic', 85, outcome), ended('verify', 90, 'skipped')];
   expect(await reportAfter(lost.plan, events)).toMatchObject({ outcome: 'failed', why: expect.stringContaining(why) });
 });
 
-test('unconfirmed workers become a follow-up that begins with the action', async () => {
+test('the report lists unconfirmed workers as a follow-up task', async () => {
   const workers = ended('switch-workers', 85, 'unconfirmed', undefined, 'no answer');
   const end = await reportAfter(lost.plan, [promoted(false), workers, ended('verify', 90)]);
   expect(end?.report?.toDo).toContain(

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { rescueSnapshot } from '../../../lambdas/steps/rescue-snapshot/step.ts';
 import { looking } from './observe/context.ts';
 
-test('without a snapshot, the step counts the further search from home’s return, as the reconciler does', () => {
+test('without a rescue snapshot, says how long the search continues after home recovers', () => {
   const { context } = looking('rescue-snapshot', 120);
   expect(
     rescueSnapshot.decide({ snapshots: [], homeLastWriterAt: undefined }, { ...context, elapsed_s: 120 }),

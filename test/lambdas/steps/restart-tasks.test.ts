@@ -38,47 +38,46 @@ const orders = known(tasks([95, 95, 95]));
 const REPLACE: Act = { kind: 'replace-tasks', service: 'web', region: 'us-west-2', startedBefore: later(90) };
 const stop = (task: string): Act => ({ kind: 'stop-task', service: 'web', region: 'us-west-2', task });
 
-describe('nothing is replaced', () => {
+describe('cases that need no restart', () => {
   const nothing = (events: typeof promoted, app = on, seen = [web(old), orders]) =>
     expect(decideRestart(seen, at(100, events, app))).toMatchObject({ do: 'done', outcome: 'not-needed' });
-  test('by default', () =>
+  test('restart-tasks is off by default', () =>
     expect(restartTasks.definition.describe(planned().plan, shop())).toMatchObject({ applies: false }));
   test.each([
     ['there was no database to move', [ended('promote-database', 90, 'not-needed')]],
     ['the database has not been moved', []],
-  ])('when %s', (_, events) => nothing(events));
-  test('when no task is older than the promotion', () => nothing(promoted, on, [web(fresh), orders]));
-  test('if too few tasks run but none is old: scale-out waits for those', () =>
-    nothing(promoted, on, [web([95]), orders]));
+  ])('restarts no tasks when %s', (_, events) => nothing(events));
+  test('restarts nothing when no task is older than the promotion', () => nothing(promoted, on, [web(fresh), orders]));
+  test('restarts nothing when too few tasks run but all are new', () => nothing(promoted, on, [web([95]), orders]));
 });
 
 describe('tasks that are older than the promotion', () => {
   const first = decideRestart([web(old), orders], at(100));
   const events = [...promoted, ...remembered('restart-tasks', first, 100)];
-  test('are replaced by one deployment of their service, and of no other', () => {
+  test('redeploys only the services with tasks older than the promotion', () => {
     expect(actsIn(first)).toEqual([REPLACE]);
     expect(actsIn(decideRestart([web([95, 95, 95, 95, 95, 89]), orders], at(100)))).toEqual([REPLACE]);
   });
-  test('are also replaced if another person had moved the database', () => {
+  test('replaces old tasks when the database was promoted outside Muster', () => {
     const adopted = [ended('promote-database', 90, 'adopted')];
     expect(actsIn(decideRestart([web(old), orders], at(100, adopted)))).toEqual([REPLACE]);
   });
-  test('are waited for while the deployment runs', () => {
+  test('waits while the deployment replaces the old tasks', () => {
     expect(decideRestart([web([...old, 101, 102], { deployedAt_ms: ms(100) }), orders], at(130, events))).toEqual({
       do: 'wait',
       why: naming('web: 6', '8 of 6'),
     });
   });
-  test('are not replaced by a second deployment before the first can show', () => {
+  test('does not redeploy again before the first deployment can appear in ECS', () => {
     expect(decideRestart([web(old), orders], at(105, events)).do).toBe('wait');
   });
-  test('are replaced again if the first deployment was not created', () => {
+  test('redeploys again when the first deployment was never created', () => {
     expect(actsIn(decideRestart([web(old), orders], at(111, events)))).toEqual([REPLACE]);
   });
-  test('are left to another deployment that began after the promotion', () => {
+  test('waits for an existing deployment that began after the promotion', () => {
     expect(decideRestart([web(old, { deployedAt_ms: ms(92) }), orders], at(100)).do).toBe('wait');
   });
-  test('are gone when all running tasks are younger and enough of them run', () => {
+  test('finishes when enough new tasks run and no old task remains', () => {
     const since = (starts: readonly (number | undefined)[]) =>
       decideRestart([web(starts, { deployedAt_ms: ms(100) }), orders], at(150, events));
     expect(since([120, 120, 120, 120, 120, 120])).toMatchObject({ do: 'done', outcome: 'done' });
@@ -94,10 +93,10 @@ describe('a service that CodeDeploy deploys', () => {
   ];
   const first = decideRestart(codeDeploy(old), at(100));
   const events = [...promoted, ...remembered('restart-tasks', first, 100)];
-  test('loses only its oldest task first', () => {
+  test('stops only the oldest task of a CodeDeploy service first', () => {
     expect(actsIn(first)).toEqual([stop('task-0')]);
   });
-  test('keeps the next until enough run again', () => {
+  test('stops the next old task only after the replacement is running', () => {
     const left = [20, 20, 20, 20, 20].map((start, index) => ({ arn: `task-${index + 1}`, start }));
     const seen = (more: readonly (number | undefined)[]) => [
       known({
@@ -112,12 +111,12 @@ describe('a service that CodeDeploy deploys', () => {
     expect(decideRestart(seen([undefined]), at(120, events)).do).toBe('wait');
     expect(actsIn(decideRestart(seen([115]), at(120, events)))).toEqual([stop('task-1')]);
   });
-  test('is done when all are younger', () => {
+  test('finishes when all tasks of a CodeDeploy service are newer than the promotion', () => {
     expect(decideRestart(codeDeploy(fresh), at(400, events))).toMatchObject({ do: 'done', outcome: 'done' });
   });
 });
 
-test('a service that cannot be seen is waited for', () => {
+test('restart-tasks waits while a service cannot be read', () => {
   expect(decideRestart([unknown('silent'), orders], at(100))).toEqual({
     do: 'wait',
     why: naming('web', 'silent'),
@@ -128,10 +127,10 @@ describe.each<[string, (service: ServiceConfig) => ServiceConfig]>([
   ['pods', (service) => withDriver('eks', service)],
   ['replicas', (service) => withDriver('function', service)],
   ['instances', asGroup],
-])('Muster cannot restart %s', (noun, change) => {
+])('%s that Muster cannot restart', (noun, change) => {
   const app = { ...on, services: on.services.map(change) };
 
-  test('so muster.yaml has a warning for each service, if restartTasks is on', () => {
+  test('`restartTasks` causes a configuration warning for each service that cannot be restarted', () => {
     const listWarnings = (isOn: boolean) =>
       findConfigWarnings({ ...config(), applications: { shop: { ...app, restartTasks: isOn } } })
         .filter(({ path }) => path.at(-1) === 'restartTasks')
@@ -140,7 +139,7 @@ describe.each<[string, (service: ServiceConfig) => ServiceConfig]>([
     expect(listWarnings(false)).toEqual([]);
   });
 
-  test('so the plan and the step name them, also beside a service on ECS', () => {
+  test('the plan and the step result name the services that cannot be restarted', () => {
     const note = expect.stringContaining('cannot restart web, orders:');
     expect(restartTasks.definition.describe(planned().plan, app)).toMatchObject({ applies: true, note });
     expect(decideRestart([], at(100, promoted, app))).toMatchObject({ outcome: 'unconfirmed', detail: note });

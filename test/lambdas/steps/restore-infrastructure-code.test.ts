@@ -54,8 +54,8 @@ function decide(list: readonly CodePlanObservation[], resumedAt?: string) {
   });
 }
 
-describe('the plan of each stack', () => {
-  test('is started once, waited for, and passes only without changes', () => {
+describe('infrastructure plan builds', () => {
+  test('starts the Terraform plan build and passes when it finds no changes', () => {
     expect(decide([seen([])])).toMatchObject({ do: 'change', changes: [{ action: { ...place, attempt: 1 } }] });
     expect(decide([seen([built({ isComplete: false, status: 'IN_PROGRESS' })])])).toMatchObject({ do: 'wait' });
     expect(decide([seen([built()], ['No changes. Your infrastructure matches the configuration.'])])).toMatchObject({
@@ -63,7 +63,7 @@ describe('the plan of each stack', () => {
       outcome: 'done',
     });
   });
-  test('with changes asks people, with what it would change and what the variables must be', () => {
+  test('pauses with the diff and required variables when the Terraform plan has changes', () => {
     const decision = decide([seen([failed], ['  ~ active_region', '[Container] Phase complete'])]);
     expect(decision).toMatchObject({ do: 'pause' });
     const { why } = decision as { readonly why: string };
@@ -71,14 +71,14 @@ describe('the plan of each stack', () => {
     expect(why).toContain('active_region: us-west-2 → us-east-1');
     expect(why).not.toContain('[Container]');
   });
-  test('whose build passes although there are changes does not pass', () => {
+  test('pauses when a successful build’s log shows Terraform changes', () => {
     const log = ['Terraform will perform the following actions:', 'Plan: 0 to add, 1 to change, 0 to destroy.'];
     expect(decide([seen([built()], log)])).toMatchObject({
       do: 'pause',
       why: expect.stringContaining('-detailed-exitcode'),
     });
   });
-  test('that could not be made does not count as free of changes', () => {
+  test('a failed or unreadable Terraform plan build does not pass', () => {
     const broken = built({ status: 'FAILED', exitStatus: 1, failureText: 'exit status 1' });
     expect(decide([seen([broken], ['Error: no credentials'])])).toMatchObject({
       do: 'pause',
@@ -86,7 +86,7 @@ describe('the plan of each stack', () => {
     });
     expect(decide([{ ...place, builds: unknown('TimeoutError'), logTail: undefined }])).toMatchObject({ do: 'wait' });
   });
-  test('is made again after Retry where it did not pass, and only there', () => {
+  test('Retry reruns only the Terraform plans that did not pass', () => {
     const passed = { ...seen([built()]), project: 'other' };
     expect(decide([seen([failed]), passed], later(150))).toMatchObject({
       do: 'change',
@@ -97,7 +97,7 @@ describe('the plan of each stack', () => {
   });
 });
 
-test('without infrastructure plans people are asked to confirm, and the result is not reported as checked', () => {
+test('asks for manual confirmation when no infrastructure plan is configured', () => {
   expect(decide([])).toMatchObject({
     do: 'pause',
     why: expect.stringContaining('active_region: us-west-2 → us-east-1'),

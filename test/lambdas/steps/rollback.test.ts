@@ -78,7 +78,7 @@ test.each<[string, DesiredSetting, object]>([
   ['a team’s function', ownCall, { kind: 'lower-capacity' }],
   ['an added instance', instance, { kind: 'lower-capacity' }],
   ['users who moved early', traffic, { kind: 'route-users', region: HOME }],
-])('the guard is asked about %s, and its refusal stops the change', async (_, setting, question) => {
+])('the guard can refuse the rollback of %s', async (_, setting, question) => {
   const { resource, region, before } = setting.change;
   expect(await apply([setting], { refusal: REFUSAL })).toEqual({
     asked: [{ region, ...question }],
@@ -94,19 +94,22 @@ describe('the rollback of a service', () => {
     ['active', 8, 8, 12],
     ['active', 30, 30, 30],
     ['idle', 30, 6, 12],
-  ])('that is %s and runs %i tasks gets %i, and a maximum of %i', async (role, web, desiredCount, MaxCapacity) => {
-    const where = { ...AT_HOME, home: { web: 99 }, standby: { web } };
-    const { calls } = await apply([service('web', role, STANDBY, 6, 0)], { where });
-    expect(calls).toMatchObject([
-      { region: STANDBY, input: { MinCapacity: 0, MaxCapacity } },
-      { region: STANDBY, input: { desiredCount } },
-    ]);
-  });
-  test('gets no scaling target if it had none', async () => {
+  ])(
+    'rolls back an `%s` service from %i tasks to %i, with a maximum of %i',
+    async (role, web, desiredCount, MaxCapacity) => {
+      const where = { ...AT_HOME, home: { web: 99 }, standby: { web } };
+      const { calls } = await apply([service('web', role, STANDBY, 6, 0)], { where });
+      expect(calls).toMatchObject([
+        { region: STANDBY, input: { MinCapacity: 0, MaxCapacity } },
+        { region: STANDBY, input: { desiredCount } },
+      ]);
+    },
+  );
+  test('a rollback creates no scalable target for a service that had none', async () => {
     const { calls } = await apply([settingOf('active', changeOf('ecs web', HOME, { desired: 6 }))]);
     expect(namesOf(calls)).toEqual([`${HOME} UpdateService`]);
   });
-  test('that AWS refuses is left, and does not hold up the next', async () => {
+  test('a rollback continues with the next service when AWS refuses one', async () => {
     const settings = [service('web', 'idle', STANDBY, 1, 6), service('web', 'active', HOME, 6, 0)];
     expect(await apply(settings, { answers: { UpdateService: inTurn(no('AccessDenied'), {}) } })).toMatchObject({
       left: [{ region: STANDBY, value: { desired: 1 }, why: { code: 'AccessDenied' } }],
@@ -116,14 +119,14 @@ describe('the rollback of a service', () => {
   test.each([
     [HOME, true],
     [STANDBY, false],
-  ])('in %s is called with best effort: %s', async (region, isBestEffort) => {
+  ])('rollback calls in %s are best effort: %s', async (region, isBestEffort) => {
     await apply([service('web', 'active', region, 6, 0)]);
     const client = vi.mocked(ECSClient.prototype.send).mock.contexts.at(-1) as ECSClient;
     expect(String(client.config.customUserAgent).includes('best-effort')).toBe(isBestEffort);
   });
 });
 
-test('a closed listener loses Muster’s rule, and no other', async () => {
+test('a rollback deletes only Muster’s 503 rule from a listener', async () => {
   const rule = (RuleArn: string, MessageBody: string) => ({
     RuleArn,
     Actions: [{ FixedResponseConfig: { MessageBody } }],
@@ -138,7 +141,7 @@ test('a closed listener loses Muster’s rule, and no other', async () => {
   });
 });
 
-test('a maintenance page without a saved copy is not restored, and the reason is reported', async () => {
+test('a rollback reports a maintenance page that has no saved copy to restore', async () => {
   expect(await apply([page])).toMatchObject({
     calls: [],
     left: [{ why: { says: expect.stringContaining('kept no copy') } }],
@@ -148,14 +151,14 @@ test('a maintenance page without a saved copy is not restored, and the reason is
 test.each([
   ['done', 0],
   ['failed', 1],
-])('a team’s function is asked to undo its call, and answers %s', async (status, leftCount) => {
+])('a rollback calls a custom step with `undo` and handles the status `%s`', async (status, leftCount) => {
   const { calls, left } = await apply([ownCall], { answers: { Invoke: { Payload: JSON.stringify({ status }) } } });
   expect(calls).toMatchObject([{ region: STANDBY, input: { FunctionName: 'warm' } }]);
   expect(JSON.parse(String(calls[0]?.input['Payload']))).toEqual({ ...call, do: 'undo' });
   expect(left).toHaveLength(leftCount);
 });
 
-test('a drill’s test record is deleted wherever users are', async () => {
+test('a rollback deletes a drill’s test DNS record without consulting the guard', async () => {
   const set = { Name: 'drill.example.', Type: 'A', AliasTarget: { DNSName: app.traffic.standby.target } };
   const ListResourceRecordSets = inTurn({ ResourceRecordSets: [set] }, { ResourceRecordSets: [] });
   const answers = { ListResourceRecordSets, ChangeResourceRecordSets: {} };
@@ -167,7 +170,7 @@ test('a drill’s test record is deleted wherever users are', async () => {
 });
 
 describe('an added instance', () => {
-  test('is deleted only if the guard allows it', async () => {
+  test('a rollback deletes an added database instance only if the guard allows it', async () => {
     const deleteInstance = vi.fn<DeleteInstance>(async () => undefined);
     await apply([instance], { deleteInstance, refusal: REFUSAL });
     expect((await apply([instance], { deleteInstance })).left).toEqual([]);
@@ -177,7 +180,7 @@ describe('an added instance', () => {
     ['deferred', {}],
     ['busy', { deleteInstance: async () => ({ code: 'busy', says: '' }) }],
     ['AccessDenied', { deleteInstance: () => Promise.reject(no('AccessDenied')) }],
-  ])('is left while it is still there: %s', async (code, stage) => {
+  ])('a rollback reports an added database instance that it could not delete (%s)', async (code, stage) => {
     expect(await apply([instance], stage)).toMatchObject({ done: [], left: [{ why: { code } }] });
   });
 });

@@ -31,13 +31,13 @@ const ordersUp = orders({ ...ORDERS, running: 3 });
 
 describe('scale-out', () => {
   const first = decide(scaleOut, [web(), orders({ min: 0, desired: 0 })]);
-  test('raises every service to the numbers of the plan, with its minimum at its count', () => {
+  test('raises every service’s desired and minimum count to the planned count', () => {
     expect(actsIn(first)).toEqual([
       setCapacity('ecs web', 'us-west-2', [6, 6, 24]),
       setCapacity('ecs orders', 'us-west-2', [3, 3, 12]),
     ]);
   });
-  test('uses the approved numbers, even after a new deployment', () => {
+  test('uses the approved capacity when muster.yaml has changed since the approval', () => {
     const app = shop(
       config((raw) => {
         Object.assign((raw.applications.shop['services'] as object[])[0] ?? {}, {
@@ -49,7 +49,7 @@ describe('scale-out', () => {
       setCapacity('ecs web', 'us-west-2', [6, 6, 24]),
     ]);
   });
-  test('raises the others first if a service was deleted since the plan, then asks people at once', () => {
+  test('scales the other services and then pauses when one service was deleted', () => {
     const gone = unknown('it is INACTIVE', 'NotFound');
     expect(actsIn(decide(scaleOut, [gone, orders()]))).toHaveLength(1);
     expect(decide(scaleOut, [gone, ordersUp])).toMatchObject({
@@ -57,7 +57,7 @@ describe('scale-out', () => {
       why: naming('web'),
     });
   });
-  test('raises the services that it sees while another cannot be seen', () => {
+  test('scales the other services while one service cannot be read', () => {
     expect(actsIn(decide(scaleOut, [unknown('silent'), orders()]))).toHaveLength(1);
     expect(decide(scaleOut, [unknown('silent'), ordersUp])).toEqual({
       do: 'wait',
@@ -68,10 +68,10 @@ describe('scale-out', () => {
   test.each([
     ['more than one in five tasks are missing', web({ ...WEB, running: 4, healthy: 4 })],
     ['tasks run that the load balancer does not find healthy', web({ ...WEB, running: 6, healthy: 4 })],
-  ])('is not done while %s', (_, seen) => {
+  ])('scale-out waits while %s', (_, seen) => {
     expect(decide(scaleOut, [seen, ordersUp])).toMatchObject({ do: 'wait', why: expect.stringContaining('web: ') });
   });
-  test('is done when enough tasks are healthy, and names what is still starting', () => {
+  test('scale-out finishes when enough tasks are healthy', () => {
     const nearly = web({ ...WEB, running: 5, healthy: 5 });
     expect(decide(scaleOut, [nearly, ordersUp])).toMatchObject({
       do: 'done',
@@ -93,14 +93,14 @@ describe('scale-out', () => {
       ],
     });
   });
-  test('is done when all tasks are up, and adopted if it changed nothing and there was no pre-warm', () => {
+  test('scale-out ends as `done` if Muster raised the capacity, otherwise as `adopted`', () => {
     const events = remembered('scale-out', first, 100);
     expect(decide(scaleOut, [webUp, ordersUp], { events })).toMatchObject({ outcome: 'done' });
     expect(decide(scaleOut, [webUp, ordersUp])).toMatchObject({ outcome: 'adopted' });
     const warmed = [acted('prewarm', setCapacity('ecs web', 'us-west-2', [6, 6, 24]), 10)];
     expect(decide(scaleOut, [webUp, ordersUp], { events: warmed })).toMatchObject({ outcome: 'done' });
   });
-  test('does not wait for scaling bounds: they are set if possible, and reported otherwise', () => {
+  test('scale-out finishes and reports scaling bounds that it could not set', () => {
     const untold = { min: undefined, max: undefined, unreadParts: { bounds: 'no answer' } };
     expect(actsIn(decide(scaleOut, [web(untold), ordersUp]))).toEqual([
       setCapacity('ecs web', 'us-west-2', [undefined, 6, undefined]),
@@ -118,29 +118,29 @@ describe('scale-out', () => {
       data: { bounds: [naming('web')] },
     });
   });
-  test('gives a load balancer without health data some time, then counts the running tasks', () => {
+  test('relies on running task counts after 90 seconds without target health', () => {
     const up = web({ ...WEB, running: 6, healthy: undefined, unreadParts: { health: 'no answer' } });
     expect(decide(scaleOut, [up, ordersUp], {}, 189)).toMatchObject({ do: 'wait', why: naming('web', 'no answer') });
     expect(decide(scaleOut, [up, ordersUp], {}, 190)).toMatchObject({ do: 'done' });
   });
-  test('raises a service again that was lowered meanwhile', () => {
+  test('scales a service up again when it was scaled down during the step', () => {
     const events = remembered('scale-out', first, 100);
     expect(actsIn(decide(scaleOut, [web(), ordersUp], { events }, 200))).toHaveLength(1);
   });
 });
 
 describe('prewarm', () => {
-  test('does not claim capacity that it cannot see', () => {
+  test('prewarm waits while a service cannot be read', () => {
     expect(decide(prewarm, [unknown('no answer'), ordersUp])).toMatchObject({ do: 'wait', why: naming('web') });
   });
   const begin = (app = shop()) => decide(prewarm, [web(), orders({ min: 0, desired: 0 })], { app });
-  test('starts what the standby needs', () => {
+  test('prewarm scales up the standby’s services', () => {
     expect(actsIn(begin())).toHaveLength(2);
   });
-  test('starts nothing if the requester is no approver', () => {
+  test('prewarm starts nothing when the requester is not an approver', () => {
     expect(decide(prewarm, [web(), orders()], { by: 'dee' })).toMatchObject({ do: 'done', outcome: 'not-needed' });
   });
-  test('never starts a worker, which would work in both regions before the approval', () => {
+  test('prewarm never starts a worker service', () => {
     const app = shop(
       config((raw) => {
         Object.assign((raw.applications.shop['services'] as object[])[1] ?? {}, { worker: true });
@@ -153,11 +153,11 @@ describe('prewarm', () => {
     const fenced = [ended('fence', 95, 'unconfirmed')];
     expect(actsIn(decide(scaleOut, idle, { app, events: fenced }))).toHaveLength(1);
   });
-  test('makes its changes once and waits for nothing', () => {
+  test('prewarm finishes without waiting for the tasks to start', () => {
     const events = remembered('prewarm', begin(), 10);
     expect(decide(prewarm, [web(), orders()], { events })).toMatchObject({ do: 'done', outcome: 'done' });
   });
-  test('does nothing if it is switched off', () => {
+  test('prewarm does not apply with `prewarm: false`', () => {
     const app = shop(
       config((raw) => {
         raw.applications.shop['prewarm'] = false;

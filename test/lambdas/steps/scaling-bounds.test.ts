@@ -23,25 +23,28 @@ test.each([
   ['pass', {}, 'AWS lets Muster'],
   ['fail', no('ValidationException'), 'ValidationException'],
   ['not-measured', silence(), 'did not answer'],
-])('a rehearsal without a share registers the present bounds again: %s', async (result, answer, words) => {
-  const calls = fakeIdleStandby(answer);
-  const { context, written } = looking('scale-test', 100);
-  const seen = await observeStandbyServices(context);
-  for (const { action } of changesOf(scaleTest.decide(seen, context))) await scaleTest.perform(action, context);
-  const { services } = context.app;
-  expect(inputsOf(calls, 'RegisterScalableTarget')).toMatchObject(
-    services.map(() => ({ MinCapacity: 1, MaxCapacity: 2 })),
-  );
-  expect(inputsOf(calls, 'UpdateService')).toEqual([]);
-  const later = looking('scale-test', 130, { events: toTimed(written()) }).context;
-  const checks = services.map(() => ({ result, says: expect.stringContaining(words) }));
-  expect(scaleTest.decide(seen, { ...later, app: { ...later.app, drill: undefined } })).toMatchObject({
-    do: 'done',
-    data: { checks },
-  });
-});
+])(
+  'a drill without a scale-up registers the current scaling bounds again (result `%s`)',
+  async (result, answer, words) => {
+    const calls = fakeIdleStandby(answer);
+    const { context, written } = looking('scale-test', 100);
+    const seen = await observeStandbyServices(context);
+    for (const { action } of changesOf(scaleTest.decide(seen, context))) await scaleTest.perform(action, context);
+    const { services } = context.app;
+    expect(inputsOf(calls, 'RegisterScalableTarget')).toMatchObject(
+      services.map(() => ({ MinCapacity: 1, MaxCapacity: 2 })),
+    );
+    expect(inputsOf(calls, 'UpdateService')).toEqual([]);
+    const later = looking('scale-test', 130, { events: toTimed(written()) }).context;
+    const checks = services.map(() => ({ result, says: expect.stringContaining(words) }));
+    expect(scaleTest.decide(seen, { ...later, app: { ...later.app, drill: undefined } })).toMatchObject({
+      do: 'done',
+      data: { checks },
+    });
+  },
+);
 
-test('a move names the reason for which AWS refuses the bounds', async () => {
+test('scale-out reports the AWS error when scaling bounds are refused', async () => {
   fakeIdleStandby(no('ValidationException'));
   const { context, written } = looking('scale-out', 100);
   const [[web], [seen]] = [context.app.services, await observeStandbyServices(context)];

@@ -82,12 +82,22 @@ function recordBeforeFailback(earlier: readonly RecordedOperation[]): { deps: St
 describe('the history of a stale home', () => {
   test.each<[string, readonly RecordedOperation[], string | null, typeof SNAPSHOT | undefined]>([
     ['passes over a promote that was declined', [detached, declined], COPIED_UNTIL, undefined],
-    ['passes over a promote that only adopted', [detached, adopted], COPIED_UNTIL, undefined],
-    ['reaches behind many requests', [detached, snapshotted, ...manyDeclined], COPIED_UNTIL, SNAPSHOT],
+    ['ignores a promote that found the writer already moved', [detached, adopted], COPIED_UNTIL, undefined],
+    [
+      'finds the snapshot despite many newer declined requests',
+      [detached, snapshotted, ...manyDeclined],
+      COPIED_UNTIL,
+      SNAPSHOT,
+    ],
     ['passes over a failback that kept nothing', [detached, snapshotted, keptNothing], COPIED_UNTIL, SNAPSHOT],
-    ['takes no time from a move home', [detached, toMove(FAILBACK, 'switchover', later(50))], null, undefined],
+    [
+      'ignores the replication time of a failback',
+      [detached, toMove(FAILBACK, 'switchover', later(50))],
+      null,
+      undefined,
+    ],
     ['takes nothing from an earlier stay in the standby', [detached, snapshotted, returned, adopted], null, undefined],
-  ])('%s', async (_, earlier, copiedUntil, keptSnapshot) => {
+  ])('loadStaleHomeHistory %s', async (_, earlier, copiedUntil, keptSnapshot) => {
     const { deps, id } = recordBeforeFailback(earlier);
     const history = await loadStaleHomeHistory(deps.ledger, await requireOperation(deps, id));
     expect(history).toEqual({ copiedUntil, earlierSnapshot: keptSnapshot });
@@ -107,14 +117,14 @@ describe('the history of a stale home', () => {
   const ofOtherCluster = planFailback();
 
   test.each<[string, readonly RecordedOperation[], typeof shape | undefined]>([
-    ['has the shape from before a deletion that was begun', [abortedAfter(unprotect), snapshotted], shape],
+    ['returns the cluster settings from before an unfinished deletion', [abortedAfter(unprotect), snapshotted], shape],
     [
-      'has none after snapshots alone',
+      'returns no cluster settings when only snapshots were taken',
       [abortedAfter({ kind: 'take-snapshot', snapshot: 's', cluster: 'c' })],
       undefined,
     ],
-    ['has none of another cluster', [abortedAfter(unprotect, ofOtherCluster)], undefined],
-  ])('%s', async (_, earlier, expected) => {
+    ['ignores the settings of another cluster', [abortedAfter(unprotect, ofOtherCluster)], undefined],
+  ])('loadStaleHomeHistory %s', async (_, earlier, expected) => {
     const { deps, id } = recordBeforeFailback([detached, ...earlier]);
     const history = await loadStaleHomeHistory(deps.ledger, await requireOperation(deps, id));
     expect(history.shapeBeforeDeletion).toEqual(expected);
@@ -130,11 +140,11 @@ describe('the report of a failback', () => {
     return ended?.report?.failback;
   }
 
-  test('names the move away behind many requests', async () => {
+  test('a failback’s report names the original promote despite many declined requests since', async () => {
     expect((await reportAfter([detached, ...manyDeclined]))?.join()).toContain('promote-shop-20261120-2314-0000');
   });
 
-  test('does not name a move that an earlier failback has reversed', async () => {
+  test('a failback’s report omits a promote that an earlier failback reversed', async () => {
     expect(await reportAfter([detached, returned])).toBeUndefined();
   });
 });

@@ -37,19 +37,19 @@ const failback = (...events: Parameters<typeof ended>[]) =>
 test.each([
   ['done', 'none'],
   ['skipped', 'not-measured'],
-] as const)('after a wait that was %s, a later round has the same plan, and the loss %s', (outcome, loss) => {
+] as const)('when await-sync was %s, replanning reports the bucket’s loss as `%s`', (outcome, loss) => {
   const replanned = planAgain(failback(['await-sync', 90, outcome]), app, seenForHome({ homeStores: [bucket] }));
   expect(replanned).toMatchObject({ value: { plan: first.plan, facts: { data: [{ loss }] } } });
 });
 
-test('without a database, the whole loss is unknown after the skip', () => {
+test('without a database, skipping await-sync makes the total data loss unknown', () => {
   const plan = { ...first.plan, database: { method: 'none' } } as typeof first.plan;
   const facts = correctFactsForSkippedSync(failback(['await-sync', 90, 'skipped']), plan, first.facts);
   expect(facts.expectedLoss_s.known).toBe(false);
   expect(formatLoss(plan as MovePlan, facts, facts.observedAt)).toContain('not measured');
 });
 
-test('after a skipped wait, one measured table does not stand for the total loss', () => {
+test('after await-sync is skipped, the total loss is unknown despite one measured table', () => {
   const operation = failback(['await-sync', 90, 'skipped']);
   const table = { kind: 'dynamodb-table', name: 'carts', loss: 'up-to', rpo_s: 20, how: '' } as const;
   const plan = { ...first.plan, database: { method: 'none' } } as typeof first.plan;
@@ -65,7 +65,7 @@ test('after a skipped wait, one measured table does not stand for the total loss
   expect(computeLargestLoss(operation, switched, 'not-asked', [table]).rpo_s).toBe(20);
 });
 
-test('the second approval calls home ready only if people skipped nothing that makes it so', () => {
+test('a failback’s second approval request warns when scale-out was skipped', () => {
   expect(findSecondApprovalReason(failback(['scale-out', 90]), app)).toMatch(/^home is ready:/);
   expect(findSecondApprovalReason(failback(['scale-out', 90, 'skipped']), app)).toMatch(
     /^people skipped "Scale out", so home may not be ready:/,

@@ -47,7 +47,7 @@ test.each([
   });
 });
 
-test('the snapshot is taken at home, and bears the id of the operation', async () => {
+test('takes the snapshot in the home region and tags it with the operation ID', async () => {
   const calls = fakeStaleHome();
   await snapshotStale.perform(SNAPSHOT_NAME, FIRST_TRY);
   const Tags = [{ Key: 'muster:operation', Value: ID }];
@@ -65,7 +65,7 @@ test.each<[string, Change]>([
       kmsKeyState: undefined,
     },
   ],
-])('an available snapshot %s is recorded with the time that only it covers', (_, change) => {
+])('snapshot-stale finishes by recording an available snapshot %s', (_, change) => {
   const detail = `${SNAPSHOT_NAME} is kept in ${HOME}`;
   expect(decide(change)).toEqual({ do: 'done', outcome: 'done', detail, data: KEPT });
 });
@@ -88,8 +88,12 @@ test.each<[string, Change, RegExp]>([
     { homeCluster: { ...STALE_CLUSTER, id: 'cluster-NEW' }, snapshot: undefined },
     /created again/,
   ],
-  ['it could not be created again', { rebuildBlocker: 'no such class', snapshot: undefined }, /no such class/],
-  ['that shows only after the snapshot', { rebuildBlocker: 'no such class' }, /no such class/],
+  ['the cluster could not be recreated', { rebuildBlocker: 'no such class', snapshot: undefined }, /no such class/],
+  [
+    'an obstacle to recreating the cluster appears after the snapshot',
+    { rebuildBlocker: 'no such class' },
+    /no such class/,
+  ],
   ['the snapshot failed', { snapshot: { ...SNAPSHOT, status: 'failed' } }, /is failed/],
   ['the snapshot is of another cluster', { snapshot: { ...SNAPSHOT, clusterResourceId: 'x' } }, /another database/],
   ['the snapshot is of another operation', { snapshot: { ...SNAPSHOT, operation: 'x' } }, /not made by this/],
@@ -103,7 +107,7 @@ test.each<[string, Change, RegExp]>([
 test.each([
   ['adopts the snapshot of an earlier failback', KEPT, 'adopted', KEPT],
   ['claims no snapshot if none was kept', undefined, 'not-needed', { snapshot: null, at: null, shape: null }],
-])('without an old cluster, the step %s', (_, keptSnapshot, outcome, data) => {
+])('without an old cluster, snapshot-stale %s', (_, keptSnapshot, outcome, data) => {
   const context = createFailbackContext('snapshot-stale', [], planFailback({ stale: null }));
   const change = {
     homeCluster: undefined,
@@ -113,13 +117,13 @@ test.each([
   expect(decide(change, context)).toMatchObject({ do: 'done', outcome, data });
 });
 
-test('a refused snapshot asks people, unless the snapshot already exists', () => {
+test('retries a refused snapshot only when the snapshot already exists', () => {
   const handle = (code: string) =>
     snapshotStale.handleRefusal?.(SNAPSHOT_NAME, { kind: 'refused', code, text: code }, FIRST_TRY)?.do;
   expect(['DBClusterSnapshotAlreadyExistsFault', 'SnapshotQuotaExceeded'].map(handle)).toEqual(['retry', undefined]);
 });
 
-test('the step observes the snapshot of this try, its key, and whether home has the writer’s version', async () => {
+test('reads the current attempt’s snapshot, its KMS key and any obstacle to rebuilding', async () => {
   fakeStaleHome();
   expect(await snapshotStale.observe(SECOND_TRY)).toMatchObject({
     homeCluster: STALE,
@@ -129,7 +133,7 @@ test('the step observes the snapshot of this try, its key, and whether home has 
   });
 });
 
-test('a cluster that is gone is observed as gone', async () => {
+test('reports no home cluster when RDS returns DBClusterNotFoundFault', async () => {
   fakeStaleHome({
     DescribeDBClusters: (_: never, { region }: Call) =>
       region === HOME ? no('DBClusterNotFoundFault') : { DBClusters: [{ DBClusterArn: 'writer' }] },
@@ -137,7 +141,7 @@ test('a cluster that is gone is observed as gone', async () => {
   expect(await snapshotStale.observe(FIRST_TRY)).toMatchObject({ homeCluster: undefined, rebuildBlocker: undefined });
 });
 
-test('the recorded shape of a cluster is the newest one', async () => {
+test('reads the most recently recorded cluster settings', async () => {
   const ledger = memoryLedger({ now: () => later(0) });
   expect(await readRecordedShape({ ...FIRST_TRY, ledger })).toBeUndefined();
   for (const shape of [{ ...SHAPE, left: ['older'] }, SHAPE])
@@ -153,24 +157,21 @@ test.each([
   ['its instances are gone', [], [instance('a'), instance('b')]],
   ['one is left, and people have changed it', [instance('b', 'new')], [instance('b', 'new'), instance('a')]],
   ['people have created another', [instance('c', 'new')], [instance('c', 'new')]],
-])(
-  'a cluster’s recorded shape regains the parts that an unfinished deletion removed, if %s',
-  (_, present, instances) => {
-    const before = {
-      cluster: { Port: 1, DeletionProtection: true },
-      instances: [instance('a'), instance('b')],
-      left: ['scaling'],
-    };
-    const shape = { cluster: { Port: 2, DeletionProtection: false }, instances: present, left: [] };
-    const staleHomeHistory = { copiedUntil: null, earlierSnapshot: KEPT, shapeBeforeDeletion: before };
-    expect(decide({ homeCluster: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
-      data: {
-        snapshot: SNAPSHOT_NAME,
-        shape: { cluster: { Port: 2, DeletionProtection: true }, instances, left: ['scaling'] },
-      },
-    });
-  },
-);
+])('recovers a cluster’s settings from before an unfinished deletion when %s', (_, present, instances) => {
+  const before = {
+    cluster: { Port: 1, DeletionProtection: true },
+    instances: [instance('a'), instance('b')],
+    left: ['scaling'],
+  };
+  const shape = { cluster: { Port: 2, DeletionProtection: false }, instances: present, left: [] };
+  const staleHomeHistory = { copiedUntil: null, earlierSnapshot: KEPT, shapeBeforeDeletion: before };
+  expect(decide({ homeCluster: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
+    data: {
+      snapshot: SNAPSHOT_NAME,
+      shape: { cluster: { Port: 2, DeletionProtection: true }, instances, left: ['scaling'] },
+    },
+  });
+});
 
 const HOURLY = { cluster: { Engine: 'older' }, instances: [{ DBInstanceIdentifier: 'recorded' }], left: [] };
 
@@ -185,7 +186,7 @@ test.each([
   expect(await readShapeToCreate({ ...context, ledger })).toEqual(expected);
 });
 
-test('people are asked for an instance if Muster knows of none', () => {
+test('recreating a cluster pauses when none of its instances were recorded', () => {
   const home = { ...STALE_CLUSTER, memberOf: 'shop', instances: [] };
   const database = { globalCluster: 'shop' } as never;
   expect(requireRebuildClient(FIRST_TRY).planFollowerCreation(database, home, SHAPE, 'shop')).toMatchObject({

@@ -42,13 +42,13 @@ async function findBlocker(successorArns: readonly string[]): Promise<string | u
   return findRebuildBlocker(context, instance, '16.6');
 }
 
-test('the standby’s instance may be deleted while its tag names the writer', async () => {
+test('the standby’s instance may be deleted while its stale tag names the current writer', async () => {
   expect(await findBlocker([HOME_ARN])).toBeUndefined();
 });
 
 test.each([
   ['have removed its tag', []],
   ['have let its tag name another instance', [`${HOME_ARN}-restored`]],
-])('the standby’s instance is kept if people %s since the plan', async (_, successorArns) => {
+])('the standby’s instance is kept if operators %s since the plan', async (_, successorArns) => {
   expect(await findBlocker(successorArns)).toContain('shop-usw2 is no longer tagged as stale');
 });

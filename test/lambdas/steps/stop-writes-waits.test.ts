@@ -43,7 +43,7 @@ const noted = (step: StepId, note: Note, seconds: number) =>
   timed({ type: 'step-noted', by: `step:${step}`, data: { step, note } }, seconds);
 const STILL_SINCE_140 = noted('stop-writes', { kind: 'writes-stopped', since: later(140) }, 143);
 
-test('stop-writes delays users, so it retries, resumes without a Retry, and never ends unconfirmed', () => {
+test('stop-writes retries throttled calls and pauses at its six-hour limit', () => {
   const context = contextAt(101);
   expect(stopWrites).toMatchObject({ atLimit: 'pause', pollsWhilePaused: true });
   expect(stopWrites.delaysUsers?.(context.operation)).toBe(true);
@@ -51,7 +51,7 @@ test('stop-writes delays users, so it retries, resumes without a Retry, and neve
   expect(stopWrites.handleRefusal?.({ part: 'workers', worker: 'nightly' }, throttled, context)?.do).toBe('retry');
 });
 
-test('the old region serves users until the writer and the team’s own capacity are there, however long that takes', () => {
+test('stop-writes waits for the database promotion and the custom capacity step', () => {
   const decide = (events: Events) => stopWrites.decide(SERVES, contextAt(5_000, events, withOwnStep));
   const warm = ended('own-capacity', 95);
   expect(decide([started('promote-database', 90), warm])).toMatchObject({ do: 'wait', waitsForStep: true });
@@ -65,7 +65,7 @@ test.each<[string, Events, number]>([
   ['the team’s own capacity', [MOVED, ended('own-capacity', 500)], 500],
   ['its first change', [MOVED, stopped('ecs web', 600), stopped('ecs orders', 700)], 600],
   ['a Retry', [MOVED, stopped('ecs web', 600), retried('stop-writes', 2_000)], 2_000],
-])('people are asked 15 minutes after %s', (_, events, since_s) => {
+])('stop-writes pauses if tasks still run 15 minutes after %s', (_, events, since_s) => {
   const decide = (waited_s: number) => stopWrites.decide(DRAINS, contextAt(since_s + waited_s, events));
   expect(decide(900).do).toBe('wait');
   expect(decide(901)).toEqual({ do: 'pause', why: naming('15 min', 'web 2') });
@@ -74,18 +74,18 @@ test.each<[string, Events, number]>([
 test.each([
   [29_999, 'change'],
   [30_000, 'wait'],
-])('a table that is %i ms behind leads to a %s', (latency_ms, expected) => {
+])('with a table %i ms behind, stop-writes decides `%s`', (latency_ms, expected) => {
   expect(stopWrites.decide(seeing(6, 6, latency_ms), contextAt(101, [MOVED])).do).toBe(expected);
 });
 
 describe('the wait for the last writes', () => {
-  test('counts from the check that found the region stopped', () => {
+  test('records the time at which the old region was first seen stopped', () => {
     expect(stopWrites.listEventsToRecord?.(STILL, contextAt(140, [MOVED]))).toEqual([STILL_SINCE_140.event]);
   });
   test.each([
     ['done', [stopped('ecs web', 110)]],
     ['adopted', []],
-  ])('ends as %s with the time waited, whatever other steps record', (outcome, acts) => {
+  ])('stop-writes ends as `%s` and reports how long it waited for replication', (outcome, acts) => {
     const other = noted('promote-database', { kind: 'instance-serves', instance: 'added' }, 145);
     const decision = stopWrites.decide(STILL, contextAt(152, [MOVED, ...acts, STILL_SINCE_140, other]));
     expect(decision).toEqual({
@@ -96,7 +96,7 @@ describe('the wait for the last writes', () => {
   });
 });
 
-test('stop-writes also stops a service that is no worker, in the old region', async () => {
+test('stop-writes also stops non-worker services in the old region', async () => {
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
   await stopWrites.perform(
     { part: 'services', service: 'orders', capacity: { min: 0, desired: 0, max: 2 } },
@@ -106,7 +106,7 @@ test('stop-writes also stops a service that is no worker, in the old region', as
   expect(inputsOf(calls, 'UpdateService')).toEqual([{ cluster: 'shop', service: 'orders', desiredCount: 0 }]);
 });
 
-test('a table is read in the new region and its latency in the old one, and they have ten seconds to answer', async () => {
+test('reads a table in the new region and its replication latency in the old', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   try {
     const delayed = () => new Promise<object>((resolve) => setTimeout(() => resolve({ Table: {} }), 9_000));
@@ -125,10 +125,10 @@ describe('a long drain in the old region', () => {
   const group = app.services[0]?.home.targetGroupArn ?? '';
 
   test.each([
-    ['is no problem at 420 s', delay('420'), undefined],
-    ['is a problem above', delay('421'), naming('web', HOME, '420 s', group)],
-    ['is not assumed without an answer', silence(), undefined],
-  ])('%s', async (_, answer, problem) => {
+    ['of 420 seconds is accepted', delay('420'), undefined],
+    ['above 420 seconds is reported as too long', delay('421'), naming('web', HOME, '420 s', group)],
+    ['that cannot be read is not reported as too long', silence(), undefined],
+  ])('a deregistration delay %s', async (_, answer, problem) => {
     const calls = fakeAws({ DescribeTargetGroupAttributes: answer });
     const context = contextAt(101, [], { ...app, services: app.services.toReversed() });
     expect(await findLongDrainProblem(context)).toEqual(problem);

@@ -38,27 +38,27 @@ const stillSince = (seconds: number) =>
     seconds,
   );
 
-test('a planned move names its one-region table, and a forced move does not wait for home', () => {
+test('only a planned move lists its single-writer tables in the plan', () => {
   expect(planned('healthy', { app: bare }).plan.oneRegion).toEqual(['carts']);
   expect(planned('healthy', { app: bare }).facts.warnings?.join()).toContain('carts');
   expect(planned('lost', { app: bare }).plan).not.toHaveProperty('oneRegion');
   expect(planned('healthy').plan).not.toHaveProperty('oneRegion');
 });
 
-test('a plan only warns of a one-region table if muster.yaml names no service or worker to stop', () => {
+test('a plan only warns about a single-writer table when there is nothing to stop', () => {
   const { plan, facts } = planned('healthy', { app: { ...bare, services: [], workers: [] } });
   expect(plan).not.toHaveProperty('oneRegion');
   expect(facts.warnings).toEqual([expect.stringContaining('carts')]);
 });
 
-describe('the region that is left', () => {
-  test('stops with all its services', () => {
+describe('stopping the old region', () => {
+  test('scales all services in the old region to zero', () => {
     expect(actsIn(decideStopWrites({ oldRegionFence: SERVES, tables }, looking(101)))).toEqual([
       setCapacity('ecs web', HOME, [0, 0, 2]),
       setCapacity('ecs orders', HOME, [0, 0, 2]),
     ]);
   });
-  test('serves users until the writer has moved', () => {
+  test('keeps the old region running until the database writer has moved', () => {
     expect(decideStopWrites({ oldRegionFence: SERVES, tables }, looking(101, [], withTable))).toMatchObject({
       do: 'wait',
       waitsForStep: true,
@@ -66,7 +66,7 @@ describe('the region that is left', () => {
     const moved = looking(101, [ended('promote-database', 99)], withTable);
     expect(decideStopWrites({ oldRegionFence: SERVES, tables }, moved).do).toBe('change');
   });
-  test('stops its crons and consumers, too', () => {
+  test('disables the old region’s crons and consumers', () => {
     const [worker] = WORKERS;
     if (worker === undefined) throw new Error('there is no worker');
     const result = { ok: true, value: { state: 'enabled', awsState: 'ENABLED' } } as const;
@@ -75,26 +75,26 @@ describe('the region that is left', () => {
       actsIn(decideStopWrites({ oldRegionFence: { ...STILL, workers: [{ worker, result }] }, tables }, context)),
     ).toMatchObject([{ kind: 'disable-worker', region: HOME }]);
   });
-  test('serves users while any table cannot be read', () => {
+  test('keeps the old region running while any table cannot be read', () => {
     expect(
       decideStopWrites({ oldRegionFence: SERVES, tables: [...tables, unknown('no answer')] }, looking(101)).do,
     ).toBe('wait');
   });
-  test('is stopped again if something starts there, whatever the tables say by then', () => {
+  test('stops the old region again when its tasks restart', () => {
     expect(
       decideStopWrites({ oldRegionFence: SERVES, tables: [unknown('no answer')] }, looking(130, [stopped])).do,
     ).toBe('change');
   });
-  test('is needed by this step only once the writer has moved', () => {
+  test('stop-writes depends on the old region only after the writer has moved', () => {
     const needs = (events: Events['events']) => stopWrites.needsOldRegion?.(looking(101, events, withTable).operation);
     expect([needs([]), needs([ended('promote-database', 99)])]).toEqual([false, true]);
   });
-  test('is not waited for once the move is forced', () => {
+  test('stop-writes does not apply to a forced move', () => {
     const { plan } = planned('healthy', { app: bare });
     const applies = (forced: boolean) => stopWrites.definition.describe({ ...plan, forced }, bare).applies;
     expect([applies(false), applies(true)]).toEqual([true, false]);
   });
-  test('serves users while a table is behind; after a quarter of an hour people are asked', () => {
+  test('waits 15 minutes for a lagging table and then pauses', () => {
     const behind = [known(table({ metrics: known({ latency: [at(60_000)], writes: [] }) }))];
     expect(decideStopWrites({ oldRegionFence: SERVES, tables: behind }, looking(200))).toMatchObject({ do: 'wait' });
     const started = timed({ type: 'step-started', by: 'x', data: { step: 'stop-writes', region: HOME } }, 100);
@@ -104,22 +104,22 @@ describe('the region that is left', () => {
   });
 });
 
-describe('users move', () => {
-  test('not while a task runs', () => {
+describe('completion of stop-writes', () => {
+  test('stop-writes waits while a task still runs in the old region', () => {
     expect(decideStopWrites({ oldRegionFence: left(2, 0), tables }, looking(130, [stopped]))).toMatchObject({
       do: 'wait',
     });
   });
-  test('not while the region does not answer, although nothing ran there before', () => {
+  test('stop-writes waits when a previously stopped region no longer answers', () => {
     const unseen = { ...STILL, services: STILL.services.map(() => ({ ok: false, failure: silent }) as const) };
     expect(decideStopWrites({ oldRegionFence: unseen, tables }, looking(400, [stopped, stillSince(140)])).do).toBe(
       'wait',
     );
   });
-  test('not in the check that first finds the region stopped', () => {
+  test('stop-writes does not finish on the first check that finds the region stopped', () => {
     expect(decideStopWrites({ oldRegionFence: STILL, tables }, looking(400, [stopped])).do).toBe('wait');
   });
-  test('not at once after something ran again', () => {
+  test('stop-writes restarts its wait after a task ran again', () => {
     const data = { step: 'stop-writes', note: { kind: 'writes-again' } } as const;
     const again = timed({ type: 'step-noted', by: 'step:stop-writes', data }, 150);
     expect(
@@ -129,7 +129,7 @@ describe('users move', () => {
   test.each([
     ['the slowest table', known(table({ metrics: known({ latency: [at(900), at(20_000, 300)], writes: [] }) })), 200],
     ['a table that cannot be read', unknown('no answer'), 300],
-  ])('when the last writes to %s are copied', (_, slow, copied_s) => {
+  ])('stop-writes allows time for the last writes to %s to replicate', (_, slow, copied_s) => {
     const decide = (still_s: number) =>
       decideStopWrites(
         { oldRegionFence: STILL, tables: [...tables, slow] },
@@ -138,9 +138,9 @@ describe('users move', () => {
     expect([decide(copied_s - 1).do, decide(copied_s).do]).toEqual(['wait', 'done']);
   });
   test.each([
-    ['not before the last writes are copied', 9, 'wait'],
-    ['when ten times the latency is over', 10, 'done'],
-  ])('%s', (_, still_s, expected) => {
+    ['waits until the last writes have had time to replicate', 9, 'wait'],
+    ['finishes after ten times the replication latency', 10, 'done'],
+  ])('stop-writes %s', (_, still_s, expected) => {
     const context = looking(140 + still_s, [stopped, stillSince(140)]);
     expect(decideStopWrites({ oldRegionFence: STILL, tables }, context).do).toBe(expected);
   });
@@ -160,7 +160,7 @@ test('the ledger records when the region stopped, and when something runs there 
 test.each([
   ['does not answer', silent],
   ['answers with an error', throttled],
-])('a region that %s does not count as stopped, so the wait for the copy starts again', (_, failure) => {
+])('the replication wait restarts when the old region %s', (_, failure) => {
   const unread = { ...STILL, services: STILL.services.map(() => ({ ok: false, failure }) as const) };
   const record = (events: Events['events']) =>
     stopWrites.listEventsToRecord?.({ oldRegionFence: unread, tables }, looking(150, events) as never);
@@ -168,7 +168,7 @@ test.each([
   expect(record([stopped, stillSince(140)])).toMatchObject([{ data: { note: { kind: 'writes-again' } } }]);
 });
 
-test('stop-writes observes and stops all services and workers of the old region, and no listener', async () => {
+test('stop-writes reads the old region’s services and workers but not its listeners', async () => {
   const calls = fakeAws();
   const app = { ...bare, workers: WORKERS.slice(0, 1), fence: { listeners: ['arn:listener'] } };
   const context = { ...looking(101, [], app), configuredApp: app };
@@ -184,7 +184,7 @@ test('stop-writes observes and stops all services and workers of the old region,
   vi.restoreAllMocks();
 });
 
-test('an API that fails stalls the step with its reason, unlike tasks that drain and calls that are throttled', () => {
+test('stop-writes counts as stalled when an AWS API does not answer', () => {
   const decide = (oldRegionFence: FenceObservation) =>
     decideStopWrites({ oldRegionFence, tables }, looking(130, [stopped]));
   const failingWith = (failure: typeof silent): FenceObservation => ({

@@ -38,8 +38,10 @@ describe('the default action of a listener', () => {
       ],
       active,
     ],
-  ])('%s', (_, actions, found) => expect(toListenerObservation(actions).targetGroupArn).toBe(found));
-  test('is described in words, including weights', () => {
+  ])('finds the sole target group, if any, of a listener that %s', (_, actions, found) =>
+    expect(toListenerObservation(actions).targetGroupArn).toBe(found),
+  );
+  test('describes a listener’s default action in words, including weights', () => {
     expect(
       toListenerObservation([{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503' } }]).destinationText,
     ).toBe('fixed-response 503');
@@ -48,7 +50,7 @@ describe('the default action of a listener', () => {
 });
 
 describe('switching a listener to forward', () => {
-  test('replaces only the last action, so that requests without a valid token are still rejected', () => {
+  test('keeps the JWT validation action when replacing the forward action', () => {
     const jwt: Action = {
       Type: 'jwt-validation',
       Order: 1,
@@ -57,18 +59,18 @@ describe('switching a listener to forward', () => {
     const was: Action[] = [{ Type: 'forward', Order: 2, TargetGroupArn: maintenance }, jwt];
     expect(withForwardAction(was, active)).toEqual([jwt, { Type: 'forward', Order: 2, TargetGroupArn: active }]);
   });
-  test('leaves the other group of a blue/green pair in the listener, for the next deployment', () => {
+  test('keeps the alternate blue/green target group in the listener with weight 0', () => {
     const [action] = withForwardAction([{ Type: 'forward', TargetGroupArn: maintenance }], active, [green]);
     expect(action?.ForwardConfig?.TargetGroups).toEqual([
       { TargetGroupArn: active, Weight: 100 },
       { TargetGroupArn: green, Weight: 0 },
     ]);
   });
-  test('replaces a maintenance page', () => {
+  test('replaces a maintenance page with a forward action', () => {
     const was: Action[] = [{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503' } }];
     expect(withForwardAction(was, active)).toEqual([{ Type: 'forward', TargetGroupArn: active }]);
   });
-  test('keeps the authentication action, and reuses the client secret that AWS does not return', () => {
+  test('keeps the OIDC action and reuses its existing client secret', () => {
     const oidc = { Issuer: 'i', AuthorizationEndpoint: 'a', TokenEndpoint: 't', UserInfoEndpoint: 'u', ClientId: 'c' };
     const was: Action[] = [
       { Type: 'authenticate-oidc', Order: 1, AuthenticateOidcConfig: oidc },
@@ -79,7 +81,7 @@ describe('switching a listener to forward', () => {
       { Type: 'forward', Order: 2, TargetGroupArn: active },
     ]);
   });
-  test('is idempotent', () => {
+  test('applying the forward action twice gives the same result', () => {
     const once = withForwardAction(
       [
         { Type: 'authenticate-cognito', Order: 1 },
@@ -92,7 +94,7 @@ describe('switching a listener to forward', () => {
 });
 
 describe('switch-listener', () => {
-  test('has nothing to do without a listener', () => {
+  test('switch-listener does not apply when no listener is configured', () => {
     const without = shop(
       config((raw) => {
         delete raw.applications.shop['listener'];
@@ -123,13 +125,13 @@ describe('switch-listener', () => {
       },
     ]);
   });
-  test('is done once the listener is seen forwarding, whoever set it', () => {
+  test('finishes once the listener forwards to the active target group', () => {
     const there = seen(`forward to ${active}`, active);
     const events = remembered('switch-listener', first, 100);
     expect(decideListenerSwitch(there, listener, at({ events }))).toMatchObject({ do: 'done', outcome: 'done' });
     expect(decideListenerSwitch(there, listener, at())).toMatchObject({ do: 'done', outcome: 'adopted' });
   });
-  test('leaves the listener alone while another application’s users depend on it, and names that application', () => {
+  test('pauses when the listener forwards to another application’s target group', () => {
     const blogs = config().applications['blog']?.services[0]?.standby.targetGroupArn ?? '';
     const led: Action[] = [
       { Type: 'forward', TargetGroupArn: blogs },
@@ -149,7 +151,7 @@ describe('switch-listener', () => {
     const unused = toListenerObservation([{ Type: 'forward', ForwardConfig: idle }]);
     expect(decideListenerSwitch({ listener: unused, desiredTargetGroup: group }, listener, at()).do).toBe('change');
   });
-  test('leads users to the group that a deployment has moved the tasks to, whatever muster.yaml names', () => {
+  test('forwards to the target group that a blue/green deployment made active', () => {
     const moved = {
       ...seen(`forward to ${active}`, active),
       desiredTargetGroup: { arn: green, alternateArns: [active] },

@@ -21,7 +21,7 @@ afterEach(() => vi.restoreAllMocks());
 
 const EARLIER_STEPS = ['promote-database', 'own-capacity', 'scale-out', 'stop-writes'] as const;
 
-test.each(EARLIER_STEPS)('without a database, a switch waits for %s', async (openStep) => {
+test.each(EARLIER_STEPS)('without a database, set-switches waits for %s', async (openStep) => {
   fakeAws();
   const app: ApplicationConfig = { ...shop(), database: { kind: 'none' }, switches };
   const from = planned('healthy', { app, topology: { database: undefined } });
@@ -36,7 +36,7 @@ test.each(EARLIER_STEPS)('without a database, a switch waits for %s', async (ope
   expect(await decideAfter(EARLIER_STEPS)).not.toHaveProperty('waitsForStep');
 });
 
-test('a maintenance page lets no user move before the switches', () => {
+test('users do not move early to a maintenance page when `switches` are configured', () => {
   const app: ApplicationConfig = { ...shop(), listener: { arn: 'listener', activeTargetGroupArn: 'web', page: true } };
   const { plan } = planned('lost', { app });
   expect(JSON.stringify(earlyTraffic.describe(plan, app))).toContain('shows a maintenance page');

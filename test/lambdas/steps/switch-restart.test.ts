@@ -29,7 +29,7 @@ const web = (count: number, region = STANDBY) =>
 const [STOP, START] = [setCapacity('ecs web', STANDBY, [0, 0, 24]), setCapacity('ecs web', STANDBY, [6, 6, 24])];
 const SILENCE = { ok: false, failure: { kind: 'silent', text: 'no answer' } } as const;
 
-describe('the fence of a planned move behind a switch', () => {
+describe('the fence of a planned move that switches the database’s DNS name', () => {
   const decide = (home: number, target: number | 'silent') => {
     const seen = (count: number | 'silent', region: string) => ({
       listeners: [],
@@ -39,15 +39,15 @@ describe('the fence of a planned move behind a switch', () => {
     const context = createContext(PLANNED, [ended('scale-out', 90)], 110, APP);
     return decideFenceStep({ ...seen(home, HOME), target: seen(target, STANDBY) }, context);
   };
-  test('ends only when both regions have stopped', () => {
+  test('the fence ends only when both regions have stopped', () => {
     expect(actsIn(decide(6, 6))).toEqual([STOP, setCapacity('ecs web', HOME, [0, 0, 24])]);
     expect(actsIn(decide(0, 6))).toEqual([STOP]);
     expect(decide(0, 0)).toMatchObject({ do: 'done', data: { fence: 'fenced' } });
   });
-  test('stops no user while it cannot see the target', () => {
+  test('the fence keeps home running while the target region cannot be read', () => {
     expect(decide(6, 'silent')).toMatchObject({ do: 'wait', why: expect.stringContaining('serves users') });
   });
-  test('is rolled back with the count, also in a target that has users', () => {
+  test('a rollback restores the target’s task count when both regions serve users', () => {
     const app = { ...APP, serves: 'both' } as const;
     const [before, after] = [3, 0].map((count) => ({ min: count, desired: count, max: 24 }));
     const change = { resource: { kind: 'ecs', name: 'web' }, region: STANDBY, before, after } as const;
@@ -77,28 +77,31 @@ describe('the tasks of the target', () => {
   }
   const LATE = { ...APP, restartTasks: true };
   test.each<[string, Parameters<typeof arrange>, (readonly string[])?]>([
-    ['not before the name has settled', [SET, 0, 194]],
-    ['when it has', [SET, 0, 195], []],
-    ['not beside older tasks', [TRIED, 6, 234]],
-    ['when those do not stop in time', [TRIED, 6, 235], ['web']],
-    ['when they cannot be seen in time', [SET, 'silent', 235], ['web']],
-    ['never without a try to stop them', [SET, 6, 900]],
-    ['with restartTasks, not during the promotion', [SET, 0, 300, LATE]],
-    ['with needsWriter neither', [SET, 0, 300, { ...APP, verify: { ...APP.verify, needsWriter: true } }]],
-    ['but after it', [[...SET, ended('promote-database', 290)], 0, 300, LATE], []],
-  ])('may start: %s', (_, moment, unstopped = undefined) => {
+    ['do not start before the database’s DNS change has propagated', [SET, 0, 194]],
+    ['may start once the database’s DNS change has propagated', [SET, 0, 195], []],
+    ['do not start while older tasks still run', [TRIED, 6, 234]],
+    ['may start when older tasks do not stop in time', [TRIED, 6, 235], ['web']],
+    ['may start when ECS stays unreadable past the time limit', [SET, 'silent', 235], ['web']],
+    ['do not start before an attempt to stop older tasks', [SET, 6, 900]],
+    ['do not start during the promotion with `restartTasks`', [SET, 0, 300, LATE]],
+    [
+      'do not start during the promotion with `needsWriter`',
+      [SET, 0, 300, { ...APP, verify: { ...APP.verify, needsWriter: true } }],
+    ],
+    ['may start after the promotion with `restartTasks`', [[...SET, ended('promote-database', 290)], 0, 300, LATE], []],
+  ])('the target region’s tasks %s', (_, moment, unstopped = undefined) => {
     const expected = unstopped === undefined ? [] : [{ data: { note: { kind: 'target-released', unstopped } } }];
     expect(step.listEventsToRecord?.(...arrange(...moment))).toMatchObject(expected);
   });
 
-  test('stop, start with the plan’s count, and stop again if the name was set back meanwhile', () => {
+  test('restarts the target’s tasks each time the database’s DNS name is switched', () => {
     expect(actsIn(step.decide(...arrange(SET, 6, 110)))).toEqual([STOP]);
     expect(actsIn(step.decide(...arrange([...TRIED, released()], 0, 201)))).toEqual([START]);
     const setBack = [...TRIED, released(), seen(false, 210), seen(true, 215)];
     expect(actsIn(step.decide(...arrange(setBack, 6, 216)))).toEqual([STOP]);
   });
 
-  test('stop also while the name cannot move, because a lost home may wake first', () => {
+  test('stops the target’s tasks while Route 53 is unreachable', () => {
     const decide = (events: History) => {
       const [{ services }, context] = arrange(events, 6, 110);
       return step.decide({ readings: [{ config: DATABASE_NAME, result: SILENCE }], services }, context);
@@ -107,7 +110,7 @@ describe('the tasks of the target', () => {
     expect(decide([...ACCEPTED, acted('set-switches', STOP, 106)])).toMatchObject({ waitsFor: 'route53-api' });
   });
 
-  test('are left to people if they did not stop', () => {
+  test('lists the restart as manual work when the target’s tasks did not stop', () => {
     expect(step.decide(...arrange([...TRIED, released('web'), ended('promote-database', 230)], 6, 240))).toMatchObject({
       outcome: 'unconfirmed',
     });
@@ -115,7 +118,7 @@ describe('the tasks of the target', () => {
     expect(findSkippedWork(operation).byHand).toContain(`the restart of the tasks in ${STANDBY}`);
   });
 
-  test('are started neither by scale-out nor by the reconciler until the step has ended', () => {
+  test('scale-out and the reconciler start no target tasks until set-switches has ended', () => {
     const [{ services }, context] = arrange(SET, 0, 110);
     expect(scaleOut.decide(services, context)).toMatchObject({ outcome: 'not-needed' });
     const listLate = (skipped: 'scale-out' | 'set-switches') =>
@@ -125,13 +128,13 @@ describe('the tasks of the target', () => {
     expect([listLate('scale-out'), listLate('set-switches')]).toEqual([[], ['web']]);
   });
 
-  test('stay with scale-out if the writer and the name had moved before', () => {
+  test('scale-out starts the target’s tasks when the database had already moved', () => {
     const context = createContext(planReplica('lost', 'adopt'), [ended('promote-database', 105, 'adopted')], 110, APP);
     expect(actsIn(scaleOut.decide([known(web(1))], context))).toEqual([START]);
   });
 });
 
-test('a planned move claims no loss only if the target stayed stopped until the switches had settled', () => {
+test('a planned move claims zero loss only if the target stayed stopped until DNS settled', () => {
   const change = {
     resource: { kind: 'ecs', name: 'web' },
     region: STANDBY,

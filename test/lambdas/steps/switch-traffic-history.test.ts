@@ -35,20 +35,20 @@ function readChangesAfter(oldestFirst: readonly Move[], configuredApp = app) {
   return getUserMove({ ...context, configuredApp, ledger, operation }).readEarlierRecordChanges();
 }
 
-describe('a failback restores the record sets', () => {
+describe('record sets restored by a failback', () => {
   const promote: Move = [away, 'succeeded', 'a'];
   const failback: Move = [back, 'succeeded', 'x'];
   const failedFailback: Move = [back, 'failed', 'y'];
   test.each<readonly [string, readonly Move[], readonly string[]]>([
-    ['of every move away, also of one that failed', [[away, 'failed', 'b'], promote], ['a', 'b']],
-    ['of no move before the last return', [[away, 'succeeded', 'b'], failback, promote], ['a']],
-    ['of no move if the last one was a return', [promote, failback], []],
-    ['of the promote, however many failbacks failed since', [promote, ...Array(6).fill(failedFailback)], ['a']],
-  ])('%s', async (_, moves, names) => {
+    ['the records changed by both successful and failed promotes', [[away, 'failed', 'b'], promote], ['a', 'b']],
+    ['only the records changed since the last failback', [[away, 'succeeded', 'b'], failback, promote], ['a']],
+    ['no records when the last move was a failback', [promote, failback], []],
+    ['the promote’s records after several failed failbacks', [promote, ...Array(6).fill(failedFailback)], ['a']],
+  ])('a failback restores %s', async (_, moves, names) => {
     expect((await readChangesAfter(moves)).map(({ before }) => before?.Name)).toEqual(names);
   });
 
-  test('to the load balancer that muster.yaml names for home today', async () => {
+  test('a failback points DNS at the home load balancer currently in muster.yaml', async () => {
     const home = { target: 'rebuilt.elb.us-east-1.amazonaws.com', zoneId: 'Z1' };
     expect(await readChangesAfter([promote], { ...app, traffic: { ...app.traffic, home } })).toMatchObject([
       { before: { AliasTarget: { DNSName: expect.stringContaining(home.target), HostedZoneId: 'Z1' } } },

@@ -75,29 +75,32 @@ beforeEach(connect);
 afterEach(() => vi.restoreAllMocks());
 
 describe('users who have not arrived', () => {
-  test('count as delayed', () => {
+  test('switch-traffic is marked as a step that delays users', () => {
     expect(switchTraffic.delaysUsers?.(base.operation)).toBe(true);
   });
   test.each([
     ['home', `DNS still sends users to ${HOME} (192.0.2.1)`],
     ['mixed', `DNS still sends some users to ${HOME} (192.0.2.1)`],
-  ] as const)('are said to be in the region that is left while resolvers answer %s', (answer, why) => {
+  ] as const)('says that DNS still sends users to the old region when resolvers answer `%s`', (answer, why) => {
     expect(switchTraffic.decide(seen(answer), base)).toEqual({ do: 'wait', why });
   });
   test.each([
     ['d-1.execute-api.us-west-2.amazonaws.com', undefined, true],
     ['d-1.execute-api.us-west-2.amazonaws.com', 'x-region', false],
     [app.traffic.standby.target, undefined, false],
-  ])('behind %s with the region header %s lead to the advice to set one: %s', (target, regionHeader, isAdvised) => {
-    const traffic = withTarget(app.traffic, 'standby', target);
-    const verify = { ...app.verify, ...(regionHeader && { regionHeader }) };
-    const decision = switchTraffic.decide(seen('home'), { ...base, app: { ...app, traffic, verify } });
-    expect(decision.do === 'wait' && decision.why.includes('set verify.regionHeader')).toBe(isAdvised);
-  });
+  ])(
+    'advises `regionHeader` only when API Gateway lacks one (%s, header %s: %s)',
+    (target, regionHeader, isAdvised) => {
+      const traffic = withTarget(app.traffic, 'standby', target);
+      const verify = { ...app.verify, ...(regionHeader && { regionHeader }) };
+      const decision = switchTraffic.decide(seen('home'), { ...base, app: { ...app, traffic, verify } });
+      expect(decision.do === 'wait' && decision.why.includes('set verify.regionHeader')).toBe(isAdvised);
+    },
+  );
   test.each([
     [150, 'wait'],
     [151, 'pause'],
-  ])('%i s after the last try of the pin, with a check that holds them at home: %s', async (after_s, verb) => {
+  ])('when the health check still forces users home after %i s, decides `%s`', async (after_s, verb) => {
     routeUsersTo('192.0.2.1');
     fakeAws({ HeadObject: {}, GetHealthCheck: healthCheck(true, false) });
     const events = [
@@ -109,13 +112,13 @@ describe('users who have not arrived', () => {
   });
 });
 
-describe('users whom a health check has moved before the flag', () => {
+describe('users moved by a health check before the S3 flag is written', () => {
   test.each([
     ['may still return to a living home that is not fenced', 'healthy', 'unconfirmed', 105, 'wait'],
     ['have arrived once the flag has taken effect', 'healthy', 'unconfirmed', 400, 'done'],
     ['have arrived if home is fenced', 'healthy', 'done', 105, 'done'],
     ['have arrived if home is lost', 'lost', 'unconfirmed', 105, 'done'],
-  ] as const)('%s', (_, verdict, fenceOutcome, seconds, verb) => {
+  ] as const)('users moved by a health check %s', (_, verdict, fenceOutcome, seconds, verb) => {
     const context = promoteAt(seconds, [ended('fence', 90, fenceOutcome), acted('switch-traffic', PUT_FLAG, 101)]);
     const operation = { ...context.operation, facts: { ...context.operation.facts, verdict } };
     const traffic = { ...app.traffic, homeCheckId: 'home-check' };
@@ -123,16 +126,16 @@ describe('users whom a health check has moved before the flag', () => {
   });
 });
 
-describe('the flag', () => {
+describe('the S3 flag', () => {
   test.each([
     [true, 0],
     [false, 1],
-  ])('that was set at the last check (%s) is read %i times', async (isSet, reads) => {
+  ])('reads the S3 flag only until it is seen (seen: %s, reads: %i)', async (isSet, reads) => {
     const calls = fakeAws({ HeadObject: {} });
     await switchTraffic.observe(base, { observation: seen('home', { isSet }), at_ms: base.now_ms - 1_000 });
     expect(inputsOf(calls, 'HeadObject')).toHaveLength(reads);
   });
-  test('is not claimed to be pinned unless it is set', () => {
+  test('does not report the health check as forced unhealthy without the S3 flag', () => {
     expect(switchTraffic.decide(seen('standby', { isSet: false }), base)).toHaveProperty('data', { pinned: false });
   });
 });
@@ -140,15 +143,15 @@ describe('the flag', () => {
 describe('a writer that is back in the region that was left', () => {
   const GlobalClusters = [{ GlobalClusterMembers: [{ DBClusterArn: HOME_CLUSTER, IsWriter: true }] }];
   test.each([
-    ['stops the flag from 30 s after the move', no('NotFound'), 'done', 'wait'],
-    ['stops the flag after a move that was adopted', no('NotFound'), 'adopted', 'wait'],
-    ['is not asked for if people skipped the move', no('NotFound'), 'skipped', 'change'],
-    ['is not asked for before the pin, which moves no user', {}, 'done', 'change'],
-  ] as const)('%s', async (_, HeadObject, outcome, verb) => {
+    ['does not write the S3 flag when the writer is back at home', no('NotFound'), 'done', 'wait'],
+    ['does not write the S3 flag when a manual promotion was reverted', no('NotFound'), 'adopted', 'wait'],
+    ['ignores the writer’s region when the promotion was skipped', no('NotFound'), 'skipped', 'change'],
+    ['ignores the writer’s region when the S3 flag already exists', {}, 'done', 'change'],
+  ] as const)('switch-traffic %s', async (_, HeadObject, outcome, verb) => {
     fakeAws({ HeadObject, DescribeGlobalClusters: { GlobalClusters } });
     expect((await decideAfterLook(promoteAt(130, [ended('promote-database', 100, outcome)]))).do).toBe(verb);
   });
-  test('is not checked for once nothing is left to change', async () => {
+  test('does not check the writer’s region once no traffic change remains', async () => {
     routeUsersTo('203.0.113.1');
     const calls = fakeAws({ HeadObject: {}, GetHealthCheck: healthCheck(true, true) });
     await switchTraffic.observe(promoteAt(130, [ended('promote-database', 100), acted('switch-traffic', PIN, 110)]));
@@ -160,7 +163,7 @@ describe('a change that the reconciler can make later', () => {
   const point = switchChange(POINT, { isDeferrable: true });
   const tried = [acted('switch-traffic', POINT, 101), acted('switch-traffic', PUT_FLAG, 101)];
   const partly = known<TrafficObserved>({ answer: 'standby', addresses: [], isIncomplete: true });
-  test('is left to it after 30 s, once all users have arrived', () => {
+  test('defers a DNS change to the reconciler after 30 seconds if all users have moved', () => {
     const decision = switchTraffic.decide(seen('standby', { isSet: false, changes: [point] }), promoteAt(130, tried));
     expect(decision).toMatchObject({ do: 'done', data: { pinned: false, recordsLeft: true } });
   });
@@ -168,46 +171,46 @@ describe('a change that the reconciler can make later', () => {
     ['before 30 s', seen('standby', { changes: [point] }), 129, tried],
     ['if it was never tried', seen('standby', { changes: [point] }), 130, tried.slice(1)],
     ['while some users are at home', seen('mixed', { changes: [point] }), 130, tried],
-    ['while a resolver is silent', seen('standby', { changes: [point], routing: partly }), 130, tried],
-    ['beside one that cannot wait', seen('standby', { changes: [point, switchChange(PUT_FLAG)] }), 130, tried],
-  ])('is made by the step %s', (_, observation, seconds, events) => {
+    ['while a resolver does not answer', seen('standby', { changes: [point], routing: partly }), 130, tried],
+    ['when another change is urgent', seen('standby', { changes: [point, switchChange(PUT_FLAG)] }), 130, tried],
+  ])('a DNS change is not deferred %s', (_, observation, seconds, events) => {
     expect(switchTraffic.decide(observation, promoteAt(seconds, events)).do).toBe('change');
   });
-  test('is not claimed if none is left', () => {
+  test('reports no deferred DNS change when none remains', () => {
     expect(switchTraffic.decide(seen('standby'), promoteAt(130, tried))).toHaveProperty('data', { pinned: true });
   });
-  test('does not wait for a silent resolver if Route 53 accepted no change', () => {
+  test('does not wait for an unresponsive resolver when Route 53 accepted no change', () => {
     expect(switchTraffic.decide(seen('standby', { routing: partly }), promoteAt(105, tried)).do).toBe('done');
   });
 });
 
-describe('a change that Route 53 took', () => {
+describe('a DNS change that Route 53 accepted', () => {
   const { blog } = base.config.applications;
   if (blog === undefined) throw new Error('muster.yaml has no application blog');
   test.each([
     ['is trusted for 160 s', [accepted(110)], 270, 0],
-    ['is read again after that', [accepted(110)], 271, 1],
-    ['is trusted anew when it was taken again', [accepted(110), accepted(295)], 300, 0],
+    ['is read again after 160 s', [accepted(110)], 271, 1],
+    ['is trusted again after a second acceptance', [accepted(110), accepted(295)], 300, 0],
     ['is not inferred from another note', [noted({ kind: 'records-moved' }, 110)], 115, 1],
-  ])('%s', async (_, events, seconds, reads) => {
+  ])('an accepted DNS change %s', async (_, events, seconds, reads) => {
     routeUsersTo('192.0.2.1');
     const calls = fakeAws({ ListResourceRecordSets: { ResourceRecordSets: [] } });
     await switchTraffic.observe({ ...promoteAt(seconds, events), app: blog, configuredApp: blog });
     expect(inputsOf(calls, 'ListResourceRecordSets')).toHaveLength(reads);
   });
   test.each([
-    ['the start of the step', {}, 400],
-    ['the end of a wait without a limit', { waitEndedAt: later(300) }, 200],
-    ['the last Retry', { waitEndedAt: later(300), resumedAt: later(450) }, 50],
-    ['nothing, if Retry came after it', { resumedAt: later(600) }, 0],
-  ])('extends the time limit by the time since %s', (_, times, extension_s) => {
+    ['the time since the step started', {}, 400],
+    ['the time since an unlimited wait ended', { waitEndedAt: later(300) }, 200],
+    ['the time since the last Retry', { waitEndedAt: later(300), resumedAt: later(450) }, 50],
+    ['nothing if Retry came later', { resumedAt: later(600) }, 0],
+  ])('an accepted DNS change extends the time limit by %s', (_, times, extension_s) => {
     const { operation, state } = promoteAt(700, [acted('switch-traffic', POINT, 100), accepted(500)]);
     const steps = new Map(state && [[state.step, { ...state, ...times }]]);
     expect(switchTraffic.getTimeLimit_s(app, { ...operation, steps })).toBe(900 + extension_s);
   });
 });
 
-test('a refusal pauses the step as one without effect, but only if the strategy explains it', () => {
+test('a refused traffic change pauses the step when the strategy can explain the error', () => {
   const failure = { kind: 'refused', code: 'Conflict', text: 'a safety rule' } as const;
   const explained = switchChange(PUT_FLAG, {
     explainRefusal: ({ text }, elapsed_s) => (elapsed_s < 20 ? undefined : `${text} for ${elapsed_s} s`),
@@ -223,7 +226,7 @@ describe('a failback', () => {
     ['held-home', 99, 'wait'],
     ['held-home', 100, 'done'],
     ['pinned', 1, 'done'],
-  ])('that enabled a check that was %s, %i s later: %s', async (before, after_s, verb) => {
+  ])('a failback that reset a `%s` health check %i s ago decides `%s`', async (before, after_s, verb) => {
     routeUsersTo('203.0.113.1');
     fakeAws({ HeadObject: no('NotFound'), GetHealthCheck: healthCheck(false, true) });
     const unpin = changedFrom(before, { kind: 'unpin-health-check', healthCheck: 'hc' }, 110);
@@ -233,17 +236,17 @@ describe('a failback', () => {
   const sets = [{}, { Weight: 50 }].map((routing) => ({ after: { Name: 'shop.example.com.', Type: 'A', ...routing } }));
   const change = { resource: resource('record shop'), region: 'global', before: '', after: '', sets };
   const restored = [acted('switch-traffic', POINT, 110, change), accepted(110)];
-  test('ends with users in both regions if one of its record sets shares them, and says so', () => {
+  test('a failback finishes with users in both regions when a restored record is weighted', () => {
     const decision = switchTraffic.decide(seen('mixed'), failbackAt(400, restored));
     expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { pinned: false, isShared: true } });
   });
-  test('does not report users in both regions once all have arrived', () => {
+  test('a failback does not report users in both regions once all have arrived', () => {
     expect(switchTraffic.decide(seen('standby'), failbackAt(400, restored))).toHaveProperty('data', { pinned: false });
   });
   test.each([
     ['a failback whose change Route 53 has not taken', failbackAt(400, restored.slice(0, 1))],
     ['a promote', promoteAt(400, restored)],
-  ])('may end with users in both regions, but %s waits for all users', (_, context) => {
+  ])('%s waits while users are in both regions', (_, context) => {
     expect(switchTraffic.decide(seen('mixed'), context).do).toBe('wait');
   });
 });
@@ -252,20 +255,20 @@ describe.each([
   ['weighted', 'wait'],
   ['latency', 'wait'],
   ['failover', 'done'],
-] as const)('with %s records, resolvers that give the standby mean: %s', (routing, verb) => {
+] as const)('%s records that resolve to the standby (expected: `%s`)', (routing, verb) => {
   const routedApp = { ...app, traffic: { ...recordTraffic(app.traffic), routing, ttl_s: 60 } };
   const contextAt = (seconds: number, events: Events = []): StepContext => ({
     ...promoteAt(seconds, events),
     app: routedApp,
   });
-  test('while Route 53’s API is silent', () => {
+  test('with Route 53 unreachable, only failover records count as switched', () => {
     expect(switchTraffic.decide(seen('standby', { apiProblem: 'no answer' }), contextAt(130)).do).toBe(verb);
   });
-  test('until other resolvers have the change', () => {
+  test('only failover records count as switched before the DNS change has propagated', () => {
     const decideAt = (seconds: number) => switchTraffic.decide(seen('standby'), contextAt(seconds, [accepted(100)])).do;
     expect([decideAt(219), decideAt(220)]).toEqual([verb, 'done']);
   });
-  test('after a Skip', async () => {
+  test('after switch-traffic is skipped, only failover records pass the final check', async () => {
     const { regressions } = await observeGoal(contextAt(130, [ended('switch-traffic', 120, 'skipped')]));
     expect(regressions).toHaveLength(verb === 'wait' ? 1 : 0);
   });
@@ -279,7 +282,7 @@ test.each([
   [{}, { health: '503' }, ['uncheckedPart']],
   [{ health: '403' }, { health: '403' }, ['uncheckedPart']],
   [{ write: '404' }, { write: '404' }, ['uncheckedPart']],
-])('once both regions have users again, %o at home and %o in the standby give %o', (home, standby, keys) => {
+])('with both regions serving, errors %o at home and %o in the standby give %o', (home, standby, keys) => {
   expect(Object.keys(evaluateBothRegions(app, { home, standby }))).toEqual(keys);
 });
 
@@ -288,7 +291,7 @@ test.each([
   [130, [], 'done'],
   [101, [HOME], 'done'],
 ])(
-  'without a region header, dials set at second 100 are judged at second %i, with %j unhealthy: %s',
+  'allows Global Accelerator 30 seconds unless home is unhealthy (second %i, unhealthy %j: `%s`)',
   (seconds, avoidedRegions, expected) => {
     const turned = changedFrom('dials', { kind: 'set-switch', name: 'traffic', to: STANDBY }, 100);
     const context = { ...promoteAt(seconds, [turned]), app: shop(withoutRegionHeader(byAccelerator(config()))) };

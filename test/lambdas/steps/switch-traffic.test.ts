@@ -33,30 +33,30 @@ const decide = (of: SwitchObservation, events: Parameters<typeof acted>[1][] = [
     ...contextOf('switch-traffic', 130, { events: events.map((act) => acted('switch-traffic', act, 110)) }),
   } as StepContext);
 
-describe('traffic', () => {
-  test('is switched even if resolvers do not answer', () => {
+describe('switchTraffic.decide', () => {
+  test('switches traffic when no resolver answers', () => {
     expect(actsIn(decide(seen({ routing: unknown('silent'), isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
   });
-  test('is switched even if DNS already leads there: the switch itself must be set', () => {
+  test('writes the S3 flag when DNS already points to the standby', () => {
     expect(actsIn(decide(seen({ isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
   });
-  test('is switched again if the switch was reset', () => {
+  test('writes the S3 flag again when it was removed', () => {
     expect(actsIn(decide(seen({ isSet: false, changes: [flag] }), [PUT_FLAG]))).toEqual([PUT_FLAG]);
   });
   test.each([
     ['home', 'users to us-east-1'],
     ['mixed', 'some users'],
     ['neither', 'neither'],
-  ] as const)('is waited for while resolvers answer %s', (answer, why) => {
+  ] as const)('switch-traffic waits while resolvers answer `%s`', (answer, why) => {
     expect(decide(seen({ routing: answering(answer) }))).toMatchObject({
       do: 'wait',
       why: expect.stringContaining(why),
     });
   });
-  test('is waited for while no resolver answers', () => {
+  test('switch-traffic waits while no resolver answers', () => {
     expect(decide(seen({ routing: unknown('none answered') }))).toEqual({ do: 'wait', why: 'none answered' });
   });
-  test('is waited for while a silent resolver may still have the old record', () => {
+  test('waits while an unresponsive resolver may still cache the old record', () => {
     const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], isIncomplete: true });
     const data = { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: '/change/C1' } } as const;
     const events = [timed({ type: 'step-noted', by: 'step:switch-traffic', data }, 110)];
@@ -65,13 +65,13 @@ describe('traffic', () => {
     const expiresAt_s = 110 + DNS_PROPAGATION_S + requireZone(shop().traffic).ttl_s;
     expect([decideAt(expiresAt_s), decideAt(expiresAt_s + 1)]).toEqual(['wait', 'done']);
   });
-  test('has arrived when resolvers answer with the standby', () => {
+  test('switch-traffic finishes when resolvers return the standby', () => {
     expect(decide(seen({}), [PUT_FLAG])).toMatchObject({ outcome: 'done', data: { pinned: true } });
     expect(decide(seen({}))).toMatchObject({ outcome: 'adopted' });
   });
 });
 
-describe('a writer that people have moved back', () => {
+describe('a writer that was moved back by hand', () => {
   afterEach(() => vi.restoreAllMocks());
   const withWriterIn = (writerRegion: string) => ({
     GlobalClusters: [
@@ -98,7 +98,7 @@ describe('a writer that people have moved back', () => {
     const decision = switchTraffic.decide(await switchTraffic.observe(context), context);
     return { decision, rdsCalls: namesOf(calls).filter((name) => name.includes('GlobalClusters')) };
   }
-  test('keeps users where they are before the ledger knows of it, and home is not asked', async () => {
+  test('does not move users when RDS shows the writer back at home', async () => {
     expect(await checkAfter(90, withWriterIn(HOME))).toEqual({
       decision: { do: 'wait', why: expect.stringContaining(`the writer is in ${HOME} again`) },
       rdsCalls: [`${STANDBY} DescribeGlobalClusters`],
@@ -107,24 +107,24 @@ describe('a writer that people have moved back', () => {
   test.each([
     ['the writer has stayed', withWriterIn(STANDBY)],
     ['RDS fails', new Error('no answer')],
-  ])('holds up no one if %s', async (_, answer) => {
+  ])('switches traffic after checking the writer if %s', async (_, answer) => {
     expect((await checkAfter(90, answer)).decision.do).toBe('change');
   });
-  test('is not checked for after a manual detach, which leaves home the writer of the old global cluster', async () => {
+  test('does not check the writer’s region after a manual detach', async () => {
     const result = await checkAfter(90, withWriterIn(HOME), { by: null, copiedUntil: null, why: '', standalone: true });
     expect(result).toMatchObject({ decision: { do: 'change' }, rdsCalls: [] });
   });
-  test('is not checked for right after the move, when RDS may still name the old writer', async () => {
+  test('does not check the writer’s region within 30 seconds of the promotion', async () => {
     expect(await checkAfter(29, withWriterIn(HOME))).toMatchObject({ decision: { do: 'change' }, rdsCalls: [] });
   });
 });
 
-describe('a silent Route 53', () => {
+describe('an unreachable Route 53 API', () => {
   const silent = seen({ apiProblem: 'no answer in 5 s' });
-  test('does not hold up users whom a health check has moved; the reconciler moves the records', () => {
+  test('defers the DNS change when a health check has already moved users', () => {
     expect(decide(silent)).toMatchObject({ do: 'done', data: { recordsLeft: true } });
   });
-  test('is asked every minute for as long as it takes, if nothing else can move users', () => {
+  test('retries Route 53 every minute without a time limit while users have not moved', () => {
     expect(decide({ ...silent, routing: answering('home') })).toMatchObject({
       do: 'wait',
       every_s: 60,
@@ -133,11 +133,11 @@ describe('a silent Route 53', () => {
     });
     expect(decide({ ...silent, routing: unknown('none') })).toMatchObject({ do: 'wait', ignoresTimeLimit: true });
   });
-  test('is waited for while the users of a silent resolver may be led elsewhere', () => {
+  test('keeps waiting for Route 53 while one resolver does not answer', () => {
     const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], isIncomplete: true });
     expect(decide({ ...silent, routing })).toMatchObject({ do: 'wait', ignoresTimeLimit: true });
   });
-  test('is followed by a wait for DNS propagation once it has accepted the change', () => {
+  test('restarts the time limit once Route 53 accepts the DNS change', () => {
     const limit = (seconds: number, events: Parameters<typeof contextOf>[2]) => {
       const { app, operation } = contextOf('switch-traffic', seconds, events) as unknown as StepContext;
       return switchTraffic.getTimeLimit_s(app, operation);
@@ -172,7 +172,7 @@ describe('record sets', () => {
     };
     return getTrafficClient(of).observe(move, FIRST_TRY);
   };
-  test('are moved in one change, which records the old sets', async () => {
+  test('moves all record sets in one change and saves their old values', async () => {
     const home = alias(app.traffic.home.target);
     const other = alias(app.traffic.home.target, { Name: 'www.example.com.', Type: 'AAAA' });
     const both = { ...app, traffic: { ...app.traffic, names: ['WWW.example.com'] } };
@@ -189,13 +189,13 @@ describe('record sets', () => {
       },
     ]);
   });
-  test('that cannot be aliases are not moved, and people read what to do', async () => {
+  test('pauses on a multivalue record that cannot be moved', async () => {
     const several = { Name: 'blog.example.com.', Type: 'A', SetIdentifier: 'a', MultiValueAnswer: true };
     const own = await observe([several], app);
     expect(own).toMatchObject({ changes: [], fault: expect.stringContaining('multivalue') });
     expect(decide({ ...seen({}), ...own })).toMatchObject({ do: 'pause' });
   });
-  test('that a person changed pause the failback, which shows both versions', async () => {
+  test('a manually changed record pauses the failback, showing old and new values', async () => {
     const back = orientAppForMove(app, { from: app.standby });
     const before = alias(app.traffic.home.target, { Weight: 100, SetIdentifier: 'a' });
     const after = alias(app.traffic.standby.target, { Weight: 100, SetIdentifier: 'a' });
@@ -211,17 +211,17 @@ describe('record sets', () => {
   });
 });
 
-describe('pinning the health check', () => {
-  test('is tried once', () => {
+describe('the health check override', () => {
+  test('tries to force the health check unhealthy after writing the S3 flag', () => {
     expect(actsIn(decide(seen({ changes: [pin] }), [PUT_FLAG]))).toEqual([PIN]);
   });
-  test('that does not hold delays nothing, and is not claimed', () => {
+  test('switch-traffic finishes when forcing the health check unhealthy had no effect', () => {
     const tried = [PUT_FLAG, PIN];
     expect(decide(seen({ changes: [pin] }), tried)).toMatchObject({ do: 'done', data: { pinned: false } });
   });
 });
 
-test('without a database the switch is the point of no return, and the pin is not', () => {
+test('without a database, writing the S3 flag is the point of no return', () => {
   const closes = (app: ReturnType<typeof shop>) => {
     const context = contextOf('switch-traffic', 130, { app, from: planned('lost', { app }) }) as StepContext;
     return changesOf(switchTraffic.decide(seen({ changes: [flag, pin] }), context)).map((one) => one.closesAbort);
@@ -244,24 +244,27 @@ describe('a failback', () => {
     [true, false, ['remove-flag']],
     [false, true, ['unpin-health-check']],
     [false, false, []],
-  ])('removes whichever exists of the flag (%s) and the pin (%s)', async (hasFlag, Disabled, kinds) => {
-    connect();
-    const missing = Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } });
-    const calls = fakeAws({
-      HeadObject: hasFlag ? {} : missing,
-      GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled, Inverted: true } } },
-    });
-    const { changes } = await switchTraffic.observe(contextAt(130));
-    expect(changes.map(({ act }) => act.kind)).toEqual(kinds);
-    expect(namesOf(calls)).toContain(`${STANDBY} HeadObject`);
-  });
-  test('restores a health check that force-home.sh has disabled', async () => {
+  ])(
+    'a failback removes the S3 flag (present: %s) and health check override (present: %s)',
+    async (hasFlag, Disabled, kinds) => {
+      connect();
+      const missing = Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } });
+      const calls = fakeAws({
+        HeadObject: hasFlag ? {} : missing,
+        GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled, Inverted: true } } },
+      });
+      const { changes } = await switchTraffic.observe(contextAt(130));
+      expect(changes.map(({ act }) => act.kind)).toEqual(kinds);
+      expect(namesOf(calls)).toContain(`${STANDBY} HeadObject`);
+    },
+  );
+  test('a failback restores a health check that force-home.sh has disabled', async () => {
     connect();
     fakeAws({ HeadObject: {}, GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled: true } } } });
     const { changes } = await switchTraffic.observe(contextAt(130));
     expect(changes.map(({ change }) => change?.before)).toEqual(['present', 'held-home']);
   });
-  test('deletes the flag in the standby, and lets the inverted check watch it again', async () => {
+  test('a failback deletes the S3 flag and enables the inverted health check again', async () => {
     connect();
     const HealthCheck = { HealthCheckConfig: { Disabled: true, Inverted: true } };
     fakeAws({ HeadObject: {}, GetHealthCheck: { HealthCheck } });
@@ -273,7 +276,7 @@ describe('a failback', () => {
       { name: 'UpdateHealthCheck', input: { Disabled: false, Inverted: true } },
     ]);
   });
-  test('claims no pin', () => {
+  test('a failback does not report the health check as forced unhealthy', () => {
     expect(switchTraffic.decide(seen({}), contextAt(130))).toMatchObject({ do: 'done', data: { pinned: false } });
   });
   test.each([
@@ -281,7 +284,7 @@ describe('a failback', () => {
     ['weighted sets, before that', { Weight: 50 }, 120, false],
     ['a failover pair', { Failover: 'PRIMARY' }, 900, false],
     ['a simple set', {}, 900, false],
-  ])('may leave users in both regions: %s', (_, routing, after_s, isShared) => {
+  ])('decides whether a failback may leave users in both regions: %s', (_, routing, after_s, isShared) => {
     const sets = [{ after: { Name: 'shop.example.com.', Type: 'A', ...routing } }];
     const change = { resource: { kind: 'record', name: 'x' }, region: 'global', before: '', after: '', sets } as const;
     const data = { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: 'c' } } as const;

@@ -42,7 +42,7 @@ function at(seconds: number, events: History = []) {
 const decide = (seen: Seen, events: History = []) => switchWorkers.decide(seen, at(101, events));
 const remember = (seen: Seen) => remembered('switch-workers', decide(seen), 100);
 
-test('each worker at home gets one try before any starts in the standby', () => {
+test('tries to disable every home worker before enabling any in the standby', () => {
   const both = [pair(HOURLY, 'ENABLED', 'DISABLED'), pair(QUEUE, 'Enabled', 'Disabled')];
   const stopHourly = { kind: 'disable-worker', region: HOME, place: 'a/east' };
   const stopQueue = { kind: 'disable-worker', region: HOME, place: 'u1' };
@@ -56,7 +56,7 @@ test('each worker at home gets one try before any starts in the standby', () => 
   ]);
 });
 
-test('workers and worker services start at once, and neither waits for the other', () => {
+test('starts scheduled workers and worker services in parallel', () => {
   const listKinds = (seen: Seen) => actsIn(decide(seen)).map(({ kind }) => kind);
   expect(listKinds([pair(HOURLY, 'DISABLED', 'DISABLED'), IDLE])).toEqual(['enable-worker', 'set-capacity']);
   expect(listKinds([pair(QUEUE, 'Disabled', 'Enabling'), IDLE])).toEqual(['set-capacity']);
@@ -66,13 +66,18 @@ test.each<[string, Seen, Seen, object]>([
   ['waits for a worker', [pair(QUEUE, 'Disabled', 'Enabling'), STARTED], [], { do: 'wait' }],
   ['waits for a service', [MOVED, { service: ORDERS, standby: unknown('silent') }], [], { do: 'wait' }],
   [
-    'adopts both',
+    'ends as `adopted` when workers and services already run',
     [MOVED, STARTED],
     [],
     { outcome: 'adopted', detail: 'hourly enabled in us-west-2, disabled in us-east-1; orders started in us-west-2' },
   ],
   ['is done if it started a service', [MOVED, STARTED], [IDLE], { outcome: 'done' }],
-  ['adopts services alone', [STARTED], [], { outcome: 'adopted', detail: 'orders started in us-west-2' }],
+  [
+    'ends as `adopted` when its only service already runs',
+    [STARTED],
+    [],
+    { outcome: 'adopted', detail: 'orders started in us-west-2' },
+  ],
   ['is done if it enabled a worker', [MOVED, STARTED], [pair(HOURLY, 'DISABLED', 'DISABLED')], { outcome: 'done' }],
   [
     'is unconfirmed if a worker may run twice',
@@ -94,7 +99,7 @@ test.each<[string, Seen, Seen, object]>([
   expect(decide(seen, earlier.length === 0 ? [] : remember(earlier))).toMatchObject(expected);
 });
 
-test('a call to home has half a second at least, and a late one is made only if home has answered', () => {
+test('calls home after the time limit only if it has answered before', () => {
   const [atHome, inStandby] = [remember([pair(HOURLY, 'ENABLED', 'ENABLED')]), remember([IDLE])];
   const fence = timed({ type: 'fence-observed', by: 'x', data: { fence: 'unknown', detail: '' } }, 90);
   const contexts = [at(102.9), at(103), at(104, inStandby), at(104, [fence]), at(104, [...atHome, ...inStandby])];
@@ -109,6 +114,6 @@ test('a worker service is started in the standby', async () => {
   expect(namesOf(calls)).toEqual(['us-west-2 RegisterScalableTarget', 'us-west-2 UpdateService']);
 });
 
-test('users wait for workers for two minutes at most', () => {
+test('the move continues after switch-workers has run for two minutes', () => {
   expect([switchWorkers.getTimeLimit_s(SHOP, at(100).operation), switchWorkers.atLimit]).toEqual([120, 'go-on']);
 });

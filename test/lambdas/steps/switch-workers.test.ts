@@ -49,17 +49,17 @@ describe('a worker’s state in AWS', () => {
     ['Disabling', 'changing'],
     ['Updating', 'changing'],
     [undefined, 'changing'],
-  ])('%s is %s', (raw, state) => expect(toWorkerObservation(raw).state).toBe(state));
+  ])('maps the AWS worker state %s to `%s`', (raw, state) => expect(toWorkerObservation(raw).state).toBe(state));
 });
 
-test('an application without workers needs nothing', () => {
+test('switch-workers does not apply to an application without workers', () => {
   expect(switchWorkers.definition.describe(planned().plan, { ...shop(), workers: [] })).toEqual({
     applies: false,
     why: expect.any(String),
   });
 });
 
-describe('home answers', () => {
+describe('switch-workers with a reachable home region', () => {
   const first = decideWorkers([one('DISABLED', home('ENABLED'))], at(100));
   test('home’s worker is disabled before the standby’s is enabled', () => {
     expect(actsIn(first)).toEqual([DISABLE]);
@@ -73,11 +73,11 @@ describe('home answers', () => {
       after: 'enabled',
     });
   });
-  test('a worker that stays enabled at home delays nothing: both are set the next time', () => {
+  test('enables the standby’s worker after one failed attempt to disable home’s', () => {
     const events = remembered('switch-workers', first, 100);
     expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(101, { events })))).toEqual([ENABLE, DISABLE]);
   });
-  test('home is not changed any more after its time limit', () => {
+  test('stops trying to disable home’s workers after three seconds', () => {
     const events = remembered('switch-workers', first, 100);
     expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(103, { events })))).toEqual([ENABLE]);
     expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(103)))).toEqual([ENABLE]);
@@ -87,10 +87,10 @@ describe('home answers', () => {
     const decision = decideWorkers([one('ENABLED', home('DISABLED'))], at(102, { events }));
     expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { stranded: [] } });
   });
-  test('an earlier change is adopted', () => {
+  test('ends as `adopted` when the workers were already switched', () => {
     expect(decideWorkers([one('ENABLED', home('DISABLED'))], at(100))).toMatchObject({ outcome: 'adopted' });
   });
-  test('a planned move starts no consumer while home’s is being disabled, and names one that takes too long', () => {
+  test('a planned move waits up to a minute for home’s consumer to be disabled', () => {
     const decide = (standby: string, atHome: string, elapsed_s: number, forced = false) => {
       const { operation, state } = at(100);
       const context = { operation: { ...operation, plan: { ...operation.plan, forced } }, state, elapsed_s };
@@ -102,7 +102,7 @@ describe('home answers', () => {
     expect(decide('Disabled', 'Disabling', 60).do).toBe('change');
     expect(decide('Enabled', 'Disabling', 65)).toMatchObject({ data: { stranded: [{ worker: 'orders' }] } });
   });
-  test('in a forced move, a worker of home that is being disabled counts as off, and one in another transition does not', () => {
+  test('a forced move treats a home worker in the `Disabling` state as off', () => {
     const decided = (raw: string) => decideWorkers([one('Enabled', home(raw), queue)], at(100));
     expect(decided('Disabling')).toMatchObject({ outcome: 'adopted' });
     expect(decided('Updating')).toMatchObject({ outcome: 'unconfirmed' });
@@ -124,7 +124,7 @@ describe('a schedule that has another role than muster.yaml says', () => {
     home: home('DISABLED'),
   };
 
-  test('is not changed and delays no user: it is named after every other worker was set', () => {
+  test('skips and reports a schedule whose role differs from muster.yaml', () => {
     const both = [inStandby, one('DISABLED', home('DISABLED'))];
     expect(actsIn(decideWorkers(both, at(100)))).toEqual([ENABLE]);
     const later = [inStandby, one('ENABLED', home('DISABLED'))];
@@ -135,11 +135,11 @@ describe('a schedule that has another role than muster.yaml says', () => {
       data: { stranded: [], idle: [{ worker: 'hourly', why: WHY }] },
     });
   });
-  test('delays nothing once it is enabled, by any person', () => {
+  test('accepts an already enabled standby schedule despite its mismatched role', () => {
     const works: WorkerPairObservation = { ...inStandby, standby: known(barred('ENABLED')) };
     expect(decideWorkers([works], at(101))).toMatchObject({ do: 'done', outcome: 'adopted' });
   });
-  test('is named with the reason if it stays enabled at home', () => {
+  test('reports a home schedule that stays enabled because of its mismatched role', () => {
     const atHome: HomeWorkerResult = { kind: 'seen', value: barred('ENABLED') };
     const stays: WorkerPairObservation = {
       worker: hourly,
@@ -153,9 +153,9 @@ describe('a schedule that has another role than muster.yaml says', () => {
   });
 });
 
-describe('home does not answer', () => {
+describe('switch-workers with an unreachable home region', () => {
   const lost: HomeWorkerResult = { kind: 'failed', failure: silent };
-  test('the standby’s worker is enabled at once, and home is not called', () => {
+  test('enables the standby’s worker immediately when home does not answer', () => {
     expect(actsIn(decideWorkers([one('DISABLED', lost)], at(100)))).toEqual([ENABLE]);
   });
   test.each([
@@ -163,7 +163,7 @@ describe('home does not answer', () => {
     ['not asked any more', { kind: 'not-asked' } as const, 'us-east-1'],
     ['throttled', { kind: 'failed', failure: throttled } as const, 'ThrottlingException: Rate exceeded'],
     ['still at work', home('ENABLED'), 'ENABLED'],
-  ])('remaining workers are named if home is %s', (_, of, why) => {
+  ])('lists the workers that may still run when home is %s', (_, of, why) => {
     const decision = decideWorkers([one('ENABLED', of), one('ENABLED', home('DISABLED'), queue)], at(104));
     expect(decision).toMatchObject({
       do: 'done',
@@ -172,7 +172,7 @@ describe('home does not answer', () => {
       detail: naming('us-east-1', 'nightly', why),
     });
   });
-  test('home has three seconds in all, and one more short check after a change', () => {
+  test('calls to home get three seconds in total, plus one to confirm a change', () => {
     expect(getHomeCallTimeout_ms(at(100))).toBe(3_000);
     expect(getHomeCallTimeout_ms(at(102))).toBe(1_000);
     expect(getHomeCallTimeout_ms(at(104))).toBe(0);
@@ -186,7 +186,7 @@ describe('home does not answer', () => {
   test.each([
     ['fenced', 1_000],
     ['unreachable', 0],
-  ] as const)('home that was last seen %s gets %i ms for a late check', (fence, timeout_ms) => {
+  ] as const)('after the time limit, a home last seen `%s` gets %i ms to answer', (fence, timeout_ms) => {
     const events = [timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, 90)];
     expect(getHomeCallTimeout_ms(at(104, { events }))).toBe(timeout_ms);
   });
@@ -194,20 +194,20 @@ describe('home does not answer', () => {
 
 describe('the standby’s worker', () => {
   const gone: HomeWorkerResult = { kind: 'not-asked' };
-  test('is waited for while AWS enables it, and not set a second time', () => {
+  test('waits without another call while the standby’s worker is `Enabling`', () => {
     expect(decideWorkers([one('Enabling', gone, queue)], at(110))).toEqual({
       do: 'wait',
       why: naming('orders', 'Enabling'),
     });
   });
-  test('that cannot be seen is waited for, while another is enabled', () => {
+  test('enables the other workers while waiting for one that cannot be read', () => {
     const unseen: WorkerPairObservation = { worker: queue, standby: unknown('silent'), home: gone };
     expect(actsIn(decideWorkers([one('DISABLED', gone), unseen], at(110)))).toEqual([ENABLE]);
     expect(decideWorkers([one('ENABLED', gone), unseen], at(110))).toMatchObject({ do: 'wait' });
   });
 });
 
-describe('a schedule is written back completely', () => {
+describe('toUpdateScheduleInput', () => {
   const now_ms = Date.parse('2026-11-20T23:14:00.000Z');
   const found = {
     Arn: 'arn:aws:scheduler:us-west-2:111122223333:schedule/dr/hourly',
@@ -227,18 +227,18 @@ describe('a schedule is written back completely', () => {
     Target: { Arn: 'a', RoleArn: 'r', Input: '{"x":1}', RetryPolicy: { MaximumRetryAttempts: 3 } },
   };
   const { Arn: _a, CreationDate: _c, LastModificationDate: _l, $metadata: _m, ...definition } = found;
-  test('with its state changed and nothing lost', () => {
+  test('changes a schedule’s state and keeps all its other fields', () => {
     expect(toUpdateScheduleInput(found, true, now_ms)).toEqual({ ...definition, State: 'ENABLED' });
     expect(toUpdateScheduleInput(found, false, now_ms)).toEqual({ ...definition, State: 'DISABLED' });
   });
-  test('with a future start, and without a past one', () => {
+  test('keeps a schedule’s start date only when it is in the future', () => {
     const StartDate = new Date(now_ms + 1);
     expect(toUpdateScheduleInput({ ...found, StartDate }, true, now_ms).StartDate).toEqual(StartDate);
     expect(toUpdateScheduleInput({ ...found, StartDate: new Date(now_ms) }, true, now_ms)).not.toHaveProperty(
       'StartDate',
     );
   });
-  test('or not at all if the answer is incomplete', () => {
+  test('throws when the schedule’s definition is incomplete', () => {
     const { Target: _t, ...less } = found;
     expect(() => toUpdateScheduleInput(less, true, now_ms)).toThrow('hourly');
   });

@@ -54,7 +54,7 @@ async function asked(votes: readonly Timed[], isDecided = true, since: readonly 
   return { run, told, own, ledger };
 }
 
-test('the quorum ends the fence once, with the requester and the reason, and ends the operation', async () => {
+test('an approved unfence lifts the fence once and records who requested it', async () => {
   const { run, told, own } = await asked([vote('bo', 'approve', 59, plan)]);
   expect((await run()).status).toBe('done');
   expect((await run()).status).toBe('done');
@@ -72,14 +72,14 @@ test.each<[string, readonly Timed[], boolean]>([
   ['there is no approval', [], true],
   ['the approval was given for another plan', [vote('bo', 'approve', 59, { ...plan, maxLoss_s: 0 })], true],
   ['it is not decided', [], false],
-])('if %s, unfence lifts nothing, whatever the state machine says', async (_, votes, isDecided) => {
+])('unfence lifts nothing if %s', async (_, votes, isDecided) => {
   const { run, told, own } = await asked(votes, isDecided);
   expect([(await run()).status, told(), own().map(({ type }) => type)]).toEqual(['stop', [], ['step-noted']]);
 });
 
 const approval = [vote('bo', 'approve', 59, plan)];
 
-test('the end of the fence is a point of no return, and names the region and the promote', async () => {
+test('records lifting the fence as a point of no return', async () => {
   const { run, own } = await asked(approval);
   await run();
   expect(
@@ -94,14 +94,14 @@ test('the end of the fence is a point of no return, and names the region and the
 test.each<[string, readonly Timed[], typeof lost]>([
   ['has ended meanwhile', [lifted(500)], lost],
   ['is that of the other region', [], { ...lost, plan: { ...lost.plan, from: STANDBY, to: HOME } }],
-])('a fence that %s is left as it is, and the operation succeeds', async (_, since, promote) => {
+])('unfence succeeds without changes when the fence %s', async (_, since, promote) => {
   const { run, told, ledger } = await asked(approval, true, since, promote);
   expect([(await run()).status, told()]).toEqual(['done', []]);
   const operation = await loadOperation(ledger, ID);
   expect([operation?.steps.get('unfence')?.outcome, operation?.ended?.outcome]).toEqual(['adopted', 'succeeded']);
 });
 
-test('a fence that the reconciler lifts in the same moment is not lifted again', async () => {
+test('unfence does not lift a fence that the reconciler lifts concurrently', async () => {
   const { run, told, ledger } = await asked(approval);
   const { append } = ledger;
   vi.spyOn(ledger, 'append').mockImplementation((stream, decide) => {
@@ -112,7 +112,7 @@ test('a fence that the reconciler lifts in the same moment is not lifted again',
   expect(told()).toMatchObject([{ type: 'fence-lifted', data: { restores: false } }]);
 });
 
-test('an abort that comes before the end keeps the operation from succeeding', async () => {
+test('a last-moment abort prevents an unfence from succeeding', async () => {
   const { run, own, ledger } = await asked(approval, true, [lifted(500)]);
   const { append } = ledger;
   vi.spyOn(ledger, 'append').mockImplementation((stream, decide) => {

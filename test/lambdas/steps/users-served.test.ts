@@ -17,12 +17,12 @@ afterEach(() => {
 test.each([
   [200, true],
   [503, false],
-])('a health endpoint that answers %i shows that users are served: %s', async (status, isServed) => {
+])('HTTP %i from the health endpoint means that users are served: %s', async (status, isServed) => {
   net.ask = () => ({ status });
   expect(await checkUsersServed(context)).toBe(isServed);
 });
 
-test('a silent health endpoint delays the call by about a second', async () => {
+test('gives up on an unresponsive health endpoint after about a second', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   // The limit leaves out the function's own work, of which a busy machine has more.
   vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue({ active: 0, idle: 0, utilization: 0 });

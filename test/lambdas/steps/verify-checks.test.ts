@@ -47,12 +47,12 @@ afterEach(() => {
   Object.assign(net, { resolve: () => undefined, ask: () => ({ status: 200 }) });
 });
 
-test('verify delays users, and pauses after within_minutes plus the duration of a long series of checks', () => {
+test('verify’s time limit is `within_minutes` plus the duration of a long check series', () => {
   expect([5, 60].map((every_s) => verify.getTimeLimit_s(withChecks(3, every_s), BASE.operation))).toEqual([300, 420]);
   expect([verify.atLimit, verify.delaysUsers?.(BASE.operation)]).toEqual(['pause', true]);
 });
 
-test('the checks of a short series are every_s apart, and the first check and the write have no delay', async () => {
+test('spaces health checks `every_s` apart and sends the test write right after the last', async () => {
   vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout', 'setImmediate'], now: 0 });
   fakeAws(QUIET);
   const requests = new Set<string>();
@@ -84,12 +84,12 @@ describe('a series of three checks, a minute apart', () => {
   test.each([
     [100, [], '1 of 3', ['checks-pass']],
     [219, PASSING, '2 of 3', []],
-  ])('makes one check at second %i, and no write yet', async (seconds, events, progress, notes) => {
+  ])('verify runs one health check and no test write at second %i', async (seconds, events, progress, notes) => {
     const decision = { do: 'wait', why: naming(progress), every_s: 60 };
     expect(await check(seconds, events)).toEqual({ decision, notes, sent: 'GET,GET', calls: [] });
   });
 
-  test('ends with the write and the standby’s alarms, and claims no more than that', async () => {
+  test('sends the test write and reads the alarms after the last health check', async () => {
     expect(await check(220)).toMatchObject({
       decision: {
         do: 'done',
@@ -104,12 +104,12 @@ describe('a series of three checks, a minute apart', () => {
   test.each([
     ['GET', ['check-failed']],
     ['POST', []],
-  ])('begins again only after a failed health check: %s fails', async (failing, notes) => {
+  ])('only a failed health check restarts the series of checks (%s fails)', async (failing, notes) => {
     net.ask = ({ method }) => ({ status: method === failing ? 503 : 200 });
     expect(await check(220)).toMatchObject({ decision: { do: 'wait', why: naming(503) }, notes });
   });
 
-  test('does not name a silent resolver as a witness', async () => {
+  test('the result lists an unresponsive resolver separately from those that answered', async () => {
     const { resolve } = net;
     net.resolve = (resolver, ...rest) => (resolver === '1.1.1.1' ? new Error('ETIMEOUT') : resolve(resolver, ...rest));
     expect((await check(220)).decision).toMatchObject({
@@ -119,16 +119,19 @@ describe('a series of three checks, a minute apart', () => {
 });
 
 describe('an answer that is not known to be the standby’s', () => {
-  test.each([true, false])('counts only if the record sets lead to both regions by design: %s', async (isShared) => {
-    net.resolve = (_, name) => [name === APP.traffic.standby.target ? STANDBY_IP : HOME_IP];
-    const context = at(200, {
-      events: [ended('switch-traffic', 90, 'done', { pinned: false, ...(isShared && { isShared }) })],
-    });
-    const faults = [(await checkHealthOnce(context)).fault, (await sendTestWrite(context)).fault];
-    expect(faults).toEqual(
-      isShared ? [undefined, undefined] : [naming('not the standby'), naming(`answered by ${HOME}`)],
-    );
-  });
+  test.each([true, false])(
+    'accepts a response from home only when DNS splits traffic by design (%s)',
+    async (isShared) => {
+      net.resolve = (_, name) => [name === APP.traffic.standby.target ? STANDBY_IP : HOME_IP];
+      const context = at(200, {
+        events: [ended('switch-traffic', 90, 'done', { pinned: false, ...(isShared && { isShared }) })],
+      });
+      const faults = [(await checkHealthOnce(context)).fault, (await sendTestWrite(context)).fault];
+      expect(faults).toEqual(
+        isShared ? [undefined, undefined] : [naming('not the standby'), naming(`answered by ${HOME}`)],
+      );
+    },
+  );
 
   const standby = { ...APP.traffic.standby, target: 'd-1.execute-api.us-west-2.amazonaws.com' };
   const gateway = { ...APP, traffic: { ...APP.traffic, standby } } as ApplicationConfig;
@@ -137,20 +140,23 @@ describe('an answer that is not known to be the standby’s', () => {
     ['behind API Gateway, with a home that answers', gateway, 'lost', false, false],
     ['behind API Gateway, in a planned move', gateway, 'healthy', true, false],
     ['behind a load balancer', APP, 'lost', true, false],
-  ] as const)('counts only if nothing else can have given it: %s', async (_, app, verdict, isSilent, counts) => {
-    net.resolve = (_, name) => [
-      { [app.traffic.home.target]: HOME_IP, [app.traffic.standby.target]: STANDBY_IP }[name] ?? '198.51.100.1',
-    ];
-    net.ask = ({ host }) => (isSilent && host === HOME_IP ? new Error('connect ETIMEDOUT') : { status: 200 });
-    const context = at(200, { app, from: planned(verdict, { app }) });
-    expect((await checkHealthOnce(context)).fault).toEqual(counts ? undefined : naming('not the standby'));
-  });
+  ] as const)(
+    'accepts a response from an unknown address only if home is ruled out: %s',
+    async (_, app, verdict, isSilent, counts) => {
+      net.resolve = (_, name) => [
+        { [app.traffic.home.target]: HOME_IP, [app.traffic.standby.target]: STANDBY_IP }[name] ?? '198.51.100.1',
+      ];
+      net.ask = ({ host }) => (isSilent && host === HOME_IP ? new Error('connect ETIMEDOUT') : { status: 200 });
+      const context = at(200, { app, from: planned(verdict, { app }) });
+      expect((await checkHealthOnce(context)).fault).toEqual(counts ? undefined : naming('not the standby'));
+    },
+  );
 });
 
 test.each([
   [200, undefined],
   [502, naming('HTTP 502')],
-])('behind a CDN, its HTTP %i counts, and not the 403 of its origin', async (status, fault) => {
+])('uses the CDN’s HTTP %i when the origin returns 403', async (status, fault) => {
   const cdnIp = '198.51.100.9';
   const app = { ...APP, verify: { ...APP.verify, healthUrl: 'https://cdn.example.com/healthz' } };
   net.resolve = (_, name) => [{ [app.traffic.home.target]: HOME_IP, 'cdn.example.com': cdnIp }[name] ?? STANDBY_IP];
@@ -163,7 +169,7 @@ test.each([
   ['fails while users are at home', true, HOME_IP, 'healthy', naming('not all users')],
   ['fails without a healthy target', true, STANDBY_IP, 'unhealthy', naming('0 of 1 targets healthy')],
   ['fails unless the plan found an allow-list', false, STANDBY_IP, 'healthy', naming('HTTP 403')],
-])('verification through a public host name that refuses Muster %s', async (_, hasAllowList, usersIp, State, fault) => {
+])('when the public host returns 403 to Muster, verification %s', async (_, hasAllowList, usersIp, State, fault) => {
   fakeAws({
     DescribeTargetHealth: { TargetHealthDescriptions: [{ TargetHealth: { State } }] },
     DescribeServices: { services: [{ status: 'ACTIVE' }] },
@@ -181,7 +187,7 @@ test.each([
 test.each([
   [503, naming('HTTP 503')],
   [403, undefined],
-])('after a pass from a CDN’s cache, the origin is asked too (HTTP %i)', async (status, fault) => {
+])('also checks the origin when the CDN answers from its cache (HTTP %i)', async (status, fault) => {
   const cdnIp = '198.51.100.9';
   const app = { ...APP, verify: { ...APP.verify, healthUrl: 'https://cdn.example.com/healthz' } };
   net.resolve = (_, name) => [{ [app.traffic.home.target]: HOME_IP, 'cdn.example.com': cdnIp }[name] ?? STANDBY_IP];

@@ -11,7 +11,7 @@ const buildMove = (outcome: string): Operation =>
     notes: [{ note: { kind: 'record-change-accepted' } }],
   }) as unknown as Operation;
 
-test('verify names the tool that manages a reverted record, unless users never arrived', () => {
+test('verify names the tool that manages a reverted DNS record', () => {
   expect(findReversal({ goal, isRoutedBack: true }, buildMove('done'))).toMatch(
     /eu-west-1 again.*set back.*external-dns/,
   );

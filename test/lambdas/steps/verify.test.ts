@@ -33,21 +33,21 @@ const decide = (change: Partial<VerifyObservation> = {}, more: object = {}) =>
   decideVerification({ ...WELL, ...change }, { ...contextOf('verify', 200), ...more } as unknown as StepContext);
 
 describe('a verification', () => {
-  test('that found no fault is done, and says since when writes are served', () => {
+  test('a successful verification records the time of its test write', () => {
     expect(decide()).toMatchObject({ do: 'done', outcome: 'done', data: { writtenAt: WELL.writtenAt, checks: 3 } });
   });
 
-  test('claims no write if none was made', () => {
+  test('the result says so when no test write was made', () => {
     expect(decide({ writtenAt: undefined })).toMatchObject({ detail: naming('no write address') });
   });
 
-  test('names all resolvers as witnesses if each was silent once', () => {
+  test('the result lists all resolvers when each has missed a query', () => {
     expect(decide({ silentResolvers: ['1.1.1.1', '8.8.8.8'] })).toMatchObject({
       detail: naming('through 1.1.1.1, 8.8.8.8'),
     });
   });
 
-  test('waits as long as anything is wrong, also a ringing alarm', () => {
+  test('verify waits while an alarm is firing', () => {
     expect(decide({ fault: 'in alarm: shop-5xx' })).toEqual({ do: 'wait', why: 'in alarm: shop-5xx' });
   });
 
@@ -77,11 +77,11 @@ describe('the final check of the goal state', () => {
     const suspended = orders({ suspended: ['DynamicScalingOutSuspended'] });
     expect(actsIn(decide({ goal: goal({ services: [web(), suspended] }) }))).toHaveLength(1);
   });
-  test('it waits while too few targets are healthy, even if one is', () => {
+  test('verify waits while only one of six targets is healthy', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 6, healthy: 1 }), orders()] }) });
     expect(decision).toEqual({ do: 'wait', isStalled: true, why: naming('web', '6 of 6') });
   });
-  test('enough healthy targets let users in, and the report names what is still starting', () => {
+  test('verify passes with enough healthy targets and lists services that are still starting', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 5, healthy: 5 }), orders()] }) });
     expect(decision).toMatchObject({
       do: 'done',
@@ -89,26 +89,26 @@ describe('the final check of the goal state', () => {
       data: { starting: ['web: 5 of 6 running, 5 healthy'] },
     });
   });
-  test('a goal that was lost again is not a success', () => {
+  test('verify waits when a worker has been disabled again', () => {
     expect(decide({ goal: goal({ regressions: ['worker nightly in us-west-2 is DISABLED again'] }) })).toEqual({
       do: 'wait',
       why: 'worker nightly in us-west-2 is DISABLED again',
     });
   });
-  test('an unanswered check delays no user, and is not claimed as passed', () => {
+  test('verify passes and lists a check that timed out as unchecked', () => {
     expect(decide({ goal: goal({ uncheckedParts: ['the writer (TimeoutError)'] }) })).toMatchObject({
       do: 'done',
       detail: naming('the writer (TimeoutError)'),
       data: { unseen: ['the writer (TimeoutError)'] },
     });
   });
-  test('unseen capacity is waited for, but not for long, and never counts as up', () => {
+  test('verify waits a minute for unreadable capacity, then lists it as unchecked', () => {
     const silent = { goal: goal({ services: [web(), unknown('silent')] }) };
     expect(decide(silent, { elapsed_s: 59 })).toMatchObject({ do: 'wait', why: naming('orders', 'silent') });
     const unseen = ['the tasks of orders (silent)'];
     expect(decide(silent, { elapsed_s: 60 })).toMatchObject({ do: 'done', data: { unseen } });
   });
-  test('unknown scaling bounds delay no user, and are reported', () => {
+  test('verify passes and reports scaling bounds that cannot be read', () => {
     const untold = web({ min: undefined, max: undefined, unreadParts: { bounds: 'no answer in 1.5 s' } });
     expect(decide({ goal: goal({ services: [untold, orders()] }) })).toMatchObject({
       do: 'done',
@@ -116,7 +116,7 @@ describe('the final check of the goal state', () => {
       data: { bounds: ['web (no answer in 1.5 s)'] },
     });
   });
-  test('bounds that were set in vain delay no user while a task runs, and are not set again', () => {
+  test('verify does not retry ineffective scaling bounds while tasks are running', () => {
     const capped = goal({ services: [web({ min: 1, max: 2, desired: 2, running: 2, healthy: 2 }), orders()] });
     const events = actsIn(decide({ goal: capped })).map((act) => acted('verify', act, 150));
     expect(decide({ goal: capped }, contextOf('verify', 200, { events }))).toMatchObject({
@@ -124,12 +124,12 @@ describe('the final check of the goal state', () => {
       data: { bounds: [naming('web')], starting: [naming('web')] },
     });
   });
-  test('no one is blamed for bounds that scale-out could not set', () => {
+  test('does not report scaling bounds as reverted when scale-out never set them', () => {
     const events = [ended('scale-out', 90, 'done', { starting: [], bounds: ['orders (no answer)'] })];
     const decision = decide({ goal: goal({ services: [web(), fallen] }) }, contextOf('verify', 200, { events }));
     expect(actsIn(decision)).toEqual([setCapacity('ecs orders', 'us-west-2', [3, 3, 12])]);
   });
-  test('a writer that is back at home is recorded, and then people are asked before any capacity is set', () => {
+  test('verify pauses before changing capacity when the writer is back at home', () => {
     const back = { ...WELL, goal: goal({ database: known(database()), services: [web(), fallen] }) };
     const data = { step: 'promote-database', writer: STANDBY, movement: 'settled', says: '' } as const;
     const moved = [timed({ type: 'database-observed', by: 'muster', data }, 90)];
@@ -139,7 +139,7 @@ describe('the final check of the goal state', () => {
     const events = [...moved, ...recorded.map((event) => timed(event, 150))];
     expect(decide(back, contextOf('verify', 200, { events }))).toMatchObject({ do: 'pause', why: naming(HOME) });
   });
-  test('capacity that this operation did not reach is not expected', () => {
+  test('verify passes when the operation scaled no services', () => {
     expect(decide({ goal: goal({ services: [] }) })).toMatchObject({ do: 'done' });
   });
 });
@@ -154,10 +154,10 @@ describe('the region that serves', () => {
     ['us-west-2', 'standby'],
     ['us-east-1', 'home'],
     ['eu-west-1', undefined],
-  ])('is what the application says: %s', (said, side) => {
+  ])('maps the region header %s to home, standby or neither', (said, side) => {
     expect(findSideByHeader({ headers: { 'x-region': said } }, app)).toBe(side);
   });
-  test('is not asked for where muster.yaml names no header', () => {
+  test('ignores the region header when muster.yaml configures none', () => {
     expect(findSideByHeader({ headers: { 'x-region': 'us-west-2' } }, shop())).toBeUndefined();
   });
   const sides = { home: ['198.51.100.1', '198.51.100.2'], standby: ['203.0.113.1', '203.0.113.2'] };
@@ -166,12 +166,12 @@ describe('the region that serves', () => {
     ['home is told the same way', ['198.51.100.7', '198.51.100.1'], 'home'],
     ['both sides at once are mixed', ['198.51.100.1', '203.0.113.1'], 'mixed'],
     ['nothing in common says nothing', ['192.0.2.1'], 'neither'],
-  ])('is matched by overlapping addresses, not by equal lists: %s', (_, addresses, side) => {
+  ])('identifies the serving region by overlapping IP addresses: %s', (_, addresses, side) => {
     expect(classifyAddresses(addresses, sides)).toBe(side);
   });
 });
 
-test('users who are still in the old region stall the step only after a Skip of their move', () => {
+test('users in the old region stall verify only when switch-traffic was skipped', () => {
   const decideAfter = (outcome: 'skipped' | 'done') =>
     decide(
       { fault: '1.1.1.1 answers home', passedCheckCount: 0 },

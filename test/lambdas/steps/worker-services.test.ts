@@ -27,7 +27,7 @@ const atHome = (change: object) => known(service({ region: HOME, ...change }));
 const webUp = atHome({ min: 6, desired: 6, max: 24, running: 6, healthy: 6 });
 const idle = atHome({ name: 'orders', min: 0, desired: 0, max: 12, running: 0, healthy: undefined });
 
-test.each(['promote', 'failback'] as const)('in a %s workers are started beside the fence or after it', (kind) => {
+test.each(['promote', 'failback'] as const)('a %s never starts worker services before the fence step', (kind) => {
   const flow: readonly FlowNode[] = OPERATION_DEFINITIONS[kind].flow;
   const placeOf = (id: string): number => flow.findIndex((part) => flattenSteps([part]).some((step) => step.id === id));
   expect(placeOf(findServiceStartStep(orders, { kind, database: { method: 'none' } }) ?? '')).toBeGreaterThanOrEqual(
@@ -36,7 +36,7 @@ test.each(['promote', 'failback'] as const)('in a %s workers are started beside 
 });
 
 describe('a failback', () => {
-  test('scales out without the workers, and says so in the plan', () => {
+  test('a failback’s scale-out excludes worker services', () => {
     expect(scaleOut.decide([webUp, idle], at('scale-out', 100))).toMatchObject({
       do: 'done',
       detail: naming('web 6'),
@@ -54,7 +54,7 @@ describe('a failback', () => {
 
   const running = { ok: true, value: service({ name: 'orders', desired: 0, min: 0, running: 1 }) } as const;
   const seen = { listeners: [], services: [running], workers: [] };
-  test('waits for the standby’s workers until they are seen to have stopped, and then asks people', () => {
+  test('a failback waits up to 15 minutes for the standby’s workers to stop', () => {
     for (const seconds of [116, 230, 990]) {
       expect(decideFenceStep(seen, at('fence', seconds)), `${seconds}`).toMatchObject({ do: 'wait' });
     }
@@ -66,7 +66,7 @@ describe('a failback', () => {
     expect(fence.needsDecisionAtLimit?.(contextOf('fence', 100).operation)).toBe(false);
   });
 
-  test('starts home’s workers after that, and keeps no user waiting until they run', () => {
+  test('a failback starts home’s worker services without waiting for their tasks', () => {
     const first = switchWorkers.decide([{ service: orders, standby: idle }], at('switch-workers', 100));
     expect(actsIn(first)).toEqual([
       {

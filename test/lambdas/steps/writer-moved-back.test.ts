@@ -32,7 +32,7 @@ const at = (seconds: number, ...events: readonly ReturnType<typeof observed>[]) 
     ],
   }) as unknown as StepContext;
 
-test('the ledger records when others move the writer back, and again when it reaches the target', () => {
+test('records each change of the writer’s region after the promotion', () => {
   expect(listWriterMovedEvents({ database: writerIn(STANDBY) }, at(300))).toEqual([]);
   expect(listWriterMovedEvents({ database: writerIn(HOME) }, at(300))).toMatchObject([
     { type: 'database-observed', data: { step: 'verify', writer: HOME } },
@@ -45,7 +45,7 @@ test('the ledger records when others move the writer back, and again when it rea
   expect(listWriterMovedEvents({}, at(300))).toEqual([]);
 });
 
-test('once the writer has certainly moved back, people are asked, and told where the writer and the users are', () => {
+test('pauses once the writer has been back at home for 30 seconds', () => {
   const back = { database: writerIn(HOME) };
   expect(decideIfWriterMovedBack(back, at(300))).toBeUndefined();
   expect(decideIfWriterMovedBack(back, at(329, observed(HOME, 300)))).toBeUndefined();

@@ -28,12 +28,16 @@ describe('the cause of lost capacity', () => {
     return { said: await client().findLastScalingCause(service, 1_000_000), calls };
   };
   test.each<[string, readonly object[], string | undefined]>([
-    ['no activity that AWS knows of', [], undefined],
-    ['what happened before does not count', [{ StartTime: at(-1), Cause: 'scheduled action x' }], undefined],
-    ['an activity without a time does not count', [{ Cause: 'scheduled action x' }], undefined],
-    ['at that very moment counts', [{ StartTime: at(0), Cause: 'monitor alarm y' }], 'monitor alarm y'],
+    ['returns nothing when there is no scaling activity', [], undefined],
+    ['ignores activities before the given time', [{ StartTime: at(-1), Cause: 'scheduled action x' }], undefined],
+    ['ignores an activity without a start time', [{ Cause: 'scheduled action x' }], undefined],
     [
-      'the newest that says why',
+      'includes an activity at exactly the given time',
+      [{ StartTime: at(0), Cause: 'monitor alarm y' }],
+      'monitor alarm y',
+    ],
+    [
+      'prefers the newest activity that names its trigger',
       [
         { StartTime: at(9), Cause: 'minimum capacity was set' },
         { StartTime: at(5), Cause: 'scheduled action x' },
@@ -42,7 +46,7 @@ describe('the cause of lost capacity', () => {
       'scheduled action x',
     ],
     [
-      'else the newest',
+      'falls back to the newest activity',
       [
         { StartTime: at(9), Cause: 'set to 0' },
         { StartTime: at(5), Cause: 'set to 1' },
@@ -50,17 +54,17 @@ describe('the cause of lost capacity', () => {
       'set to 0',
     ],
     [
-      'its description where it has no cause',
+      'uses the description of an activity without a cause',
       [{ StartTime: at(9), Description: 'Setting desired count to 0' }],
       'Setting desired count to 0',
     ],
-  ])('%s', async (_, activities, expected) => {
+  ])('findLastScalingCause %s', async (_, activities, expected) => {
     expect((await asked(activities)).said).toBe(expected);
     expect((await asked(activities, fleet)).said).toBe(expected);
   });
 });
 
-test('a scheduled action’s desired capacity counts like its bounds', async () => {
+test('lists the scheduled scaling actions of ECS services and Auto Scaling groups', async () => {
   fakeAws({
     DescribeScheduledActions: (input: object) =>
       'AutoScalingGroupName' in input

@@ -44,7 +44,7 @@ function answer(change: Readonly<Record<string, Answer>> = {}): void {
 }
 
 describe('an ECS service', () => {
-  test('is seen with its own numbers, those of its scaling, and its healthy targets', async () => {
+  test('reads an ECS service’s task counts, scaling bounds and healthy targets', async () => {
     expect(await seen()).toEqual({
       name: 'web',
       region: 'us-west-2',
@@ -65,14 +65,14 @@ describe('an ECS service', () => {
       },
       { healthy: 1 },
     ],
-    ['no target at all is none, not unknown', { DescribeTargetHealth: {} }, { healthy: 0 }],
+    ['an empty target group has 0 healthy targets', { DescribeTargetHealth: {} }, { healthy: 0 }],
     [
-      'counts that are left out are 0',
+      'missing task counts default to 0',
       { DescribeServices: { services: [{ status: 'ACTIVE' }] } },
       { desired: 0, running: 0 },
     ],
     [
-      'what of its scaling is suspended is named, and only that',
+      'lists only the scaling activities that are suspended',
       {
         DescribeScalableTargets: {
           ScalableTargets: [
@@ -86,7 +86,7 @@ describe('an ECS service', () => {
     expect(await seen(answers)).toMatchObject(expected);
   });
 
-  test('that deployments move between two target groups is healthy in either', async () => {
+  test('counts healthy targets in the alternate target group of a blue/green service', async () => {
     const advancedConfiguration = { alternateTargetGroupArn: 'arn:green' };
     const loadBalancers = [{ targetGroupArn: web?.standby.targetGroupArn, advancedConfiguration }];
     const one = await seen({
@@ -97,12 +97,12 @@ describe('an ECS service', () => {
     expect(one.healthy).toBe(3);
   });
 
-  test('without a scaling target it has no bounds, and nothing that could be suspended', async () => {
+  test('a service without a scalable target has no scaling bounds', async () => {
     const one = await seen({ DescribeScalableTargets: { ScalableTargets: [] } });
     expect([one.min, one.max, 'suspended' in one]).toEqual([undefined, undefined, false]);
   });
 
-  test('without a target group Muster does not ask about targets', async () => {
+  test('does not read target health for a service without a target group', async () => {
     expect((await seen({ DescribeTargetHealth: silence() }, orders)).healthy).toBeUndefined();
   });
 
@@ -116,11 +116,11 @@ describe('an ECS service', () => {
     ['that was never there', { DescribeServices: { services: [], failures: [{ reason: 'MISSING' }] } }, /shop\/web/],
     ['whose scaling does not answer', { DescribeScalableTargets: fails() }, /InternalFailure/],
     ['whose targets cannot be seen', { DescribeTargetHealth: no('TargetGroupNotFound') }, /TargetGroupNotFound/],
-  ])('%s is unknown, and its other numbers are not used', async (_, answers, why) => {
+  ])('throws for an ECS service %s', async (_, answers, why) => {
     await expect(seen(answers)).rejects.toThrow(why);
   });
 
-  test('each side is queried by its own names', async () => {
+  test('queries the home region with home’s resource names', async () => {
     const calls = fakeAws({
       DescribeServices: { services: [active] },
       DescribeScalableTargets: {},
@@ -137,21 +137,21 @@ describe('an ECS service', () => {
   });
 });
 
-describe('an ECS service of a region that is left', () => {
+describe('observeRemaining', () => {
   const left = (change: Readonly<Record<string, Answer>>) => {
     const calls = fakeAws({ DescribeServices: { services: [active] }, DescribeScalableTargets: {}, ...change });
     if (web === undefined) throw new Error('the example has two services');
     return { calls, seen: client().observeRemaining(web) };
   };
-  test('is seen even if its scaling is unknown, and without a question about its targets', async () => {
+  test('reads the old region’s task counts when Application Auto Scaling fails', async () => {
     const { calls, seen } = left({ DescribeScalableTargets: fails() });
     expect(await seen).toMatchObject({ desired: 6, running: 5, min: undefined, healthy: undefined });
     expect(inputsOf(calls, 'DescribeTargetHealth')).toEqual([]);
   });
-  test('is not seen where ECS does not answer', async () => {
+  test('throws when ECS fails in the old region', async () => {
     await expect(left({ DescribeServices: fails() }).seen).rejects.toThrow();
   });
-  test('may be a daemon, which takes no count', async () => {
+  test('recognises an ECS service with the DAEMON scheduling strategy', async () => {
     const daemon = { DescribeServices: { services: [{ ...active, schedulingStrategy: 'DAEMON' }] } };
     expect(await left(daemon).seen).toMatchObject({ isDaemon: true });
   });
@@ -173,7 +173,7 @@ describe('an Auto Scaling group', () => {
       healthy: 2,
     });
   });
-  test('with weights counts running and healthy capacity in weighted units', async () => {
+  test('counts the capacity of weighted instances in weighted units', async () => {
     const instance = (InstanceId: string, WeightedCapacity: string) => ({
       InstanceId,
       WeightedCapacity,
@@ -189,14 +189,14 @@ describe('an Auto Scaling group', () => {
     );
     expect(one).toMatchObject({ desired: 6, running: 6, healthy: 4 });
   });
-  test('in the region being left counts every remaining instance, without calling the load balancer', async () => {
+  test('counts every instance that is not yet terminated in the old region', async () => {
     const Instances = ['InService', 'Terminating', 'Terminating:Wait', 'Standby', 'Terminated'].map(
       (LifecycleState) => ({ LifecycleState }),
     );
     fakeAws(group({ Instances }));
     expect(await client().observeRemaining(fleet)).toMatchObject({ running: 4, healthy: undefined });
   });
-  test('reports every suspended process, because nothing starts while Launch is suspended', async () => {
+  test('lists every suspended process of an Auto Scaling group', async () => {
     const SuspendedProcesses = [
       { ProcessName: 'AZRebalance' },
       { ProcessName: 'Terminate' },
@@ -208,36 +208,39 @@ describe('an Auto Scaling group', () => {
       'Terminate',
     ]);
   });
-  test('that is missing is not seen', async () => {
+  test('throws when the Auto Scaling group does not exist', async () => {
     await expect(seen({ DescribeAutoScalingGroups: { AutoScalingGroups: [] } }, fleet)).rejects.toThrow('fleet-usw2');
   });
 });
 
-describe('a service of the region that takes over', () => {
+describe('observeCount', () => {
   const count = (service: ServiceConfig | undefined, answers: Readonly<Record<string, Answer>>) => {
     answer(answers);
     return client().observeCount(service as ServiceConfig);
   };
-  test.each([silence(), fails(), no('AccessDeniedException')])('is seen without its scaling (%s)', async (error) => {
-    expect(await count(web, { DescribeScalableTargets: error })).toMatchObject({
-      desired: 6,
-      healthy: 2,
-      min: undefined,
-      unreadParts: { bounds: expect.any(String) },
-    });
-  });
-  test('is seen without its load balancer, on ECS and on EC2', async () => {
+  test.each([silence(), fails(), no('AccessDeniedException')])(
+    'returns task counts when the scaling bounds cannot be read (%s)',
+    async (error) => {
+      expect(await count(web, { DescribeScalableTargets: error })).toMatchObject({
+        desired: 6,
+        healthy: 2,
+        min: undefined,
+        unreadParts: { bounds: expect.any(String) },
+      });
+    },
+  );
+  test('returns ECS and EC2 counts when target health cannot be read', async () => {
     const unreadParts = { health: expect.any(String) };
     const answers = { DescribeTargetHealth: silence() };
     expect(await count(web, answers)).toMatchObject({ desired: 6, min: 4, healthy: undefined, unreadParts });
     expect(await count(fleet, answers)).toMatchObject({ desired: 2, min: 1, healthy: undefined, unreadParts });
   });
-  test('is unknown without ECS, or without any part if a full observation is required', async () => {
+  test('throws when an API that the observation requires does not answer', async () => {
     await expect(count(web, { DescribeServices: silence() })).rejects.toThrow();
     await expect(seen({ DescribeScalableTargets: silence() })).rejects.toThrow();
     await expect(seen({ DescribeTargetHealth: silence() })).rejects.toThrow();
   });
-  test('has its scaling asked again as long as that did not answer', async () => {
+  test('reads the scaling bounds again after an earlier read failed', async () => {
     const last = await count(web, { DescribeScalableTargets: silence() });
     answer();
     expect(await client().observeCount(web as ServiceConfig, last)).toMatchObject({ min: 4, max: 24, suspended: [] });
@@ -245,7 +248,7 @@ describe('a service of the region that takes over', () => {
   });
 });
 
-describe('a capacity is set', () => {
+describe('capacity updates', () => {
   const set = async (
     service: ServiceConfig | undefined,
     capacity: Parameters<ReturnType<typeof client>['set']>[1],
@@ -276,7 +279,7 @@ describe('a capacity is set', () => {
     return { calls, done, result };
   };
 
-  test('on ECS the bounds first, and the count only once they are accepted: outside of them scaling would undo it', async () => {
+  test('sets an ECS service’s scaling bounds before its desired count', async () => {
     const { calls, done } = await set(web, { min: 4, desired: 6, max: 24, suspended: [] });
     expect(done).toEqual(['RegisterScalableTarget', 'UpdateService']);
     expect(calls.map(({ input }) => input)).toEqual([
@@ -300,21 +303,21 @@ describe('a capacity is set', () => {
     [0, silence()],
     [6, no('ValidationException')],
     [6, silence()],
-  ])('to the count %i even if the bounds are not accepted, which is reported (%s)', async (desired, error) => {
+  ])('still sets the desired count to %i when setting the bounds fails (%s)', async (desired, error) => {
     const { calls, result } = await set(web, { min: 0, desired, max: 24 }, { RegisterScalableTarget: error });
     expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ desiredCount: desired }]);
     expect(result).toBe(error.name);
   });
-  test('with its scaling unchanged if AWS reports none', async () => {
+  test('omits SuspendedState when no suspension is specified', async () => {
     const { calls } = await set(web, { min: 0, desired: 0, max: 24 });
     expect(calls[0]?.input).not.toHaveProperty('SuspendedState');
     expect(calls[0]?.input).toMatchObject({ MinCapacity: 0, MaxCapacity: 24 });
   });
-  test('and creates no scaling target if there is none', async () => {
+  test('creates no scalable target for a service that has none', async () => {
     expect((await set(web, { min: undefined, desired: 6, max: undefined })).done).toEqual(['UpdateService']);
   });
 
-  test('on EC2 with processes suspended before and resumed after by name, because an empty list means all', async () => {
+  test('suspends Auto Scaling processes before a capacity update and resumes others after it', async () => {
     const down = await set(fleet, {
       min: 0,
       desired: 0,

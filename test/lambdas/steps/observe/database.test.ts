@@ -37,7 +37,7 @@ describe('the global cluster', () => {
     fakeAws(answers);
     return client().readGlobalCluster('shop');
   };
-  test('has its members with their regions, and one writer', async () => {
+  test('returns the global cluster’s members with their regions and writer status', async () => {
     expect(await seen()).toEqual({
       status: 'available',
       globalVersion: '16.4',
@@ -50,13 +50,9 @@ describe('the global cluster', () => {
   });
 
   test.each<[string, object, object]>([
+    ['with an empty FailoverState has no failover in progress', { FailoverState: {} }, { failover: undefined }],
     [
-      'that says nothing of a move has none, though the object is there',
-      { FailoverState: {} },
-      { failover: undefined },
-    ],
-    [
-      'that is moving says where to, and whether by force',
+      'in a failover reports the target and whether data loss is allowed',
       { FailoverState: { Status: 'failing-over', ToDbClusterArn: STANDBY_CLUSTER, IsDataLossAllowed: true } },
       { failover: { status: 'failing-over', toArn: STANDBY_CLUSTER, dataLossAllowed: true } },
     ],
@@ -67,7 +63,7 @@ describe('the global cluster', () => {
       { GlobalClusterMembers: [{ DBClusterArn: STANDBY_CLUSTER }, {}] },
       { members: [{ isWriter: false }, { clusterArn: '', region: '', isWriter: false }] },
     ],
-  ])('%s', async (_, change, expected) => {
+  ])('a global cluster %s', async (_, change, expected) => {
     expect(await seen(global(change))).toMatchObject(expected);
   });
 
@@ -75,12 +71,12 @@ describe('the global cluster', () => {
     ['by an error', { DescribeGlobalClusters: no('GlobalClusterNotFoundFault') }],
     ['by an empty list', { DescribeGlobalClusters: { GlobalClusters: [] } }],
     ['by no list', { DescribeGlobalClusters: {} }],
-  ])('is not there where RDS says so %s', async (_, answers) => {
+  ])('returns undefined when RDS signals a missing global cluster %s', async (_, answers) => {
     expect(await seen(answers)).toBeUndefined();
   });
 
   test.each([no('AccessDenied'), fails(), silence(), no('DBClusterNotFoundFault')])(
-    'does not count as missing if the RDS call fails (%s)',
+    'rethrows other errors from DescribeGlobalClusters (%s)',
     async (error) => {
       await expect(seen({ DescribeGlobalClusters: error })).rejects.toBe(error);
     },
@@ -103,7 +99,7 @@ describe('a cluster', () => {
     });
     return { calls, observed: client().readCluster('shop-usw2') };
   };
-  test('lists its own instances, whatever their status', async () => {
+  test('lists a cluster’s instances regardless of their status', async () => {
     const { calls, observed } = seen(cluster, [{ DBInstanceIdentifier: 'a', DBInstanceStatus: 'creating' }, {}]);
     expect(await observed).toMatchObject({
       status: 'available',
@@ -118,12 +114,12 @@ describe('a cluster', () => {
       { Filters: [{ Name: 'db-cluster-id', Values: ['shop-usw2'] }] },
     ]);
   });
-  test('with an empty replication source follows no cluster', async () => {
+  test('treats an empty replication source as no source', async () => {
     const { observed } = seen({ ...cluster, GlobalClusterIdentifier: '', ReplicationSourceIdentifier: '' });
     const { memberOf, source } = await observed;
     expect([memberOf, source]).toEqual([undefined, undefined]);
   });
-  test('with a partial response has unknown fields and no instances', async () => {
+  test('fills in defaults for fields missing from the RDS response', async () => {
     expect(await seen({ DBClusterArn: STANDBY_CLUSTER }, undefined).observed).toMatchObject({
       status: 'unknown',
       engineVersion: 'unknown',
@@ -131,7 +127,7 @@ describe('a cluster', () => {
       instances: [],
     });
   });
-  test.each([undefined, {}])('that RDS leaves out is not seen', async (one) => {
+  test.each([undefined, {}])('throws when the RDS response omits the cluster', async (one) => {
     await expect(seen(one).observed).rejects.toThrow('shop-usw2');
   });
 });
@@ -144,7 +140,7 @@ describe('the replication lag', () => {
     return { calls, lag: client().readLag('shop-usw2', NOW_MS) };
   };
   const at = (seconds: number) => new Date(NOW_MS + seconds * 1000);
-  test('is found under either set of dimensions that AWS may give it', async () => {
+  test('finds the lag metric under either set of CloudWatch dimensions', async () => {
     const MetricDataResults = [
       { Id: 'metric0', Values: [], Timestamps: [] },
       { Id: 'found0', Values: [300], Timestamps: [at(-60)] },
@@ -152,7 +148,7 @@ describe('the replication lag', () => {
     fakeAws({ GetMetricData: { MetricDataResults } });
     expect(await client().readLag('shop-usw2', NOW_MS)).toEqual({ known: true, value: { lag_ms: 300, age_s: 60 } });
   });
-  test('is the newest point, with its age', async () => {
+  test('returns the newest lag data point with its age', async () => {
     const { calls, lag } = read({ Values: [120, 9_000], Timestamps: [at(-90), at(-150)] });
     expect(await lag).toEqual({ known: true, value: { lag_ms: 120, age_s: 90 } });
     expect(inputsOf(calls, 'GetMetricData')[0]).toMatchObject({
@@ -180,15 +176,15 @@ describe('the replication lag', () => {
   test.each([
     ['the larger of the two metrics', 200, 40_000, 40_000],
     ['the replication lag where the other is always 0', 200, 0, 200],
-  ])('is %s', async (_, replication, rpo, lag_ms) => {
+  ])('the reported lag is %s', async (_, replication, rpo, lag_ms) => {
     const point = (Id: string, value: number) => ({ Id, Values: [value], Timestamps: [at(-60)] });
     fakeAws({ GetMetricData: { MetricDataResults: [point('metric0', replication), point('found1', rpo)] } });
     expect(await client().readLag('shop-usw2', NOW_MS)).toEqual({ known: true, value: { lag_ms, age_s: 60 } });
   });
-  test('that is 0 is known', async () => {
+  test('treats a lag of 0 as a valid measurement', async () => {
     expect(await read({ Values: [0], Timestamps: [at(-1)] }).lag).toMatchObject({ known: true, value: { lag_ms: 0 } });
   });
-  test('has no negative age if its timestamp is in the future', async () => {
+  test('a lag data point with a future timestamp has age 0', async () => {
     expect(await read({ Values: [5], Timestamps: [at(40)] }).lag).toMatchObject({ value: { age_s: 0 } });
   });
   test.each<[string, object | undefined]>([
@@ -196,12 +192,12 @@ describe('the replication lag', () => {
     ['no point', { Values: [], Timestamps: [] }],
     ['nothing', {}],
     ['a value without its time', { Values: [5], Timestamps: [] }],
-  ])('is unknown, never 0, where CloudWatch has %s', async (_, series) => {
+  ])('the lag is unknown when CloudWatch returns %s', async (_, series) => {
     expect(await read(series).lag).toMatchObject({ known: false });
   });
 });
 
-describe('the writer is moved', () => {
+describe('Aurora promotion calls', () => {
   const plan = (method: DatabasePlan['method']) =>
     ({ method, globalCluster: 'shop', targetArn: STANDBY_CLUSTER }) as DatabasePlan;
   const moved = async (method: DatabasePlan['method']) => {
@@ -210,19 +206,19 @@ describe('the writer is moved', () => {
     return calls.map(({ name, input }) => [name, input]);
   };
   const target = { GlobalClusterIdentifier: 'shop', TargetDbClusterIdentifier: STANDBY_CLUSTER };
-  test('by the one call that the plan names, with exactly what it says', async () => {
+  test('makes the matching RDS call for a switchover, failover or detach', async () => {
     expect(await moved('switchover')).toEqual([['SwitchoverGlobalCluster', target]]);
     expect(await moved('failover')).toEqual([['FailoverGlobalCluster', { ...target, AllowDataLoss: true }]]);
     expect(await moved('detach')).toEqual([
       ['RemoveFromGlobalCluster', { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: STANDBY_CLUSTER }],
     ]);
   });
-  test('by no call where the plan adopts the writer', async () => {
+  test('throws without calling RDS when the plan’s method is `adopt`', async () => {
     const calls = fakeAws();
     await expect(client().promote(plan('adopt'))).rejects.toThrow('adopt');
     expect(calls).toEqual([]);
   });
-  test('and AWS’s response is left to the caller to handle', async () => {
+  test('rethrows the RDS error when a failover is refused', async () => {
     fakeAws({ FailoverGlobalCluster: no('InvalidGlobalClusterStateFault') });
     await expect(client().promote(plan('failover'))).rejects.toThrow('InvalidGlobalClusterStateFault');
   });
@@ -248,7 +244,7 @@ test.each([
   expect(isRetryableRefusal({ kind: 'failing', text: code })).toBe(false);
 });
 
-test('the region is read from an ARN, and from no other string', () => {
+test('getArnRegion returns an ARN’s region, or an empty string for other input', () => {
   expect([getArnRegion(STANDBY_CLUSTER), getArnRegion('shop')]).toEqual(['us-west-2', '']);
 });
 
@@ -265,17 +261,17 @@ describe('the full observation of a database', () => {
     const home = createAuroraRegionClient('us-east-1', getClientOptions({}, STANDARD_RETRY));
     return observeAuroraDatabase(client(), home, names, now_ms).then((seen) => ({ seen, calls }));
   };
-  test('without its global cluster’s answer is unknown, whatever else answers', async () => {
+  test('the database state is unknown when DescribeGlobalClusters does not answer', async () => {
     expect((await observe({ DescribeGlobalClusters: silence() })).seen).toEqual({
       known: false,
       why: 'no answer',
     });
   });
-  test('without a global cluster reports that', async () => {
+  test('reports a missing global cluster with the status `not there`', async () => {
     const { seen } = await observe({ DescribeGlobalClusters: no('GlobalClusterNotFoundFault') });
     expect(seen).toMatchObject({ known: true, value: { status: 'not there', members: [] } });
   });
-  test('has each other part’s response, or the reason why it is missing', async () => {
+  test('gives the error for each database detail that cannot be read', async () => {
     const { seen } = await observe({ DescribeDBClusters: fails('Down'), GetMetricData: no('Denied') });
     expect(seen).toMatchObject({
       known: true,
@@ -286,7 +282,7 @@ describe('the full observation of a database', () => {
       },
     });
   });
-  test('does not take the standby’s cluster for home’s', async () => {
+  test('reads each cluster in its own region', async () => {
     const { calls, seen } = await observe({});
     expect(
       calls
@@ -300,7 +296,7 @@ describe('the full observation of a database', () => {
   });
 });
 
-describe('a home that fell silent', () => {
+describe('hasHomeWrittenSince', () => {
   const NOW_S = NOW_MS / 1000;
   const wrote = (answer: Answer) => {
     fakeAws({ GetMetricData: answer });
@@ -309,15 +305,15 @@ describe('a home that fell silent', () => {
   const point = (age_s: number, lag_ms: number): Answer => ({
     MetricDataResults: [{ Id: 'metric0', Values: [lag_ms], Timestamps: [new Date((NOW_S - age_s) * 1000)] }],
   });
-  test('counts as alive if later writes from it have replicated', async () => {
+  test('an unreachable home counts as alive when newer writes from it have replicated', async () => {
     expect(await wrote(point(120, 200))).toBe(true);
   });
   test.each([
     ['an older point', point(301, 200)],
     ['a point that says how far behind the copy is by now', point(120, 181_000)],
-    ['none', { MetricDataResults: [] }],
+    ['no data point', { MetricDataResults: [] }],
     ['no answer', silence()],
-  ])('does not count as alive because of %s', async (_, answer) => {
+  ])('assumes no new writes at home when the lag metric gives %s', async (_, answer) => {
     expect(await wrote(answer)).toBe(false);
   });
 });

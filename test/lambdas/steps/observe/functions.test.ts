@@ -32,24 +32,24 @@ describe('a Step Functions execution', () => {
     // An unknown status ends nothing.
     ['PENDING_REDRIVE', 'RUNNING'],
     [undefined, 'RUNNING'],
-  ])('that AWS calls %s is %s', async (status, expected) => {
+  ])('maps the execution status %s to %s', async (status, expected) => {
     const { found, calls } = await seen({ status });
     expect(found).toEqual({ status: expected, cause: undefined });
     expect(calls).toEqual([{ name: 'DescribeExecution', region: 'us-west-2', input: { executionArn: EXECUTION } }]);
   });
-  test('says why it died, as far as AWS does', async () => {
+  test('returns the error and cause of a failed execution', async () => {
     expect((await seen({ status: 'FAILED', error: 'States.Runtime', cause: 'a path' })).found.cause).toBe(
       'States.Runtime: a path',
     );
     expect((await seen({ status: 'FAILED', error: '', cause: 'a path' })).found.cause).toBe('a path');
   });
-  test('is missing only where AWS says that there never was one', async () => {
+  test('reports an execution as missing only on ExecutionDoesNotExist', async () => {
     expect((await seen(no('ExecutionDoesNotExist'))).found.status).toBe('MISSING');
     for (const error of [no('AccessDeniedException'), fails(), silence()]) {
       await expect(seen(error)).rejects.toBe(error);
     }
   });
-  test('is started once, under the operation’s name', async () => {
+  test('starts an execution named after the operation', async () => {
     const calls = fakeAws({ StartExecution: {} });
     expect(await startExecution(environment, ID)).toBe('started');
     expect(calls.map(({ input }) => input)).toEqual([
@@ -60,24 +60,24 @@ describe('a Step Functions execution', () => {
     ['RUNNING', 'running'],
     ['FAILED', 'closed'],
     ['SUCCEEDED', 'closed'],
-  ])('that already exists and is %s counts as %s', async (status, expected) => {
+  ])('starting an execution that is already %s returns `%s`', async (status, expected) => {
     fakeAws({ StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status } });
     expect(await startExecution(environment, ID)).toBe(expected);
   });
   test.each([no('ExecutionLimitExceeded'), fails('ExecutionAlreadyExists'), silence()])(
-    'does not count as running if its start fails with %s',
+    'rethrows when StartExecution fails with %s',
     async (error) => {
       fakeAws({ StartExecution: error });
       await expect(startExecution(environment, ID)).rejects.toBe(error);
     },
   );
-  test('of an unknown kind of operation is never started, and never read', async () => {
+  test('rejects an unknown operation kind without calling Step Functions', async () => {
     const calls = fakeAws();
     await expect(startExecution(environment, 'drop-table')).rejects.toThrow('drop-table');
     await expect(observeExecution(environment, 'drop-table')).rejects.toThrow('drop-table');
     expect(calls).toEqual([]);
   });
-  test('of any kind that changes an application is among those that run; the self-test is not', async () => {
+  test('lists the running executions of every operation kind except the self-test', async () => {
     const running: Readonly<Record<string, Answer>> = {
       promote: { executions: [{ name: ID }, {}] },
       failback: { executions: [{ name: 'failback-blog-1' }] },
@@ -94,7 +94,7 @@ describe('a Step Functions execution', () => {
     expect(await listRunningOperations(environment)).toEqual([ID, 'failback-blog-1']);
     expect(calls.map(({ input }) => input['statusFilter'])).toEqual(Object.keys(running).map(() => 'RUNNING'));
   });
-  test('is absent if the state machine is not deployed, but not if it cannot be queried', async () => {
+  test('listing executions ignores a missing state machine and rethrows other errors', async () => {
     fakeAws({ ListExecutions: no('StateMachineDoesNotExist') });
     expect(await listRunningOperations(environment)).toEqual([]);
     for (const error of [no('AccessDeniedException'), fails(), silence()]) {
@@ -102,7 +102,7 @@ describe('a Step Functions execution', () => {
       await expect(listRunningOperations(environment)).rejects.toBe(error);
     }
   });
-  test('that waits is woken, and one that no longer waits causes no error', async () => {
+  test('only logs the error when a task token has timed out', async () => {
     const log = vi.spyOn(console, 'info').mockImplementation(() => undefined);
     const calls = fakeAws({ SendTaskSuccess: no('TaskTimedOut') });
     await wakeExecution(environment, 'token');
@@ -111,20 +111,20 @@ describe('a Step Functions execution', () => {
   });
 });
 
-describe('approve, called by the receiver', () => {
+describe('invokeApprove', () => {
   const inbound = { body: 'b' } as unknown as Parameters<typeof invokeApprove>[1];
   const asked = (answer: Answer, type: 'Event' | 'RequestResponse' = 'RequestResponse') => {
     const calls = fakeAws({ Invoke: answer });
     return { calls, says: invokeApprove(ENVIRONMENT, inbound, type) };
   };
   const payload = (text: string) => ({ Payload: Buffer.from(text) });
-  test('answers what a dialog shows, or nothing', async () => {
+  test('returns the approve function’s payload, or null when it is empty', async () => {
     expect(await asked(payload('{"errors":{"a":"b"}}')).says).toEqual({ errors: { a: 'b' } });
     expect(await asked(payload('null')).says).toBeNull();
     expect(await asked(payload('')).says).toBeNull();
     expect(await asked({}, 'Event').says).toBeNull();
   });
-  test('never counts as a success if it fails', async () => {
+  test('throws when the approve function fails or returns invalid JSON', async () => {
     await expect(asked({ FunctionError: 'Unhandled', ...payload('{"errorMessage":"boom"}') }).says).rejects.toThrow(
       'boom',
     );
@@ -132,7 +132,7 @@ describe('approve, called by the receiver', () => {
     await expect(asked(payload('not json')).says).rejects.toThrow();
     await expect(asked(silence()).says).rejects.toMatchObject(SILENT);
   });
-  test('is called by its name, in the way that was asked for', async () => {
+  test('invokes the approve function with the requested invocation type', async () => {
     for (const type of ['Event', 'RequestResponse'] as const) {
       const { calls, says } = asked({}, type);
       await says;
@@ -144,14 +144,14 @@ describe('approve, called by the receiver', () => {
   });
 });
 
-test('notify draws a message again, and the caller does not wait for it', async () => {
+test('invokes the notify function asynchronously to refresh a Slack message', async () => {
   const calls = fakeAws({ Invoke: {} });
   await invokeRedraw(ENVIRONMENT, ID);
   expect(calls).toMatchObject([{ input: { FunctionName: 'muster-notify', InvocationType: 'Event' } }]);
   expect(Buffer.from(calls[0]?.input['Payload'] as Uint8Array).toString()).toBe(`{"redraw":["${ID}"]}`);
 });
 
-describe('a page', () => {
+describe('publishPagerMessage', () => {
   const TOPIC = 'arn:aws:sns:eu-west-1:1:pages';
   const page = { incidentName: ID, subject: 'approval needed', text: 'You are paged because "no one" answered.' };
   const sent = async (change: object = {}) => {
@@ -161,7 +161,7 @@ describe('a page', () => {
     const texts = JSON.parse(String(Message)) as Record<string, string>;
     return { region: calls[0]?.region, subject: String(Subject), texts, rest };
   };
-  test('goes to its topic’s own region, with a subject that SNS takes', async () => {
+  test('publishes in the topic’s region with a subject that SNS accepts', async () => {
     const { region, subject, rest } = await sent({ subject: `Café “shop” ${'x'.repeat(200)}` });
     expect([region, rest]).toEqual(['eu-west-1', { TopicArn: TOPIC, MessageStructure: 'json' }]);
     expect([subject.length, subject.slice(0, 19)]).toEqual([99, 'ALARM: Café “shop” ']);
@@ -170,7 +170,7 @@ describe('a page', () => {
   test.each([
     [{}, 'ALARM'],
     [{ isResolved: true }, 'OK'],
-  ])('%j looks to a paging service like a CloudWatch alarm in the state %s', async (change, state) => {
+  ])('formats the pager message %j as a CloudWatch alarm in the state %s', async (change, state) => {
     const { subject, texts } = await sent(change);
     expect(subject).toMatch(new RegExp(`^${state}: `));
     expect(JSON.parse(texts['https'] ?? '')).toMatchObject({
@@ -181,7 +181,7 @@ describe('a page', () => {
     expect(texts['http']).toBe(texts['https']);
     expect([texts['default'], texts['sms']]).toEqual([page.text, subject]);
   });
-  test('that SNS did not take was not sent', async () => {
+  test('throws when SNS rejects the pager message', async () => {
     fakeAws({ Publish: no('NotFound') });
     await expect(publishPagerMessage(TOPIC, page)).rejects.toThrow('NotFound');
   });

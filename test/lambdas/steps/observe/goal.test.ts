@@ -68,7 +68,7 @@ describe('the final check of the goal state', () => {
     return { ...seen, calls: namesOf(calls) };
   };
 
-  test('passes if every part is in place', async () => {
+  test('finds no regression when every resource is in its target state', async () => {
     expect(await look()).toMatchObject({
       regressions: [],
       uncheckedParts: [],
@@ -102,7 +102,7 @@ describe('the final check of the goal state', () => {
     ],
     ['a worker', { DescribeRule: { State: 'DISABLED' } }, /nightly.*DISABLED/],
     ['the flag', { HeadObject: no('NotFound') }, /s3:\/\/muster-flag-usw2\/shop\/standby-is-active/],
-  ])('names only %s if that has reverted', async (_, answers, said) => {
+  ])('reports one regression when %s has reverted', async (_, answers, said) => {
     const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect(regressions).toEqual([expect.stringMatching(said)]);
     expect(unobservedNotes).toEqual([]);
@@ -122,12 +122,12 @@ describe('the final check of the goal state', () => {
     const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect([regressions, unobservedNotes]).toEqual([[], [expect.stringContaining(said)]]);
   });
-  test('does not confirm names that no resolver resolves', async () => {
+  test('marks DNS as unchecked when no resolver answers', async () => {
     led(new Error('SERVFAIL'));
     const { regressions, uncheckedParts: unobservedNotes } = await look();
     expect([regressions, unobservedNotes]).toEqual([[], [expect.any(String)]]);
   });
-  test('parts that the operation did not reach, or people skipped, are not checked', async () => {
+  test('does not check resources whose steps were skipped or never ran', async () => {
     const skipped = [...done, 'switch-workers', 'switch-traffic'].map((step) =>
       ended(step as 'scale-out', 90, 'skipped'),
     );
@@ -141,17 +141,17 @@ describe('the final check of the goal state', () => {
       });
     }
   });
-  test('a worker that the step left idle is not expected to work', async () => {
+  test('does not check a worker that switch-workers left disabled', async () => {
     const idle = [
       ended('switch-workers', 90, 'unconfirmed', { stranded: [], idle: [{ worker: 'nightly', why: 'barred' }] }),
     ];
     expect(await look({ DescribeRule: { State: 'DISABLED' } }, idle)).toMatchObject({ regressions: [], calls: [] });
   });
-  test('accepts a missing flag if the health check is pinned', async () => {
+  test('accepts a missing S3 flag when the health check is forced unhealthy', async () => {
     const pinned = [ended('switch-traffic', 90, 'done', { pinned: true })];
     expect((await look({ HeadObject: no('NotFound') }, pinned)).regressions).toEqual([]);
   });
-  test('the cause of missing capacity is read only if some is missing, from the start of scale-out on', async () => {
+  test('looks up scaling activities since scale-out only when capacity is missing', async () => {
     expect((await look()).calls).not.toContain('us-west-2 DescribeScalingActivities');
     const activity = (seconds: number) => ({
       ScalingActivities: [

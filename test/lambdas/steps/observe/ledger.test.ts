@@ -38,7 +38,7 @@ const from =
 const seqs = (list: readonly LedgerRecord[]): number[] => list.map(({ event }) => event.seq);
 
 describe('a ledger stream', () => {
-  test('is read to its end with consistent reads, however many pages it has', async () => {
+  test('reads every page of a ledger stream with consistent reads', async () => {
     const calls = fakeAws({ Query: inTurn(page(items.slice(0, 1), 1), page([], 2), page(items.slice(1))) });
     expect(seqs(await ledger.read(APP))).toEqual([1, 2, 3]);
     const queries = inputsOf(calls, 'Query');
@@ -60,12 +60,12 @@ describe('a ledger stream', () => {
       expect(query).not.toHaveProperty('Limit');
     }
   });
-  test('returns its newest records oldest first, with a consistent read', async () => {
+  test('readNewest returns the latest records in chronological order', async () => {
     const calls = fakeAws({ Query: page([items[2], items[1]] as object[], 2) });
     expect(seqs(await ledger.readNewest(APP, 2))).toEqual([2, 3]);
     expect(inputsOf(calls, 'Query')).toMatchObject([{ ConsistentRead: true, ScanIndexForward: false, Limit: 2 }]);
   });
-  test('that is empty has no records', async () => {
+  test('returns no records for an empty ledger stream', async () => {
     fakeAws({ Query: {} });
     expect([await ledger.read(APP), await ledger.readNewest(APP, 1)]).toEqual([[], []]);
   });
@@ -73,7 +73,7 @@ describe('a ledger stream', () => {
     ['is silent', silence()],
     ['fails', fails()],
     ['breaks off after a page', inTurn(page(items.slice(0, 1), 1), silence())],
-  ])('is not returned empty or truncated if DynamoDB %s', async (_, answer) => {
+  ])('reading a ledger stream throws if DynamoDB %s', async (_, answer) => {
     fakeAws({ Query: answer });
     await expect(ledger.read(APP)).rejects.toThrow();
   });
@@ -86,7 +86,7 @@ describe('a ledger stream', () => {
     ['without a MAC', { body: items[0]?.body }, /app#us-west-2#shop/],
     ['of a newer version', other({ v: 7 }), /version 7.* 6/],
     ['of another stream', other({ stream: 'app#us-east-1#shop' }), /app#us-east-1#shop/],
-  ])('with an item %s is not read past it', async (_, one, why) => {
+  ])('reading a ledger stream throws on an item %s', async (_, one, why) => {
     fakeAws({ Query: page([items[0] as object, one]) });
     await expect(ledger.read(APP)).rejects.toThrow(why);
     await expect(ledger.readNewest(APP, 2)).rejects.toThrow(why);
@@ -96,7 +96,7 @@ describe('a ledger stream', () => {
 describe('an append to the ledger', () => {
   const taken = (Item?: object) => Object.assign(new Error('taken'), { name: 'ConditionalCheckFailedException', Item });
   const mac = { GenerateMac: { Mac: Buffer.from('signed') } };
-  test('is signed, and then written conditionally at the next sequence number', async () => {
+  test('signs an event and writes it conditionally at the next sequence number', async () => {
     const calls = fakeAws({ Query: from(items), ...mac, PutItem: {} });
     const { appended, records: all } = await ledger.append(APP, () => started('four'));
     expect(calls.map(({ name }) => name)).toEqual(['Query', 'GenerateMac', 'PutItem']);
@@ -112,7 +112,7 @@ describe('an append to the ledger', () => {
       },
     ]);
   });
-  test('that loses a race is decided again with the winner’s event', async () => {
+  test('re-evaluates an append after losing a race to another writer', async () => {
     vi.spyOn(Math, 'random').mockReturnValue(0);
     const calls = fakeAws({
       Query: inTurn(page(items.slice(0, 2)), page(items.slice(2))),
@@ -127,7 +127,7 @@ describe('an append to the ledger', () => {
     expect([saw, appended, seqs(all)]).toEqual([[2, 3], undefined, [1, 2, 3]]);
     expect(inputsOf(calls, 'PutItem')).toHaveLength(1);
   });
-  test('whose response was lost recognises its own event, and is not written twice', async () => {
+  test('does not write an event twice when the first response was lost', async () => {
     let id: unknown;
     const calls = fakeAws({
       Query: from(items),
@@ -140,13 +140,13 @@ describe('an append to the ledger', () => {
     expect((await ledger.append(APP, () => started('mine'))).appended?.event.seq).toBe(4);
     expect(inputsOf(calls, 'PutItem')).toHaveLength(1);
   });
-  test('does not claim a conflicting event that DynamoDB does not return', async () => {
+  test('retries a conflicting write when DynamoDB does not return the existing item', async () => {
     vi.spyOn(Math, 'random').mockReturnValue(0);
     const calls = fakeAws({ Query: from(items), ...mac, PutItem: inTurn(taken(), taken({}), {}) });
     await ledger.append(APP, () => started('mine'));
     expect(inputsOf(calls, 'PutItem')).toHaveLength(3);
   });
-  test('of nothing writes nothing and needs no MAC', async () => {
+  test('signs and writes nothing when there is no event to append', async () => {
     const calls = fakeAws({ Query: from(items) });
     expect((await ledger.append(APP, () => undefined)).appended).toBeUndefined();
     expect(calls.map(({ name }) => name)).toEqual(['Query']);
@@ -154,16 +154,16 @@ describe('an append to the ledger', () => {
   test.each<[string, Readonly<Record<string, Answer>>]>([
     ['KMS does not sign', { GenerateMac: no('DisabledException') }],
     ['KMS answers without a MAC', { GenerateMac: {} }],
-  ])('is not written unsigned where %s', async (_, answers) => {
+  ])('writes no event when %s', async (_, answers) => {
     const calls = fakeAws({ Query: from(items), PutItem: {}, ...answers });
     await expect(ledger.append(APP, () => started('mine'))).rejects.toThrow();
     expect(inputsOf(calls, 'PutItem')).toEqual([]);
   });
-  test('that DynamoDB rejects is not reported as written', async () => {
+  test('an append throws when PutItem fails', async () => {
     fakeAws({ Query: from(items), ...mac, PutItem: fails() });
     await expect(ledger.append(APP, () => started('mine'))).rejects.toThrow('InternalFailure');
   });
-  test('gives up after 120 write conflicts, and says why', async () => {
+  test('an append gives up after 120 write conflicts', async () => {
     vi.spyOn(Math, 'random').mockReturnValue(0);
     const calls = fakeAws({ Query: from(items), ...mac, PutItem: taken({ id: { S: 'another' } }) });
     await expect(ledger.append(APP, () => started('mine'))).rejects.toThrow('120');
@@ -171,7 +171,7 @@ describe('an append to the ledger', () => {
   });
 });
 
-describe('a record is genuine', () => {
+describe('ledger record verification', () => {
   const [record] = records;
   const asked = (answer: Answer, mac = record?.mac ?? '') => {
     if (record === undefined) throw new Error('there are three');
@@ -179,23 +179,26 @@ describe('a record is genuine', () => {
     return { calls, says: ledger.hasValidMac({ ...record, mac }) };
   };
   test.each<[string, Answer, boolean]>([
-    ['where KMS says so', { MacValid: true }, true],
-    ['not where it says no', { MacValid: false }, false],
-    ['not where it says nothing', {}, false],
-    ['not where it refuses the MAC', no('KMSInvalidMacException'), false],
+    ['accepts a record whose MAC is valid', { MacValid: true }, true],
+    ['rejects a record whose MAC is invalid', { MacValid: false }, false],
+    ['rejects a record when KMS omits MacValid', {}, false],
+    ['rejects a record on KMSInvalidMacException', no('KMSInvalidMacException'), false],
   ])('%s', async (_, answer, expected) => {
     expect(await asked(answer).says).toBe(expected);
   });
-  test('not without a MAC, and KMS is not asked', async () => {
+  test('rejects a record without a MAC before calling KMS', async () => {
     const { calls, says } = asked({ MacValid: true }, '');
     expect([await says, calls]).toEqual([false, []]);
   });
-  test.each([silence(), fails(), no('AccessDenied')])('unknown where KMS fails (%s)', async (error) => {
-    await expect(asked(error).says).rejects.toBe(error);
-  });
+  test.each([silence(), fails(), no('AccessDenied')])(
+    'throws when the KMS VerifyMac call fails (%s)',
+    async (error) => {
+      await expect(asked(error).says).rejects.toBe(error);
+    },
+  );
 });
 
-test('an operation is made of its three streams, each read to its end', async () => {
+test('loads an operation from every page of its event, vote and abort streams', async () => {
   const { plan, facts } = planned();
   const of = {
     [ledger.op(ID)]: opening(plan, facts),

@@ -32,7 +32,7 @@ async function findChange(answers: Readonly<Record<string, Answer>>, context: St
   return change;
 }
 
-describe('the flag of the strategy stop', () => {
+describe('switch-traffic with the `stop` strategy', () => {
   const FLAG = 's3://muster-flag-usw2/shop/standby-is-active';
   const PIN: Act = { kind: 'pin-health-check', healthCheck: '5d1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f' };
   const pinnedBy = (HealthCheckConfig: object): Answer => ({ HealthCheck: { HealthCheckConfig } });
@@ -44,7 +44,7 @@ describe('the flag of the strategy stop', () => {
     const seen = await switchTraffic.observe(context);
     return { calls, seen, acts: seen.changes.map(({ act }) => act), decision: switchTraffic.decide(seen, context) };
   };
-  test('that is not there is put, and Route 53 is not asked', async () => {
+  test('plans to write a missing S3 flag without calling Route 53', async () => {
     const { calls, acts, seen } = await look({ HeadObject: no('NotFound') });
     expect([acts, seen.isSet, namesOf(calls)]).toEqual([[PUT_FLAG], false, ['us-west-2 HeadObject']]);
     expect(seen.changes[0]?.change).toEqual({
@@ -54,46 +54,46 @@ describe('the flag of the strategy stop', () => {
       after: 'present',
     });
   });
-  test('is put even if resolvers already point there, because they may point back without it', async () => {
+  test('writes the S3 flag even when DNS already points to the standby', async () => {
     expect((await look({ HeadObject: no('NotFound') }, [PUT_FLAG])).decision).toMatchObject({
       do: 'change',
     });
   });
-  test('is neither written nor assumed to be set if S3 cannot show it', async () => {
+  test('throws when S3 denies reading the flag object', async () => {
     fakeAws({ HeadObject: no('Forbidden') });
     await expect(switchTraffic.observe(looking('switch-traffic', 130).context)).rejects.toThrow('Forbidden');
   });
-  test('is followed by one attempt to pin the health check', async () => {
+  test('forces the health check unhealthy once the S3 flag exists', async () => {
     const { calls, acts } = await look({ HeadObject: {} });
     expect([acts, namesOf(calls)]).toEqual([[PIN], ['us-west-2 HeadObject']]);
   });
-  test('is not enough while users still reach home, and Route 53 is not asked about the pin meanwhile', async () => {
+  test('waits after writing the S3 flag while DNS still points home', async () => {
     led('home');
     const { calls, decision } = await look({ HeadObject: {}, GetHealthCheck: silence() }, [PIN]);
     expect(decision).toEqual({ do: 'wait', why: naming('192.0.2.1') });
     expect(inputsOf(calls, 'GetHealthCheck')).toEqual([]);
   });
-  test('is not enough while no resolver answers', async () => {
+  test('waits after writing the S3 flag while no resolver answers', async () => {
     led(new Error('SERVFAIL'));
     expect((await look({ HeadObject: {} }, [PIN])).decision).toMatchObject({
       do: 'wait',
     });
   });
   test.each<[string, Answer, boolean]>([
-    ['holds', pinnedBy({ Disabled: true, Inverted: true }), true],
+    ['is disabled and inverted', pinnedBy({ Disabled: true, Inverted: true }), true],
     ['is not inverted', pinnedBy({ Disabled: true, Inverted: false }), false],
     ['is not disabled', pinnedBy({ Disabled: false, Inverted: true }), false],
     ['is not there', {}, false],
     ['cannot be seen', silence(), false],
     ['may not be seen', no('AccessDenied'), false],
-  ])('counts as pinned only if the pin holds: a pin that %s', async (_, answer, pinned) => {
+  ])('reports whether the health check is forced unhealthy when it %s', async (_, answer, pinned) => {
     const { decision } = await look({ HeadObject: {}, GetHealthCheck: answer }, [PIN]);
     expect(decision).toMatchObject({
       do: 'done',
       data: { pinned },
     });
   });
-  test('is put in the standby with its operation’s id, and a silent Route 53 does not stop the step', async () => {
+  test('writes the S3 flag and tolerates a Route 53 timeout afterwards', async () => {
     const { context, written } = looking('switch-traffic', 130);
     const flag = await findChange({ HeadObject: no('NotFound') }, context);
     const pin = await findChange({ HeadObject: {} }, context);
@@ -106,14 +106,14 @@ describe('the flag of the strategy stop', () => {
     ]);
     expect(written()).toEqual([]);
   });
-  test('does not count as set if S3 rejects the write', async () => {
+  test('throws when writing the S3 flag times out', async () => {
     const { context } = looking('switch-traffic', 130);
     const flag = await findChange({ HeadObject: no('NotFound'), PutObject: silence() }, context);
     await expect(switchTraffic.perform(flag, context)).rejects.toMatchObject(SILENT);
   });
 });
 
-describe('the record of the strategy record', () => {
+describe('switch-traffic with the `record` strategy', () => {
   const { blog: app } = config().applications;
   if (app === undefined) throw new Error('muster.yaml has no application blog');
   const POINT = {
@@ -142,7 +142,7 @@ describe('the record of the strategy record', () => {
     const seen = await switchTraffic.observe(of);
     return { calls, seen, decision: switchTraffic.decide(seen, of) };
   };
-  test('is moved from its current target', async () => {
+  test('plans a DNS change that records the previous target', async () => {
     const { seen } = await look(HOME_SET, 110);
     expect(seen.changes).toMatchObject([
       {
@@ -151,27 +151,27 @@ describe('the record of the strategy record', () => {
       },
     ]);
   });
-  test('that Route 53 does not show is left to the reconciler if users are there', async () => {
+  test('defers the DNS change when Route 53 is unreachable and users have already moved', async () => {
     const { decision } = await look(silence(), 110);
     expect(decision).toMatchObject({ do: 'done', data: { recordsLeft: true } });
     led('home');
     expect((await look(silence(), 110)).decision).toMatchObject({ do: 'wait' });
   });
-  test('that was accepted is waited for, and Route 53 is left alone', async () => {
+  test('waits for an accepted DNS change without calling Route 53 again', async () => {
     led('home');
     const { calls, decision } = await look(HOME_SET, 130, [acted('switch-traffic', POINT, 110), noted(111)]);
     expect([calls, decision]).toEqual([[], { do: 'wait', why: naming('192.0.2.1') }]);
   });
-  test('is read again while it is unknown whether its change was accepted', async () => {
+  test('repeats a DNS change whose acceptance was not recorded', async () => {
     led('home');
     const { decision } = await look(HOME_SET, 115, [acted('switch-traffic', POINT, 110)]);
     expect(decision).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
   });
-  test('that was accepted is not checked any more once users are there', async () => {
+  test('finishes without calling Route 53 once an accepted DNS change has moved users', async () => {
     const { calls, decision } = await look(HOME_SET, 400, [acted('switch-traffic', POINT, 110), noted(111)]);
     expect([calls, decision]).toMatchObject([[], { do: 'done', outcome: 'done' }]);
   });
-  test('that was not accepted is repeated although a health check has moved users, then left to the reconciler', async () => {
+  test('retries an unaccepted DNS change for 30 seconds when users have already moved', async () => {
     const decideAfter = async (answer: Answer, elapsed_s: number, events = [acted('switch-traffic', POINT, 110)]) =>
       switchTraffic.decide((await look(answer, 115, events)).seen, { ...context(115, events).context, elapsed_s });
     const left = { do: 'done', data: { recordsLeft: true } };
@@ -183,18 +183,18 @@ describe('the record of the strategy record', () => {
     led('home');
     expect(await decideAfter(HOME_SET, 30)).toMatchObject({ do: 'change' });
   });
-  test('that was accepted long ago and points home is moved again', async () => {
+  test('repeats an accepted DNS change when the record still points home minutes later', async () => {
     led('home');
     const { decision } = await look(HOME_SET, 400, [acted('switch-traffic', POINT, 110), noted(111)]);
     expect(decision).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
   });
-  test('that was accepted long ago is judged by resolvers if Route 53 is silent', async () => {
+  test('relies on resolvers to confirm a DNS change when Route 53 is unreachable', async () => {
     led('home');
     const { seen, decision } = await look(silence(), 400, [acted('switch-traffic', POINT, 110), noted(111)]);
     expect(seen.detailSuffix).toEqual(expect.any(String));
     expect(decision).toMatchObject({ do: 'wait' });
   });
-  test('is changed in one batch, and the ledger records Route 53’s acceptance', async () => {
+  test('records the change ID when Route 53 accepts a DNS change', async () => {
     const { context: of, written } = context(110);
     const change = await findChange({ ListResourceRecordSets: HOME_SET }, of);
     const calls = fakeAws({ ChangeResourceRecordSets: { ChangeInfo: { Id: '/change/C9' } } });
@@ -204,7 +204,7 @@ describe('the record of the strategy record', () => {
     ]);
     expect(JSON.stringify(calls[0]?.input)).toContain('blog-usw2.elb.us-west-2.amazonaws.com');
   });
-  test('is not recorded as accepted if Route 53 rejected the change', async () => {
+  test('records nothing when the DNS change call times out', async () => {
     const { context: of, written } = context(110);
     const change = await findChange({ ListResourceRecordSets: HOME_SET, ChangeResourceRecordSets: silence() }, of);
     await expect(switchTraffic.perform(change, of)).rejects.toMatchObject(SILENT);
@@ -212,7 +212,7 @@ describe('the record of the strategy record', () => {
   });
 });
 
-describe('the writer, as promote-database observes it', () => {
+describe('the AWS calls of promote-database', () => {
   const accepted = timed(
     { type: 'step-accepted', by: 'step:promote-database', data: { step: 'promote-database', act: FAILOVER } },
     102,
@@ -235,7 +235,7 @@ describe('the writer, as promote-database observes it', () => {
     return { calls, ...seen };
   };
   const called = [acted('promote-database', FAILOVER, 101, undefined, true), accepted];
-  test('is read in full from the standby before the call, including its lag', async () => {
+  test('reads the cluster, instances and lag in the standby region before a failover', async () => {
     const { calls, database } = await look(world());
     expect(namesOf(calls).toSorted()).toEqual([
       'us-west-2 DescribeDBClusters',
@@ -245,12 +245,12 @@ describe('the writer, as promote-database observes it', () => {
     ]);
     expect(database).toMatchObject({ known: true, value: { lag: { known: true }, standbyCluster: { known: true } } });
   });
-  test('is polled with one call a second while the accepted move is under way', async () => {
+  test('polls only DescribeGlobalClusters while the failover is in progress', async () => {
     const { calls, database } = await look(world({ FailoverState: { Status: 'failing-over' } }), called);
     expect(namesOf(calls)).toEqual(['us-west-2 DescribeGlobalClusters']);
     expect(database).toMatchObject({ known: true, value: { standbyCluster: { known: false } } });
   });
-  test('is observed completely again once it is there, or no move is under way any more', async () => {
+  test('reads the cluster and instances again once the failover ends', async () => {
     for (const change of [
       { FailoverState: { Status: 'failing-over' }, GlobalClusterMembers: members(STANDBY_CLUSTER) },
       {},
@@ -261,13 +261,13 @@ describe('the writer, as promote-database observes it', () => {
       expect(database).toMatchObject({ value: { standbyCluster: { known: true } } });
     }
   });
-  test('is unknown where RDS does not say, never settled', async () => {
+  test('the database state is unknown when RDS does not answer', async () => {
     for (const events of [[], called]) {
       const { database } = await look({ ...world(), DescribeGlobalClusters: silence() }, events);
       expect(database).toEqual({ known: false, why: 'no answer' });
     }
   });
-  test('is moved by a call in the region that the plan names', async () => {
+  test('calls a failover in the standby region and a switchover at home', async () => {
     for (const [verdict, region, name] of [
       ['lost', 'us-west-2', 'FailoverGlobalCluster'],
       ['healthy', 'us-east-1', 'SwitchoverGlobalCluster'],
@@ -280,7 +280,7 @@ describe('the writer, as promote-database observes it', () => {
       expect(namesOf(calls)).toEqual([`${region} ${name}`]);
     }
   });
-  test('of a fallback is called only after a check of home: tasks that still run there are stopped first', async () => {
+  test('stops tasks still running at home before a fallback failover', async () => {
     // A move that AWS gave up while people read is no longer a call of this operation.
     const events = [ended('fence', 90, 'done', { fence: 'fenced' }), ...forcedLater(190)];
     const running = {
@@ -305,7 +305,7 @@ describe('the writer, as promote-database observes it', () => {
     );
     expect(calls.at(-1)).toMatchObject({ region: 'us-east-1', name: 'UpdateService', input: { desiredCount: 0 } });
   });
-  test('of a fallback has home checked before each try, until AWS accepts one', async () => {
+  test('checks home before each fallback failover attempt until AWS accepts one', async () => {
     const tried = [
       ended('fence', 90, 'done', { fence: 'fenced' }),
       ...forcedLater(190),
@@ -320,7 +320,7 @@ describe('the writer, as promote-database observes it', () => {
     };
     expect([await isHomeChecked(tried), await isHomeChecked([...tried, accepted])]).toEqual([true, false]);
   });
-  test('is recorded only when it changes, and a refusal by AWS is judged by the call that was made', async () => {
+  test('records a changed writer and retries calls refused by a busy cluster', async () => {
     const { database } = await look(world({ GlobalClusterMembers: members(STANDBY_CLUSTER) }));
     const { context } = looking('promote-database', 110, { from: planned('lost') });
     const seen = { database, homeFence: undefined };

@@ -23,7 +23,7 @@ afterEach(() => void vi.restoreAllMocks());
 
 const createContext = () => looking('preflight', 45, { from: planned('lost') }).context;
 
-test('without credentials, Muster’s own approval waits, and does not end as if home had answered', async () => {
+test('without credentials, preflight of an automatic failover waits', async () => {
   const byPeople = createContext();
   const rounds: Operation['rounds'] = byPeople.operation.rounds.map((round) => ({
     ...round,
@@ -37,11 +37,11 @@ test('without credentials, Muster’s own approval waits, and does not end as if
   });
 });
 
-test('without credentials, an approval by people records neither an answer nor a silence of home', async () => {
+test('without credentials, preflight of a manually approved move records home as `not-asked`', async () => {
   expect(await preflight.observe(createContext())).toMatchObject({ data: { home: 'not-asked', silentSince: null } });
 });
 
-test('without credentials, a repeated request keeps its plan, and tells of no change at home', async () => {
+test('without credentials, a repeated approval request keeps its plan', async () => {
   const { operation, app } = createContext();
   const [round] = operation.rounds;
   if (round === undefined) throw new Error('people were asked');

@@ -15,7 +15,7 @@ const traffic = {
   endpoints: regions.map((region) => `https://a.route53-recovery-cluster.${region}.amazonaws.com/v1`),
 };
 
-test('both controls are set in one call, at an endpoint outside home, and no rule is overridden', async () => {
+test('sets both ARC routing controls in one call outside the home region', async () => {
   const calls = fakeAws({ UpdateRoutingControlStates: {} });
   await setControlsToStandby(app, traffic);
   expect(calls.map(({ region, input }) => [region, input])).toEqual([
@@ -31,7 +31,7 @@ test('both controls are set in one call, at an endpoint outside home, and no rul
   ]);
 });
 
-test('a silent endpoint is followed by the next, with home’s last, but a refusal is final', async () => {
+test('tries each ARC endpoint on timeouts, with the home region’s last', async () => {
   const silent = fakeAws({ UpdateRoutingControlStates: silence() });
   await expect(setControlsToStandby(app, traffic)).rejects.toBeDefined();
   expect(namesOf(silent).map((name) => name.split(' ')[0])).toEqual([...regions.slice(1), 'us-east-1']);
@@ -43,13 +43,13 @@ test('a silent endpoint is followed by the next, with home’s last, but a refus
 test.each([
   ['fails', fails('EndpointTemporarilyUnavailableException')],
   ['throttles', no('ThrottlingException')],
-])('an endpoint that %s is followed by the next', async (_, error) => {
+])('tries the next ARC endpoint when one %s', async (_, error) => {
   const calls = fakeAws({ UpdateRoutingControlStates: inTurn(error, {}) });
   await setControlsToStandby(app, traffic);
   expect(calls.map(({ region }) => region)).toEqual(['us-west-2', 'eu-west-1']);
 });
 
-test('users are away only if home is Off and the standby On', async () => {
+test('routing controls do not count as switched while both are On', async () => {
   fakeAws({ GetRoutingControlState: { RoutingControlState: 'On' } });
   expect(await areControlsSetToStandby(app, traffic)).toBe(false);
 });

@@ -9,7 +9,7 @@ const RESCUE = 'rds:unplanned-global-failover-shop-use1-2026-11-21-02-10';
 const client = () => createClusterSnapshotClient('us-east-1', { ...STANDARD_RETRY, account: undefined });
 const shown = (id: string, more: object = {}) => ({ DBClusterSnapshotIdentifier: id, Status: 'available', ...more });
 
-test('a cluster’s snapshots are read from every page, and only those made by Aurora or Muster count', async () => {
+test('lists only Aurora’s failover snapshots and Muster’s copies, across all pages', async () => {
   const calls = fakeAws({
     DescribeDBClusterSnapshots: inTurn(
       {
@@ -27,7 +27,7 @@ test('a cluster’s snapshots are read from every page, and only those made by A
   expect(inputsOf(calls, 'DescribeDBClusterSnapshots').map((input) => input['Marker'])).toEqual([undefined, 'more']);
 });
 
-test('a response without a list means no snapshots, but a failed call does not', async () => {
+test('treats a missing snapshot list as empty and rethrows RDS errors', async () => {
   fakeAws({ DescribeDBClusterSnapshots: {} });
   expect(await client().list('shop-use1')).toEqual([]);
   for (const error of [no('AccessDenied'), fails(), silence()]) {
@@ -37,7 +37,7 @@ test('a response without a list means no snapshots, but a failed call does not',
   }
 });
 
-test('a snapshot whose name AWS does not know is absent', async () => {
+test('returns undefined for a snapshot that does not exist', async () => {
   fakeAws({ DescribeDBClusterSnapshots: no('DBClusterSnapshotNotFoundFault') });
   expect(await client().find('x')).toBeUndefined();
 });

@@ -16,7 +16,7 @@ afterEach(() => vi.restoreAllMocks());
 const reach = getClientOptions({}, STANDARD_RETRY);
 const NOW_MS = Date.parse('2026-11-20T23:14:00.000Z');
 
-describe('the rule that turns users away', () => {
+describe('the fence’s 503 listener rule', () => {
   const LISTENER = 'arn:listener';
   const ours = (Priority: string, RuleArn = 'arn:ours') => ({
     Priority,
@@ -41,38 +41,39 @@ describe('the rule that turns users away', () => {
   };
 
   test.each<[string, readonly (readonly object[])[], { isBlocking: boolean; blocker?: RegExp }]>([
-    ['stands at priority 1', [[ours('1'), theirs('default')]], { isBlocking: true }],
-    [
-      'stands there though the page of it comes last',
-      [[theirs('5')], [theirs('7')], [ours('1')]],
-      { isBlocking: true },
-    ],
-    ['is not there', [[theirs('2'), theirs('default')]], { isBlocking: false }],
+    ['blocks requests at priority 1', [[ours('1'), theirs('default')]], { isBlocking: true }],
+    ['is found on the last page of rules', [[theirs('5')], [theirs('7')], [ours('1')]], { isBlocking: true }],
+    ['is absent when the listener has only other rules', [[theirs('2'), theirs('default')]], { isBlocking: false }],
     ['closes nothing where another rule comes first', [[ours('10'), theirs('2')]], { isBlocking: false }],
-    ['cannot be made where another has its place', [[theirs('1')]], { isBlocking: false, blocker: /arn:listener/ }],
-    ['is not there where nothing is', [[]], { isBlocking: false }],
-    ['is not a rule without actions', [[{ Priority: '1' }]], { isBlocking: false, blocker: /arn:listener/ }],
-  ])('%s', async (_, pages, expected) => {
+    [
+      'cannot be created when another rule has priority 1',
+      [[theirs('1')]],
+      { isBlocking: false, blocker: /arn:listener/ },
+    ],
+    ['is absent when the listener has no rules', [[]], { isBlocking: false }],
+    [
+      'is not confused with a rule that has no actions',
+      [[{ Priority: '1' }]],
+      { isBlocking: false, blocker: /arn:listener/ },
+    ],
+  ])('the 503 rule %s', async (_, pages, expected) => {
     const { listener } = await seen(...pages);
     expect(listener.isBlocking).toBe(expected.isBlocking);
     if (expected.blocker === undefined) expect(listener.blocker).toBeUndefined();
     else expect(listener.blocker).toMatch(expected.blocker);
   });
-  test('is searched for on every page', async () => {
+  test('searches every page of listener rules for the 503 rule', async () => {
     const { calls } = await seen([theirs('2')], [theirs('3')]);
     expect(inputsOf(calls, 'DescribeRules')).toEqual([
       { ListenerArn: LISTENER },
       { ListenerArn: LISTENER, Marker: 'p2' },
     ]);
   });
-  test.each([silence(), fails(), no('ListenerNotFound')])(
-    'does not count as missing if AWS fails to list it (%s)',
-    async (error) => {
-      fakeAws({ DescribeRules: error });
-      await expect(client().observe(LISTENER)).rejects.toBe(error);
-    },
-  );
-  test('comes before every other, for every path', async () => {
+  test.each([silence(), fails(), no('ListenerNotFound')])('throws when DescribeRules fails (%s)', async (error) => {
+    fakeAws({ DescribeRules: error });
+    await expect(client().observe(LISTENER)).rejects.toBe(error);
+  });
+  test('creates the 503 rule at priority 1 for all paths', async () => {
     const calls = fakeAws({ DescribeRules: { Rules: [] }, CreateRule: {} });
     await client().createBlockRules(LISTENER);
     expect(calls[1]).toMatchObject({
@@ -94,7 +95,7 @@ describe('the rule that turns users away', () => {
       },
     });
   });
-  test('is taken away at every priority, and other owners’ rules stay', async () => {
+  test('deletes only Muster’s 503 rules, at any priority', async () => {
     const calls = fakeAws({
       DescribeRules: inTurn(
         { Rules: [theirs('1'), ours('2', 'arn:a')], NextMarker: 'p2' },
@@ -105,7 +106,7 @@ describe('the rule that turns users away', () => {
     await client().deleteBlockRules(LISTENER);
     expect(inputsOf(calls, 'DeleteRule')).toEqual([{ RuleArn: 'arn:a' }, { RuleArn: 'arn:b' }]);
   });
-  test('needs no deletion if it is already gone', async () => {
+  test('deletes nothing when the 503 rule is already gone', async () => {
     const calls = fakeAws({ DescribeRules: {} });
     await client().deleteBlockRules(LISTENER);
     expect(inputsOf(calls, 'DeleteRule')).toEqual([]);
@@ -115,18 +116,18 @@ describe('the rule that turns users away', () => {
 describe('a listener of the standby', () => {
   const client = () => createListenerClient('us-west-2', reach);
   test.each([{}, { Listeners: [] }, { Listeners: [{}] }])(
-    'that is left out of the answer %j is not seen',
+    'throws when the response %j omits the listener',
     async (answer) => {
       fakeAws({ DescribeListeners: answer });
       await expect(client().observe('arn:l')).rejects.toThrow('arn:l');
     },
   );
-  test('is not changed unless it can be read first, because its authentication actions would be lost', async () => {
+  test('does not modify a listener that cannot be read first', async () => {
     const calls = fakeAws({ DescribeListeners: silence(), ModifyListener: {} });
     await expect(client().forward('arn:l', 'arn:tg')).rejects.toMatchObject(SILENT);
     expect(inputsOf(calls, 'ModifyListener')).toEqual([]);
   });
-  test('keeps its authentication actions', async () => {
+  test('keeps a listener’s authentication actions when changing its target group', async () => {
     const DefaultActions = [
       { Type: 'forward', Order: 2, TargetGroupArn: 'old' },
       { Type: 'authenticate-cognito', Order: 1 },
@@ -151,12 +152,12 @@ describe('a listener of the standby', () => {
       undefined,
     ],
     [
-      'leads by what ForwardConfig says, not by the field beside it',
+      'uses ForwardConfig in preference to TargetGroupArn',
       [{ Type: 'forward', TargetGroupArn: 'a', ForwardConfig: { TargetGroups: [{ TargetGroupArn: 'b' }] } }],
       'b',
     ],
     [
-      'leads to no known group where three share',
+      'with three weighted groups has no single target group',
       [
         {
           Type: 'forward',
@@ -166,7 +167,7 @@ describe('a listener of the standby', () => {
       undefined,
     ],
     ['of another kind leads nowhere', [{ Type: 'jwt-validation' as 'forward' }], undefined],
-  ])('%s', (_, actions, group) => {
+  ])('a listener action %s', (_, actions, group) => {
     expect(toListenerObservation(actions).targetGroupArn).toBe(group);
   });
 });
@@ -204,22 +205,19 @@ describe('a worker', () => {
     return client().observe(worker);
   };
 
-  test.each([rule, queue])(
-    '$kind has the state that AWS reports, or counts as changing without one',
-    async (worker) => {
-      expect(await observe(worker, { State: 'DISABLED' })).toEqual({ state: 'disabled', awsState: 'DISABLED' });
-      expect(await observe(worker, {})).toEqual({ state: 'changing', awsState: 'unknown' });
-      await expect(observe(worker, no('ResourceNotFoundException'))).rejects.toThrow('ResourceNotFoundException');
-    },
-  );
-  test('schedule with the role that muster.yaml names can be set, and no other', async () => {
+  test.each([rule, queue])('reads the state of a $kind worker, defaulting to `changing`', async (worker) => {
+    expect(await observe(worker, { State: 'DISABLED' })).toEqual({ state: 'disabled', awsState: 'DISABLED' });
+    expect(await observe(worker, {})).toEqual({ state: 'changing', awsState: 'unknown' });
+    await expect(observe(worker, no('ResourceNotFoundException'))).rejects.toThrow('ResourceNotFoundException');
+  });
+  test('a schedule can be switched only when its role matches muster.yaml', async () => {
     expect(await observe(hourly, whole)).toEqual({ state: 'enabled', awsState: 'ENABLED' });
     expect(await observe(hourly, { ...whole, Target: undefined })).toMatchObject({
       state: 'enabled',
       blocker: expect.any(String),
     });
   });
-  test('is set by its own names on each side', async () => {
+  test('enables and disables each worker by its region-specific name', async () => {
     const calls = fakeAws({
       EnableRule: {},
       DisableRule: {},
@@ -245,12 +243,12 @@ describe('a worker', () => {
     ['has another role', { ...whole, Target: { ...whole.Target, RoleArn: 'arn:aws:iam::1:role/other' } }],
     ['came in part', { Name: 'h2', State: 'ENABLED', Target: whole.Target }],
     ['cannot be read', silence()],
-  ])('schedule that %s is not written back', async (_, answer) => {
+  ])('does not update a schedule that %s', async (_, answer) => {
     const calls = fakeAws({ GetSchedule: answer, UpdateSchedule: {} });
     await expect(client().setEnabled(hourly, true, NOW_MS)).rejects.toThrow();
     expect(inputsOf(calls, 'UpdateSchedule')).toEqual([]);
   });
-  test('has a role name that is everything after role/, including the path', () => {
+  test('parses a role name from its ARN, including the path', () => {
     expect(['arn:aws:iam::1:role/jobs/hourly', 'arn:aws:iam::1:user/x', '', undefined].map(parseRoleName)).toEqual([
       'jobs/hourly',
       undefined,
@@ -288,7 +286,7 @@ describe('the tasks of a service', () => {
     if (service === undefined) throw new Error('the example has a service');
     return { calls, tasks: await createEcsTaskClient(service, 'us-west-2', 'standby', reach).observe() };
   };
-  test('are those that ECS means to keep', async () => {
+  test('lists only tasks whose desired status is RUNNING', async () => {
     const { tasks } = await observe({
       ListTasks: { taskArns: ['a', 'b', 'c', 'd'] },
       DescribeTasks: {
@@ -309,7 +307,7 @@ describe('the tasks of a service', () => {
       ],
     });
   });
-  test('are read from every page, a hundred at a time', async () => {
+  test('lists tasks from every page and describes them in batches of 100', async () => {
     const arns = (from: number, count: number) => Array.from({ length: count }, (_, index) => `t${from + index}`);
     const { calls, tasks } = await observe({
       ListTasks: inTurn({ taskArns: arns(0, 100), nextToken: 'n' }, { taskArns: arns(100, 50), nextToken: 'o' }, {}),
@@ -323,7 +321,7 @@ describe('the tasks of a service', () => {
       desiredStatus: 'RUNNING',
     });
   });
-  test('default to the ECS controller and no deployment time if ECS reports neither', async () => {
+  test('defaults to the ECS deployment controller when the service reports none', async () => {
     expect((await observe({ DescribeServices: { services: [{ status: 'ACTIVE' }] } })).tasks).toEqual({
       controller: 'ECS',
       deployedAt_ms: undefined,
@@ -334,10 +332,10 @@ describe('the tasks of a service', () => {
     ['INACTIVE', { DescribeServices: { services: [{ ...found, status: 'INACTIVE' }] } }],
     ['shop/web', { DescribeServices: { services: [] } }],
     ['no answer', { ListTasks: silence() }],
-  ])('are unknown if the response is incomplete: %s', async (why, change) => {
+  ])('throws when a service’s tasks cannot be read: %s', async (why, change) => {
     await expect(observe(change)).rejects.toThrow(why);
   });
-  test('are replaced or stopped where they are', async () => {
+  test('redeploys a service and stops a task in the standby region', async () => {
     const calls = fakeAws({ UpdateService: {}, StopTask: {} });
     if (service === undefined) throw new Error('the example has a service');
     const client = createEcsTaskClient(service, 'us-west-2', 'standby', reach);

@@ -25,7 +25,7 @@ const capacity = { DescribeServices: { services: [active] }, DescribeScalableTar
 const SET = { service: 'web', capacity: { min: 4, desired: 6, max: 24 } };
 
 describe('the standby’s capacity', () => {
-  test('is seen service by service: one that does not answer says why, and hides no other', async () => {
+  test('reads the other services when one service’s call times out', async () => {
     fakeAws({
       ...capacity,
       DescribeServices: ({ services: [name] }: { services: string[] }) =>
@@ -37,12 +37,12 @@ describe('the standby’s capacity', () => {
       { known: true, value: { name: 'orders', region: 'us-west-2', desired: 6 } },
     ]);
   });
-  test('is set in the standby, by the service’s own names', async () => {
+  test('sets scaling bounds and desired count in the standby region', async () => {
     const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
     await setStandbyCapacity(SET, looking('scale-out', 100).context, 'scale-out');
     expect(namesOf(calls)).toEqual(['us-west-2 RegisterScalableTarget', 'us-west-2 UpdateService']);
   });
-  test('of a service that muster.yaml no longer has is not set, and the step fails', async () => {
+  test('throws when asked to scale a service missing from muster.yaml', async () => {
     const calls = fakeAws();
     await expect(
       setStandbyCapacity({ ...SET, service: 'gone' }, looking('scale-out', 100).context, 'scale-out'),
@@ -64,7 +64,7 @@ describe('fence', () => {
     }),
   );
   const [listener = ''] = app.fence?.listeners ?? [];
-  test('checks every part of home, and never takes the answer of one for that of another', async () => {
+  test('the fence stops home’s services when its listener cannot be read', async () => {
     fakeAws({ ...capacity, DescribeRules: silence() });
     const { context } = looking('fence', 101, { app });
     const seen = await fence.observe(context);
@@ -74,7 +74,7 @@ describe('fence', () => {
       changes: [{ action: { service: 'web', capacity: { desired: 0 } } }, { action: { service: 'orders' } }],
     });
   });
-  test('stops each part where home is', async () => {
+  test('the fence blocks the listener and stops services in the home region', async () => {
     const calls = fakeAws({
       DescribeRules: { Rules: [] },
       CreateRule: {},
@@ -93,7 +93,7 @@ describe('fence', () => {
     ]);
     expect(inputsOf(calls, 'UpdateService')).toEqual([{ cluster: 'shop', service: 'web', desiredCount: 0 }]);
   });
-  test('a home of which nothing answers is unreachable, never fenced', async () => {
+  test('the fence reports `unreachable` when no home API answers', async () => {
     fakeAws({});
     const { context } = looking('fence', 103, { app });
     const decision = fence.decide(await fence.observe(context), context);
@@ -116,7 +116,7 @@ describe('switch-workers', () => {
     (home: Answer, standby: Answer) =>
     (_input: never, { region }: { region: string }) =>
       (region === 'us-east-1' ? home : standby) as object;
-  test('observes each region separately, and reports a region’s failure as such', async () => {
+  test('reads each worker’s state separately in both regions', async () => {
     fakeAws({
       DescribeRule: by(silence(), { State: 'DISABLED' }),
       GetEventSourceMapping: by({ State: 'Enabled' }, no('ResourceNotFoundException')),
@@ -129,13 +129,13 @@ describe('switch-workers', () => {
       },
     ]);
   });
-  test('does not call home after its time limit, and does not claim that home’s workers are off', async () => {
+  test('switch-workers stops calling the home region after its time limit', async () => {
     const calls = fakeAws({ DescribeRule: { State: 'ENABLED' }, GetEventSourceMapping: { State: 'Enabled' } });
     const seen = await switchWorkers.observe(looking('switch-workers', 104, { app }).context);
     expect(seen.map((one) => 'home' in one && one.home.kind)).toEqual(['not-asked', 'not-asked']);
     expect(namesOf(calls)).toEqual(['us-west-2 DescribeRule', 'us-west-2 GetEventSourceMapping']);
   });
-  test('sets home without waiting for its answer, and the standby only with one', async () => {
+  test('ignores a timeout when disabling home’s worker, but throws when enabling the standby’s', async () => {
     const calls = fakeAws({ DisableRule: silence(), EnableRule: silence() });
     const { context } = looking('switch-workers', 101, { app });
     await switchWorkers.perform({ worker: 'nightly', side: 'home', shouldEnable: false }, context);
@@ -152,7 +152,7 @@ describe('switch-workers', () => {
 describe('restart-tasks', () => {
   const app = { ...shop(), restartTasks: true };
   const events = [ended('promote-database', 90)];
-  test('checks the standby’s tasks, service by service, and only after the writer moved', async () => {
+  test('reads the standby’s tasks only after the database writer has moved', async () => {
     const calls = fakeAws({
       DescribeServices: ({ services: [name] }: { services: string[] }) =>
         name === 'web' ? { services: [active] } : {},
@@ -170,7 +170,7 @@ describe('restart-tasks', () => {
     ]);
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set(['us-west-2']));
   });
-  test('replaces and stops in the standby, with its reason', async () => {
+  test('redeploys services and stops tasks in the standby region', async () => {
     const calls = fakeAws({ UpdateService: {}, StopTask: {} });
     const { context } = looking('restart-tasks', 100, { app, events });
     await restartTasks.perform({ kind: 'redeploy', service: 'web' }, context);
@@ -245,11 +245,11 @@ describe('early-traffic', () => {
     return { calls, seen: await earlyTraffic.observe(context), context };
   };
 
-  test('calls no API before the move was called', async () => {
+  test('early-traffic calls no API before the failover is requested', async () => {
     const { calls, seen } = await see([silent], {});
     expect([calls, seen]).toEqual([[], { membership: undefined, pendingChanges: [], fault: undefined }]);
   });
-  test('asks for the flag only once Aurora is seen failing over', async () => {
+  test('reads the S3 flag only once Aurora is failing over', async () => {
     const before = await see(ready, GLOBAL({ Status: 'available', FailoverState: {} }));
     expect(namesOf(before.calls)).toEqual(['us-west-2 DescribeGlobalClusters']);
     const { seen, context } = await see(ready, { ...GLOBAL(), HeadObject: no('NotFound') });
@@ -263,14 +263,14 @@ describe('early-traffic', () => {
     });
     expect(earlyTraffic.decide(seen, context)).toMatchObject({ do: 'change' });
   });
-  test('routes no user away while RDS does not say that it fails over', async () => {
+  test('moves no users until RDS confirms that a failover is in progress', async () => {
     for (const answer of [silence(), {}, no('AccessDenied')]) {
       const { calls, seen, context } = await see(ready, { DescribeGlobalClusters: answer, HeadObject: no('NotFound') });
       expect(earlyTraffic.decide(seen, context).do).toBe('wait');
       expect(inputsOf(calls, 'HeadObject')).toEqual([]);
     }
   });
-  test('routes no user away from a home that has written since it fell silent', async () => {
+  test('moves no users early when an unreachable home is still writing', async () => {
     const point = { Id: 'metric0', Values: [200], Timestamps: [new Date(later(60))] };
     const { seen, context } = await see(ready, {
       ...GLOBAL(),
@@ -283,20 +283,20 @@ describe('early-traffic', () => {
       detail: naming('us-east-1'),
     });
   });
-  test('does not take a flag that S3 refuses to show for a missing one', async () => {
+  test('early-traffic throws when S3 denies reading the flag object', async () => {
     fakeAws({ ...GLOBAL(), HeadObject: no('Forbidden') });
     await expect(earlyTraffic.observe(looking('early-traffic', 150, { from, events: ready }).context)).rejects.toThrow(
       'Forbidden',
     );
   });
-  test('polls only until its change is visible', async () => {
+  test('stops polling the S3 flag 15 seconds after writing it', async () => {
     const seen = (seconds: number) =>
       see([...ready, led], { ...GLOBAL(), HeadObject: {} }, seconds).then(
         ({ calls }) => inputsOf(calls, 'HeadObject').length,
       );
     expect([await seen(144), await seen(145)]).toEqual([1, 0]);
   });
-  test('writes the flag to route users', async () => {
+  test('writes the S3 flag to send users to the standby', async () => {
     fakeAws({ ...GLOBAL(), HeadObject: no('NotFound') });
     const { context } = looking('early-traffic', 150, { from, events: ready });
     const { pendingChanges } = await earlyTraffic.observe(context);
@@ -321,7 +321,7 @@ describe('early-traffic', () => {
       await earlyTraffic.perform(action, context);
     expect(JSON.stringify(inputsOf(calls, 'ChangeResourceRecordSets'))).toMatch(/blog-usw2/);
   });
-  test('sees whether a record is to be moved', async () => {
+  test('plans a DNS change only when the record still points home', async () => {
     if (blog === undefined) throw new Error('muster.yaml has no application blog');
     const app = { ...shop(), traffic: blog.traffic };
     const set = (target: string) => ({

@@ -20,7 +20,7 @@ describe('alarms', () => {
     const calls = fakeAws({ DescribeAlarms: answer });
     return { calls, alarms: await observeAlarms('us-west-2', reach, names) };
   };
-  test('fire as metric or composite alarms, but not with insufficient data', async () => {
+  test('counts metric and composite alarms as firing only in the ALARM state', async () => {
     const { calls, alarms } = await seen({
       MetricAlarms: [alarm('a', 'ALARM'), alarm('b', 'INSUFFICIENT_DATA')],
       CompositeAlarms: [alarm('c', 'ALARM')],
@@ -34,26 +34,23 @@ describe('alarms', () => {
       },
     ]);
   });
-  test('that do not exist are reported, and do not count as OK', async () => {
+  test('reports alarms that do not exist as missing', async () => {
     expect((await seen({ MetricAlarms: [alarm('a', 'OK')] })).alarms).toEqual({
       firingNames: [],
       missingNames: ['b', 'c'],
     });
     expect((await seen({})).alarms.missingNames).toEqual(['a', 'b', 'c']);
   });
-  test.each([fails(), silence(), no('AccessDenied')])(
-    'do not count as OK if the CloudWatch call fails (%s)',
-    async (error) => {
-      await expect(seen(error)).rejects.toBe(error);
-    },
-  );
-  test('are not read if muster.yaml names none', async () => {
+  test.each([fails(), silence(), no('AccessDenied')])('throws when DescribeAlarms fails (%s)', async (error) => {
+    await expect(seen(error)).rejects.toBe(error);
+  });
+  test('does not call CloudWatch when no alarms are configured', async () => {
     const { calls, alarms } = await seen({}, []);
     expect([calls, alarms]).toEqual([[], { firingNames: [], missingNames: [] }]);
   });
 });
 
-describe('the pin of a health check', () => {
+describe('the Route 53 health check override', () => {
   const pinned = (HealthCheckConfig: object | undefined) => {
     fakeAws({ GetHealthCheck: HealthCheckConfig === undefined ? {} : { HealthCheck: { HealthCheckConfig } } });
     return isHealthCheckPinned({}, 'hc-1');
@@ -68,10 +65,10 @@ describe('the pin of a health check', () => {
     [{ Inverted: true }, false],
     [{}, false],
     [undefined, false],
-  ])('of %j holds: %s', async (config, holds) => {
+  ])('a health check with %j counts as forced unhealthy: %s', async (config, holds) => {
     expect(await pinned(config)).toBe(holds);
   });
-  test('sets both Disabled and Inverted, in Route 53’s own region', async () => {
+  test('forces a health check unhealthy by setting Disabled and Inverted', async () => {
     const calls = fakeAws({ UpdateHealthCheck: {} });
     await pinHealthCheck({}, 'hc-1');
     expect(calls).toEqual([
@@ -82,30 +79,30 @@ describe('the pin of a health check', () => {
       },
     ]);
   });
-  test.each([silence(), fails()])('does not count as set if the Route 53 call fails (%s)', async (error) => {
+  test.each([silence(), fails()])('throws when GetHealthCheck fails (%s)', async (error) => {
     fakeAws({ GetHealthCheck: error });
     await expect(isHealthCheckPinned({}, 'hc-1')).rejects.toBe(error);
   });
 });
 
-describe('the flag', () => {
+describe('the S3 flag', () => {
   const FLAG = { bucket: 'b', key: 'k' };
   const stands = (answer: Answer) => {
     fakeAws({ HeadObject: answer });
     return isFlagSet({}, 'us-west-2', FLAG);
   };
-  test('exists if S3 has it, and is missing only if S3 says so', async () => {
+  test('treats the S3 flag as absent on NotFound or NoSuchKey', async () => {
     expect(await stands({})).toBe(true);
     expect(await stands(no('NotFound'))).toBe(false);
     expect(await stands(no('NoSuchKey'))).toBe(false);
   });
   test.each([no('Forbidden'), no('NoSuchBucket'), fails('NotFound'), silence()])(
-    'is unknown if S3 answers %s',
+    'reading the S3 flag throws on %s',
     async (error) => {
       await expect(stands(error)).rejects.toBe(error);
     },
   );
-  test('is written and deleted only at its configured location', async () => {
+  test('writes and deletes the S3 flag at its configured bucket and key', async () => {
     const calls = fakeAws({ PutObject: {}, DeleteObject: {} });
     await setFlag({}, 'us-west-2', FLAG, 'promote-shop-1');
     await deleteFlag({}, 'us-west-2', FLAG);
@@ -132,7 +129,7 @@ describe('record sets', () => {
     const calls = fakeAws({ ListResourceRecordSets: { ResourceRecordSets: sets } });
     return { calls, found: await observeRecordSets(app) };
   };
-  test('are those of the names alone, of the types that route users; other spellings of a name are the same', async () => {
+  test('returns only the A, AAAA and CNAME records of the configured names', async () => {
     const { calls, found } = await seen([
       alias('Shop.Example.com.', 'A', 'dualstack.shop-use1.elb.us-east-1.amazonaws.com.'),
       { Name: 'shop.example.com.', Type: 'TXT', ResourceRecords: [{ Value: 'x' }] },
@@ -154,7 +151,7 @@ describe('record sets', () => {
       })),
     );
   });
-  test('are read to their end, if a name has more than one page holds', async () => {
+  test('reads every page of a name’s record sets', async () => {
     const next = { IsTruncated: true, NextRecordType: 'AAAA', NextRecordIdentifier: 'DE' };
     const calls = fakeAws({
       ListResourceRecordSets: ({ StartRecordType }: { StartRecordType?: string }) => ({
@@ -167,7 +164,7 @@ describe('record sets', () => {
     expect(found.map(({ type }) => type)).toEqual(['A', 'AAAA']);
     expect(calls[1]?.input).toMatchObject({ StartRecordType: 'AAAA', StartRecordIdentifier: 'DE' });
   });
-  test('are an empty list if Route 53 has none', async () => {
+  test('returns an empty list when Route 53 has no record sets', async () => {
     expect((await seen([])).found).toEqual([]);
     expect((await seen(undefined)).found).toEqual([]);
   });
@@ -182,13 +179,13 @@ describe('record sets', () => {
     [{ MultiValueAnswer: false }, 'multivalue answer'],
     [{ CidrRoutingConfig: {} }, 'IP-based'],
     [{ SetIdentifier: 'a' }, 'a routing policy that Muster does not know'],
-  ])('with %j have the routing policy %s', (set, routing) => {
+  ])('a record set with %j has the routing policy %s', (set, routing) => {
     expect(formatRoutingPolicy({ Name: 'n', Type: 'A', ...set } as Parameters<typeof formatRoutingPolicy>[0])).toBe(
       routing,
     );
   });
 
-  test('are written in one batch, each whole', async () => {
+  test('upserts complete record sets in one change batch', async () => {
     const calls = fakeAws({ ChangeResourceRecordSets: { ChangeInfo: { Id: '/change/C1' } } });
     const sets = [
       alias('shop.example.com.', 'A', 'shop-usw2', { Weight: 70, SetIdentifier: 'a', HealthCheckId: 'h' }),
