@@ -63,7 +63,7 @@ describe('the fence before a detach', () => {
   ])('promote-dr.sh continues fencing home and warns of two writers if one service %s', (_, answers) => {
     const { said, changes } = detach(answers);
     expect(said).toMatch(/is NOT FENCED[\s\S]*TWO REGIONS MAY WRITE/);
-    expect([changes[0], changes.at(-1)]).toEqual(['create-rule us-east-1', 'update-auto-scaling-group us-east-1']);
+    expect(changes.slice(-2)).toEqual(['update-auto-scaling-group us-east-1', 'create-rule us-east-1']);
   });
 
   test.each<[string, Answers, boolean]>([

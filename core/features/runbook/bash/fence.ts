@@ -59,13 +59,12 @@ require_source_unused() {
 Go on only if you know that users are in $TO." "$FROM"
 }
 
-# Closes the listeners (home only) and stops the services in $FROM. Sets FENCED=yes only if all services are seen stopped.
+# Stops the services in $FROM and, at home, closes the listeners. Sets FENCED=yes only if all services are seen stopped.
 fence_source() {
   FENCED=no SOURCE_SILENT=no
-  # Block users first: that ends their writes at once, whereas tasks keep serving while they stop.
-  [ "$FROM" != "$HOME_REGION" ] || each_home_listener close_listener
   each_from_service stop_service || true
   if [ "$SOURCE_SILENT" = no ]; then
+    [ "$FROM" != "$HOME_REGION" ] || each_home_listener close_listener
     # If muster.yaml lists no service, the fence cannot be confirmed.
     if [ "$SERVICE_COUNT" != 0 ] && wait_for 15 "$FROM" are_services_stopped; then FENCED=yes; fi
   fi
