@@ -22,7 +22,7 @@ export interface DatabasePlan {
   readonly method: Exclude<DatabaseMethod, 'none'>;
   /** The method that Muster proposes to people if the first one is stuck. Null if there is none. */
   readonly fallback: 'failover' | 'detach' | null;
-  /** The global cluster's identifier, or the name that stands for both instances of a read replica pair. */
+  /** The global cluster's identifier, or Muster's name for an RDS primary and its replica. */
   readonly globalCluster: string;
   /** The cluster that becomes the writer. */
   readonly targetArn: string;

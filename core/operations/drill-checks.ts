@@ -76,8 +76,8 @@ export function getDrillOutcome(operation: Operation): {
 }
 
 /**
- * Returns the resources that drills failed to clean up, one sentence each. Status lists them until they are
- * deleted. `recentOperations` are the application's newest operations. Pure.
+ * Returns the changes that recent drills have not undone, one sentence each, for the status. `recentOperations` are the
+ * application's newest operations. Pure.
  */
 export const listAllDrillLeftovers = (recentOperations: readonly Operation[]): readonly string[] =>
   recentOperations.flatMap((operation) =>

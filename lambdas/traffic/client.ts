@@ -47,7 +47,7 @@ export interface SwitchChange extends PendingChange {
  * DNS resolvers separately.
  */
 export interface SwitchState {
-  /** The remaining changes. Empty if the switch already points to the target region, or cannot be moved. */
+  /** The changes that the switch still needs. Empty if it needs none, or cannot be moved. */
   readonly changes: readonly SwitchChange[];
   /** True if the switch points to the target region. Only a best-effort change may remain. */
   readonly isSet: boolean;

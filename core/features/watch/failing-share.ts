@@ -29,8 +29,8 @@ export interface FailingShareEvidence {
 }
 
 /**
- * Returns the change to report, by correcting this run's `change` with the failures of earlier runs. A single run
- * cannot tell a sustained error rate from a blip, or a recovery from luck. Pure.
+ * Decides which change of availability to report, using the failed probes of earlier runs too. A single run cannot tell
+ * a sustained error rate from a blip, or a recovery from luck. Pure.
  */
 export function correctForFailingShare(
   change: AvailabilityChange | undefined,

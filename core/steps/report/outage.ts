@@ -12,7 +12,7 @@ export interface WatchRecords extends OutsideEvidence {
   readonly notifiedAt?: string | undefined;
 }
 
-/** The widest range of downtime whose midpoint is reported as an estimate. */
+/** If the minimum and maximum downtime differ by at most this much, the report gives their midpoint. */
 const MAX_ESTIMATED_RANGE_S = 240;
 
 /** For each kind of bound, the share of unobserved time that counts as downtime. */

@@ -194,7 +194,7 @@ const createLagSelector = (name: string, clusterId: string): MetricSelector => (
   searchExpression: `SEARCH('{AWS/RDS,DBClusterIdentifier,SourceRegion} MetricName="${name}" DBClusterIdentifier="${clusterId}"', 'Maximum', 60)`,
 });
 
-/** Makes the call for the plan's method. AWS does not accept `AllowDataLoss` together with `Switchover` (AWS facts). */
+/** Makes the call for the plan's method. AWS does not accept `AllowDataLoss` together with `Switchover` (RDS API). */
 async function promoteCluster(rds: RDSClient, { method, globalCluster, targetArn }: DatabasePlan): Promise<void> {
   const globalInput = { GlobalClusterIdentifier: globalCluster };
   const targetInput = { ...globalInput, TargetDbClusterIdentifier: targetArn };

@@ -32,7 +32,7 @@ function toClusterShape(cluster: DBCluster): DatabaseShape['cluster'] {
     DBSubnetGroupName: cluster.DBSubnetGroup,
     VpcSecurityGroupIds: listSecurityGroupIds(cluster.VpcSecurityGroups),
     DBClusterParameterGroupName: cluster.DBClusterParameterGroup,
-    // A secondary of an encrypted global database needs a key of its own region (AWS facts, "Create a secondary").
+    // A secondary of an encrypted global database needs a key of its own region (RDS API, CreateDBCluster).
     KmsKeyId: cluster.KmsKeyId,
     Port: cluster.Port,
     BackupRetentionPeriod: cluster.BackupRetentionPeriod,

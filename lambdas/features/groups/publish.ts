@@ -27,8 +27,8 @@ import { runAllToEnd } from './concurrency.ts';
 import { askInThread, type GroupQuestion, updateGroupQuestions } from './questions.ts';
 
 /**
- * The members of a group reach the same question within this time. The group's first post waits for all of them,
- * because Slack notifies no one of a later edit.
+ * How long the group's first post waits for all of its applications to request approval. Slack notifies no one of a
+ * later edit.
  */
 const QUESTION_BATCH_WINDOW_S = 15;
 /** One click writes a vote for each member, usually within this time. Waiting lets one reply cover all of them. */

@@ -19,7 +19,7 @@ export interface PublishedState extends ThreadCursor {
 export interface FeatureHooks {
   /** The only message of an operation whose kind has no thread. */
   readonly renderThreadlessMessage: (operation: Operation, now: string) => Message;
-  /** Buttons below the message of an ended operation with a report. */
+  /** Renders the buttons that appear once an operation has ended and has a report. */
   readonly renderEndBlocks: (operation: Operation) => readonly Block[];
   /** Adds the report and what belongs to it to the thread. */
   readonly postReport: (deps: PublishDependencies, snapshot: OperationSnapshot, root: MessageRef) => Promise<void>;

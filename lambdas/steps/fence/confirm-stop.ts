@@ -4,7 +4,7 @@ import type { Decision, StepContext } from '../../engine/runner/step.ts';
 
 /**
  * Asks a person to stop the writes that Muster cannot stop. Their confirmation ends the step. The question is first
- * recorded as a change, because it may start the downtime, and the final check before the move (gate/with-gate.ts) must
+ * recorded as a change, because it may start the downtime, and the final check before the move (../gate/with-gate.ts) must
  * precede it.
  */
 export function askToStopWrites({

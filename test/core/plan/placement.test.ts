@@ -112,7 +112,7 @@ describe('the loss bound of a plan', () => {
     expect(bound_s(plan(undefined)) - bound_s(plan(later(-5)))).toBeCloseTo(5);
     expect(plan(later(-5)).lostSince).toBe(later(-5));
   });
-  test('a plan ignores the recorded outage start if home responds or the standby has a later write', () => {
+  test('a plan ignores the recorded outage start if home responds or a write replicated after it', () => {
     expect(plan(later(-5), 'impaired').lostSince).toBeUndefined();
     expect(plan(later(-3_600)).lostSince).toBeUndefined();
     expect(bound_s(plan(later(-3_600)))).toBe(bound_s(plan(undefined)));

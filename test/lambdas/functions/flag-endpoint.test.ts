@@ -11,7 +11,7 @@ afterEach(() => {
 const status = (httpStatusCode: number, name = 'X') =>
   Object.assign(new Error('no'), { name, $metadata: { httpStatusCode } });
 
-test('during S3 errors, the S3 flag endpoint returns 200 only if it recently saw the flag', async () => {
+test('during S3 errors, the flag endpoint keeps returning 200 until its requests pause', async () => {
   vi.useFakeTimers({ toFake: ['Date'] });
   vi.stubEnv('AWS_REGION', 'us-west-2');
   vi.stubEnv('FLAG_BUCKET', 'flags');

@@ -101,7 +101,7 @@ describe('the fence of a home whose load balancer Muster may close', () => {
   const closed = door({ isBlocking: true });
   const atHome = (seconds: number) => at(seconds, impaired, closable);
 
-  test('blocks the listener before it stops the tasks', () => {
+  test('blocks the listener and stops the tasks in one batch', () => {
     const decision = decideFence([ok({ min: 4, desired: 6, max: 24, running: 6 }), stopped('orders')], atHome(100), [
       door(),
     ]);

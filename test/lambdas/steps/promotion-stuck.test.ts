@@ -39,7 +39,7 @@ describe('escalateIfStuck', () => {
     const events = [called, accepted, ...movesSince];
     expect([isAskedAbout(700, events), isAskedAbout(701, events)]).toEqual([false, true]);
   });
-  test('after a refused failover, the ten-minute limit starts when another move is observed', () => {
+  test('a refused failover escalates ten minutes after the writer is next seen moving', () => {
     const events = [called, refused, ...movesSince];
     expect([isAskedAbout(915, events), isAskedAbout(1513, events), isAskedAbout(1514, events)]).toEqual([
       false,
