@@ -13,7 +13,7 @@ import { breakDependency } from './sabotage.ts';
 
 const ROLE_MANIFEST: Allowance = {
   rule: 'words-for-people',
-  says: /^JSON: [^{]* Fix: `aws eks create-access-entry [^`]* create rolebinding [^`]*`[^{]*$/,
+  says: /^JSON: [^{]* Fix: `?aws eks create-access-entry [^`]* create rolebinding [^{]*$/,
   why: 'the command that lets Muster into a cluster contains a Role, and people copy it as it is',
 };
 
