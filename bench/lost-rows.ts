@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { buildCli } from '../scripts/build-cli.ts';
-import { execute } from '../test/e2e/support.ts';
-import { installTools, TOOLS } from '../test/e2e/tools.ts';
-import { startLink } from '../test/link.ts';
-import { HAS_POSTGRES, type Postgres, startCopy, startPostgres } from '../test/postgres.ts';
+import { startLink } from '../scripts/link.ts';
+import { HAS_POSTGRES, type Postgres, startCopy, startPostgres } from '../scripts/postgres.ts';
+import { installTools, TOOLS } from '../scripts/tools.ts';
 import { measurePeakMemory } from './peak-memory.ts';
 
 const ROUNDS = 3;
@@ -66,7 +67,7 @@ export async function measureLostRows(sizes: readonly number[]): Promise<readonl
 
 const runBaseline: Method = async (urls, cwd) => {
   const env = { PATH: TOOLS.path, LC_ALL: 'C' };
-  const { stdout } = await execute('sh', ['-c', BASELINE, 'sh', ...urls], { cwd, env });
+  const { stdout } = await promisify(execFile)('sh', ['-c', BASELINE, 'sh', ...urls], { cwd, env });
   assert.equal(Number(stdout), LOST_ROWS + UPDATES);
   return undefined;
 };

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { MissingError, type Tools } from '../../scripts/tools.ts';
 import { getBalancerName, getDatabaseAddress, REGIONS, STANDBY } from './shop.ts';
 import { execute } from './support.ts';
-import { MissingError, type Tools } from './tools.ts';
 import type { WorldSettings } from './world.ts';
 
 /** The network has only `lo`, and no process, mount or shared memory outlives the run. */

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { Mode } from '../../core/base/mode.ts';
+import { MissingError } from '../../scripts/tools.ts';
 import { ROOT } from '../contract/sources.ts';
 import type { DatabaseKind, Strategy } from './shop.ts';
 import {
@@ -16,7 +17,6 @@ import {
   ZONE_ID,
 } from './shop.ts';
 import { execute } from './support.ts';
-import { MissingError } from './tools.ts';
 
 /** Throws if this clone lacks the commit. */
 export async function checkHistory(commit: string): Promise<void> {

@@ -1,6 +1,6 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { installTools } from './tools.ts';
+import { installTools } from '../../scripts/tools.ts';
 
 /** A run of one part of Muster against a real program. It needs no deployment and no namespace. */
 interface PartRun {

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { installTools, MissingError, TOOLS } from '../../scripts/tools.ts';
 import { checkNamespaces, playInNamespace } from './namespace.ts';
 import { checkHistory, type PackageChoice, writePackage } from './packages.ts';
 import { isPartRun, PART_RUNS, playParts } from './part-runs.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
-import { installTools, MissingError, TOOLS } from './tools.ts';
 
 const USAGE = `usage: npm run e2e -- [--jobs N] [--commit COMMIT] [--rows N] [--keep] [SCENARIO...]
 

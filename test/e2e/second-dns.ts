@@ -7,8 +7,8 @@ import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { TOOLS } from '../../scripts/tools.ts';
 import { narrate, waitFor } from './support.ts';
-import { TOOLS } from './tools.ts';
 
 const SCHEMA = '/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql';
 const [HOME, STANDBY] = ['us-east-1', 'us-west-2'] as const;

@@ -5,8 +5,8 @@ import { appendFileSync, cpSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { installTools, MissingError, TOOLS } from '../../scripts/tools.ts';
 import { ROOT } from '../contract/sources.ts';
-import { installTools, MissingError, TOOLS } from '../e2e/tools.ts';
 import { Account, CREDENTIALS, DOMAIN } from './account.ts';
 import { LAST_STAGES, STAGES, type Stage, type Trial } from './stages.ts';
 

@@ -5,7 +5,7 @@ import { expect, onTestFinished, vi } from 'vitest';
 import type { State } from '../../../cli/lost-rows/changes.ts';
 import { lostRowsCommand } from '../../../cli/lost-rows/command.ts';
 import type { LostRow } from '../../../cli/lost-rows/list-file.ts';
-import type { Postgres } from '../../postgres.ts';
+import type { Postgres } from '../../../scripts/postgres.ts';
 
 export type Sides = Readonly<Record<'old' | 'base' | 'live', string>>;
 

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { HAS_POSTGRES, type Postgres, startPostgres } from '../../postgres.ts';
+import { HAS_POSTGRES, type Postgres, startPostgres } from '../../../scripts/postgres.ts';
 import { createSides, expectRefusal, mapUrls, type Run, runLostRows, type Sides } from './fixture.ts';
 
 describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {

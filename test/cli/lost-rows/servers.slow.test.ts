@@ -4,7 +4,7 @@ import { chownSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { HAS_POSTGRES, type Postgres, startCopy, startPostgres } from '../../postgres.ts';
+import { HAS_POSTGRES, type Postgres, startCopy, startPostgres } from '../../../scripts/postgres.ts';
 import {
   createFolder,
   createSides,

@@ -5,8 +5,8 @@ import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
+import { TOOLS_FOLDER } from '../../../scripts/tools.ts';
 import { waitFor } from '../support.ts';
-import { TOOLS_FOLDER } from '../tools.ts';
 
 export const KUBERNETES_BIN = join(TOOLS_FOLDER, 'kubernetes-1.34.3/bin');
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { TOOLS } from '../../../scripts/tools.ts';
 import { execute } from '../support.ts';
-import { TOOLS } from '../tools.ts';
 import { type Aws, CREDENTIALS, PERSON_KEY_ID } from './aws.ts';
 import { KUBERNETES_BIN } from './cluster.ts';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startLink } from '../../link.ts';
-import { type Postgres, prepareRestore, startCopy, startPostgres } from '../../postgres.ts';
+import { startLink } from '../../../scripts/link.ts';
+import { type Postgres, prepareRestore, startCopy, startPostgres } from '../../../scripts/postgres.ts';
 import { narrate, waitFor } from '../support.ts';
 import { formatShop, LATER_WRITES, LOST_WRITES, SCHEMA } from './shop.ts';
 import { computeTruth, type Line } from './truth.ts';

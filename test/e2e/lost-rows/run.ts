@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Postgres } from '../../../scripts/postgres.ts';
 import { openTeam } from '../../cli/team.ts';
-import type { Postgres } from '../../postgres.ts';
 import { narrate } from '../support.ts';
 import { failOver } from './failover.ts';
 import { readList } from './list.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Postgres } from '../../postgres.ts';
+import type { Postgres } from '../../../scripts/postgres.ts';
 
 export type Row = Readonly<Record<string, string | null>>;
 

@@ -2,7 +2,7 @@ import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { prepareRestore } from '../../postgres.ts';
+import { prepareRestore } from '../../../scripts/postgres.ts';
 import type { Faults } from '../faults.ts';
 import { DATABASE_PASSWORD, getDatabaseAddress, HOME, REGIONS, type Region, STANDBY } from '../shop.ts';
 import { execute, narrate, waitFor } from '../support.ts';

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { RDS } from '@aws-sdk/client-rds';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { listLostRowsInstructions } from '../../../../core/features/report/lost-rows.ts';
-import { TOOLS } from '../../../e2e/tools.ts';
+import { TOOLS } from '../../../../scripts/tools.ts';
 import { buildPromote, type PromoteSetup } from './promote.ts';
 
 const [HOME, STANDBY] = ['us-east-1', 'us-west-2'] as const;

@@ -4,7 +4,7 @@ import { globSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ROOT } from '../contract/sources.ts';
+import { ROOT } from './unless-unchanged.ts';
 
 /** This machine lacks something, so no scenario can play. */
 export class MissingError extends Error {}

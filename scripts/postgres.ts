@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { TOOLS } from './e2e/tools.ts';
+import { TOOLS } from './tools.ts';
 
 export const HAS_POSTGRES = TOOLS.path.split(delimiter).some((folder) => existsSync(join(folder, 'initdb')));
 
