@@ -11,7 +11,9 @@ import { getMoveRules } from '../../../core/data/kinds.ts';
 import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
 import { listControllers } from '../../../core/engine/set-back.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
+import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
+import { isForcedMove } from '../../../core/steps/promote-database/forced.ts';
 import { switchTraffic as definition, type TrafficData } from '../../../core/steps/switch-traffic/definition.ts';
 import { getTrafficMove, getTrafficRules } from '../../../core/traffic/kinds.ts';
 import { DNS_PROPAGATION_S } from '../../aws/records.ts';
@@ -178,9 +180,12 @@ function maySharedSetsBeCached({ app: { traffic }, operation, now_ms }: StepCont
  * alive and unfenced, the check may pass again before Muster's change takes effect, and cached DNS answers would hide
  * that.
  */
-function mayHealthCheckLeadBack({ app: { traffic }, operation, state, now_ms }: StepContext): boolean {
+function mayHealthCheckLeadBack({ app: { traffic, services }, operation, state, now_ms }: StepContext): boolean {
   const { canFailOverWithoutMuster, propagation_s } = getTrafficRules(traffic);
-  const isOldRegionOpen = operation.steps.get('fence')?.outcome === 'unconfirmed' && !isHomeLost(operation);
+  const fence = operation.steps.get('fence')?.outcome;
+  const wasServingStopped = fence === 'done' && !services.every(isWorkerService);
+  const isUnfenced = isForcedMove(operation) ? !wasServingStopped : fence === 'unconfirmed';
+  const isOldRegionOpen = isUnfenced && !isHomeLost(operation);
   if (!hasZone(traffic) || !canFailOverWithoutMuster || !isMoveFromHome(operation.plan) || !isOldRegionOpen)
     return false;
   const switchedAt = findRecordChangeAcceptedAt(operation) ?? state?.acts[0]?.at;

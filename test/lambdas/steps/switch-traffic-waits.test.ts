@@ -115,6 +115,7 @@ describe('users who have not arrived', () => {
 describe('users moved by a health check before the S3 flag is written', () => {
   test.each([
     ['may still return to a living home that is not fenced', 'healthy', 'unconfirmed', 105, 'wait'],
+    ['may still return if a forced move had nothing to fence', 'healthy', 'not-needed', 105, 'wait'],
     ['have arrived once the flag has taken effect', 'healthy', 'unconfirmed', 400, 'done'],
     ['have arrived if home is fenced', 'healthy', 'done', 105, 'done'],
     ['have arrived if home is lost', 'lost', 'unconfirmed', 105, 'done'],
