@@ -3,7 +3,7 @@ import logging
 import threading
 
 from moto.core.responses import ActionResult
-from moto.rds.models import DBCluster
+from moto.rds.models import DBCluster, DBInstanceClustered
 from moto.rds.responses import RDSResponse
 from moto.server import ThreadedMotoServer
 
@@ -15,7 +15,9 @@ def restore_by_name_or_resource_id(self):
     resource_id = self.params.get('SourceDbiResourceId')
     if resource_id is None:
         return restore_by_name(self)
-    name = next(name for name, one in self.backend.database_snapshots.items() if one.dbi_resource_id == resource_id)
+    # moto gives every instance the same resource id, including the members of clusters.
+    name = next(name for name, one in self.backend.database_snapshots.items()
+                if one.dbi_resource_id == resource_id and not isinstance(one.database, DBInstanceClustered))
     overrides = {**self.params, 'db_instance_identifier': self.params['TargetDBInstanceIdentifier']}
     return ActionResult({'DBInstance': self.backend.restore_db_instance_from_db_snapshot(name, overrides)})
 
