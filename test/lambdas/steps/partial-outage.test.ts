@@ -89,7 +89,7 @@ test('a failing cold standby blocks a move only while home serves most users', (
   const listFor = (app: ApplicationConfig, ok: number) =>
     listObjections(app, planInOutage(app, ok), countedPlacement(ok, 0), [ended('scale-out', 105)]);
   for (const ok of [7, 10])
-    expect(listFor(cold, ok)).toEqual([expect.stringMatching(/fails in us-west-2.*needs the writer, choose Skip/)]);
+    expect(listFor(cold, ok)).toEqual([expect.stringMatching(/fails in us-west-2.*Skip if .* needs the writer/)]);
   expect([
     listFor(cold, 1),
     listFor(shop(), 7),
