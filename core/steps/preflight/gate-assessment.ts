@@ -87,7 +87,7 @@ function findUnprovenFailure(
   const { objections } = assessAtGate(move, { ...app, verify: { ...app.verify, needsWriter: false } }, evidence);
   const says = objections.find(({ code }) => code === 'target-fails')?.says;
   // Insert the hint after the first sentence, because the question in Slack shows only the first sentences.
-  return isComplete ? says : says?.replace(/\. |$/, '. Skip if its health endpoint needs the writer$&');
+  return isComplete ? says : says?.replace(/\. |$/, '. Skip if its endpoint needs the writer$&');
 }
 
 /** Also considers earlier samples, because a third of all samples see no success when a tenth of the requests pass. */
