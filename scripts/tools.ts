@@ -21,6 +21,9 @@ export interface Tools {
 /** The folder that .ci/run uses too. */
 export const TOOLS_FOLDER = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'muster-tools');
 
+/** PATH is read once, because the `eks` run replaces `process.env`. */
+const INITIAL_PATH = process.env['PATH'];
+
 export const TOOLS: Tools = {
   // Debian keeps PostgreSQL's servers, `ip` and dnsmasq outside a user's PATH. A run may have installed them just now.
   get path() {
@@ -30,7 +33,7 @@ export const TOOLS: Tools = {
         .sort()
         .reverse()
         .map((file) => join(file, '..')),
-      process.env['PATH'],
+      INITIAL_PATH,
       '/usr/sbin',
       '/sbin',
     ].join(delimiter);
