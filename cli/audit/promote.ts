@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { isNotFound, type Observed } from '../../core/base/observed.ts';
 import { getComputeRules } from '../../core/compute/kinds.ts';
-import { judgeLag, judgeWayOutOfHome } from '../../core/engine/verdict/lost-home.ts';
+import { evaluateHomeDependency, evaluateLag } from '../../core/engine/verdict/lost-home.ts';
 import { toMoveEstimate } from '../../core/features/status/move.ts';
 import { describeSteps } from '../../core/operations/describe.ts';
 import type { PlanWithFacts } from '../../core/plan/plan.ts';
@@ -32,8 +32,8 @@ export const isDatabaseUnseen = ({ database }: Topology): boolean =>
 /** Returns the problems of a promote with home lost: unreadable services, replication lag and dependencies on home. */
 export const listPlanProblems = (app: ApplicationConfig, topology: Topology): readonly Problem[] => [
   ...listUnseenServices(app, topology),
-  ...judgeLag(app, topology).map((each): Problem => ({ ...each, check: 'lag', side: 'standby' })),
-  ...judgeWayOutOfHome(app, topology).map((each): Problem => ({ ...each, check: 'needs-home' })),
+  ...evaluateLag(app, topology).map((each): Problem => ({ ...each, check: 'lag', side: 'standby' })),
+  ...evaluateHomeDependency(app, topology).map((each): Problem => ({ ...each, check: 'needs-home' })),
 ];
 
 const listUnseenServices = (app: ApplicationConfig, { standbyServices }: Topology): readonly Problem[] =>

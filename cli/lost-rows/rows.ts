@@ -29,7 +29,7 @@ export async function readByLocation<Row extends unknown[]>(
   const rows: Row[] = [];
   for (let start = 0; start < locations.length; start += BATCH_ROWS) {
     const inputs = locations.slice(start, start + BATCH_ROWS).map((location) => location.split(' '));
-    for (const row of await lookUp<Row>(query, table, expressions, condition, inputs)) {
+    for (const row of await selectMatchingRows<Row>(query, table, expressions, condition, inputs)) {
       if (row === undefined)
         throw new ComparisonError(
           `${table.name} was rewritten during the comparison`,
@@ -50,11 +50,11 @@ export function readByKey<Row extends unknown[]>(
   keys: readonly Values[],
 ): Promise<(Row | undefined)[]> {
   const condition = index.map((column, place) => renderMatch('t', column, `k.v${place}::${column.type}`)).join(' and ');
-  return lookUp(query, table, expressions, condition, keys);
+  return selectMatchingRows(query, table, expressions, condition, keys);
 }
 
 /** Fetches one row per input. The lateral subquery's `limit` forces single lookups, where a join might scan the table. */
-async function lookUp<Row extends unknown[]>(
+async function selectMatchingRows<Row extends unknown[]>(
   query: Query,
   table: Table,
   expressions: readonly string[],

@@ -14,7 +14,7 @@ export function findRecentLag_s({ database }: Topology): number | null {
   return lag.known && lag.value.age_s <= MAX_METRIC_AGE_S && lag.value.lag_ms >= 0 ? lag.value.lag_ms / 1000 : null;
 }
 
-export function judgeLag({ database, standby }: ApplicationConfig, topology: Topology): readonly Judgement[] {
+export function evaluateLag({ database, standby }: ApplicationConfig, topology: Topology): readonly Judgement[] {
   if (!('maxLoss_s' in database)) return [];
   const [lag, lag_s] = [getReplicationLag(topology.database), findRecentLag_s(topology)];
   const fix = `look at the replication to ${standby} in RDS`;
@@ -31,7 +31,7 @@ export function judgeLag({ database, standby }: ApplicationConfig, topology: Top
  * Fails if moving users needs Route 53's API and that API is in the home region. If home is lost, only a health check
  * could move them.
  */
-export function judgeWayOutOfHome(
+export function evaluateHomeDependency(
   { home, traffic }: ApplicationConfig,
   { recordSets }: Topology,
 ): readonly Judgement[] {

@@ -49,10 +49,10 @@ const BATCH_GAP_MS = 1_200;
 const FRESH_ALERT_MS = 90_000;
 
 /** An update for an application's alert. If `toldSeq` is set, the event was already posted, and only an edit is needed. */
-type News = RecordedMember & WatchedApplication;
+type AlertUpdate = RecordedMember & WatchedApplication;
 
 /** Batches the alert updates of one run by home region. Each batch returns the updates that Slack accepted. */
-export type AlertQueue = Batcher<News, readonly News[]>;
+export type AlertQueue = Batcher<AlertUpdate, readonly AlertUpdate[]>;
 
 /** Creates a Slack client without retries. Until `patientUntil_ms`, its calls use a longer timeout. */
 export async function connectToSlack(
@@ -73,7 +73,7 @@ export const createAlertQueue = (deps: Dependencies, patientUntil_ms: number): A
 
 /** Posts a watch event that is already in the ledger. If Slack does not accept it, the next run retries. */
 export async function postWatchMessage(
-  { name, app, queueAlert }: Pick<News, 'name' | 'app'> & { readonly queueAlert: AlertQueue },
+  { name, app, queueAlert }: Pick<AlertUpdate, 'name' | 'app'> & { readonly queueAlert: AlertQueue },
   event: WatchUpdate,
   history: readonly LedgerEvent[],
   recordedAt: string = new Date().toISOString(),
@@ -87,9 +87,9 @@ export async function postWatchMessage(
  * Returns whether an update only edits the alert, without a new post. A move is announced by its own message, but the
  * alert must show it too, so that a later reader does not promote again.
  */
-const isOnlyEdit = ({ event, toldSeq }: News): boolean => toldSeq !== undefined || 'movedTo' in event;
+const isOnlyEdit = ({ event, toldSeq }: AlertUpdate): boolean => toldSeq !== undefined || 'movedTo' in event;
 
-const isForChannel = (news: News): boolean =>
+const isForChannel = (news: AlertUpdate): boolean =>
   !isOnlyEdit(news) && chooseWatchMessageDestination(news.event, news.history, Date.now()) === 'channel';
 
 const listMembers = (
@@ -98,17 +98,21 @@ const listMembers = (
 ): readonly RecordedMember[] => applications.flatMap((application) => (alert && findMember(application, alert)) ?? []);
 
 /** The key is stable across runs, because Slack may still post a message that timed out, which the next run resends. */
-const getDedupeKey = (batch: readonly News[]): string =>
+const getDedupeKey = (batch: readonly AlertUpdate[]): string =>
   batch
     .map(({ name, event }) => `watch/${name}/${toCanonicalJson(event)}`)
     .toSorted()
     .join();
 
-async function sendBatch(deps: AlertDependencies, home: string, batch: readonly News[]): Promise<readonly News[]> {
+async function sendBatch(
+  deps: AlertDependencies,
+  home: string,
+  batch: readonly AlertUpdate[],
+): Promise<readonly AlertUpdate[]> {
   // If the other applications cannot be read, go on without them. A duplicate alert is better than none.
   const others = await loadNeighbours(deps, home, batch).catch(() => []);
   const applications = [...others, ...batch];
-  const chooseAlert = (news: News): AlertRef | undefined => {
+  const chooseAlert = (news: AlertUpdate): AlertRef | undefined => {
     const lastAlert = findLastAlert(news.history);
     if (!isForChannel(news) || (isRecovery(news.event) && listMembers(applications, lastAlert).length > 1))
       return lastAlert;
@@ -120,7 +124,7 @@ async function sendBatch(deps: AlertDependencies, home: string, batch: readonly 
     );
   };
   const routes = batch.map((news) => ({ news, alert: chooseAlert(news) }));
-  const accepted: News[] = [];
+  const accepted: AlertUpdate[] = [];
   for (const sameRoutes of groupBy(routes, ({ news, alert }) => alert?.ts ?? getSharingKey(news)).values()) {
     const [alert, part] = [sameRoutes[0]?.alert, sameRoutes.map(({ news }) => news)];
     const update = alert && (await updateAlert(deps, home, alert, part, applications));
@@ -143,14 +147,14 @@ async function sendBatch(deps: AlertDependencies, home: string, batch: readonly 
 
 async function recordPost(
   { ledger }: AlertDependencies,
-  { name, event, history }: News,
+  { name, event, history }: AlertUpdate,
   { channel, ts }: AlertRef,
 ): Promise<void> {
   const data = { channel, ts, service: 'service' in event ? event.service : getReportedAvailability(history) };
   await ledger.append(ledger.watch(name), () => ({ type: 'watch-told', by: 'muster', data }));
 }
 
-async function postAlert(deps: AlertDependencies, batch: readonly News[]): Promise<SlackResult<MessageRef>> {
+async function postAlert(deps: AlertDependencies, batch: readonly AlertUpdate[]): Promise<SlackResult<MessageRef>> {
   const names = batch.map(({ name }) => name);
   return sendWithSimplerFallback(await loadAlert(deps, batch), (message) =>
     postToChannelOrApprovers({ config: deps.config, name: names }, deps.slack, message, getDedupeKey(batch)),
@@ -162,7 +166,7 @@ async function updateAlert(
   deps: AlertDependencies,
   home: string,
   alert: AlertRef,
-  batch: readonly News[],
+  batch: readonly AlertUpdate[],
   applications: readonly WatchedApplication[],
 ): Promise<SlackResult<MessageRef>> {
   const { config, slack } = deps;
@@ -189,7 +193,7 @@ async function updateAlert(
 /** Updates earlier alerts of the same outage, which would otherwise keep offering a promote further up in the channel. */
 async function closeEarlierAlerts(
   deps: AlertDependencies,
-  batch: readonly News[],
+  batch: readonly AlertUpdate[],
   newerAlert: AlertRef,
   applications: readonly WatchedApplication[],
 ): Promise<void> {
