@@ -1,11 +1,6 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { needsStopConfirmed, needsWritesStopped } from '../../../core/data/kinds.ts';
-import {
-  ALL_FENCE_PARTS,
-  FENCE_STEP_PARTS,
-  type FenceAction,
-  isEverythingStopped,
-} from '../../../core/engine/fence/decide.ts';
+import { type FenceAction, isEverythingStopped } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import { decideBothFences } from '../../../core/engine/fence/target.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -22,6 +17,7 @@ import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/
 import { checkUsersServed } from '../users-served.ts';
 import { askToStopWrites } from './confirm-stop.ts';
 import { applyFenceAction, observeBothFences } from './fence-home.ts';
+import { getFenceScope } from './scope.ts';
 
 /**
  * Stops the application in the source region, best effort, and reports any part that is not fenced.
@@ -56,12 +52,6 @@ export const fence: Step<FenceObservation, FenceAction | undefined, FenceData> =
 export const handleFenceRefusal = (failure: AwsCallFailure, isInTarget?: true): RefusalHandling => ({
   do: 'retry',
   note: { kind: 'fence-refused', ...(isInTarget && { isInTarget }), ...toFailureCause(failure) },
-});
-
-export const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>) => ({
-  plan: shouldFenceSpareUsers(operation) ? { ...operation.plan, forced: false } : operation.plan,
-  app,
-  parts: needsWritesStopped(operation.plan) ? ALL_FENCE_PARTS : FENCE_STEP_PARTS,
 });
 
 /** Returns how long a best-effort fence keeps trying. It is shorter if the plan found home lost. */

@@ -4,7 +4,8 @@ import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
 import { findFenceGap } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
-import { getBestEffortFenceLimit_s, getFenceScope } from '../fence/step.ts';
+import { getFenceScope } from '../fence/scope.ts';
+import { getBestEffortFenceLimit_s } from '../fence/step.ts';
 import { getCallMethod } from './calls.ts';
 
 const HOME_TIMEOUT_MS = 3_000;

@@ -7,9 +7,9 @@ import { areWorkersLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
 import type { CapacityAction } from '../capacity-change.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
+import { getFenceScope } from '../fence/scope.ts';
 import {
   getBestEffortFenceLimit_s,
-  getFenceScope,
   getFenceTimeLimit_s,
   handleFenceRefusal,
   needsWorkerStopConfirmed,

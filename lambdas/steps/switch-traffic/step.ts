@@ -8,12 +8,9 @@ import { findTool } from '../../../core/base/controllers.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { assertNever } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
 import { listControllers } from '../../../core/engine/set-back.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
-import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
-import { isForcedMove } from '../../../core/steps/promote-database/forced.ts';
 import { switchTraffic as definition, type TrafficData } from '../../../core/steps/switch-traffic/definition.ts';
 import { getTrafficMove, getTrafficRules } from '../../../core/traffic/kinds.ts';
 import { DNS_PROPAGATION_S } from '../../aws/records.ts';
@@ -21,6 +18,7 @@ import type { Step, StepChange, StepContext } from '../../engine/runner/step.ts'
 import type { SwitchChange, SwitchProgress, SwitchState } from '../../traffic/client.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 import { observeUserRouting } from '../users.ts';
+import { mayHealthCheckLeadBack } from './health-check.ts';
 import {
   createRoute53WaitDecision,
   findRecordChangeAcceptedAt,
@@ -173,23 +171,6 @@ function maySharedSetsBeCached({ app: { traffic }, operation, now_ms }: StepCont
   const acceptedAt = findRecordChangeAcceptedAt(operation);
   if (acceptedAt === undefined || !mayShareUsers(traffic) || !isMoveFromHome(operation.plan)) return false;
   return secondsSince(acceptedAt, now_ms) < getTrafficTtl_s(traffic) + getTrafficRules(traffic).propagation_s;
-}
-
-/**
- * Returns whether a health check that moved users before Muster did could still move them back. If the old region is
- * alive and unfenced, the check may pass again before Muster's change takes effect, and cached DNS answers would hide
- * that.
- */
-function mayHealthCheckLeadBack({ app: { traffic, services }, operation, state, now_ms }: StepContext): boolean {
-  const { canFailOverWithoutMuster, propagation_s } = getTrafficRules(traffic);
-  const fence = operation.steps.get('fence')?.outcome;
-  const wasServingStopped = fence === 'done' && !services.every(isWorkerService);
-  const isUnfenced = isForcedMove(operation) ? !wasServingStopped : fence === 'unconfirmed';
-  const isOldRegionOpen = isUnfenced && !isHomeLost(operation);
-  if (!hasZone(traffic) || !canFailOverWithoutMuster || !isMoveFromHome(operation.plan) || !isOldRegionOpen)
-    return false;
-  const switchedAt = findRecordChangeAcceptedAt(operation) ?? state?.acts[0]?.at;
-  return switchedAt !== undefined && secondsSince(switchedAt, now_ms) < getTrafficTtl_s(traffic) + propagation_s;
 }
 
 /**

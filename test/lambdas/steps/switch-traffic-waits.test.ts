@@ -127,6 +127,41 @@ describe('users moved by a health check before the S3 flag is written', () => {
   });
 });
 
+describe('a planned move whose home still serves', () => {
+  function decideAt105(traffic: StepContext['app']['traffic'], events: Events) {
+    const operation = approvedOperation(events, planned('healthy'));
+    const context = { ...promoteAt(105), operation, state: operation.steps.get('switch-traffic') };
+    return switchTraffic.decide(seen('standby'), { ...context, app: { ...app, traffic } }).do;
+  }
+  const withHomeCheck = { ...app.traffic, homeCheckId: 'home-check' };
+  const flagWritten = acted('switch-traffic', PUT_FLAG, 101);
+
+  test('waits for the flag to take effect only if a second health check can move users', () => {
+    expect(decideAt105(withHomeCheck, [flagWritten])).toBe('wait');
+    expect(decideAt105(app.traffic, [flagWritten])).toBe('done');
+  });
+  test('does not wait after stop-writes has stopped home’s services', () => {
+    expect(decideAt105(withHomeCheck, [ended('stop-writes', 90, 'done'), flagWritten])).toBe('done');
+  });
+  test('counts the wait from the flag that early-traffic wrote, not from the later pin', () => {
+    const pinned = acted('switch-traffic', PIN, 101);
+    expect(decideAt105(withHomeCheck, [acted('early-traffic', PUT_FLAG, 10), pinned])).toBe('done');
+    expect(decideAt105(withHomeCheck, [acted('early-traffic', PUT_FLAG, 95), pinned])).toBe('wait');
+  });
+  test.each([
+    ['waits if the old record set had a health check', { SetIdentifier: 'home', HealthCheckId: 'check' }, 'wait'],
+    ['does not wait if the old record set had no health check', { SetIdentifier: 'home' }, 'done'],
+    ['does not wait if the name had only one record set', { HealthCheckId: 'check' }, 'done'],
+  ])('%s', (_, routing, verb) => {
+    const set = { Name: 'shop.example.com', Type: 'A' } as const;
+    const sets = [{ before: { ...set, ...routing }, after: set }];
+    const change = { resource: resource('record shop.example.com'), region: 'global', before: '', after: '', sets };
+    expect(decideAt105(recordTraffic(app.traffic), [acted('switch-traffic', POINT, 101, change), accepted(101)])).toBe(
+      verb,
+    );
+  });
+});
+
 describe('the S3 flag', () => {
   test.each([
     [true, 0],

@@ -1,0 +1,11 @@
+import { needsWritesStopped } from '../../../core/data/kinds.ts';
+import { ALL_FENCE_PARTS, FENCE_STEP_PARTS } from '../../../core/engine/fence/decide.ts';
+import { shouldFenceSpareUsers } from '../../../core/steps/fence/stranded-users.ts';
+import type { StepContext } from '../../engine/runner/step.ts';
+
+/** Returns what the step `fence` stops in this operation. */
+export const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>) => ({
+  plan: shouldFenceSpareUsers(operation) ? { ...operation.plan, forced: false } : operation.plan,
+  app,
+  parts: needsWritesStopped(operation.plan) ? ALL_FENCE_PARTS : FENCE_STEP_PARTS,
+});

@@ -1,0 +1,42 @@
+import type { RecordSetChange } from '../../../core/aws/record-moves.ts';
+import { getTrafficTtl_s, hasZone } from '../../../core/base/config/traffic-zone.ts';
+import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
+import { isWorkerService, listServicesToFence } from '../../../core/plan/capacity-calls.ts';
+import { isMoveFromHome } from '../../../core/plan/plan.ts';
+import { getTrafficRules } from '../../../core/traffic/kinds.ts';
+import type { StepContext } from '../../engine/runner/step.ts';
+import { getFenceScope } from '../fence/scope.ts';
+import { findRecordChangeAcceptedAt } from './move.ts';
+
+/**
+ * Returns whether a health check that moved users before Muster did could still move them back. While home can serve,
+ * the check may pass again before Muster's change takes effect, and cached DNS answers would hide that.
+ */
+export function mayHealthCheckLeadBack(context: StepContext): boolean {
+  const { app, operation, now_ms } = context;
+  const { canFailOverWithoutMuster, propagation_s } = getTrafficRules(app.traffic);
+  if (!hasZone(app.traffic) || !canFailOverWithoutMuster || !isMoveFromHome(operation.plan)) return false;
+  if (isHomeLost(operation) || hasStoppedServingAtHome(context)) return false;
+
+  const acts = (['early-traffic', 'switch-traffic'] as const).flatMap((id) => operation.steps.get(id)?.acts ?? []);
+  const changedSets = acts.flatMap(({ change }) => change?.sets ?? []);
+  if (changedSets.length > 0 && !changedSets.some(wasRoutedByHealth)) return false;
+  // The pin moves no users. Its time counts only if another operation or a person wrote the flag.
+  const lastSwitch = acts.findLast(({ act }) => act.kind !== 'pin-health-check') ?? acts[0];
+  const switchedAt = findRecordChangeAcceptedAt(operation) ?? lastSwitch?.at;
+  return switchedAt !== undefined && secondsSince(switchedAt, now_ms) < getTrafficTtl_s(app.traffic) + propagation_s;
+}
+
+function hasStoppedServingAtHome(context: StepContext): boolean {
+  const { app, operation } = context;
+  const fencedServices =
+    operation.steps.get('fence')?.outcome === 'done' ? listServicesToFence(getFenceScope(context).plan, app) : [];
+  const stoppedServices = operation.steps.get('stop-writes')?.outcome === 'done' ? app.services : fencedServices;
+  return !stoppedServices.every(isWorkerService);
+}
+
+/** Without a routing policy, Route 53 answers with the name's only set, however unhealthy its target is. */
+const wasRoutedByHealth = ({ before }: RecordSetChange): boolean =>
+  before?.SetIdentifier !== undefined &&
+  (before.HealthCheckId !== undefined || before.AliasTarget?.EvaluateTargetHealth === true);
