@@ -54,6 +54,8 @@ export class TestReporter extends DotReporter {
     for (const module of modules)
       for (const { message } of [module, ...module.children.allSuites()].flatMap((suite) => suite.errors()))
         this.log(`FAILED ${relative('.', module.moduleId)}: ${message.slice(0, 500)}`);
+    // Neither does an unhandled rejection, or a process of vitest that dies.
+    for (const error of this.ctx.state.getUnhandledErrors()) this.log(`FAILED ${formatUnhandledError(error)}`);
     const report: TestReport = {
       passed: listTests('passed').length,
       failed: listTests('failed').length,
@@ -72,6 +74,11 @@ export class TestReporter extends DotReporter {
 }
 
 const formatTest = ({ module, fullName }: TestCase): string => `${relative('.', module.moduleId)} > ${fullName}`;
+
+function formatUnhandledError(error: unknown): string {
+  const { VITEST_TEST_PATH: path, message = String(error) }: Partial<Record<string, string>> = Object(error);
+  return `${path === undefined ? 'vitest' : relative('.', path)}, outside a test: ${message.slice(0, 500)}`;
+}
 
 function measureFile(module: TestModule): FileCost {
   const { prepareDuration, setupDuration, collectDuration, duration } = module.diagnostic();
