@@ -93,8 +93,9 @@ export type PauseOptions = Pick<
 /** What a step decides after an observation. */
 export type Decision<Action = unknown, Data = unknown> =
   /**
-   * Makes the changes in parallel, then observes again. `closesRound` is an open approval round that the changes make
-   * unnecessary. They are made only if Muster closes that round before people decide it.
+   * Makes the changes in parallel, then observes again. If the step has asked people a question that these changes
+   * settle, `closesRound` names its approval round. The runner closes that round first, and skips the changes if people
+   * have answered meanwhile.
    */
   | {
       readonly do: 'change';

@@ -40,7 +40,7 @@ test.each<[key: string, fix: string, services: readonly object[]]>([
   ['0.idle.max', 'at least 1', [{ ...WEB, idle: { min: 0, desired: 0, max: 0 } }]],
   ['0.active.min', 'at least 1', [{ ...WEB, active: { min: 0, desired: 1, max: 2 } }]],
   ['0.function.set', 'add this key', [{ ...OWN, function: { observe: 'a' } }]],
-])('services.%s is refused: %s', (key, fix, services) => {
+])('rejects an invalid key services.%s, with its line and the fix "%s"', (key, fix, services) => {
   expect(parseWith(...services)).toMatchObject({
     ok: false,
     failure: [{ key: `applications.pay.services.${key}`, line: expect.any(Number), fix: expect.stringContaining(fix) }],

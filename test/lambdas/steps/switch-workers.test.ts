@@ -186,10 +186,13 @@ describe('switch-workers with an unreachable home region', () => {
   test.each([
     ['fenced', 1_000],
     ['unreachable', 0],
-  ] as const)('after the time limit, a home last seen `%s` gets %i ms to answer', (fence, timeout_ms) => {
-    const events = [timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, 90)];
-    expect(getHomeCallTimeout_ms(at(104, { events }))).toBe(timeout_ms);
-  });
+  ] as const)(
+    'if the reconciler last found home `%s`, a late call to home has a timeout of %i ms',
+    (fence, timeout_ms) => {
+      const events = [timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, 90)];
+      expect(getHomeCallTimeout_ms(at(104, { events }))).toBe(timeout_ms);
+    },
+  );
 });
 
 describe('the standby’s worker', () => {
