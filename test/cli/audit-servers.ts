@@ -16,7 +16,7 @@ export function stubEnvironment(variables: Readonly<Record<string, string | unde
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
 }
 
-/** The guard stays for the life of a process, which other test files share. */
+/** The guard stays for the life of a process, which the tests of one file share. */
 export function removeGuardAfterEach(): void {
   const clientBase = Object.getPrototypeOf(STSClient.prototype);
   const { send } = clientBase;

@@ -93,7 +93,8 @@ export async function openTerminal(yaml: string) {
         said += String(chunk);
       });
     }
-    child.stdin.end(`${typed.join('\n')}\n`);
+    // A script that refuses may end before its input is written. Its exit code and output still tell the result.
+    child.stdin.on('error', () => undefined).end(`${typed.join('\n')}\n`);
     const [code] = (await once(child, 'close')) as [number | null];
     return { code, said };
   }

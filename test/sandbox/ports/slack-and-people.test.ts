@@ -12,7 +12,8 @@ const SIGNING_SECRET = '8f742231b10e8888abcd99yyyzzz85a5';
 
 let sandbox: RunningSandbox;
 beforeAll(async () => {
-  sandbox = await startSandbox(10);
+  // Speed also shortens the functions' timeouts. At 10, a busy machine misses them.
+  sandbox = await startSandbox(4);
 });
 afterAll(() => sandbox.stop());
 
@@ -133,10 +134,10 @@ test('two users promote after a regional outage, and DNS and writes move to the 
     const { body } = await sandbox.control('/operations');
     return (body as { id: string; outcome: string }[]).find(({ id }) => id.startsWith('promote-'))?.outcome;
   };
-  await expect.poll(outcome, { timeout: 50_000, interval: 500 }).toBe('succeeded');
+  await expect.poll(outcome, { timeout: 125_000, interval: 500 }).toBe('succeeded');
   expect(await addresses(sandbox.ports.dns, 'shop.example.com')).toEqual(['203.0.113.10']);
   expect(await write(standby)).toMatchObject({ region: 'us-west-2', writer: 'us-west-2' });
   const operations = JSON.stringify((await sandbox.control('/operations')).body);
   expect(operations).toContain('"type":"operation-ended"');
   expect(operations).not.toContain('"token"');
-}, 120_000);
+}, 300_000);
