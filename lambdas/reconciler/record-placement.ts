@@ -60,7 +60,7 @@ export async function recordPlacementChanges(
     await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     placement = await observe(COUNTED_CHECKS);
   }
-  for (let count = 0; count < RECOVERY_CONFIRMATIONS && hasFailingShareEnded(operation, placement); count += 1)
+  for (let count = 0; count < RECOVERY_CONFIRMATIONS && areUsersNewlyServed(operation, placement); count += 1)
     placement = await observe(COUNTED_CHECKS);
   let events = listPlacementEvents(operation, approvedApp, placement);
   // While `verify` runs, let its larger sample decide whether a partial outage has ended.
@@ -74,14 +74,25 @@ export async function recordPlacementChanges(
 }
 
 /**
- * Extra observations that confirm the end of a partial outage. If 30 % of requests fail, ten checks all pass by chance
- * once in 35 tries, and thirty once in 44,000.
+ * Extra observations that confirm that users are newly served. If 30 % of requests fail, ten checks all pass by chance
+ * once in 35 tries, and twenty once in 1,250.
  */
 const RECOVERY_CONFIRMATIONS = 2;
 
+const findLastKnownUsers = (operation: Operation): UsersObserved | undefined =>
+  listUserObservations(operation).findLast((users) => users.canWrite !== 'unknown');
+
+/** Returns whether all users seem served after an outage, or in another region than before. */
+function areUsersNewlyServed(operation: Operation, placement: Placement): boolean {
+  const { canWrite, regions } = summarizeUsers(placement);
+  const last = findLastKnownUsers(operation);
+  const wereServedThere = last?.canWrite === 'all' && last.regions.join() === regions.join();
+  return isMove(operation.plan) && canWrite === 'all' && !wereServedThere;
+}
+
 function hasFailingShareEnded(operation: Operation, placement: Placement): boolean {
   const { canWrite, regions } = summarizeUsers(placement);
-  const last = listUserObservations(operation).findLast((users) => users.canWrite !== 'unknown');
+  const last = findLastKnownUsers(operation);
   return canWrite === 'all' && last?.canWrite === 'some' && last.routedTo.join() === regions.join();
 }
 
