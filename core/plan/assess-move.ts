@@ -31,6 +31,8 @@ export interface Evidence {
   readonly recordSets?: Observed<readonly RecordSetSummary[]> | undefined;
   /** True if every check of home found only AWS APIs failing (proposal.ts). */
   readonly doOnlyApisFail?: boolean;
+  /** True if the users' region has recently recovered and failed again. Its current checks then overstate its failures. */
+  readonly isSourceFlapping?: boolean;
 }
 
 type Case = Move & Evidence & Pick<Assessment, 'users' | 'target'> & { readonly app: ApplicationConfig };
@@ -77,7 +79,8 @@ export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidenc
  * Returns whether the target fails significantly less often than the users' region, so that a move still helps. Ten
  * probes are rarely enough, so recent observations are included.
  */
-function isTargetBetter({ app, earlier, from, placement, to }: Case): boolean {
+function isTargetBetter({ app, earlier, from, isSourceFlapping, placement, to }: Case): boolean {
+  if (isSourceFlapping) return false;
   const samples = [...new Set([placement, ...(earlier?.placements ?? [])])].flatMap((seen) => {
     if (!(from in seen.regions && to in seen.regions)) return [];
     const [users, target] = [countUserChecks(seen, from), countTargetChecks(app, seen, to, earlier)];
@@ -102,8 +105,11 @@ function findTargetFailure(facts: Case): string | undefined {
   const sourceAnswer = getApplicationAnswer(placement, from);
   if (ok === 0 && sourceAnswer.known && sourceAnswer.value.detail === detail)
     return `Both regions fail alike (${detail}), so a move will not help`;
+  const flapNote = facts.isSourceFlapping ? ', but the failures there come and go' : '';
   const usersNote =
-    users.known && !isTargetHealth(sourceAnswer) ? `. Where users are now, ${formatChecks(users.value)}` : '';
+    users.known && !isTargetHealth(sourceAnswer)
+      ? `. Where users are now, ${formatChecks(users.value)}${flapNote}`
+      : '';
   return `The application fails in ${to}: ${ok === 0 && !isTargetHealth(answer) ? `${formatChecks(target.value)} (${detail})` : detail}${usersNote}`;
 }
 

@@ -7,7 +7,7 @@ import { secondsSince } from '../../engine/waiting.ts';
 import type { Evidence } from '../../plan/assess-move.ts';
 import type { Assessment, Objection } from '../../plan/assessment.ts';
 import { isWorkerService } from '../../plan/capacity-calls.ts';
-import { doHalfOfChecksPass, getChecks } from '../../plan/checks.ts';
+import { doChecksPass, doHalfOfChecksPass, getChecks } from '../../plan/checks.ts';
 import { isTargetHealth } from '../../plan/closed.ts';
 import { countUserChecks, NO_TASK_CODE } from '../../plan/count-checks.ts';
 import { listLoadBalancedServices } from '../../plan/idle-services.ts';
@@ -21,6 +21,9 @@ import { getWriterRegion } from '../guard.ts';
 
 /** A recovery this soon after the approval does not pause the move, because the approvers saw the current state. */
 const RECOVERY_COUNTS_AFTER_S = 60;
+
+/** An outage that has returned counts as steady once it has lasted this long. */
+const STEADY_OUTAGE_S = 600;
 
 /** Returns the move as users experience it: a forced move counts as planned if its fence keeps serving them. */
 export const toNoticedMove = (operation: Operation): Operation =>
@@ -50,7 +53,7 @@ export function assessBeforeChange(operation: Operation, app: ApplicationConfig,
   const move = toNoticedMove(operation);
   const { facts, plan } = move;
   const { placement } = evidence;
-  const assessment = assessAtGate(move, app, evidence);
+  const assessment = assessAtGate(move, app, { ...evidence, isSourceFlapping: isHomeFlapping(move, placement) });
   if (isRegionLost(placement, plan.from) || getWriterRegion(placement) === plan.to) return assessment;
   const targetProblem =
     findUnprovenFailure(move, app, evidence, assessment) ?? findMissingCapacity(move, app, placement, assessment);
@@ -65,6 +68,22 @@ export function assessBeforeChange(operation: Operation, app: ApplicationConfig,
   const stated = [...assessment.objections, ...(facts.assessment?.objections ?? [])];
   const added = candidates.filter(({ code }) => stated.every((objection) => objection.code !== code));
   return { ...assessment, objections: [...assessment.objections, ...added] };
+}
+
+/** Returns whether the outage of the plan has ended at home, and has returned too recently to count as steady. */
+function isHomeFlapping(move: Operation, placement: Placement): boolean {
+  if (!wasPlannedInOutage(move)) return false;
+  const users = countUserChecks(placement, move.plan.from);
+  if (!users.known || doChecksPass(users.value)) return false;
+  const observations = listUserObservations(move);
+  // An observation with a `writeDoubt` has passed its health checks too.
+  const recoveryIndex = observations.findLastIndex(
+    (seen) =>
+      seen.routedTo.join() === move.plan.from &&
+      (seen.canWrite === 'all' || (seen.canWrite === 'unknown' && seen.writeDoubt !== undefined)),
+  );
+  const returnedAt = observations[recoveryIndex + 1]?.at ?? placement.at;
+  return recoveryIndex > 0 && secondsSince(returnedAt, Date.parse(placement.at)) < STEADY_OUTAGE_S;
 }
 
 /**

@@ -159,6 +159,19 @@ describe('a home that has recovered since the approval', () => {
   });
 });
 
+test('a partly failing target does not count as better than a home that flaps', () => {
+  const usersSeen = (canWrite: 'all' | 'none', seconds: number) => {
+    const data = { at: later(seconds), canWrite, regions: [HOME], routedTo: [HOME], writer: HOME };
+    return timed({ type: 'users-observed', by: 'muster:reconciler', data }, seconds);
+  };
+  const app = { ...shop(), verify: { ...shop().verify, needsWriter: false } };
+  const listAt = (seconds: number, targetOk: number, events: Events) =>
+    listObjections(app, planInOutage(app, 0), { ...countedPlacement(0, targetOk), at: later(seconds) }, events);
+  const flap = [usersSeen('all', 102), usersSeen('none', 105)];
+  expect(listAt(110, 8, flap)).toEqual([expect.stringContaining('the failures there come and go')]);
+  expect([listAt(110, 8, []), listAt(110, 10, flap), listAt(705, 8, flap)]).toEqual([[], [], []]);
+});
+
 test('scale-out does not wait for worker services when home is impaired', () => {
   const app = withServices(({ name }) => ({ worker: name === 'orders' }));
   const services = [
