@@ -12,6 +12,7 @@ import {
   type Placement,
   withEndpointVerified,
 } from '../../../core/plan/placement.ts';
+import { getWriterRegion } from '../../../core/steps/guard.ts';
 import { isDatabaseEndpointVerified } from '../../../core/steps/verify/detached-database.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { readRegionChosenByHand } from '../../engine/placement-history.ts';
@@ -52,10 +53,14 @@ const COUNTING_WINDOW_MS = 300_000;
 /** The end of each application's counting window. After a cold start, the next failed check opens a new window. */
 const countUntilByApp_ms = new Map<string, number>();
 
-/** Considers only regions that get users. Another region may fail by design, such as a standby without tasks. */
-function hasFailedCheck(placement: Placement): boolean {
+/**
+ * Considers only regions that get users. Another region may fail by design, such as a standby without tasks. If the
+ * routing is unknown, assumes that users are in the writer's region, or else at home.
+ */
+function hasFailedCheck(placement: Placement, home: string): boolean {
   const { dns, users } = placement;
-  const frontDoors = (dns.known ? dns.value : []).map((region) => getRegionPlacement(placement, region).frontDoor);
+  const userRegions = dns.known ? dns.value : [getWriterRegion(placement) ?? home];
+  const frontDoors = userRegions.map((region) => getRegionPlacement(placement, region).frontDoor);
   return [users, ...frontDoors]
     .flatMap((answer) => (answer.known ? [getChecks(answer.value)] : []))
     .some(({ ok, of }) => ok < of);
@@ -63,13 +68,14 @@ function hasFailedCheck(placement: Placement): boolean {
 
 /**
  * Observes an application's placement. Reads its operations from the ledger only after a detach, before a test write,
- * or if both regions serve.
+ * or if both regions serve. A sample that confirms a change counts its checks, because one request may pass by chance.
  */
 export async function observeWatchTarget(
   { ledger, name, app }: WatchTarget,
   clients: ObservationClients,
+  isConfirming = false,
 ): Promise<Placement> {
-  const isCounting = Date.now() < (countUntilByApp_ms.get(name) ?? 0);
+  const isCounting = isConfirming || Date.now() < (countUntilByApp_ms.get(name) ?? 0);
   const [observed, history] = await Promise.all([
     observePlacement(app, clients, isCounting ? COUNTED_CHECKS : 1),
     servesBoth(app) ? loadOperationsBackTo(ledger, name) : undefined,
@@ -82,7 +88,7 @@ export async function observeWatchTarget(
     ledger,
     name,
   });
-  if (hasFailedCheck(tested) || findWriteFailure(tested) !== undefined)
+  if (hasFailedCheck(tested, app.home) || findWriteFailure(tested) !== undefined)
     countUntilByApp_ms.set(name, Date.now() + COUNTING_WINDOW_MS);
   return tested;
 }

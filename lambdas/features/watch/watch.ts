@@ -94,7 +94,7 @@ function createSampler(target: WatchTarget, clients: ObservationClients): GetSam
     return recordPlacement(
       ledger,
       name,
-      await observeWatchTarget(target, clients),
+      await observeWatchTarget(target, clients, index > 0),
       app.armed !== undefined,
       app.verify.healthUrl,
     );
