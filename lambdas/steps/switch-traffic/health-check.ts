@@ -1,9 +1,11 @@
 import type { RecordSetChange } from '../../../core/aws/record-moves.ts';
 import { getTrafficTtl_s, hasZone } from '../../../core/base/config/traffic-zone.ts';
 import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { isWorkerService, listServicesToFence } from '../../../core/plan/capacity-calls.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
+import { isForcedMove } from '../../../core/steps/promote-database/forced.ts';
 import { getTrafficRules } from '../../../core/traffic/kinds.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { getFenceScope } from '../fence/scope.ts';
@@ -25,8 +27,15 @@ export function mayHealthCheckLeadBack(context: StepContext): boolean {
   // The pin moves no users. Its time counts only if another operation or a person wrote the flag.
   const lastSwitch = acts.findLast(({ act }) => act.kind !== 'pin-health-check') ?? acts[0];
   const switchedAt = findRecordChangeAcceptedAt(operation) ?? lastSwitch?.at;
-  return switchedAt !== undefined && secondsSince(switchedAt, now_ms) < getTrafficTtl_s(app.traffic) + propagation_s;
+  const cached_s = isHomeInTrouble(operation) ? getTrafficTtl_s(app.traffic) : 0;
+  return switchedAt !== undefined && secondsSince(switchedAt, now_ms) < propagation_s + cached_s;
 }
+
+/** A troubled home's health check is likely to flap, so other resolvers may have cached another answer than Muster's. */
+const isHomeInTrouble = (operation: Operation): boolean =>
+  isForcedMove(operation) ||
+  operation.facts.verdict !== 'healthy' ||
+  operation.steps.get('fence')?.outcome === 'unconfirmed';
 
 function hasStoppedServingAtHome(context: StepContext): boolean {
   const { app, operation } = context;
