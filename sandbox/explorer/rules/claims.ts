@@ -30,6 +30,7 @@ export function readPost(world: World, message: Message, application: string): P
     hasEnded: shown?.phase === 'ended',
     claims:
       readRowClaims(message.blocks, application) ??
+      readListReplyClaims(world, message, application) ??
       (findApplication(world, message) === application ? readMessageClaims(message.blocks) : {}),
   };
 }
@@ -41,6 +42,13 @@ export function readRowClaims(blocks: readonly Json[], application: string): Mes
   const listNames = (row: Json): readonly string[] =>
     /^(?:\*.*?:\* )?([^:\n]*)/.exec(wordsOf(row['text']) ?? '')?.[1]?.split(', ') ?? [];
   return readMessageClaims(rows.filter((row) => listNames(row).includes(application)));
+}
+
+/** A list's reply in the channel has no blocks. It repeats the list's rows for the applications that it names. */
+function readListReplyClaims(world: World, reply: Message, application: string): MessageClaims | undefined {
+  const { broadcast, channel, text, thread_ts } = reply;
+  if (!broadcast || thread_ts === undefined || !text.match(/[\w-]+/g)?.includes(application)) return undefined;
+  return readRowClaims(world.slack.workspace.messages.find(channel, thread_ts)?.blocks ?? [], application);
 }
 
 /** A message that belongs to no operation is about the application that it names first. */
