@@ -1,9 +1,10 @@
 """Serves moto on a free port of loopback, and prints the port. It adds what moto's RDS lacks for the restore commands."""
 import logging
 import threading
+import uuid
 
 from moto.core.responses import ActionResult
-from moto.rds.models import DBCluster, DBInstanceClustered
+from moto.rds.models import DBCluster, DBInstanceClustered, RDSBackend
 from moto.rds.responses import RDSResponse
 from moto.server import ThreadedMotoServer
 
@@ -22,6 +23,13 @@ def restore_by_name_or_resource_id(self):
     return ActionResult({'DBInstance': self.backend.restore_db_instance_from_db_snapshot(name, overrides)})
 
 
+def add_unique_suffix(create_snapshot):
+    return lambda self, database, name: create_snapshot(self, database, f'{name}-{uuid.uuid4().hex[:8]}')
+
+
+# moto names an automated snapshot by the minute, so it cannot create a deleted database again within that minute.
+RDSBackend.create_auto_snapshot = add_unique_suffix(RDSBackend.create_auto_snapshot)
+RDSBackend.create_auto_cluster_snapshot = add_unique_suffix(RDSBackend.create_auto_cluster_snapshot)
 RDSResponse.restore_db_instance_to_point_in_time = restore_by_name_or_resource_id
 # moto's own list does not take FileLastWritten.
 RDSResponse.describe_db_log_files = lambda self: ActionResult(
