@@ -57,7 +57,7 @@ export async function findObjection(
     const isTargetMixed = target.known && areChecksMixed(target.value);
     // A partly failing region sometimes passes ten checks by chance, so a recovery must show in every observation.
     standing = standing.filter(({ code }) => code !== 'users-served');
-    // An objection falls only to a target that fails, but less than home. Passing or unknown checks may be chance.
+    // Keep the earlier objections if the target's checks pass or are unknown, because one such result may be chance.
     if (objections.length > 0 || (target.known && !doChecksPass(target.value))) standing = objections;
     if (objections.some(({ code }) => code !== 'users-served' && (code !== 'target-fails' || !isTargetMixed))) break;
     placements.push(placement);

@@ -140,6 +140,11 @@ describe('a planned move whose home still serves', () => {
     expect(decideAt105(withHomeCheck, [flagWritten])).toBe('wait');
     expect(decideAt105(app.traffic, [flagWritten])).toBe('done');
   });
+  test('also waits for the TTL if the fence is unconfirmed', () => {
+    const flagInEffect = acted('switch-traffic', PUT_FLAG, 70);
+    expect(decideAt105(withHomeCheck, [flagInEffect])).toBe('done');
+    expect(decideAt105(withHomeCheck, [ended('fence', 65, 'unconfirmed'), flagInEffect])).toBe('wait');
+  });
   test('does not wait after stop-writes has stopped home’s services', () => {
     expect(decideAt105(withHomeCheck, [ended('stop-writes', 90, 'done'), flagWritten])).toBe('done');
   });
