@@ -139,7 +139,8 @@ export function planWorkerRestart(operation: Operation, app: ApplicationConfig):
 
 /** Returns whether home was in its normal state after this operation. Then no older change is left to restore. */
 export const isHomeBackToNormal = (operation: Operation): boolean =>
-  isSuccessfulMove(operation) || operation.home.fenceLifted !== undefined;
+  isSuccessfulMove(operation) ||
+  (operation.home.fenceLifted !== undefined && operation.home.fenceLifted.cause !== 'database-kept');
 
 /** Returns what the steps changed, and what the reconciler stopped at home during the move. */
 const listAllActs = ({ steps, home: { fenceActs } }: Operation): readonly ActWithOptionalChange[] => [

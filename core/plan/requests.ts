@@ -11,10 +11,12 @@ export const formatRequestCommand = (kind: OperationKind, application: string): 
  * failback.
  */
 export function formatRepeatCommand(
-  plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced' | 'rotation'>,
+  plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced' | 'rotation' | 'database'>,
 ): string {
   const { command, application } = getRepeatCommandParts(plan);
-  return KIND_TRAITS[plan.kind].isInternal ? '' : `/dr ${command} ${application}`;
+  const { choice } = plan.database;
+  const keepArguments = choice === undefined ? '' : ` keep ${choice.kept}`;
+  return KIND_TRAITS[plan.kind].isInternal ? '' : `/dr ${command} ${application}${keepArguments}`;
 }
 
 /** Returns the command that moves an application to the region that this plan leaves. */

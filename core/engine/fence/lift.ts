@@ -40,6 +40,13 @@ export const createFenceLiftByTraffic = ({ from }: Operation['plan']): FenceLift
   restores: true,
 });
 
+/** Why a fence ends when a move with `keep` opens its region. That move starts the services itself. */
+export const createFenceLiftByKeep = ({ id }: Operation): FenceLift => ({
+  cause: 'database-kept',
+  why: `approvers keep its database, so users may write there (${id})`,
+  restores: false,
+});
+
 /**
  * Seconds until resolvers return the new region after a change. All of Route 53's name servers have it after 60 s
  * (Developer Guide, "How Amazon Route 53 checks"). The health check and the record's TTL need more time.

@@ -22,6 +22,8 @@ export type FenceLiftCause =
   | 'rejoined'
   /** There is no database, and users were moved back. */
   | 'users-led-back'
+  /** Approvers have chosen home's database with `keep`, and their move has opened home. */
+  | 'database-kept'
   /** People have decided to end the fence. */
   | 'said-so';
 

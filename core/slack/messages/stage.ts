@@ -31,6 +31,10 @@ export function getApprovalStage(operation: Operation): ApprovalStage | undefine
   const approvalCount = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;
   const preflightStartedAt = steps.get('preflight')?.startedAt;
   if (preflightStartedAt === undefined) {
+    if (plan.database.choice !== undefined) {
+      const title = `*Stage 1 of ${approvalCount}: opens ${plan.to}.*`;
+      return { line: `${title} Users who are sent there write at once.`, shortLine: title, isLast: false };
+    }
     const shortLine = `*Stage ${getDatabaseDeletion(plan) === undefined ? 1 : 2} of ${approvalCount}.* Users notice nothing yet.`;
     const line =
       getDatabaseDeletion(plan) === undefined

@@ -183,6 +183,39 @@ describe('after the point of no return, a wait for Route 53 is a stall with a wa
       expect(measureWrites(story).lost_min).toBe(0);
     }));
 
+  test.each([
+    ['abort', 'failback shop keep shop-a', 'us-east-2 ok>us-east-2'],
+    ['decline', 'promote shop keep shop-b', 'us-west-2 ok>us-west-2'],
+    ['expiry', 'failback shop keep shop-a', 'us-east-2 ok>us-east-2'],
+  ])(
+    'users stay served on the kept database after the failback’s %s, and `%s` ends the dispute',
+    (ending, command, users) =>
+      play(['replica', 'ecs', 'record', 'worker'], async (story) => {
+        const repair = await refuseRecordChanges(story);
+        await promoteUntilStall(story, 'switch-traffic');
+        story.setHomeServes(true);
+        await story.wait(2);
+        expect(await story.ask('failback shop keep shop-a')).toContain('Abort does not fence it again');
+        expect(story.readSlack()).toContain('Stage 1 of 2: opens us-east-2.');
+        await approve(story);
+        await waitForEndOrQuestion(story, 10);
+        if (ending === 'expiry') await story.wait(50);
+        else await story.look(`${ending} shop`, { account: 'U0BO' });
+        const ended_ms = story.now_ms();
+        repair();
+        await story.wait(8);
+        expect(story.findOpenOperation()).toBeUndefined();
+        expect(story.readUsers()).toEqual(['us-east-2 ok>us-east-2']);
+        expect(story.pages.at(-1)).toMatch(/two writers.*keep shop-a.*keep shop-b/s);
+        expect(story.readSlack()).toMatch(/Run `\/dr failback shop keep shop-a`/);
+        expect(story.readSlack(ended_ms)).not.toContain('Type `/dr promote shop`');
+        expect(await story.look('failback shop')).toContain('cannot tell which database');
+        expect((await story.run(command))?.ended?.outcome).toBe('succeeded');
+        await story.wait(3);
+        expect(story.readUsers()).toEqual([users]);
+      }),
+  );
+
   test('name-stuck: people give the tasks the new address, and Skip moves users', () =>
     play(['replica', 'ecs', 'arc', 'name', 'home=us-east-1'], async (story) => {
       await promoteUntilStall(story, 'set-switches');
