@@ -4,6 +4,7 @@ import type { DatabasePlanOrNone } from '../data/database-plan.ts';
 import { getMoveRules, hasDatabase, needsWritesStopped } from '../data/kinds.ts';
 import { formatLostApiWarning } from '../drivers/route53-name.ts';
 import { hasSwitches, listSwitchesOfKind } from '../drivers/switches.ts';
+import { listPossibleUserRegions, type Placement } from './placement.ts';
 
 type HasDatabasePlan = { readonly database: DatabasePlanOrNone };
 
@@ -18,6 +19,19 @@ export const findSwitchWriteRisk = (app: ApplicationConfig): string | null =>
  */
 export const canTargetWriteToOldDatabase = (app: Pick<ApplicationConfig, 'switches'>, plan: HasDatabasePlan): boolean =>
   hasSwitches(app) && getMoveRules(plan).oldDatabaseAfterMove === 'stale';
+
+/** Returns whether users in the target of a move with `keep` would write to the other database, through a switch. */
+export const mayWriteToGivenUpDatabase = (
+  app: Pick<ApplicationConfig, 'switches'>,
+  { database, to }: HasDatabasePlan & { readonly to: string },
+  placement: Placement,
+): boolean =>
+  database.choice !== undefined &&
+  listPossibleUserRegions(placement).includes(to) &&
+  (app.switches ?? []).some(({ name }) => {
+    const observed = placement.switches?.[name];
+    return observed?.known !== true || observed.value.leadsTo.join() !== to;
+  });
 
 /** Returns whether a planned move must stop the application in the target region as well as in the source region. */
 export const stopsBothRegions = (app: Pick<ApplicationConfig, 'switches'>, plan: HasDatabasePlan): boolean =>

@@ -1,5 +1,5 @@
 import { isSameAct } from '../../core/aws/acts.ts';
-import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
+import { findRoutingHolder, getIntent } from '../../core/engine/intent.ts';
 import { hasRecordSetsLeadingHome, RECORDS_MOVED_NOTE } from '../../core/steps/switch-traffic/moved.ts';
 import { tryCall } from '../base/errors.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -17,7 +17,7 @@ export async function retryRecordSetMove(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const operation = findIntentHolder(history.operations);
+  const operation = findRoutingHolder(history.operations);
   const { observeDeferredChanges } = getTrafficClient(history.app);
   if (operation === undefined || observeDeferredChanges === null || !hasRecordSetsLeadingHome(operation)) return;
   const pendingChanges = await observeDeferredChanges();

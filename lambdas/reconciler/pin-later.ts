@@ -1,4 +1,4 @@
-import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
+import { findRoutingHolder, getIntent } from '../../core/engine/intent.ts';
 import { listPossibleUserRegions } from '../../core/plan/placement.ts';
 import { getMilestones, hasPassed } from '../../core/steps/diagnosis/milestones.ts';
 import { HEALTH_CHECK_PINNED_NOTE, lacksConfirmedPin } from '../../core/steps/switch-traffic/moved.ts';
@@ -14,7 +14,7 @@ import { recordNoteOnce } from './rollback-log.ts';
  * reconciler retries until it reads the check as pinned.
  */
 export async function retryPin(history: ApplicationHistory, deps: ReconcilerDependencies, guard: Guard): Promise<void> {
-  const operation = findIntentHolder(history.operations);
+  const operation = findRoutingHolder(history.operations);
   const { pin } = getTrafficClient(history.app);
   if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;

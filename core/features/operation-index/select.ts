@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { RETRY_WINDOW_HOURS } from '../../engine/adjustment-due.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
-import { isFencing, mayHaveMovedApplication } from '../../engine/intent.ts';
+import { hasOpenedKeptDatabase, isFencing, mayHaveMovedApplication } from '../../engine/intent.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import type { IndexEntry, OperationIndex } from '../../engine/operation-index.ts';
 import { findDialsOfRotation, hasSetRotation } from '../../engine/rotation.ts';
@@ -77,6 +77,7 @@ function hasLastingEffect(operation: Operation): boolean {
   return (
     mayHaveMovedApplication(operation) ||
     isFencing(operation) ||
+    hasOpenedKeptDatabase(operation) ||
     isHomeBackToNormal(operation) ||
     hasChangeWithoutRollback ||
     LASTING_STEPS.some((id) => hasActed(operation, id) || hasReachedGoal(operation, id))

@@ -6,6 +6,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { canFailbackWait } from '../../steps/diagnosis/waiting-failback.ts';
 import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
+import { isOpenedAfterSwitches } from '../../steps/set-switches/restart.ts';
 
 /** Which of a failback's approvals is asked for. */
 export interface ApprovalStage {
@@ -31,7 +32,7 @@ export function getApprovalStage(operation: Operation): ApprovalStage | undefine
   const approvalCount = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;
   const preflightStartedAt = steps.get('preflight')?.startedAt;
   if (preflightStartedAt === undefined) {
-    if (plan.database.choice !== undefined) {
+    if (plan.database.choice !== undefined && !isOpenedAfterSwitches(operation)) {
       const title = `*Stage 1 of ${approvalCount}: opens ${plan.to}.*`;
       return { line: `${title} Users who are sent there write at once.`, shortLine: title, isLast: false };
     }

@@ -15,6 +15,10 @@ export function isWriterLeaving({ plan, steps }: Operation): boolean {
   return status === 'done' || (keepsOldWriterRunning(plan) && isAccepted);
 }
 
+/** Returns whether `scale-out` leaves the start to `set-switches`. A later round's facts cannot take that back. */
+export const isOpenedAfterSwitches = ({ facts, rounds }: Operation): boolean =>
+  facts.opensAfterSwitches === true || rounds.some((round) => round.facts.opensAfterSwitches);
+
 /**
  * Returns whether `set-switches` has taken the target's capacity over from `scale-out`, to replace all its tasks. It
  * does so for a lost home too, whose database may wake before a switch has moved.
@@ -27,6 +31,7 @@ export function isTargetRestarted(operation: Operation): boolean {
   // users.
   return (
     plan.database.method !== 'adopt' ||
+    isOpenedAfterSwitches(operation) ||
     (steps.get('set-switches')?.acts.length ?? 0) > 0 ||
     steps
       .get('fence')

@@ -9,7 +9,7 @@ import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { isOutage } from '../../../core/plan/users.ts';
 import { scaleOut as definition, type ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
 import { isLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
-import { isTargetRestarted } from '../../../core/steps/set-switches/restart.ts';
+import { isOpenedAfterSwitches, isTargetRestarted } from '../../../core/steps/set-switches/restart.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';
@@ -39,7 +39,7 @@ export const scaleOut = {
   atLimit: 'pause',
   observe: observeStartingServices,
   decide: (observations, context): Decision<CapacityAction, ScaleOutData> =>
-    isTargetRestarted(context.operation)
+    isTargetRestarted(context.operation) || isOpenedAfterSwitches(context.operation)
       ? {
           do: 'done',
           outcome: 'not-needed',

@@ -195,7 +195,7 @@ describe('after the point of no return, a wait for Route 53 is a stall with a wa
         await promoteUntilStall(story, 'switch-traffic');
         story.setHomeServes(true);
         await story.wait(2);
-        expect(await story.ask('failback shop keep shop-a')).toContain('Abort does not fence it again');
+        expect(await story.ask('failback shop keep shop-a')).toContain('does not fence us-east-2, even if you abort');
         expect(story.readSlack()).toContain('Stage 1 of 2: opens us-east-2.');
         await approve(story);
         await waitForEndOrQuestion(story, 10);
@@ -209,12 +209,56 @@ describe('after the point of no return, a wait for Route 53 is a stall with a wa
         expect(story.pages.at(-1)).toMatch(/two writers.*keep shop-a.*keep shop-b/s);
         expect(story.readSlack()).toMatch(/Run `\/dr failback shop keep shop-a`/);
         expect(story.readSlack(ended_ms)).not.toContain('Type `/dr promote shop`');
+        expect(story.readSlack(ended_ms - 25_000)).not.toContain('Open promote');
+        expect(await story.look('may-deploy shop')).toContain('choose a database first');
         expect(await story.look('failback shop')).toContain('cannot tell which database');
         expect((await story.run(command))?.ended?.outcome).toBe('succeeded');
         await story.wait(3);
         expect(story.readUsers()).toEqual([users]);
       }),
   );
+
+  test('records that a promote left for later do not move users off the kept database', () =>
+    play(['replica', 'ecs', 'record', 'failover'], async (story) => {
+      const repair = await refuseRecordChanges(story);
+      story.setHomeServes(false);
+      await story.wait(2);
+      await story.run('promote shop');
+      story.setHomeServes(true);
+      await story.wait(4);
+      await story.run('unfence shop');
+      await story.wait(6);
+      await story.ask('failback shop keep shop-a');
+      await approve(story);
+      await waitForEndOrQuestion(story, 10);
+      repair();
+      await story.wait(5);
+      expect(story.readUsers()).toEqual(['us-east-2 ok>us-east-2']);
+      await finish(story);
+      expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
+    }));
+
+  test('home opens only when the database’s name leads to the kept database', () =>
+    play(['replica', 'ecs', 'record', 'name'], async (story) => {
+      story.setHomeServes(false);
+      await story.wait(2);
+      await story.ask('promote shop');
+      await approve(story);
+      while (story.findOpenOperation()?.steps.get('set-switches')?.status !== 'done') await story.wait(0.02);
+      const repair = await refuseRecordChanges(story);
+      await expectStall(story, 'switch-traffic');
+      story.setHomeServes(true);
+      await story.wait(2);
+      await story.ask('failback shop keep shop-a');
+      await approve(story);
+      await story.wait(5);
+      expect(story.readUsers()).toEqual(['us-east-2 no-tasks']);
+      repair();
+      await finish(story);
+      expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
+      expect(story.readUsers()).toEqual(['us-east-2 ok>us-east-2']);
+      expect(measureWrites(story).lost_min).toBeLessThan(0.5);
+    }));
 
   test('name-stuck: people give the tasks the new address, and Skip moves users', () =>
     play(['replica', 'ecs', 'arc', 'name', 'home=us-east-1'], async (story) => {
