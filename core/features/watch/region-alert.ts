@@ -183,7 +183,9 @@ function renderRow(row: Row): readonly Block[] {
   const getObservedAt_s = ({ event }: AlertMember): number => getAlertClaims(event).users?.at_s ?? 0;
   const newest = row.reduce((a, b) => (getObservedAt_s(b) > getObservedAt_s(a) ? b : a));
   const userStates = new Set(row.map(({ event }) => getAlertClaims(event).users?.canWrite));
-  const holdsForAll = newest.newerAlert === undefined && userStates.size === 1;
+  // A row that shows a move's progress says nothing of users, so its members' states may differ.
+  const isShared = row.length === 1 || (userStates.size === 1 && !hasMoveTakenOver(newest.progress));
+  const holdsForAll = newest.newerAlert === undefined && isShared;
   const claims = { ...(holdsForAll && getAlertClaims(newest.event)), rowOf: newest.name };
   return renderLongLines(listRowLines(newest, row)).map((block, index) =>
     index === 0 ? withClaims(block, claims) : block,

@@ -35,6 +35,7 @@ export const verify: StepDefinition<'verify', VerifyData> = {
   side: 'to',
   permissions: [
     'read-capacity:to',
+    'read-running:from',
     'read-scaling:to',
     'page-people',
     'set-capacity:to',

@@ -174,3 +174,16 @@ test('an alert about an idle standby advises no promote once one is requested', 
   expect(JSON.stringify(renderAlert(CONFIG, [member]))).toContain('starts them');
   expect(JSON.stringify(renderAlert(CONFIG, [{ ...member, progress: toProgress() }]))).not.toContain('starts them');
 });
+
+test('a row that shows the move of several applications claims nothing of their users', () => {
+  const users = summarizeUsers(placementOf({ home: 'lost' }));
+  const toClaims = (progress: AlertMember['progress']) =>
+    JSON.stringify(
+      renderAlert(
+        CONFIG,
+        ['blog', 'shop'].map((name) => ({ ...toMember(name, { users }), progress })),
+      ).blocks,
+    );
+  expect(toClaims(undefined)).toContain('canWrite');
+  expect(toClaims(toProgress(BEGUN, approvals))).not.toContain('canWrite');
+});

@@ -63,6 +63,13 @@ describe('the final check of the goal state', () => {
   const fallen = orders({ min: 0, desired: 0, max: 0, running: 0 });
   const takenBy = { orders: 'scheduled action name nightly-down was triggered' };
 
+  test('a worker that runs in the old region again is not started before it has stopped there', () => {
+    expect(decide({ goal: goal({ services: [web(), fallen] }), workersSetBack: ['orders'] })).toMatchObject({
+      do: 'wait',
+      why: 'orders runs in us-east-1 again, and must stop there first',
+    });
+  });
+
   test('capacity that was removed is set again, and the cause is named', () => {
     const decision = decide({ goal: goal({ services: [web(), fallen], scaleInCauses: takenBy }) });
     expect(actsIn(decision)).toEqual([
