@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { describeGuardRefusal } from '../../../core/reconciler/divergence.ts';
+import { describeGuardRefusal, findWorkersToStop } from '../../../core/reconciler/divergence.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
 import { reconcileIntent } from '../../../lambdas/reconciler/reconcile-intent.ts';
@@ -51,6 +51,22 @@ async function stage(events: readonly Timed[] = moved, seconds = 5_000) {
     of.told().flatMap(({ type, data }) => (type === 'intent-blocked' ? [`${data.says} ${data.command}`] : []));
   return { ...of, minute, messages };
 }
+
+test.each<[Where, readonly string[]]>([
+  [AWAY, [`${HOME} orders`]],
+  [AT_HOME, []],
+  [{ writer: 'none', users: [HOME] }, []],
+])(
+  'given %j while a planned move verifies, a worker service that runs only at home is stopped: %j',
+  async (where, stops) => {
+    const verifying = timed({ type: 'step-started', by: 'step:verify', data: { step: 'verify', region: STANDBY } }, 81);
+    const events = [...approvedBy(60), ended('preflight', 70), ended('switch-traffic', 80), verifying];
+    const [move] = (await stage(events, 90)).watch.operations;
+    const placement = placed({ ...where, home: { orders: [3, 3] } }, 90);
+    const due = findWorkersToStop({ app, placement, intentHolder: move, otherRunningOperation: move });
+    expect(due?.services.map(({ name }) => `${due.region} ${name}`) ?? []).toEqual(stops);
+  },
+);
 
 describe('a worker that runs in both regions', () => {
   test.each<[Where, string | undefined]>([
