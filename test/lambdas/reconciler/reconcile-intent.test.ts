@@ -54,6 +54,7 @@ async function stage(events: readonly Timed[] = moved, seconds = 5_000) {
 
 test.each<[Where, readonly string[]]>([
   [AWAY, [`${HOME} orders`]],
+  [{ ...AWAY, users: [HOME, STANDBY] }, [`${HOME} orders`]],
   [AT_HOME, []],
   [{ writer: 'none', users: [HOME] }, []],
 ])(

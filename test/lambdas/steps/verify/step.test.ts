@@ -1,13 +1,15 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ServiceObserved } from '../../../../core/aws/topology.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { classifyAddresses, findSideByHeader } from '../../../../lambdas/aws/traffic.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import type { GoalObservation } from '../../../../lambdas/steps/goal-state.ts';
 import { decideVerification, type VerifyObservation, verify } from '../../../../lambdas/steps/verify/step.ts';
+import { findHeldWorkers } from '../../../../lambdas/steps/verify/workers.ts';
 import { setCapacity } from '../../../core/acts.ts';
-import { config, database, HOME, STANDBY, service, shop, timed } from '../../../core/fixture.ts';
+import { config, database, HOME, planned, STANDBY, service, shop, timed } from '../../../core/fixture.ts';
 import { naming } from '../../../core/naming.ts';
+import { fakeAws } from '../../aws.ts';
 import { acted, actsIn, contextOf, ended } from '../fixture.ts';
 
 const web = (change: Partial<ServiceObserved> = {}) =>
@@ -63,11 +65,23 @@ describe('the final check of the goal state', () => {
   const fallen = orders({ min: 0, desired: 0, max: 0, running: 0 });
   const takenBy = { orders: 'scheduled action name nightly-down was triggered' };
 
-  test('a worker that runs in the old region again is not started before it has stopped there', () => {
-    expect(decide({ goal: goal({ services: [web(), fallen] }), workersSetBack: ['orders'] })).toMatchObject({
-      do: 'wait',
-      why: 'orders runs in us-east-1 again, and must stop there first',
+  test.each([
+    ['runs', 3, { do: 'wait', why: 'orders runs in us-east-1 again, and must stop there first' }],
+    ['cannot be read', undefined, { do: 'wait', isStalled: true, why: naming('start it in us-west-2 yourself') }],
+    ['has stopped', 0, { do: 'change' }],
+  ])('a planned move starts a worker again only if its old copy is seen stopped: it %s', async (_, count, decision) => {
+    onTestFinished(() => void vi.restoreAllMocks());
+    const services = [{ serviceName: 'orders', status: 'ACTIVE', desiredCount: count, runningCount: count }];
+    fakeAws({
+      ...(count !== undefined && { DescribeServices: { services } }),
+      DescribeScalableTargets: { ScalableTargets: [] },
+      ListTasks: { taskArns: [] },
     });
+    const app = { ...shop(), services: shop().services.map((one) => ({ ...one, worker: one.name === 'orders' })) };
+    const context = contextOf('verify', 200, { app, from: planned('healthy', { app }) });
+    const stopped = goal({ services: [web(), fallen] });
+    const heldWorkers = await findHeldWorkers(stopped, context as unknown as StepContext);
+    expect(decide({ goal: stopped, heldWorkers })).toMatchObject(decision);
   });
 
   test('capacity that was removed is set again, and the cause is named', () => {
