@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { AuroraApp } from '../../../core/data/aurora-global/config.ts';
 import { evaluateHomeDatabase } from '../../../core/data/aurora-global/home-state.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
-import { HOME, HOME_CLUSTER, members, STANDBY, STANDBY_CLUSTER, service, shop } from '../fixture.ts';
+import { DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
+import { HOME, HOME_CLUSTER, members, STANDBY, STANDBY_CLUSTER, START, service, shop } from '../fixture.ts';
 import { moved, movedAtHome, plannedHome, seenForHome } from '../way-home.ts';
 
 const cluster = (change: object = {}) =>
@@ -144,4 +146,30 @@ describe('the plan of a failback', () => {
   ])('a failback is still planned when the writer is at home but %s', (_, change) => {
     expect(plannedHome({ ...WRITES_AT_HOME, ...change }).plan.database.method).toBe('adopt');
   });
+});
+
+test.each<[string, boolean, Partial<ApplicationConfig>, Partial<Topology>]>([
+  ['Muster starts all services', false, {}, {}],
+  ['home’s tasks already run', true, {}, { homeServices: [known(service({ desired: 6, running: 6 }))] }],
+  ['there are no services', true, { services: [] }, {}],
+  ['the name leads home', false, { services: [] }, { switches: { db: { ...known({ leadsTo: [HOME] }), at: START } } }],
+  [
+    'an own step starts capacity',
+    true,
+    { steps: { capacity: { title: 'Scale', function: 'scale', on: ['failback'], within_minutes: 10 } } },
+    {},
+  ],
+])('keep warns of writes to the given-up database when %s: %s', (_, warns, app, topology) => {
+  const { facts } = plannedHome(
+    {
+      ...both(APART),
+      keptDatabase: 'shop-use1',
+      traffic: known({ answer: 'home', addresses: [] }),
+      switches: { db: { ...known({ leadsTo: [STANDBY] }), at: START } },
+      ...topology,
+    },
+    { ...shop(), switches: [DATABASE_NAME], ...app },
+  );
+  const warning = `Until stage 2 moves the switches, users in ${HOME} may write to the database that you give up.`;
+  expect(facts.warnings?.includes(warning)).toBe(warns);
 });

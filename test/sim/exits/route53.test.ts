@@ -238,7 +238,10 @@ describe('after the point of no return, a wait for Route 53 is a stall with a wa
       expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
     }));
 
-  test('home opens only when the database’s name leads to the kept database', () =>
+  test.each([
+    ['finish', 'us-east-2 ok>us-east-2'],
+    ['abort', 'us-west-2 ok>us-west-2'],
+  ])('home stays closed while the database’s name leads elsewhere, and people %s the failback', (ending, users) =>
     play(['replica', 'ecs', 'record', 'name'], async (story) => {
       story.setHomeServes(false);
       await story.wait(2);
@@ -254,11 +257,17 @@ describe('after the point of no return, a wait for Route 53 is a stall with a wa
       await story.wait(5);
       expect(story.readUsers()).toEqual(['us-east-2 no-tasks']);
       repair();
-      await finish(story);
+      if (ending === 'abort') {
+        await story.look('abort shop', { account: 'U0BO' });
+        await story.wait(3);
+        expect(await story.look('status shop')).toMatch(/does not serve users.*promote shop keep shop-b/s);
+        await story.run('promote shop keep shop-b');
+      } else await finish(story);
       expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
-      expect(story.readUsers()).toEqual(['us-east-2 ok>us-east-2']);
+      expect(story.readUsers()).toEqual([users]);
       expect(measureWrites(story).lost_min).toBeLessThan(0.5);
-    }));
+    }),
+  );
 
   test('name-stuck: people give the tasks the new address, and Skip moves users', () =>
     play(['replica', 'ecs', 'arc', 'name', 'home=us-east-1'], async (story) => {
