@@ -8,7 +8,10 @@ import { RDS } from '@aws-sdk/client-rds';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { listLostRowsInstructions } from '../../../../core/features/report/lost-rows.ts';
 import { TOOLS } from '../../../../scripts/tools.ts';
+import { keepAwsLoaded } from '../../../warm-aws.ts';
 import { buildPromote, type PromoteSetup } from '../lost-rows/promote.ts';
+
+keepAwsLoaded();
 
 const [HOME, STANDBY] = ['us-east-1', 'us-west-2'] as const;
 const LOGIN = { MasterUsername: 'app', MasterUserPassword: 'not-a-secret' };
