@@ -8,9 +8,10 @@ import { bundlesText } from './bundles-text.ts';
 import { type ColdStart, type Contender, coldStart } from './cold-start.ts';
 import { formatLostRows, measureLostRows } from './lost-rows.ts';
 import { ordersText, plannedOrders } from './orders.ts';
+import { formatPage, measurePage } from './page.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
 
-const USAGE = 'usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|promote|scale [--json]';
+const USAGE = 'usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote|scale [--json]';
 const ROUNDS = 45;
 /** There are four times as many to load as contenders, and less to tell apart. */
 const BUNDLE_ROUNDS = 15;
@@ -73,6 +74,10 @@ async function measured(what: string | undefined, json: boolean): Promise<string
   if (what === 'orders') {
     const rows = await plannedOrders(['1', '2', '3', '4', '5']);
     return json ? JSON.stringify(rows) : ordersText(rows);
+  }
+  if (what === 'page') {
+    const rows = await measurePage([20, 2_000]);
+    return json ? JSON.stringify(rows) : formatPage(rows);
   }
   if (what === 'promote') {
     const rows = await comparePromotes(Array.from({ length: 10 }, (_, nth) => String(nth + 1)));

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
+import type { Update } from '../sandbox/browser/messages.ts';
 
 const MUSTER = fileURLToPath(new URL('../cli/muster.ts', import.meta.url));
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'microsoft-edge'];
@@ -58,4 +59,21 @@ export async function submit(page: Page, ...values: readonly string[]): Promise<
     await button.click({ timeout: 1_000 }).catch(() => undefined);
     await page.waitForTimeout(700);
   }
+}
+
+/**
+ * Reloads the page without its stream from the sandbox. The returned function shows an update and waits for the next frame.
+ * Its result is the milliseconds that the page's script and layout took.
+ */
+export async function replaceStream(page: Page): Promise<(update: Update) => Promise<number>> {
+  await page.addInitScript('EventSource = class { constructor() { globalThis.stream = this; } close() {} }');
+  await page.reload();
+  return (update) =>
+    page.evaluate<number>(`new Promise((resolve) => {
+      const began_ms = performance.now();
+      stream.onmessage({ data: ${JSON.stringify(JSON.stringify(update))} });
+      document.body.getBoundingClientRect();
+      const took_ms = performance.now() - began_ms;
+      requestAnimationFrame(() => setTimeout(resolve, 0, took_ms));
+    })`);
 }

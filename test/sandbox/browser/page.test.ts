@@ -1,6 +1,13 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { installedBrowser, openBrowser, openSandbox, say, submit } from '../../../scripts/drive-browser.ts';
+import {
+  installedBrowser,
+  openBrowser,
+  openSandbox,
+  replaceStream,
+  say,
+  submit,
+} from '../../../scripts/drive-browser.ts';
 import { listViolations } from './accessibility.ts';
 
 const executable = installedBrowser();
@@ -131,28 +138,25 @@ describe.runIf(executable !== undefined)(
       await expect.poll(async () => (await answer.boundingBox())?.y, { timeout: 10_000 }).toBeLessThan(740);
     });
 
-    test('an update takes less than 50 ms with 2,000 messages and an hour of writes', async () => {
+    // These two properties keep a long channel fast. `npm run bench -- page` measures the time.
+    test('with 2,000 messages, an update changes only its own, and only those near the screen are laid out', async () => {
       const html = await log(ana).locator('article').last().innerHTML();
-      const [writes, regions] = await Promise.all(['writes', 'regions'].map((id) => ana.locator(`#${id}`).innerHTML()));
-      const parts = { writes, regions };
-      const messages = Array.from({ length: 2_000 }, (_, nth) => ({ ts: `${nth}`, html }));
-      // The page's own stream is replaced by one that the test writes.
-      await ana.addInitScript('EventSource = class { constructor() { globalThis.stream = this; } close() {} }');
-      await ana.reload();
-      const show = (what: object) => `stream.onmessage({ data: ${JSON.stringify(JSON.stringify(what))} })`;
-      await ana.evaluate(show({ isWhole: true, messages, parts }));
-      const took_ms: number[] = [];
-      for (const nth of [1, 2, 3, 4, 5]) {
-        const edited = { ts: '1999', html: `${html}${nth}` };
-        const update = {
-          messages: [edited, { ts: `new ${nth}`, html }],
-          parts: { ...parts, writes: `${writes}${nth}` },
-        };
-        const script = `${show(update)}; document.body.getBoundingClientRect(); return performance.now() - from;`;
-        took_ms.push(Number(await ana.evaluate(`(() => { const from = performance.now(); ${script} })()`)));
-      }
-      // The fastest: the others may have waited for other programs of this machine.
-      expect(Math.min(...took_ms)).toBeLessThan(50);
+      const show = await replaceStream(ana);
+      await show({ isWhole: true, messages: Array.from({ length: 2_000 }, (_, nth) => ({ ts: `${nth}`, html })) });
+      await ana.evaluate(`globalThis.changed = new Set();
+        new MutationObserver((records) => {
+          for (const { target, addedNodes, removedNodes } of records)
+            for (const node of target.id === 'log' ? [...addedNodes, ...removedNodes] : [target])
+              changed.add((node.closest ? node : node.parentElement).closest('article').dataset.ts);
+        }).observe(document.getElementById('log'), { subtree: true, childList: true, attributes: true, characterData: true })`);
+      const edited = { ts: '1999', html: `${html} edited` };
+      await show({ messages: [{ ts: '1998', html }, edited, { ts: '2000', html }] });
+      expect(await ana.evaluate('[...changed]')).toEqual(['1999', '2000']);
+      const laidOut = `[...document.querySelectorAll('#log > article > :first-child')]
+        .filter((content) => content.checkVisibility({ contentVisibilityAuto: true })).length`;
+      await expect
+        .poll(() => ana.evaluate(laidOut), { timeout: 60_000 })
+        .toSatisfy((count) => count > 0 && count < 100);
     });
   },
 );
