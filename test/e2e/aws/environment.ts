@@ -25,7 +25,10 @@ const formatFailure = (errorType: string, errorMessage: string): Result => ({
   hasFailed: true,
 });
 
-/** `runtime` is the entry point of aws-lambda-ric, and `folder` has the function's unpacked archive. */
+/**
+ * Returns when the function has loaded, or its process has ended.
+ * `runtime` is the entry point of aws-lambda-ric, and `folder` has the function's unpacked archive.
+ */
 export async function startEnvironment(
   runtime: string,
   folder: string,
@@ -73,6 +76,7 @@ export async function startEnvironment(
     child.kill('SIGSTOP');
     return result.promise;
   }
+  await next.promise;
   return { invoke, isAlive: () => isAlive, stop: () => child.kill('SIGKILL') };
 }
 

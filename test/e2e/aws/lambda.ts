@@ -23,6 +23,7 @@ export class LambdaService {
   #package = '';
   #resources: readonly FunctionResource[] = [];
   #deployed = new Map<string, Promise<Deployed>>();
+  #lastStepStart: Promise<unknown> = Promise.resolve();
 
   constructor(runtime: string) {
     this.#runtime = runtime;
@@ -60,7 +61,7 @@ export class LambdaService {
       const { configuration, folder, idle } = await loading;
       while (idle.at(-1)?.isAlive() === false) idle.pop();
       const warm = idle.pop();
-      const environment = warm ?? (await startEnvironment(this.#runtime, folder, configuration));
+      const environment = warm ?? (await this.#start(folder, configuration));
       const result = await environment.invoke(payload);
       if (environment.isAlive() && this.#deployed.get(name) === loading) idle.push(environment);
       else environment.stop();
@@ -94,6 +95,18 @@ export class LambdaService {
       responsePayload: JSON.parse(failures.at(-1)?.payload ?? 'null'),
     };
     if (destination !== undefined) this.invokeLater(destination, JSON.stringify(record));
+  }
+
+  /**
+   * An operation warms up all its steps at once. In AWS each has its own CPU, but here they would starve the application until
+   * users' orders time out. So steps start one after another. The functions that answer Slack and Route 53 do not wait.
+   */
+  #start(folder: string, configuration: FunctionConfiguration): Promise<Environment> {
+    const start = () => startEnvironment(this.#runtime, folder, configuration);
+    if (!configuration.FunctionName?.startsWith('muster-step-')) return start();
+    const started = this.#lastStepStart.then(start, start);
+    this.#lastStepStart = started;
+    return started;
   }
 
   #findResource(type: string, name: string): FunctionResource | undefined {
