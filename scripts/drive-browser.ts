@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import type { Update } from '../sandbox/browser/messages.ts';
 
 const MUSTER = fileURLToPath(new URL('../cli/muster.ts', import.meta.url));
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'microsoft-edge'];
@@ -65,7 +64,7 @@ export async function submit(page: Page, ...values: readonly string[]): Promise<
  * Reloads the page without its stream from the sandbox. The returned function shows an update and waits for the next frame.
  * Its result is the milliseconds that the page's script and layout took.
  */
-export async function replaceStream(page: Page): Promise<(update: Update) => Promise<number>> {
+export async function replaceStream(page: Page): Promise<(update: object) => Promise<number>> {
   await page.addInitScript('EventSource = class { constructor() { globalThis.stream = this; } close() {} }');
   await page.reload();
   return (update) =>
