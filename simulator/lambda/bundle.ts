@@ -35,7 +35,7 @@ const compiled = new Map<string, Code>();
 /** Muster has a dozen bundles; tests define hundreds of small ones. */
 const MOST = 40;
 
-/** By text: every function of every world asks, and there are few bundles. */
+/** By text, because every function of every world asks. Each configuration that is embedded adds megabytes of keys. */
 const digests = new Map<string, Pick<Bundle, 'size' | 'sha256'>>();
 
 function digestOf(text: string): Pick<Bundle, 'size' | 'sha256'> {
@@ -43,6 +43,7 @@ function digestOf(text: string): Pick<Bundle, 'size' | 'sha256'> {
   if (known !== undefined) return known;
   const sha256 = createHash('sha256').update(text).digest('base64');
   const digest = { size: Buffer.byteLength(text), sha256 };
+  if (digests.size >= 2 * MOST) digests.clear();
   digests.set(text, digest);
   return digest;
 }

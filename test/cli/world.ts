@@ -69,6 +69,8 @@ export async function openCliWorld(change = (config: Config): Config => config, 
     seed: 'cli',
     clock,
     artifacts: { bundles, machines },
+    // With this clock, the world would otherwise probe its applications 50 times a second.
+    isStill: true,
   });
   opened.ahead_ms = 0;
   world.rules.push((at) =>
@@ -80,6 +82,7 @@ export async function openCliWorld(change = (config: Config): Config => config, 
   const file = await buildCli();
   const environment = {
     PATH: process.env['PATH'],
+    NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
     // Keeps the AWS profiles of the developer out of the tests.
     HOME: folder,
     AWS_ENDPOINT_URL: `http://127.0.0.1:${listening.ports.aws}`,

@@ -81,10 +81,15 @@ export function keepNeeds(
 const fileOf = (scenario: Scenario): string => join(KEPT, `${scenario.name}.json`);
 
 function stampOf(config: Config, { bundles, machines }: Artifacts): string {
-  const hash = createHash('sha256').update(JSON.stringify([ofSources(), config, machines]));
-  for (const [name, text] of Object.entries(bundles)) hash.update(`${name}\n`).update(text);
-  return hash.digest('hex');
+  const bundlesDigest = bundleDigests.get(bundles) ?? hashJson(bundles);
+  bundleDigests.set(bundles, bundlesDigest);
+  return hashJson([ofSources(), config, machines, bundlesDigest]);
 }
+
+/** All runs of a process share their bundles, which have many megabytes. */
+const bundleDigests = new WeakMap<Artifacts['bundles'], string>();
+
+const hashJson = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex');
 
 let sourcesDigest: string | undefined;
 /** Read once a process: every run asks, and a thousand files take longer than some runs. */

@@ -11,9 +11,12 @@ import {
 } from '../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { listSwitchLines } from '../../sandbox/rehearsal/switches.ts';
 import { withReplica } from '../../sandbox/world/databases.ts';
+import { keepAwsLoaded } from '../warm-aws.ts';
 import { hasCli, openTerminal } from './aws-terminal.ts';
 import { calls, play, type Run } from './runs.ts';
 import { eventsOf, setStage } from './world.ts';
+
+keepAwsLoaded();
 
 function getStep({ result }: Run, id: string) {
   const step = result.steps.find((one) => one.id === id);

@@ -22,9 +22,12 @@ import { withReplica } from '../../sandbox/world/databases.ts';
 import { withoutDeletion } from '../../sandbox/world/modes.ts';
 import { renderMessage, renderView } from '../../simulator/slack/render.ts';
 import { database } from '../core/fixture.ts';
+import { keepAwsLoaded } from '../warm-aws.ts';
 import { hasCli, openTerminal } from './aws-terminal.ts';
 import { play, playScenario, type Run } from './runs.ts';
 import { DELETED_BY_PEOPLE_WAY, expectWay } from './ways-home.ts';
+
+keepAwsLoaded();
 
 const readAll = ({ world }: Run): string =>
   world.slack.workspace.messages

@@ -1,8 +1,8 @@
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import type { StepId } from '../../core/engine/steps.ts';
 import { type Day, play } from './worst.ts';
 
-afterAll(() => vi.restoreAllMocks());
+afterEach(() => void vi.restoreAllMocks().unstubAllGlobals());
 
 /** An execution ends for good at 25,000; the rest is for calls that Lambda takes only at the second or third try. */
 const MOST_EVENTS = 20_000;

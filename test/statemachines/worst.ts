@@ -5,7 +5,7 @@ import { createNextEvent, serializeEvent } from '../../core/engine/chain.ts';
 import { countExtensions, MAX_EXTENSIONS } from '../../core/engine/extension.ts';
 import { findUnsettledInterruption } from '../../core/engine/folds/interruption.ts';
 import type { LedgerRecord, NewEvent } from '../../core/engine/ledger.ts';
-import { foldOperation, getCurrentRound, type Operation } from '../../core/engine/operation.ts';
+import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import type { StepInput } from '../../core/engine/protocol.ts';
 import { describeReadOnlyStep } from '../../core/engine/step-definition.ts';
 import type { StepId } from '../../core/engine/steps.ts';
@@ -13,6 +13,7 @@ import { createTerms } from '../../core/engine/terms.ts';
 import { OPERATION_DEFINITIONS } from '../../core/operations/registry.ts';
 import { PAGE_FORMATTERS } from '../../core/slack/messages/page.ts';
 import { ownCapacity, ownReady, ownServed } from '../../core/steps/own/definition.ts';
+import { foldUnlessUnchanged } from '../../lambdas/engine/fold-cache.ts';
 import type { Ledger } from '../../lambdas/engine/ledger.ts';
 import type { PagingDependencies } from '../../lambdas/engine/page.ts';
 import { handleCrash } from '../../lambdas/engine/runner/after-crash.ts';
@@ -153,7 +154,8 @@ export async function play(day: Day) {
     const key = [names.op(ID), names.vote(ID)].map((one) => read(one).length).join(' ');
     if (folded?.key === key) return folded.operation;
     const events = [names.op(ID), names.vote(ID), names.abort(ID)].map((one) => read(one).map(({ event }) => event));
-    const found = foldOperation(ID, events[0] ?? [], events[1] ?? [], events[2] ?? []);
+    const found = foldUnlessUnchanged(ID, events[0] ?? [], events[1] ?? [], events[2] ?? []);
+    if (found instanceof Error) throw found;
     if (found === undefined) throw new Error('nothing was drafted');
     folded = { key, operation: found };
     return found;
@@ -180,9 +182,8 @@ export async function play(day: Day) {
   fakeAws({ SendTaskSuccess: (input: object) => sfn.call('SendTaskSuccess', input) });
   net.resolve = () => new Error('no resolver answers');
   connect();
-  // What waits without the runner waits in the machine's time, too.
-  vi.spyOn(globalThis, 'setTimeout').mockImplementation(((run: () => void, delay_ms = 0) =>
-    sfn.clock.after(delay_ms, run)) as never);
+  // What waits without the runner waits in the machine's time, too. A spy would keep each of the many calls.
+  vi.stubGlobal('setTimeout', (run: () => void, delay_ms = 0) => sfn.clock.after(delay_ms, run));
 
   const isHeld = (id: StepId): boolean => day.held.includes(id);
   const madeUp = (id: RealId): Step<null, string> => {

@@ -68,7 +68,8 @@ export function world(lambda: Lambda = () => ok(null), seed = 'stepfunctions') {
     if (!found) throw new Error(`no execution ${arn}`);
     return found;
   };
-  const over = (arn: string): boolean => report(arn).stopped_ms !== undefined;
+  const over = (arn: string): boolean =>
+    events.some(({ detail }) => detail['executionArn'] === arn && detail['stopDate'] !== null);
   const settle = async (arn: string, limit_ms = 10 * 365 * 86_400_000): Promise<ExecutionReport> => {
     await clock.run({ until: () => over(arn), limit_ms: START_MS + limit_ms });
     return report(arn);

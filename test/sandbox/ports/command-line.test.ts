@@ -7,8 +7,11 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { runSandbox } from '../../../cli/sandbox.ts';
 import { keysOf } from '../../../sandbox/world/people.ts';
+import { keepAwsLoaded } from '../../warm-aws.ts';
 import { HOSTILE, sendRaw } from './hostile.ts';
 import { ended, muster, type RunningSandbox, startSandbox } from './sandbox-process.ts';
+
+keepAwsLoaded();
 
 describe('muster sandbox', () => {
   test.each([
