@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Probe } from '../../../core/plan/home.ts';
 import { observeAppDatabase, observeTopology, sampleHome } from '../../../lambdas/plan/observe.ts';
 import { recordPlacementChanges } from '../../../lambdas/reconciler/record-placement.ts';
-import { config, HOME_CLUSTER, members, shop, timed } from '../../core/fixture.ts';
+import { config, HOME, HOME_CLUSTER, members, planned, STANDBY, shop, timed } from '../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, inTurn, no, silence } from '../aws.ts';
 import { played } from '../played.ts';
 import { found } from '../reconciler/found.ts';
@@ -275,6 +275,21 @@ describe('recordPlacementChanges', () => {
     };
     expect(await again(silent)).toMatchObject([{ data: { verdict: 'lost' } }]);
     expect(await again(NAMED)).toEqual([]);
+  });
+  test.each<[string, object]>([
+    ['a reprotect', { kind: 'reprotect', database: { method: 'none', rebuild: { stale: null } } }],
+    [
+      'a take-out of the standby',
+      { kind: 'take-out', database: { method: 'none' }, rotation: { isOut: true, region: STANDBY } },
+    ],
+  ])('records the loss of home during %s', async (_, change) => {
+    const { plan, facts } = planned('healthy');
+    const atHome = { ...plan, from: HOME, to: HOME, ...change };
+    const { watch: seen, world, told } = await found([], 90, [], { plan: atHome, facts });
+    net.ask = () => 'silence';
+    fakeAws();
+    await played(recordPlacementChanges(seen, world));
+    expect(told()).toMatchObject([{ type: 'region-observed', data: { region: HOME, isLost: true } }]);
   });
   test('records nothing about home for an operation that has just ended', async () => {
     const { watch: seen, world, told, ledger } = await found([], 90, []);

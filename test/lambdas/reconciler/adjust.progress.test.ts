@@ -3,16 +3,18 @@ import type { Adjustments } from '../../../core/aws/changes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getRegionPlacement } from '../../../core/plan/placement.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
-import { endBake, restoreHome, restoreHomeAfter } from '../../../lambdas/reconciler/adjust.ts';
+import { endBake, restoreHome, restoreHomeAfter, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
+import { close } from '../../../lambdas/steps/close/step.ts';
 import type { Guard } from '../../../lambdas/steps/guard.ts';
 import { END, resource } from '../../core/acts.ts';
 import { approvedOperation, config, HOME, ID, later, opening, planned, STANDBY, shop } from '../../core/fixture.ts';
 import { AT_HOME, placed } from '../../core/placed.ts';
 import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
+import { place } from '../place.ts';
 import { acted, ended } from '../steps/fixture.ts';
-import type { Timed } from './found.ts';
-import { at_ms, end, lifted, lost } from './operations.ts';
+import { found, type Timed } from './found.ts';
+import { approvedBy, at_ms, end, lifted, lost } from './operations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -180,4 +182,16 @@ test.each<[string, { from?: string; arn?: string | null; showsPage?: boolean }, 
   expect(inputsOf(calls, 'ModifyListener')).toEqual(
     expected.map((Type) => ({ ListenerArn: 'l', DefaultActions: [{ Type }] })),
   );
+});
+
+test('close leaves the standby’s opened listener to the reconciler, which restores it', async () => {
+  const listenerAction = { Type: 'fixed-response' };
+  const change = { resource: resource('listener l'), region: STANDBY, before: '', after: '', listenerAction };
+  const { world: deps, runAgain } = await found([...approvedBy(60), acted('switch-listener', END, 70, change)], 100);
+  const calls = fakeAws(ANSWERS);
+  place(AT_HOME);
+  await close({ operation: ID, step: 'close' }, { ...deps, getNow_ms: () => deps.now_ms, createNonce: () => 'n' });
+  expect(inputsOf(calls, 'ModifyListener')).toEqual([]);
+  await runAgain(rollBackEndedOperation);
+  expect(inputsOf(calls, 'ModifyListener')).toEqual([{ ListenerArn: 'l', DefaultActions: [listenerAction] }]);
 });

@@ -84,6 +84,11 @@ describe('the lower bound of the downtime', () => {
       expect(all_s - answered((streams) => seen(seen(streams, 'ok'), state).pass(100))).toBe(150 + 100);
     },
   );
+  test('the minimum downtime excludes the time in which Muster could not see users arrive', () => {
+    const blind = { canWrite: 'unknown', regions: [], routedTo: [], writer: STANDBY } as const;
+    const blind_s = answered((streams) => streams.op('users-observed', { ...blind, at: streams.now }).pass(300));
+    expect(all_s - blind_s).toBe(150 + 294);
+  });
   test('the minimum downtime excludes all time after a lasting recovery of home', () => {
     expect(all_s - answered((streams) => seen(streams, 'ok').pass(200))).toBe(150 + 294);
   });

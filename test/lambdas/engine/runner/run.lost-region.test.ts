@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { listApprovalRecords } from '../../../../core/engine/evidence.ts';
+import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { RenewalResult, Step } from '../../../../lambdas/engine/runner/step.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
+import { repeatIn, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { chain, HOME, ID, later, opening, planned, STANDBY, timed, vote } from '../../../core/fixture.ts';
 import { acted, ended } from '../../steps/fixture.ts';
@@ -41,8 +42,13 @@ const retried = (seconds: number) =>
   timed({ type: 'step-resumed', by: 'bo', data: { step: 'scale-out', choice: 'retry', by: 'bo' } }, seconds);
 
 /** Makes one attempt at second 200 of a step that would wait. */
-async function attempt(events: readonly Timed[], of = healthy, change: Partial<Step<null, never>> = {}) {
-  const { world } = ledgerWith(events, 200, [vote('bo', 'approve', 59, of.plan)], opening(of.plan, of.facts));
+async function attempt(
+  events: readonly Timed[],
+  of: { plan: Plan; facts: PlanFacts } = healthy,
+  change: Partial<Step<null, never>> = {},
+  begin = opening(of.plan, of.facts),
+) {
+  const { world } = ledgerWith(events, 200, [vote('bo', 'approve', 59, of.plan)], begin);
   let hasObserved = false;
   const step: Step<null, never> = {
     definition,
@@ -83,6 +89,20 @@ describe('loss of the source region during a planned move', () => {
     const { rounds } = await attempt([LOST], healthy, { replan: replanWithApis('lost') });
     expect(rounds[1]).toMatchObject({ why: expect.stringContaining('APIs in us-east-1 still fail'), lostRegion: HOME });
   });
+  test('an application that waits for an earlier wave requests the forced move at once', async () => {
+    const members = [
+      { application: 'blog', wave: 1, operation: 'promote-blog-1' },
+      { application: 'shop', wave: 2, operation: ID },
+    ];
+    const group = { id: 'promote-all-1', name: 'all', members, leftOut: [] };
+    const begin = opening(healthy.plan, healthy.facts).map((one) =>
+      one.event.type === 'operation-requested' ? timed({ ...one.event, data: { ...one.event.data, group } }, 5) : one,
+    );
+    const waiting = { awaitEarlierWaves: async () => repeatIn(5) };
+    expect(await attempt([], healthy, waiting, begin)).toMatchObject({ hasObserved: false, rounds: [{ round: 1 }] });
+    const { rounds } = await attempt([LOST], healthy, waiting, begin);
+    expect(rounds[1]).toMatchObject({ plan: { forced: true }, lostRegion: HOME });
+  });
   test('a step keeps running while a forced move awaits approval', async () => {
     expect(await attempt([LOST, asked(120)])).toMatchObject({ hasObserved: true, rounds: [{}, { round: 2 }] });
   });
@@ -122,10 +142,28 @@ describe('loss of the target region', () => {
     const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), event, LOST], failback);
     expect(pause?.why).toContain(`${fact}, so type /dr promote shop`);
   });
+  test('a take-out of the standby pauses and advises a promote when home is lost', async () => {
+    const rotation = { isOut: true, region: STANDBY, healthCheckId: 'c' };
+    const plan = { ...failback.plan, kind: 'take-out', from: HOME, database: { method: 'none' }, rotation } as Plan;
+    const { pause } = await attempt([LOST], { ...failback, plan });
+    expect(pause?.why).toContain('type /dr promote shop, which ends this operation');
+  });
   test('after Retry, a step tries the lost region for two minutes before pausing again', async () => {
     const lost = [observed(true, 70), paused(71)];
     expect(await attempt([...lost, retried(81)], failback)).toMatchObject({ hasObserved: true, pause: undefined });
     expect((await attempt([...lost, retried(80)], failback)).pause).toBeDefined();
+  });
+});
+
+test.each([
+  ['home', HOME],
+  ['the standby', STANDBY],
+])('a reprotect of %s pauses when home is lost', async (_, region) => {
+  const database = { method: 'none', targetArn: 'new', writerArn: 'writer', rebuild: { stale: null } } as const;
+  const plan = { ...healthy.plan, kind: 'reprotect', from: region, to: region, database } as Plan;
+  expect(await attempt([LOST], { ...healthy, plan })).toMatchObject({
+    hasObserved: false,
+    pause: { lostRegion: HOME },
   });
 });
 

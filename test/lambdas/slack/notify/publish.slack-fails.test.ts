@@ -1,9 +1,11 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toFallbackMessage } from '../../../../core/engine/format/block-kit.ts';
 import { createSelfTestPlan } from '../../../../core/features/self-test/self-test.ts';
+import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { SlackCallError } from '../../../../lambdas/slack/notify/call-errors.ts';
+import { withChannelWarning } from '../../../../lambdas/slack/notify/direct.ts';
 import { shownBy } from '../../../../sandbox/rehearsal/seen.ts';
-import { asked, ID, over, Streams, underWay } from '../../../core/messages-world.ts';
+import { asked, config, ID, over, Streams, underWay } from '../../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../../notify-world.ts';
 
 afterEach(() => {
@@ -198,4 +200,16 @@ test('final thread replies are not repeated when their ledger record was lost', 
   await world.draw(new Map());
   const count = (words: string) => world.replies().filter(({ text }) => text.includes(words)).length;
   expect(['Verify from outside, done', 'DONE: ', 'no longer fenced'].map(count)).toEqual([1, 1, 1]);
+});
+
+test('the warning about an unusable channel omits the fix beside buttons', () => {
+  const streams = underWay().op('step-paused', {
+    step: 'scale-out',
+    why: 'no task starts',
+    deadline: '2027',
+    nonce: 'n',
+  });
+  const message = renderRootMessage(streams.operation(), config, streams.now);
+  expect(JSON.stringify(withChannelWarning(message, config))).toMatch(/Muster cannot write in <#\w+>\./);
+  expect(JSON.stringify(withChannelWarning({ ...message, blocks: [] }, config))).toContain('unarchive it');
 });

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { DatabaseObserved } from '../../../../core/aws/topology.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
+import { findWriterRegion } from '../../../../core/data/database-state.ts';
 import {
   decideBlockedBeforeCall,
   findBlockerBeforeCall,
@@ -133,6 +134,15 @@ describe('promotion preconditions', () => {
     expect(decide(lost, [], 100, unknown('silent'))).toEqual({ do: 'wait', why: 'silent', isUnobserved: true });
     expect(decide(planned('lost', { topology: { database: moved } }), [], 100).do).toBe('pause');
   });
+});
+
+test('a switchover pauses after 10 minutes if RDS is silent and users cannot write', () => {
+  const decideAt = (seconds: number, canWrite: 'all' | 'none') => {
+    const data = { at: later(120), canWrite, regions: [], routedTo: [], writer: null };
+    const users = timed({ type: 'users-observed', by: 'muster:reconciler', data }, 120);
+    return decide(healthy, [...SWITCHED, users], seconds, unknown('no answer', 'silent')).do;
+  };
+  expect([decideAt(700, 'none'), decideAt(701, 'none'), decideAt(701, 'all')]).toEqual(['wait', 'pause', 'wait']);
 });
 
 describe('a second call', () => {
@@ -328,13 +338,23 @@ describe('the ledger events of promote-database', () => {
     ['the new writer', lost, [], moved, [{ writer: STANDBY, movement: 'settled' }]],
     ['the same writer again', lost, [observed(STANDBY, 'settled', 150)], moved, []],
     ['no answer', healthy, [], unknown('silent'), []],
-    ['a standby that may be detached', lost, [], unseenStandby, []],
+    ['a standby that may be detached', lost, [observed(STANDBY, 'settled', 150)], unseenStandby, []],
+    ['an unread standby before the writer has moved', lost, [], unseenStandby, []],
   ])('records the writer only when it changes: %s', (_, from, events, seen, expected) => {
     const news = promoteDatabase.listEventsToRecord?.(
       { database: seen, homeFence: undefined },
       createContext(from, events, 200),
     );
     expect(news?.map(({ data }) => data)).toMatchObject(expected);
+  });
+
+  test('names no writer while a standby that has left the global database cannot be read', () => {
+    const findWriterAmong = (count: number) =>
+      findWriterRegion(
+        database({ members: members('home').slice(0, count), standbyCluster: unknown('silent') }),
+        STANDBY,
+      );
+    expect([findWriterAmong(2), findWriterAmong(1)]).toEqual([HOME, null]);
   });
 });
 
