@@ -31,6 +31,7 @@ import {
   promoted,
 } from '../../lambdas/reconciler/operations.ts';
 import { acted, ended } from '../../lambdas/steps/fixture.ts';
+import { givenUp } from '../../lambdas/steps/promotion-events.ts';
 import { FAILOVER, PUT_FLAG } from '../acts.ts';
 import {
   approvedOperation,
@@ -291,4 +292,12 @@ test.each([
   ]);
   const events = records.map(({ event }) => ({ ...event, v }));
   expect(foldOperation(ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
+});
+
+test('a call after a lifted fence renews the fence, even if AWS gives that call up', () => {
+  const first = [...approvedBy(60), noReturn(80), givenUp(FAILOVER, 200), lifted(220)];
+  expect(operationWith(first, approvals).home.fenceLifted?.at).toBe(later(220));
+  const { home, noReturn: standing } = operationWith([...first, noReturn(400), givenUp(FAILOVER, 500)], approvals);
+  expect([standing, home.fenceLifted, home.fencedSince]).toEqual([undefined, undefined, later(400)]);
+  expect(isFenceLifted([{ type: 'fence-lifted', at: later(220) }], { home })).toBe(false);
 });

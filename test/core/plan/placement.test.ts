@@ -88,6 +88,12 @@ describe('the monitoring history', () => {
       lostSince: { [HOME]: later(400) },
     });
   });
+  test('marks an outage’s start as unobserved if monitoring paused just before it', () => {
+    const getOutage = (observed_s: number) =>
+      createNextPlacementRecord(play({}), placementOf(lost(600)), later(observed_s)).outage;
+    expect(getOutage(60)).toEqual({ since: later(600), isUnobservedBefore: true });
+    expect(getOutage(540)).toEqual({ since: later(600) });
+  });
   test('a DNS resolver failure neither begins nor ends an outage', () => {
     expect(play({}, { dns: 'unknown', seconds: 60 }).outage).toBeUndefined();
     expect(play({}, lost(60), { dns: 'unknown', seconds: 120 }).outage?.since).toBe(later(60));

@@ -3,10 +3,12 @@ import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import { known } from '../../../core/base/observed.ts';
 import type { Checks } from '../../../core/plan/checks.ts';
 import { getRegionPlacement, type HealthAnswer } from '../../../core/plan/placement.ts';
-import { toRoutingPlacement } from '../../../core/plan/to-placement.ts';
+import { toRoutingPlacement, toWriterPlacement } from '../../../core/plan/to-placement.ts';
 import { getUserAccess } from '../../../core/plan/user-access.ts';
-import { shop } from '../fixture.ts';
+import { summarizeUsers } from '../../../core/plan/users.ts';
+import { database, STANDBY_CLUSTER, shop } from '../fixture.ts';
 import { AWAY, placed } from '../placed.ts';
+import { placementOf, type Scene } from '../placements.ts';
 
 test.each<[Omit<TrafficObserved, 'addresses'>, boolean]>([
   [{ answer: 'standby' }, true],
@@ -30,4 +32,17 @@ test.each<[HealthAnswer, Checks | undefined, string]>([
   const standby = { ...getRegionPlacement(placement, 'us-west-2'), frontDoor: { ...known(door), at } };
   const access = getUserAccess({ ...placement, users, regions: { ...regions, 'us-west-2': standby } });
   expect(access).toMatchObject({ value: { canWrite } });
+});
+
+test('a switchover proves no outage while it is pending or its target is lost', () => {
+  const canWrite = (status: string, scene: Scene) => {
+    const placement = placementOf(scene);
+    const failover = { status, toArn: STANDBY_CLUSTER, dataLossAllowed: false };
+    const writer = known(toWriterPlacement(database({ status: 'switching-over', failover }), shop()));
+    return summarizeUsers({ ...placement, writer: { ...writer, at: placement.at } }).canWrite;
+  };
+  expect(canWrite('pending', {})).toBe('unknown');
+  expect(canWrite('pending', { standby: 'lost' })).toBe('unknown');
+  expect(canWrite('switching-over', { standby: 'lost' })).toBe('unknown');
+  expect(canWrite('switching-over', {})).toBe('none');
 });

@@ -9,7 +9,7 @@ import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { place } from '../place.ts';
 import { acted, ended } from '../steps/fixture.ts';
 import { found } from './found.ts';
-import { approvals, approvedBy, end, noReturn, operationWith, prewarmed, undone } from './operations.ts';
+import { approvals, approvedBy, end, homeStopped, noReturn, operationWith, prewarmed, undone } from './operations.ts';
 
 beforeEach(() => {
   place(AWAY);
@@ -128,6 +128,18 @@ describe('releaseHeldMinimums', () => {
       hasLaterPendingRollback(region, move, [operationWith(events), move], shop());
     expect([waitsIn(STANDBY, declined), waitsIn(HOME, declined)]).toEqual([true, false]);
     expect(waitsIn(STANDBY, [...declined, undone([], 60)])).toBe(false);
+  });
+  test('a due rollback keeps the minimum raised only if it restores the same region', async () => {
+    const releaseAfter = async (change: ReturnType<typeof prewarmed>) => {
+      const { run, watch } = await found([raised(1), ended('verify', 390), ...moved([])], 1_400, approvals);
+      const calls = world(6);
+      await run(releaseHeldMinimums, {
+        operations: [operationWith([change, end('aborted', 1_390)]), ...watch.operations],
+      });
+      return inputsOf(calls, 'RegisterScalableTarget');
+    };
+    expect(await releaseAfter(prewarmed(1_300))).toEqual([]);
+    expect(await releaseAfter(homeStopped(1_300))).toMatchObject([{ MinCapacity: 4 }]);
   });
   test('keeps the raised minimum capacity when the application was moved by hand', async () => {
     place(AT_HOME);

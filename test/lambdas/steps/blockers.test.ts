@@ -302,3 +302,24 @@ test.each([
     expect((await findPlannedMoveBlocker(promote(app)))?.why).toEqual(why);
   },
 );
+
+test('a health check that probes a name which no longer exists blocks the move', async () => {
+  const traffic = {
+    ...withTarget(withTarget(shop().traffic, 'home', home.target), 'standby', standby.target),
+    healthCheckId: 'hc',
+    record,
+  };
+  const app = { ...shop(), traffic };
+  const host = 'deleted.elb.example.com';
+  const ResourceRecordSets = [
+    alias(home.target, { Failover: 'PRIMARY', SetIdentifier: 'a', HealthCheckId: 'hc' }),
+    alias(standby.target, { Failover: 'SECONDARY', SetIdentifier: 'b' }),
+  ];
+  fakeAws({
+    ListResourceRecordSets: { ResourceRecordSets },
+    GetHealthCheck: { HealthCheck: { HealthCheckConfig: { FullyQualifiedDomainName: host } } },
+  });
+  expect(await findPlannedMoveBlocker(promote(app))).toBeUndefined();
+  net.resolve = (_, name) => (name === host ? undefined : ['203.0.113.1']);
+  expect(await findPlannedMoveBlocker(promote(app))).toEqual({ why: expect.stringContaining(`hc asks ${host}`) });
+});

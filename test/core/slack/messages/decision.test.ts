@@ -192,3 +192,11 @@ test('the shortest form of an approval request still shows the maximum data loss
   expect(show(0, [])).toContain('at most 40 min (50 s if home stays down)');
   expect(show(99, REQUEST_CUTS)).toContain('*Data loss:* at most 40 min of writes.');
 });
+
+test('the advice not to move and home’s recovery share one line', () => {
+  const operation = asked().pass(60).op('home-observed', { verdict: 'healthy', says: 'HTTP 200' }).operation();
+  const facts = { ...operation.facts, stay: 'The standby fails too.' };
+  expect(formatDecisionLines({ ...operation, facts }, config)).toContain(
+    ':octagonal_sign: *Muster proposes not to move.* *us-east-1 is healthy again.*',
+  );
+});

@@ -7,7 +7,12 @@ import { describeSteps } from '../../../../core/operations/describe.ts';
 import { formatSourceRegionDependencies } from '../../../../core/plan/needs.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';
-import { renderAllStepsModal, renderPlanModal, renderReasonModal } from '../../../../core/slack/messages/modals.ts';
+import {
+  renderAllStepsModal,
+  renderFactsAndFields,
+  renderPlanModal,
+  renderReasonModal,
+} from '../../../../core/slack/messages/modals.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { renderRefusalModal } from '../../../../core/slack/messages/view.ts';
 import { readable } from '../../messages-text.ts';
@@ -276,4 +281,12 @@ test('the approver reads the same line "Method" as the requester, above the conf
   const [above, below] = readable(renderApprovalModal(streams.operation(), config, streams.now)).split('To confirm');
   expect(above).toContain(method ?? expect.unreachable());
   expect(below).toMatch(/round 1\.$/m);
+});
+
+test('facts that would push a dialog’s field out of sight come after it', () => {
+  const field = renderPlanModal(asked().operation(), config, asked().now).blocks.find(({ type }) => type === 'input');
+  const facts = Array.from({ length: 20 }, (_, index) => `warning ${index}`);
+  const blocks = renderFactsAndFields(['Move shop?'], facts, [field ?? expect.unreachable()]);
+  expect(blocks.map(({ type }) => type)).toEqual(['section', 'input', 'section']);
+  expect(JSON.stringify(blocks).match(/warning \d+/g)).toEqual(facts);
 });

@@ -3,6 +3,7 @@ import { foldVote } from '../../../../core/engine/folds/rounds.ts';
 import { formatSlackDateTime } from '../../../../core/engine/format/text.ts';
 import type { EventType, NewEvent } from '../../../../core/engine/ledger.ts';
 import { addSeconds } from '../../../../core/plan/loss.ts';
+import { getPhase } from '../../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { formatUncountedVote } from '../../../../core/slack/messages/thread-votes.ts';
 import { chain, config, fold, ID, later, opening, planned, timed, vote } from '../../fixture.ts';
@@ -330,4 +331,22 @@ describe('a repeated event in the thread', () => {
     const refusedVote = { ...event.data, round: 2, accepted: false };
     expect(formatUncountedVote(refusedVote, later(50), askedAgain, config())).toContain('approve in round 2 was not');
   });
+});
+
+test('a group member’s late message does not announce its end again', () => {
+  const isAnnounced = (more: readonly ReturnType<typeof timed>[]): boolean => {
+    const events = [...before, timed(of('operation-ended', { outcome: 'succeeded', why: 'moved' }), 100), ...more];
+    const operation = fold(events);
+    const member = { ...operation, request: { ...operation.request, group: { id: 'all' } } } as typeof operation;
+    const history = { events: chain(`op#us-west-2#${ID}`, events).map(({ event }) => event), votes: [], headMac: 'h' };
+    const root = { phase: getPhase(member, config(), later(900)), postedAt_ms: Date.parse(later(900)) };
+    return (
+      buildThreadUpdate(member, history, { opSeq: before.length, voteSeq: 0 }, config(), root).notification !==
+      undefined
+    );
+  };
+  expect(isAnnounced([])).toBe(true);
+  expect(isAnnounced([timed(of('intent-blocked', { cause: 'moved', command: '', says: 'it is back' }), 800)])).toBe(
+    false,
+  );
 });

@@ -235,3 +235,23 @@ test.each(['expired', 'succeeded'])('a group member’s late message says when u
   for (const statement of [describe(member, {}), describe({}, blocked)])
     expect(statement?.sentence).toBe('Users are served in us-east-1.');
 });
+
+test('reports the outage as uncertain while an impaired home cannot be fenced after a detach', () => {
+  const streams = observe(underWay().done('promote-database', 'moved'), { home: 'api-silent', writer: STANDBY });
+  streams.op('home-observed', { verdict: 'impaired', says: 'its APIs do not answer' });
+  streams.op('fence-observed', { fence: 'unreachable', detail: 'no answer' });
+  expect(describeUsers(asDetach(streams))).toEqual({ sentence: 'Users may not be served.', claims: {} });
+  streams.op('fence-observed', { fence: 'fenced', detail: 'nothing runs' });
+  expect(describeUsers(asDetach(streams))?.sentence).toBe('Users are not served.');
+});
+
+test('claims no outage just after a switchover is called', () => {
+  const act: Act = { kind: 'move-writer', method: 'switchover', globalCluster: 'shop-global', target: 'shop-west' };
+  const streams = approved('proposed').start('promote-database').op('step-acting', { step: 'promote-database', act });
+  streams.pass(1).op('users-observed', { ...summarizeUsers(placementOf({ writer: null })), at: streams.now });
+  expect(describeUsers(streams.operation())).toEqual({
+    sentence: 'The switchover interrupts users’ writes.',
+    claims: {},
+  });
+  expect(sentenceOf(observe(streams.pass(60), { writer: null }))).toBe('Users are not served.');
+});

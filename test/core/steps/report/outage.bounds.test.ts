@@ -4,6 +4,7 @@ import type { Outage } from '../../../../core/engine/report.ts';
 import { shouldCheckUsersBefore } from '../../../../core/engine/users.ts';
 import { summarizeUsers } from '../../../../core/plan/users.ts';
 import { measureOutage } from '../../../../core/steps/report/outage.ts';
+import { PUT_FLAG } from '../../acts.ts';
 import { asked, Streams } from '../../messages-world.ts';
 import { placementOf, type Scene, STANDBY } from '../../placements.ts';
 
@@ -52,6 +53,41 @@ describe('the upper bound of the downtime', () => {
       return measure(callWriter(observe(streams, {}).pass(500), { wereUsersServed }).pass(90)).most_s ?? 0;
     };
     expect(getBound_s(false) - getBound_s(true)).toBe(150);
+  });
+
+  test('the downtime does not begin at the fence of a planned move that is forced later', () => {
+    const streams = approvePlannedMove().pass(10).start('fence').done('fence', 'no workers', 'not-needed').pass(600);
+    const { plan, planHash } = asked().operation();
+    streams.op('approval-asked', { round: 2, planHash, deadline: '2027', why: 'lost', nonce: 'n', plan });
+    streams.op('approval-decided', { round: 2, decision: 'approved', by: ['bo'], votes: { seq: 0, mac: '' } });
+    expect(measure(callWriter(observe(streams, {}).pass(1), { wereUsersServed: true }).pass(90)).most_s).toBe(90);
+  });
+
+  test('the downtime’s upper bound includes a switchover that AWS gave up', () => {
+    const streams = callWriter(approvePlannedMove().pass(100), { wereUsersServed: true });
+    const since = streams.now;
+    streams.pass(300).op('step-cancelled', { step: 'promote-database', act: MOVE_WRITER, why: 'AWS gave it up' });
+    streams.pass(60).op('step-acting', { step: 'promote-database', act: MOVE_WRITER, wereUsersServed: true });
+    expect(measure(streams.pass(90))).toMatchObject({ since, most_s: 300 + 60 + 90 });
+  });
+
+  test('the downtime’s upper bound excludes an outage that ended before the plan', () => {
+    const streams = callWriter(observe(approvePlannedMove().pass(30), { home: 'lost' }).pass(60)).pass(90);
+    expect(measure(streams, [{ seconds: -180 }, { home: 'lost', seconds: -120 }, { seconds: -60 }]).most_s).toBe(
+      5 + 30 + 60 + 90,
+    );
+  });
+
+  test('the downtime’s upper bound begins before the traffic switch if home is found failing just after it', () => {
+    const streams = observe(approvePlannedMove().pass(100), { writer: 'none' }).pass(50);
+    streams.start('switch-traffic').op('step-acting', { step: 'switch-traffic', act: PUT_FLAG });
+    expect(measure(observe(streams.pass(10), { home: 'failing', writer: 'none' }).pass(90)).most_s).toBe(50 + 10 + 90);
+  });
+
+  test('the downtime’s upper bound includes the time in which no resolver answered before a forced move', () => {
+    const streams = new Streams().draft({ verdict: 'healthy' }).request('errors', 'failover').ask().approve();
+    const scenes: readonly Scene[] = [{ seconds: 65 }, { dns: 'unknown', seconds: 125 }];
+    expect(measure(callWriter(streams.pass(300)).pass(90), scenes).most_s).toBe(240 + 90);
   });
 
   test('the downtime has no upper bound if home was down and users were never observed', () => {
@@ -186,6 +222,16 @@ describe('the reported downtime range', () => {
     );
     expectRange(outage, 586, 600);
     expect(outage.bound).toBe('at-least');
+  });
+
+  test('the downtime’s lower bound excludes a monitoring gap between two outages', () => {
+    const getLeast_s = (scenes: readonly Scene[]) =>
+      measure(callWriter(asked().pass(60).approve()).pass(90), scenes).least_s;
+    const [earlier, latest] = [
+      { home: 'failing', seconds: -1_500 },
+      { ...lost, seconds: -60 },
+    ] as const;
+    expect(getLeast_s([earlier, latest])).toBe(getLeast_s([latest]));
   });
 
   test('the downtime’s lower bound shrinks when home’s recovery is first seen at report time', () => {

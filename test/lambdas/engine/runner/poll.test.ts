@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createStreamNames } from '../../../../core/base/streams.ts';
 import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
@@ -242,4 +242,35 @@ describe('polling with other operations running', () => {
     // The first look of all is not kept: it wrote that the step began.
     expect(whole).toEqual([1, 2, 12, 22]);
   });
+});
+
+test('an invocation stops waiting for a check after 100 s', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { run, step, sleep } = invocation();
+  const onEnd = vi.fn();
+  const running = run(step(0, { observe: () => new Promise(() => undefined) })).then(onEnd);
+  await vi.advanceTimersByTimeAsync(99_000);
+  expect(onEnd).not.toHaveBeenCalled();
+  await sleep(100_000);
+  await vi.advanceTimersByTimeAsync(6_000);
+  expect(onEnd).toHaveBeenCalledWith(expect.objectContaining({ status: 'again' }));
+  await running;
+});
+
+test('a change that follows a late, slow check is left to the next invocation', async () => {
+  const { run, step, second, sleep } = invocation();
+  const perform = vi.fn(async () => undefined);
+  const slow = step(0, {
+    observe: () => sleep(40_000).then(() => null),
+    decide: (_, { state }) =>
+      second() < START_S + 60 || state?.acts.length
+        ? { do: 'wait', why: 'it is under way' }
+        : { do: 'change', changes: [SET] },
+    perform,
+  });
+  expect(await run(slow)).toMatchObject({ status: 'again' });
+  expect(perform).not.toHaveBeenCalled();
+  await run(slow);
+  expect(perform).toHaveBeenCalledOnce();
 });

@@ -133,3 +133,23 @@ test('each approver gets one direct message per pause when the channel is archiv
   await world.draw(new Map());
   expect(asks.get('U0BO')).toEqual([true, true]);
 });
+
+test('approvers are asked directly about a pause that outlasts a round', async () => {
+  const pause = { step: 'scale-out', why: 'no task starts', deadline: '2027', nonce: 'n' } as const;
+  const { world, asks } = archived(underWay().op('step-paused', pause).pass(60).ask('the failover is stuck'));
+  await world.draw();
+  expect(asks.get('U0BO')).toEqual([true]);
+  world.streams.op('approval-decided', { round: 2, decision: 'approved', by: ['bo'], votes: { seq: 0, mac: '' } });
+  await world.draw(new Map());
+  expect(asks.get('U0BO')).toEqual([true, true]);
+});
+
+test('a pause that just missed the first direct message is announced in its thread', async () => {
+  const { world } = archived(underWay());
+  await world.draw();
+  // The ledger's clock has not moved, so the pause is older than the message.
+  world.streams.op('step-paused', { step: 'scale-out', why: 'no task starts', deadline: '2027', nonce: 'n' });
+  await world.draw();
+  const thread = world.simulated.workspace.messages.in('D0ANA').filter(({ thread_ts }) => thread_ts !== undefined);
+  expect(thread.map(({ text }) => text).join()).toContain('<@U0BO>');
+});

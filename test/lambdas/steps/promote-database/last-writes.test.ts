@@ -266,3 +266,13 @@ test('removes the stale tag from an instance that is already the writer', () => 
   expect(actsIn(decideOn(tagged))).toEqual([{ kind: 'unmark-stale', instance: 'shop-usw2' }]);
   expect(decideOn(PROMOTED)).toMatchObject({ outcome: 'adopted', detail: expect.not.stringContaining('address') });
 });
+
+test('a replica’s backup is an obstacle that is known before users are stopped', () => {
+  const seen = copiedUntil(111, { ...REPLICA, DBInstanceStatus: 'backing-up' });
+  const observed = seen.known ? seen.value : expect.unreachable();
+  expect(getMoveRules(PLANNED.plan).findCallObstacle?.(observed, later(110), false)).toEqual({
+    why: 'RDS is backing up the replica',
+    isPermanent: false,
+    isKnownBeforeStop: true,
+  });
+});

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import { getMoveRules } from '../../../../core/data/kinds.ts';
 import { APPROVAL_ALLOWANCE_S } from '../../../../core/plan/loss.ts';
@@ -18,9 +18,12 @@ import {
   timed,
   topology,
 } from '../../../core/fixture.ts';
+import { fakeAws } from '../../aws.ts';
 import { acted, ended } from '../fixture.ts';
 import { looking } from '../observe-context.ts';
 import { accepted, at, before, cluster, type Events, healthy, lost, moved, observed } from '../promotion.ts';
+
+afterEach(() => vi.restoreAllMocks());
 
 const SWITCHOVER = getMoveRules(healthy.plan).call?.act;
 if (SWITCHOVER === undefined) throw new Error('a planned promote calls a switchover');
@@ -117,4 +120,19 @@ test('preflight’s pause message starts with the reason that replanning failed'
     do: 'pause',
     why: expect.stringMatching(/.\. Muster had to plan again: the writer has changed$/),
   });
+});
+
+test('asks the old region whether AWS gave up a switchover whose target is lost', async () => {
+  const GlobalClusterMembers = [{ DBClusterArn: HOME_CLUSTER, IsWriter: true }];
+  const calls = fakeAws({
+    DescribeGlobalClusters: { GlobalClusters: [{ Status: 'available', GlobalClusterMembers }] },
+  });
+  const targetLost = timed(
+    { type: 'region-observed', by: 'muster:reconciler', data: { region: STANDBY, isLost: true } },
+    140,
+  );
+  const events = [called, accepted(SWITCHOVER, 111), targetLost];
+  const seen = await promoteDatabase.observe(looking('promote-database', 200, { from: healthy, events }).context);
+  expect(calls.map(({ region }) => region)).toEqual([HOME]);
+  expect(seen.database).toMatchObject(known({ status: 'available', members: [{ region: HOME, isWriter: true }] }));
 });

@@ -150,6 +150,8 @@ const rescue = (state: 'copying' | 'refused'): NewEvent => ({
 });
 const baked: NewEvent = { type: 'side-scaled-in', by, data: { region: 'us-east-1', done: [], left: [] } };
 const restored: NewEvent = { type: 'home-restored', by, data: { done: [], left: [] } };
+const blocked: NewEvent = { type: 'intent-blocked', by, data: { cause: 'moved', command: '', says: 'the same words' } };
+const met: NewEvent = { type: 'intent-met', by, data: {} };
 
 test.each([
   ['a step makes the same change after a new approval', flag, [decided('approved')], [decided('expired')]],
@@ -160,6 +162,8 @@ test.each([
   ['a step that was retried makes the same change again', flag, [retried('switch-traffic')], [retried('scale-out')]],
   ['home is stopped again once it has got back what the fence took', stop, [lifted], []],
   ['home is again as it was before', home('impaired'), [home('healthy')], []],
+  ['the application is moved outside Muster again after its return', blocked, [met], []],
+  ['the application returns again after another move outside Muster', met, [blocked], []],
 ] as const)('a Slack update may be repeated only if %s', async (_, event, between, other) => {
   expect(await twice(event, between)).toEqual([]);
   expect(await twice(event, other)).toEqual([expect.stringContaining('told again')]);
