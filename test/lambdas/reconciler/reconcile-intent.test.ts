@@ -213,6 +213,14 @@ describe('a move outside Muster', () => {
     // Muster stops nothing this time, so it starts nothing.
     for (const where of [back, AT_HOME, back]) expect(await minute(where)).toEqual([]);
   });
+  test('restarts the stopped workers if the application returns before its move was reported', async () => {
+    const first = await stage();
+    await first.minute({ ...AT_HOME, standby: WORKING });
+    const stops = first.told().filter(({ type }) => type === 'fence-acting');
+    const { minute, types } = await stage([...moved, ...stops.map((stop) => timed(stop, 4_940))]);
+    expect(await minute(AWAY)).toEqual([`${STANDBY} nightly`, `${STANDBY} orders`]);
+    expect(types()).toEqual(['intent-met']);
+  });
   test('queries AWS for a manual move only when monitoring has recorded a change', async () => {
     vi.useFakeTimers({ now: Date.parse(later(5_060)), toFake: ['Date'] });
     const { run, ledger, messages } = await stage();

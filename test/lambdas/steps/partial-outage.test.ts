@@ -181,6 +181,16 @@ test('a partly failing target does not count as better than a home that flaps', 
   expect([listAt(110, 8, []), listAt(110, 10, flap), listAt(705, 8, flap)]).toEqual([[], [], []]);
 });
 
+test('an objection to a partly failing target stands when its later checks prove nothing', async () => {
+  let asked = 0;
+  // Five checks pass, then none. A health endpoint that fails every check may only need the writer.
+  net.ask = ({ host }) => ({ status: host === STANDBY_IP && ++asked > 5 ? 503 : 200 });
+  const context = lookAt(shop(), planInOutage(shop(), 4), [ended('scale-out', 105)]);
+  expect(await findObjection(context, 'health-pages', true)).toMatchObject({
+    why: expect.stringContaining('The application fails in us-west-2'),
+  });
+});
+
 test('scale-out does not wait for worker services when home is impaired', () => {
   const app = withServices(({ name }) => ({ worker: name === 'orders' }));
   const services = [

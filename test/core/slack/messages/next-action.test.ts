@@ -124,6 +124,8 @@ describe('a skipped traffic switch', () => {
       .operation();
     const lines = formatTopLines(operation, config, getPhase(operation, config, streams.now));
     expect(lines.join('\n')).toMatch(/not finished after 10 min.*Read the thread first/s);
+    // The reason gives way, and the instructions stay.
+    expect(lines.join('\n')).toMatch(/by hand.*\*Retry\*.*\*Skip\*/s);
     expect(countScreenRows([`@U0ANA @U0BO @U0CHEN ${lines.join('\n')}`], 'phone')).toBeLessThanOrEqual(10);
   });
 

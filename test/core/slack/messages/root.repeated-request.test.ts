@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { fitDecisionLines } from '../../../../core/slack/messages/decision.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { asked, config, NONCE } from '../../messages-world.ts';
 
@@ -27,3 +28,12 @@ test.each([
     expect(message.includes('Muster would refuse this plan now')).toBe(isShown);
   },
 );
+
+test('a request that is repeated unchanged says so only if the screen has room', () => {
+  const operation = asked()
+    .op('approval-decided', { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } })
+    .ask('the earlier request expired')
+    .operation();
+  expect(fitDecisionLines(operation, config, 100).join()).toContain('What changed');
+  expect(fitDecisionLines(operation, config, 1).join()).not.toContain('What changed');
+});

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
+import { HONESTY } from '../../../../sandbox/explorer/rules/honesty.ts';
+import { SAMPLE_EVERY_MS } from '../../../../sandbox/explorer/rules/rule.ts';
+import { MINUTE_MS } from '../../../../sandbox/explorer/stage.ts';
+import type { Truth } from '../../../../sandbox/explorer/truth.ts';
+import type { FaultPoint } from '../../../../simulator/aws/faults.ts';
+import { over } from '../../../core/messages-world.ts';
+import { HOME, STANDBY } from '../../world/bare-world.ts';
+import { startRule } from './scene.ts';
+
+test.each([
+  ['a lower bound may omit the outage before Muster’s region was lost', true, []],
+  [
+    'a lower bound covers the whole outage if home has stayed lost',
+    false,
+    [expect.stringContaining('could observe 3600 s')],
+  ],
+])('%s', (_, isHomeBack, expected) => {
+  const streams = over();
+  const end_ms = Date.parse(streams.now);
+  const history = Array.from(
+    { length: (60 * MINUTE_MS) / SAMPLE_EVERY_MS },
+    (_, nth) => ({ at_ms: end_ms - nth * SAMPLE_EVERY_MS, isDown: true }) as Truth,
+  ).toReversed();
+  const lostAt_ms = new Map([
+    [HOME, end_ms - 60 * MINUTE_MS],
+    [STANDBY, end_ms - 10 * MINUTE_MS],
+  ]);
+  const { hooks, failures } = startRule(
+    HONESTY['downtime-is-true'],
+    { lostAt_ms, serves: () => isHomeBack },
+    { history },
+  );
+  const ended = { outcome: 'succeeded', report: { outage: { least_s: 600, most_s: null } } };
+  hooks.onOperationEnded?.({ ...streams.operation(), ended } as Operation);
+  expect(failures).toEqual(expected);
+});
+
+test.each([
+  ['a claim is true if users were served between two samples, when verify recorded it', 'muster-step-verify', []],
+  [
+    'a claim is false if users were never seen served',
+    'muster-notify',
+    [expect.stringContaining('all of the users can write')],
+  ],
+])('%s', (_, name, expected) => {
+  const history: Truth[] = [];
+  const posts: Posted[] = [];
+  const { hooks, failures, truth } = startRule(HONESTY['words-are-true'], {}, { history, posts });
+  const { at_ms } = truth;
+  hooks.onChange?.({ caller: { name } } as FaultPoint);
+  history.push({ ...truth, at_ms: at_ms + 2_000, isWell: false });
+  const claims: Posted['claims'] = { users: { canWrite: 'all', regions: [HOME], at_s: at_ms / 1000 } };
+  posts.push({ at_ms, isNew: true, claims } as Posted);
+  hooks.onEnd?.(truth, undefined);
+  expect(failures).toEqual(expected);
+});

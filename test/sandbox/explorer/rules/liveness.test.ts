@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { LIVENESS } from '../../../../sandbox/explorer/rules/liveness.ts';
+import { asked, NONCE } from '../../../core/messages-world.ts';
+import { startRule } from './scene.ts';
+
+test.each([
+  ['a trouble between the plan and the request explains a pause', 1_000, 0],
+  ['a trouble before the plan explains no pause', -1_000, 1],
+])('%s', (_, afterPlan_ms, count) => {
+  const move = asked()
+    .approve()
+    .start('preflight')
+    .op('step-paused', { step: 'preflight', why: 'home is back', nonce: NONCE, deadline: '2027' })
+    .operation();
+  const hasTroubleSince = (since_ms: number) => since_ms <= Date.parse(move.facts.observedAt) + afterPlan_ms;
+  const { hooks, failures, truth } = startRule(LIVENESS['pauses-for-a-cause'], { hasTroubleSince });
+  hooks.onSample?.(truth, move);
+  expect(failures).toHaveLength(count);
+});
