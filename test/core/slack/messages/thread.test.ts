@@ -97,6 +97,11 @@ describe('an operation’s Slack thread', () => {
       of('approval-page-failed', { round: 1, stage: 2, error: 'NotFound' }),
       /Muster could not send page 2: NotFound\. \*Call the approvers by phone\.\*$/,
     ],
+    [
+      'the later round in which paging failed',
+      of('approval-page-failed', { round: 2, stage: 1, error: 'NotFound' }),
+      /could not send page 1 of round 2: NotFound/,
+    ],
     ['that it was started again', of('operation-revived', { why: 'no execution' }), /started it again: no execution$/],
     [
       'what was rolled back',

@@ -148,6 +148,9 @@ const rescue = (state: 'copying' | 'refused'): NewEvent => ({
   by,
   data: { state, snapshot: null, says: '' },
 });
+const paged: NewEvent = { type: 'approval-paged', by, data: { round: 1, stage: 1, stages: 2, why: '' } };
+const pageFailed: NewEvent = { type: 'approval-page-failed', by, data: { round: 1, stage: 1, error: '' } };
+const rolledBack: NewEvent = { type: 'operation-undone', by, data: { done: [], left: [] } };
 const baked: NewEvent = { type: 'side-scaled-in', by, data: { region: 'us-east-1', done: [], left: [] } };
 const restored: NewEvent = { type: 'home-restored', by, data: { done: [], left: [] } };
 const blocked: NewEvent = { type: 'intent-blocked', by, data: { cause: 'moved', command: '', says: 'the same words' } };
@@ -157,6 +160,8 @@ test.each([
   ['a step makes the same change after a new approval', flag, [decided('approved')], [decided('expired')]],
   ['AWS gives up a call that was made again', givenUp, [flag], [stop]],
   ['the copy of the rescue snapshot is refused again', rescue('refused'), [rescue('copying')], []],
+  ['a page is sent again after it failed', paged, [pageFailed], []],
+  ['a rollback had another result meanwhile', rolledBack, [{ ...rolledBack }], [baked]],
   ['the end of a bake had another result meanwhile', baked, [{ ...baked }], [restored]],
   ['the restore of home had another result meanwhile', restored, [{ ...restored }], [baked]],
   ['a step that was retried makes the same change again', flag, [retried('switch-traffic')], [retried('scale-out')]],
@@ -246,6 +251,16 @@ caught('root-never-backwards', [
     /an abort was accepted/,
   ],
 ]);
+
+test('only an operation’s end may be older than the drawing before it', () => {
+  const listFaults = (next: Streams) => {
+    const stage = new Stage();
+    shown(stage, underWay().pass(310), next);
+    return stage.violations().filter((one) => one.includes('root-never-backwards'));
+  };
+  expect(listFaults(over())).toEqual([]);
+  expect(listFaults(underWay())).toEqual([expect.stringContaining('over what was drawn at')]);
+});
 
 test.each([
   ['us-west-2', [expect.stringMatching(/served in us-west-2, and they reach us-east-1/)]],
