@@ -77,6 +77,8 @@ describe.runIf(executable !== undefined)(
       await press(bo, 'Decline ...');
       await submit(bo, 'it is back in a minute');
       await headed(ana, /^DECLINED/);
+      // Muster refuses another request until it has restored the capacity.
+      await log(ana).getByText('to ask again').first().waitFor();
       expect(await ana.getByRole('region', { name: 'us-east-1' }).getByText('writer').count()).toBe(1);
     });
 
