@@ -35,7 +35,7 @@ const compiled = new Map<string, Code>();
 /** Muster has a dozen bundles; tests define hundreds of small ones. */
 const MOST = 40;
 
-/** By text, because every function of every world asks. Each configuration that is embedded adds megabytes of keys. */
+/** Caches digests by source text. The cache is bounded, because each embedded configuration adds megabytes of keys. */
 const digests = new Map<string, Pick<Bundle, 'size' | 'sha256'>>();
 
 function digestOf(text: string): Pick<Bundle, 'size' | 'sha256'> {
