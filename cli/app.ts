@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import type { App } from 'aws-cdk-lib';
 import type { Config } from '../core/base/config/schema.ts';
+import { formatDeployCommand } from '../core/base/printed-commands.ts';
 import { InvalidConfigError } from '../infra/config-file.ts';
 import { listTemplateLimitProblems, NO_RESOURCE_LIMIT_CONTEXT } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
@@ -10,7 +11,7 @@ import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster app [--config muster.yaml]
 
-  Describes the stacks of muster.yaml to CDK, which calls it (cdk.json). Type 'npx cdk deploy Muster' instead.
+  Describes the stacks of muster.yaml to CDK, which calls it (cdk.json). Type '${formatDeployCommand()}' instead.
   --config FILE     another muster.yaml
 
 exit status: 0 described, 1 CloudFormation would refuse it, 2 wrong usage`;

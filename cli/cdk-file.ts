@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { formatDeployCommand } from '../core/base/printed-commands.ts';
 import { exists, writeWholeFile } from './files.ts';
 
 /** The file that a team's own repository needs besides `muster.yaml`, so that `npx cdk` finds Muster's stacks. */
@@ -16,7 +17,7 @@ export async function writeCdkFileIfMissing(configPath: string): Promise<string 
   const file = join(dirname(configPath), 'cdk.json');
   if (!(await exists(file))) {
     await writeWholeFile(file, `${JSON.stringify(CDK_JSON_CONTENT, null, 2)}\n`, false);
-    return `${file} is written too: with it, \`npx cdk deploy Muster\` deploys ${configPath}.`;
+    return `${file} is written too: with it, \`${formatDeployCommand()}\` deploys ${configPath}.`;
   }
   if (/\bmuster\b/.test(await readFile(file, 'utf8'))) return undefined;
   return `${file} is of another CDK app, and stays as it is: add Muster's stacks to that app with addMuster (docs/reference/deployment.md).`;

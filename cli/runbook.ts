@@ -1,11 +1,11 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { quoteIfNeeded } from '../core/base/shell.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import { renderRunbook } from '../core/features/runbook/runbook.ts';
 import { PROMOTE_SCRIPT_NAME } from '../core/features/runbook/scripts.ts';
 import { readConfig, requireApplication } from './config-file.ts';
-import { quoteIfNeeded } from './quote.ts';
 import { runWithUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster runbook [application] [--out DIR] [--config muster.yaml]

@@ -3,6 +3,7 @@ import { getAccessStackName, listOtherAccounts } from '../core/base/access.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { groupBy } from '../core/base/group-by.ts';
 import { DEFAULT_PREFIX } from '../core/base/names.ts';
+import { MAIN_STACK_ID } from '../core/base/printed-commands.ts';
 import { listEksClusters } from '../core/compute/eks/clusters.ts';
 import { getEksStackId } from '../core/compute/eks/names.ts';
 import { listStopStrategyApplications } from '../core/traffic/stop/rules.ts';
@@ -61,7 +62,7 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
   const account = config.account ?? process.env['CDK_DEFAULT_ACCOUNT'];
   const musterAccountDeployment = scopeToAccount(deployment, undefined);
   const env = { region: deployment.region, ...(account === undefined ? {} : { account }) };
-  const muster = new MusterStack(app, 'Muster', {
+  const muster = new MusterStack(app, MAIN_STACK_ID, {
     stackName: deployment.prefix,
     description: 'Muster: moves applications out of a lost region and back, from Slack',
     env,

@@ -5,7 +5,7 @@ import { mayMove } from '../core/base/mode.ts';
 import { PLACEHOLDERS } from '../core/base/placeholders.ts';
 import type { NeededRight } from '../core/checks/needed-right.ts';
 import { listEksClusters } from '../core/compute/eks/clusters.ts';
-import { getEksFunctions, getEksRoleName } from '../core/compute/eks/names.ts';
+import { getEksFunctions, getEksRoleName, getEksStackId } from '../core/compute/eks/names.ts';
 import { type FunctionSpec, MAIN_FUNCTIONS } from '../core/operations/functions.ts';
 import { listSteps } from '../core/operations/registry.ts';
 import { createDeploymentTarget, type DeploymentTarget, getMachineArn, getRoleName } from './deployment-target.ts';
@@ -28,7 +28,9 @@ const REGION_BY_GLOBAL_SERVICE: Readonly<Record<string, string>> = {
   globalaccelerator: 'us-west-2',
 };
 
-type RoleGrants = Pick<NeededRight, 'role' | 'account' | 'isFailbackOnly'> & { readonly grants: readonly Grant[] };
+type RoleGrants = Pick<NeededRight, 'role' | 'account' | 'stackId' | 'isFailbackOnly'> & {
+  readonly grants: readonly Grant[];
+};
 
 /** Returns whether a grant must be simulated. Includes reading the secret headers, which the verifying write needs. */
 const isChange = ({ sid, actions }: Grant): boolean =>
@@ -84,6 +86,7 @@ function listRoleGrants(deployment: DeploymentTarget, account: string | null): r
     ...specs.flatMap((spec) => listStepGrants(spec, deployment, account)),
     ...listEksClusters(deployment.scopedConfig).map((cluster) => ({
       role: getEksRoleName(cluster.region),
+      stackId: getEksStackId(cluster.region, cluster.account),
       account,
       grants: getEksDriverGrants(deployment, [cluster]).filter(({ sid }) => sid === 'FindClusters'),
     })),

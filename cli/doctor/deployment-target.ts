@@ -2,6 +2,7 @@ import { DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { type FunctionConfiguration, LambdaClient, paginateListFunctions } from '@aws-sdk/client-lambda';
 import type { OperationKind } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
+import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages } from '../discover/reader.ts';
@@ -20,7 +21,7 @@ export interface DeploymentTarget {
   readonly homeRegions: readonly string[];
 }
 
-export const DEPLOY_COMMAND = 'npx cdk deploy Muster';
+export const DEPLOY_COMMAND = formatDeployCommand();
 
 export const NOT_DEPLOYED_ADVICE = { means: 'Muster is not (wholly) deployed', todo: DEPLOY_COMMAND };
 

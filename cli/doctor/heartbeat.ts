@@ -2,6 +2,7 @@ import { CloudWatchClient, DescribeAlarmsCommand, type MetricAlarm } from '@aws-
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import type { Config } from '../../core/base/config/schema.ts';
 import { getHeartbeatName } from '../../core/base/heartbeat.ts';
+import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { DeploymentTarget } from './deployment-target.ts';
 import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
@@ -36,7 +37,7 @@ export async function checkHeartbeat(
 ): Promise<readonly DoctorFinding[]> {
   const name = getHeartbeatName(prefix);
   const means = `if ${region} is lost, so are Muster and its alarms, and no one is told`;
-  const advice = { means, todo: `npx cdk deploy Home-${home}` };
+  const advice = { means, todo: formatDeployCommand(`Home-${home}`) };
   const findings = await runAwsCheck({
     area: AREA,
     resource: `alarm ${name} with its topic`,

@@ -38,7 +38,7 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
         description?.DeletionProtectionEnabled === true,
         'deletion protection',
         'one call could delete every record',
-        'write `deployment: { protected: true }` into muster.yaml, then npx cdk deploy Muster',
+        `write \`deployment: { protected: true }\` into muster.yaml, then ${DEPLOY_COMMAND}`,
       ),
       ...(description?.StreamSpecification?.StreamViewType === 'NEW_AND_OLD_IMAGES'
         ? []

@@ -1,3 +1,4 @@
+import { formatLogCommand } from '../../core/base/printed-commands.ts';
 import { fetchAndClose } from '../../lambdas/base/connections.ts';
 import type { DeploymentTarget } from './deployment-target.ts';
 import { bad, type DoctorFinding, ok, skipped } from './finding.ts';
@@ -32,7 +33,7 @@ export async function checkReceiverRoute(url: string, { prefix, region }: Deploy
     return bad(AREA, {
       what: `${url} answers ${status} in place of the receiver`,
       means: 'commands and approvals from Slack fail',
-      todo: `read aws logs tail --region ${region} /aws/vendedlogs/apigateway/${prefix}-slack. 404 is a missing route or stage, 429 is a limit, and a line with 5xx names its cause. Restore a deleted part by hand: a deployment of the same template does not`,
+      todo: `read ${formatLogCommand(region, `/aws/vendedlogs/apigateway/${prefix}-slack`)}. 404 is a missing route or stage, 429 is a limit, and a line with 5xx names its cause. Restore a deleted part by hand: a deployment of the same template does not`,
     });
   } catch {
     return skip('no answer');

@@ -1,6 +1,7 @@
 import { paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import type { Config } from '../../core/base/config/schema.ts';
 import { getRunbookBucketName } from '../../core/base/names.ts';
+import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages } from '../discover/reader.ts';
@@ -39,7 +40,7 @@ export async function checkHomeRunbooks(
     },
     adviceIfAbsent: {
       means,
-      todo: `npx cdk deploy Home-${home}, or keep what npx muster runbook writes outside ${region}`,
+      todo: `${formatDeployCommand(`Home-${home}`)}, or keep what npx muster runbook writes outside ${region}`,
     },
   });
   return findings.map((finding) => (finding.status === 'ok' ? finding : { ...finding, status: 'warn' }));

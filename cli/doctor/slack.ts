@@ -1,5 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { isPlaceholderSlackId } from '../../core/base/placeholders.ts';
+import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { findIneligibilityReason, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
 import { findAccessProblem } from '../access/problems.ts';
@@ -70,7 +71,7 @@ export const checkSlackIdPlaceholders = (
         means: key.startsWith('people.')
           ? 'Muster does not know this person in Slack'
           : 'Muster does not work in Slack',
-        todo: `run npx muster setup. By hand: write ${slackIdsByKey[key] ?? 'the id'} there, then npx cdk deploy Muster`,
+        todo: `run npx muster setup. By hand: write ${slackIdsByKey[key] ?? 'the id'} there, then ${formatDeployCommand()}`,
       }),
     );
 
@@ -130,7 +131,7 @@ function checkAppId({ slack }: Config, tokenAppId: string | undefined, botsInfoE
   return bad(AREA, {
     what: `slack.app_id is ${slack.app_id}, the token is of ${tokenAppId}`,
     means: 'every command is refused: it names another app',
-    todo: `write slack.app_id: ${tokenAppId} into muster.yaml, then: npx cdk deploy Muster`,
+    todo: `write slack.app_id: ${tokenAppId} into muster.yaml, then: ${formatDeployCommand()}`,
   });
 }
 

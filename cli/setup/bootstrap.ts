@@ -1,4 +1,5 @@
 import { paginateDescribeParameters, SSMClient } from '@aws-sdk/client-ssm';
+import { formatCdkCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { readAllPages } from '../discover/reader.ts';
 
@@ -28,7 +29,7 @@ export async function needsBootstrap(account: string, region: string): Promise<b
     console.log(
       `\nNot checked: whether ${region} has a CDK bootstrap (ssm:DescribeParameters: ${describeAwsError(error).text}).`,
     );
-    console.log(`If it has none, first run: npx cdk bootstrap aws://${account}/${region}`);
+    console.log(`If it has none, first run: ${formatCdkCommand(['bootstrap', `aws://${account}/${region}`])}`);
   }
   return false;
 }

@@ -1,9 +1,10 @@
 import { groupBy } from '../../core/base/group-by.ts';
+import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { type EksCluster, getEksVariables, listEksClusters } from '../../core/compute/eks/clusters.ts';
 import { DRIVER_VERBS, getEksFunctions, getEksStackId } from '../../core/compute/eks/names.ts';
 import { listDeployedFunctions } from '../doctor/deployment-target.ts';
 import type { SetupContext } from './context.ts';
-import { confirmAndDeploy } from './deploy.ts';
+import { confirmAndDeploy, formatFolder, resolveCdkApp } from './deploy.ts';
 
 /** Deploys each missing or outdated stack `muster-eks` in Muster's account. For other accounts, prints the command. */
 export async function ensureEksStacks(context: SetupContext): Promise<void> {
@@ -12,8 +13,9 @@ export async function ensureEksStacks(context: SetupContext): Promise<void> {
   for (const [stackId, clusters] of clustersByStack) {
     const { region, account } = clusters[0] as EksCluster;
     if (account !== undefined) {
+      const { cwd, appArgs } = await resolveCdkApp(configFile);
       console.log(
-        `\nThe services on EKS in account ${account} need this, with its credentials: npx cdk deploy ${stackId}`,
+        `\nThe services on EKS in account ${account} need this, with its credentials${formatFolder(cwd)}: ${formatDeployCommand(stackId, appArgs)}`,
       );
       continue;
     }

@@ -1,16 +1,18 @@
 import type { FunctionConfiguration } from '@aws-sdk/client-lambda';
 import { getDeployedFunctionName } from '../../core/base/names.ts';
+import { formatOverrideCommand } from '../../core/base/printed-commands.ts';
 import { findReplacement } from '../../core/features/deploy-check/replacement.ts';
 import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
+import { formatFolder, resolveCdkApp } from './deploy.ts';
 
 /**
  * Throws if the deployed Muster belongs to another file. The deploy check would come too late: by then, setup has
  * replaced that Muster's secrets, or has filled the placeholders with its Slack app, which passes the check.
  */
-export function requireNoOtherMuster(
-  { config, target }: SetupContext,
+export async function requireNoOtherMuster(
+  { config, configFile, target }: SetupContext,
   functions: readonly FunctionConfiguration[],
-): void {
+): Promise<void> {
   const name = getDeployedFunctionName(target.prefix, 'slack');
   const environment = functions.find(({ FunctionName }) => FunctionName === name)?.Environment;
   if (environment?.Error !== undefined)
@@ -20,7 +22,8 @@ export function requireNoOtherMuster(
   const replacement = findReplacement(config, target.region, environment?.Variables ?? {});
   if (replacement === undefined) return;
   const { what, todo, override } = replacement;
+  const { cwd, appArgs } = await resolveCdkApp(configFile);
   throw new SetupError(
-    `nothing was changed: ${what}. Instead, ${todo}.\nTo replace it, run 'npx cdk deploy Muster -c deployDuringOperation=${override}', then 'npx muster setup --secrets'`,
+    `nothing was changed: ${what}. Instead, ${todo}.\nTo replace it, run this${formatFolder(cwd)}, and then setup again with --secrets:\n  ${formatOverrideCommand([override], appArgs)}`,
   );
 }

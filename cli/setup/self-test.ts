@@ -1,5 +1,6 @@
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { SELF_TEST } from '../../core/base/kinds.ts';
+import { formatLogCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { getDeployedNames, listDeployedFunctions } from '../doctor/deployment-target.ts';
 import { readSecret, SLACK_SECRET_KINDS } from '../doctor/secret.ts';
@@ -32,7 +33,7 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   const { target, timer } = context;
   const { prefix, region } = target;
   const FunctionName = getDeployedNames(prefix).getFunctionName(SELF_TEST);
-  const logsHint = `read aws logs tail --region ${region} /aws/lambda/${FunctionName}`;
+  const logsHint = `read ${formatLogCommand(region, `/aws/lambda/${FunctionName}`)}`;
   const waitForTestEnd = async (isAwaitedTest: (id: string | undefined) => boolean) => {
     for (const startedAt_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
       const [lastTest] = await loadRecentSelfTests(region, getDeployedNames(prefix).table);

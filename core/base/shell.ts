@@ -7,6 +7,8 @@ export function shellQuote(value: string): string {
   return `$'${value.replaceAll(/[\\']/g, '\\$&').replaceAll('\n', '\\n')}'`;
 }
 
+export const quoteIfNeeded = (arg: string): string => (/^[\w./:-][\w./:=,-]*$/.test(arg) ? arg : shellQuote(arg));
+
 /** Returns `NAME='value'` for each entry. Numbers have no quotes. */
 export const formatShellAssignments = (values: Readonly<Record<string, string | number>>): string =>
   Object.entries(values)

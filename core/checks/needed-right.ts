@@ -5,6 +5,8 @@ export interface NeededRight {
   readonly rolePath?: string;
   /** Null for Muster's own account. */
   readonly account: string | null;
+  /** The stack that creates the role, unless that is the main stack or the other account's `Access-*`. */
+  readonly stackId?: string;
   readonly action: string;
   /** True if only a failback needs the action, so that a denial is a warning instead of a failure. */
   readonly isFailbackOnly?: true;

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { SwitchFunctions } from '../base/config/switches.ts';
+import { formatLogCommand } from '../base/printed-commands.ts';
 import { type CheckContext, type CheckOutcome, fail, ignoreAbsent, pass, ReadError, warn } from '../checks/check.ts';
 import { readDriver } from '../checks/drivers.ts';
 import { createSwitchObservationFormat } from '../drivers/answers.ts';
@@ -36,7 +37,7 @@ export async function readFunctionSwitch(
     why,
     `switch ${name}`,
     detail,
-    `read its log: aws logs tail --region ${region} /aws/lambda/${observe}`,
+    `read its log: ${formatLogCommand(region, `/aws/lambda/${observe}`)}`,
   );
 }
 

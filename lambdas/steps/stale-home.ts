@@ -40,13 +40,13 @@ export async function findRebuildBlocker(
   homeCluster: ClusterDetails,
   engineVersion: string,
 ): Promise<string | undefined> {
-  const { application, plan } = context.operation;
+  const { id, application, plan } = context.operation;
   const client = requireRebuildClient(context);
   // People remove the stale tag to reuse the instance. IAM would deny the deletion too, but only after the approval.
   if (isStandbyRebuild(plan) && homeCluster.isTaggedAsStale !== true)
     return `${client.homeDatabaseName} is no longer tagged as stale, so it may be in use. Check who removed the tag`;
   // Pass the deployed configuration, because the IAM roles cover only the resource names of the last deployment.
-  return client.findRebuildBlocker(homeCluster, engineVersion, context.config.applications[application]?.database);
+  return client.findRebuildBlocker(homeCluster, engineVersion, context.config.applications[application]?.database, id);
 }
 
 export interface StaleHomeHistory {

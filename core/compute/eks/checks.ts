@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { formatDeployCommand } from '../../base/printed-commands.ts';
 import type { Side } from '../../base/side.ts';
 import { type CheckContext, markNotChecked, type ReadinessCheck } from '../../checks/check.ts';
 import { formatMissingServiceFix } from '../checks.ts';
@@ -23,7 +24,7 @@ const listDrivers = (
 ): readonly CheckedDriver[] =>
   listServicesOfKind(app, 'eks').map((service) => {
     const [region, { cluster, namespace }] = [app[side], service[side]];
-    const deployCommand = `npx cdk deploy ${getEksStackId(region, app.account?.id)}`;
+    const deployCommand = formatDeployCommand(getEksStackId(region, app.account?.id));
     return {
       service,
       functions: getEksFunctions(cluster),

@@ -242,7 +242,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
         const client = await leaveHome();
         world.rds.changeSettings(region, id, { MasterUserSecret: { SecretArn: 'arn:secret' } });
         const home = await client?.observeHome();
-        expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined))).toMatch(
+        expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined, 'op'))).toMatch(
           new RegExp(`--region ${region} \\S+ ${id} --no-manage-master-user-password`),
         );
       },
@@ -255,7 +255,9 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
       const input = { GlobalClusterIdentifier: 'shop', DeletionProtection: true };
       await world.ask(world.rds.service, 'ModifyGlobalCluster', HOME, input);
       const home = await client?.observeHome();
-      expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined))).toContain('modify-global-cluster');
+      expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined, 'op'))).toContain(
+        'modify-global-cluster',
+      );
     });
   }
 

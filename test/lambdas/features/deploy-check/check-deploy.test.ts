@@ -152,6 +152,22 @@ describe('a deployment', () => {
     expect(await asked({ of })).toMatchObject({ Status: 'SUCCESS' });
   });
 
+  test.each([
+    [2, /In an emergency: npx cdk deploy Muster -c deployDuringOperation=(promote-[\w-]+,){2}promote-shop\S+$/],
+    [40, /In an emergency: use the command in this log: aws logs .*-deploy-guard --start-time .*000$/],
+  ])('a refusal keeps %i earlier overrides, and ends with a whole command', async (count, ending) => {
+    begun();
+    locked();
+    const ids = Array.from(
+      { length: count },
+      (_, index) => `promote-application-with-a-long-name-20261120-2314-${index}`,
+    );
+    const { Reason } = (await asked({ override: ids.join() })) as { Reason: string };
+    expect(Reason).toMatch(/^Nothing was deployed: promote-shop/);
+    expect(Reason).toMatch(ending);
+    expect(Reason.length).toBeLessThanOrEqual(900);
+  });
+
   test('a deployment is refused when the check cannot read the running operations', async () => {
     const down = Object.assign(new Error('no'), { name: 'InternalServerError', $metadata: { httpStatusCode: 500 } });
     const of = memoryLedger({ now: () => later(0), at: () => Promise.reject(down) });
