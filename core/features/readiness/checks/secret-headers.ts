@@ -38,8 +38,8 @@ async function checkSecret({ app, means, read }: CheckContext, secretName: strin
     }
     // A denial is a failure only for Muster's own role. A person who runs doctor does not need access to the secret.
     if (error.why === 'denied' && means?.askedBy === 'readiness') {
-      const fix =
-        'deploy Muster again. If that does not help, let the policies of the secret and of its KMS key admit Muster’s roles';
+      // The grant expects the random suffix of the secret's ARN. A missing secret has none, so AWS may deny its read.
+      const fix = `check that it exists in ${region}, and deploy Muster again. If that does not help, let the policies of the secret and of its KMS key admit Muster’s roles`;
       return reportUnusable('denied', 'Muster may not read it', fix);
     }
     // Secrets Manager returns these errors if the secret is marked for deletion, or if its KMS key is unusable.
