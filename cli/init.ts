@@ -5,6 +5,7 @@ import { DeploymentSchema } from '../core/base/config/deployment.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
 import { isPlaceholderSlackId } from '../core/base/placeholders.ts';
 import { shellQuote } from '../core/base/shell.ts';
+import { findProfileRegion } from './access/sign-in.ts';
 import { writeCdkFileIfMissing } from './cdk-file.ts';
 import {
   checkCredentials,
@@ -116,7 +117,9 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
   if (values.mode !== undefined) requireMode(values.mode);
   if (terminal !== undefined && values.offline !== true) {
     const standby = values.standby && requireKnownRegion('standby', values.standby, values['any-region']);
-    const identity = await checkCredentials(standby || process.env['AWS_REGION'] || 'us-east-1');
+    const identity = await checkCredentials(
+      standby || process.env['AWS_REGION'] || (await findProfileRegion()) || 'us-east-1',
+    );
     if (typeof identity === 'number') return identity;
   }
   const outFile = values.out ?? 'muster.yaml';

@@ -1,5 +1,8 @@
 import { shellQuote } from '../../core/base/shell.ts';
-import { AccessError, MfaError } from './problems.ts';
+import { toCallFailure } from '../../lambdas/base/errors.ts';
+import { UsageError } from '../usage.ts';
+import { AccessError, findAccessProblem, MfaError } from './problems.ts';
+import type { CredentialSource } from './profiles.ts';
 
 const EXPIRED_PATTERN = /^(ExpiredToken\w*|RequestExpired)$/;
 const UNKNOWN_KEY_PATTERN =
@@ -41,18 +44,59 @@ export function toCredentialsError(error: unknown, region: string): AccessError 
 export const createMfaError = (problem = 'needs a valid MFA code'): MfaError =>
   new MfaError(`the profile '${getProfileName()}' ${problem}`, 'run the command at a terminal, and type a fresh code');
 
-/** Returns the error for a profile that failed to get credentials, with the SDK's reason on one line. */
-export function toProfileError(error: Error, todo?: string): AccessError {
+/** Returns whether a service gave no answer, or a server error. */
+export const isOutage = (error: unknown): boolean =>
+  !(error instanceof UsageError) && ['silent', 'failing'].includes(toCallFailure(error).kind);
+
+/** Returns an error with advice if STS failed for a reason that may not apply in another region. */
+export function toRegionalStsError(error: Error, region: string): AccessError | undefined {
+  if (error.name === 'InvalidClientTokenId') return toCredentialsError(error, region);
+  const what = `STS in ${region} could not sign you in: ${formatReason(error)}`;
+  if (error.name === 'RegionDisabledException')
+    return new AccessError(what, `activate STS in ${region} for the role's account (IAM, Account settings)`, error);
+  if (!isOutage(error)) return undefined;
+  return new AccessError(what, findAccessProblem(error)?.todo ?? "check this machine's network and status.aws", error);
+}
+
+/** A failed call to IAM Identity Center or AWS Sign-In, whose region Muster cannot choose. */
+export interface SignInOutage {
+  readonly region: string;
+  readonly error: Error;
+}
+
+export function toOutageError({ region, error }: SignInOutage, source: CredentialSource): AccessError {
+  const service = source.kind === 'identity-center' ? 'IAM Identity Center' : 'AWS Sign-In';
+  return new AccessError(
+    `the profile '${getProfileName()}' could not sign in: ${service} in ${region} is not available (${formatReason(error)})`,
+    `${(findAccessProblem(error)?.todo ?? "check this machine's network").replace(/\.$/, '')}. ${formatWayOut(region)}`,
+    error,
+  );
+}
+
+const formatWayOut = (region: string): string =>
+  `If ${region} is down, use --profile with a sign-in that does not need it, such as an IAM user's: docs/on-call/no-slack.md#if-you-cannot-sign-in`;
+
+/** Returns the error for a profile that failed to get credentials. */
+export function toProfileError(error: Error, source: CredentialSource): AccessError {
   if (/MultiFactorAuthentication/.test(error.message)) return createMfaError();
-  const profile = getProfileName();
-  // The command line of a `credential_process` may hold a secret, and its output may quote the proxy's URL.
-  const reason = (error.message || String((error as NodeJS.ErrnoException).code ?? error.name))
+  const reason = formatReason(error);
+  const todo =
+    source.kind === 'identity-center' && /\bSSO\b|UnauthorizedException/.test(reason)
+      ? `sign in again (aws sso login --profile ${shellQuote(source.profile)}). ${formatWayOut(source.region)}`
+      : 'sign in again, or correct the profile in ~/.aws/config';
+  return new AccessError(`the profile '${getProfileName()}' could not sign in: ${reason}`, todo, error);
+}
+
+/**
+ * Returns the SDK's reason on one line. The command line of a `credential_process` may hold a secret, and its output may
+ * quote the proxy's URL.
+ */
+function formatReason({ name, message, code }: NodeJS.ErrnoException): string {
+  // The SDK also names a connection that was reset a TimeoutError.
+  if (/^(Timeout|Abort)Error$/.test(name) && code !== 'ECONNRESET') return 'no answer in time';
+  return (message || String(code ?? name))
     .replace(/^Command failed: .*/, 'its credential_process failed.')
     .replace(/:\/\/\S*@/g, '://')
     .replace(/\s+/g, ' ')
     .replace(/[. ]+$/, '');
-  const defaultTodo = /\bSSO\b/.test(reason)
-    ? `sign in again: aws sso login --profile ${shellQuote(profile)}`
-    : 'sign in again, or correct the profile in ~/.aws/config';
-  return new AccessError(`the profile '${profile}' could not sign in: ${reason}`, todo ?? defaultTodo, error);
 }

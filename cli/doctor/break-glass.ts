@@ -1,15 +1,16 @@
 import { GetRoleCommand, IAMClient } from '@aws-sdk/client-iam';
-import { loadSharedConfigFiles } from '@smithy/core/config';
+import { parseKnownFiles } from '@smithy/core/config';
 import { type MusterConnection, RemoteCommandError, sendForm } from '../../client/connection.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIdentity } from '../../core/base/people.ts';
 import { refuseUnknownPrincipal } from '../../core/engine/principals.ts';
 import { encodeCommandForm } from '../../lambdas/slack/encode-requests.ts';
 import { findAccessProblem } from '../access/problems.ts';
+import { getAssumedRoles } from '../access/sign-in.ts';
 import { createCliClientConfig, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport } from './report.ts';
-import { checkSignInRegions, evaluateTrustPolicy } from './sign-in.ts';
+import { checkAssumedRoles, checkSignInRegions, evaluateTrustPolicy } from './sign-in.ts';
 
 /** Checks that the current user can operate Muster from a terminal while Slack is down. Makes only read calls. */
 export async function checkBreakGlass(
@@ -18,16 +19,12 @@ export async function checkBreakGlass(
   connect: () => Promise<MusterConnection>,
 ): Promise<DoctorReport> {
   const homeRegions = [...new Set(Object.values(config.applications).map(({ home }) => home))];
-  const { configFile, credentialsFile } = await loadSharedConfigFiles();
-  const profileNames = new Set([...Object.keys(configFile), ...Object.keys(credentialsFile)]);
-  const profiles = Object.fromEntries(
-    [...profileNames].map((name) => [name, { ...configFile[name], ...credentialsFile[name] }]),
-  );
-  const regionFindings = checkSignInRegions(profiles, process.env, homeRegions);
+  const regionFindings = checkSignInRegions(await parseKnownFiles({}), process.env, homeRegions);
   const checkAll = async (identity: DoctorFinding): Promise<readonly DoctorFinding[]> => [
     identity,
     await checkMusterResponds(region, connect),
     ...regionFindings,
+    ...checkAssumedRoles(getAssumedRoles(), region, homeRegions),
     ...(await checkSessionRoles(config, region)),
   ];
   const findings = await readCallerIdentity(region).then(

@@ -1,82 +1,76 @@
+import { type CredentialSource, findCredentialSource, type Profiles, type Settings } from '../access/profiles.ts';
 import { bad, type DoctorFinding, ok, unknown, warn } from './finding.ts';
-
-type Settings = Readonly<Record<string, string | undefined>>;
 
 const AREA = 'signing in';
 
 /**
- * Warns if the user's AWS sign-in depends on one of `homeRegions`, which may be down when it is needed. Inspects only
- * the given environment and profiles (AWS SDKs and tools reference guide, "Shared config and credentials files").
+ * Warns if the user's first credentials depend on one of `homeRegions`, which may be down when they are needed. Inspects
+ * only the given environment and profiles (AWS SDKs and tools reference guide, "Shared config and credentials files").
  */
 export function checkSignInRegions(
-  profiles: Readonly<Record<string, Settings>>,
+  profiles: Profiles,
   environment: Settings,
   homeRegions: readonly string[],
 ): readonly DoctorFinding[] {
-  const profileName = environment['AWS_PROFILE'] ?? 'default';
-  if (environment['AWS_PROFILE'] === undefined && environment['AWS_ACCESS_KEY_ID'] !== undefined) {
-    return [
-      environment['AWS_SESSION_TOKEN'] === undefined
-        ? ok(AREA, 'keys of an IAM user, in the environment: they lean on no region')
-        : unknown(AREA, {
-            what: 'there is a session’s key in the environment, which does not say where it came from',
-            means: 'once it has expired, a new one may need the region that is gone',
-            todo: 'run this with AWS_PROFILE set to the profile that you sign in with',
-          }),
-    ];
-  }
-  return checkProfile(profiles, profileName, environment, homeRegions, []);
+  const { AWS_PROFILE, AWS_ACCESS_KEY_ID, AWS_SESSION_TOKEN } = environment;
+  if (AWS_PROFILE || !AWS_ACCESS_KEY_ID)
+    return checkSource(findCredentialSource(profiles, AWS_PROFILE || 'default'), homeRegions);
+  return [
+    AWS_SESSION_TOKEN
+      ? createSessionFinding('the environment')
+      : ok(AREA, 'keys of an IAM user, in the environment: they lean on no region'),
+  ];
 }
 
-function checkProfile(
-  profiles: Readonly<Record<string, Settings>>,
-  profileName: string,
-  environment: Settings,
-  homeRegions: readonly string[],
-  visitedProfiles: readonly string[],
-): readonly DoctorFinding[] {
-  const profile = profiles[profileName];
-  if (profile === undefined || visitedProfiles.includes(profileName))
-    return [createUnknownSignInFinding(`there is no profile ${profileName} in ~/.aws/config`)];
-  const { role_arn: role, source_profile: sourceProfile } = profile;
-  if (role !== undefined) {
-    const region = environment['AWS_REGION'] ?? profile['region'] ?? 'us-east-1';
-    const stsFinding = evaluateRegion(
-      `the profile ${profileName} assumes ${role} through STS in ${region}`,
-      region,
-      homeRegions,
-      {
-        means: 'while that region is gone, no one gets a session of this role',
-        todo: `set region in the profile ${profileName} to the one that Muster runs in`,
-      },
-    );
-    return sourceProfile === undefined || sourceProfile === profileName
-      ? [stsFinding]
-      : [
-          stsFinding,
-          ...checkProfile(profiles, sourceProfile, environment, homeRegions, [...visitedProfiles, profileName]),
-        ];
+function checkSource(source: CredentialSource, homeRegions: readonly string[]): readonly DoctorFinding[] {
+  const subject = `the profile ${source.profile}`;
+  switch (source.kind) {
+    case 'identity-center':
+      return [
+        evaluateRegion(
+          `${subject} signs in through IAM Identity Center in ${source.region}`,
+          source.region,
+          homeRegions,
+          {
+            means: 'while that region is gone, no command can sign in with this profile, even after aws sso login',
+            todo: 'give two approvers an IAM user for emergencies, with its own line in people.<name>.aws, and keep its keys safe',
+          },
+        ),
+      ];
+    case 'keys':
+      return [ok(AREA, `${subject} has keys of its own: they lean on no region`)];
+    case 'session':
+      return [createSessionFinding(subject)];
+    case 'machine':
+      return [];
+    case 'missing':
+      return [createUnknownSignInFinding(`there is no profile ${source.profile} in ~/.aws/config`)];
+    case 'circular':
+      return [createUnknownSignInFinding(`source_profile leads from ${subject} back to itself`)];
+    case 'other':
+      return [createUnknownSignInFinding(`${subject} does not say which region its credentials come from`)];
   }
-  const ssoSessionName = profile['sso_session'];
-  const ssoRegion =
-    ssoSessionName === undefined ? profile['sso_region'] : profiles[`sso-session.${ssoSessionName}`]?.['sso_region'];
-  if (ssoRegion !== undefined) {
-    return [
-      evaluateRegion(
-        `the profile ${profileName} signs in through IAM Identity Center in ${ssoRegion}`,
-        ssoRegion,
-        homeRegions,
-        {
-          means: 'while that region is gone, no one can sign in, and only open sessions can approve',
-          todo: 'give two approvers an IAM user for emergencies, with its own line in people.<name>.aws, and keep its keys safe',
-        },
-      ),
-    ];
-  }
-  if (profile['aws_access_key_id'] !== undefined)
-    return [ok(AREA, `the profile ${profileName} has keys of its own: they lean on no region`)];
-  return [createUnknownSignInFinding(`the profile ${profileName} does not say how it gets its credentials`)];
 }
+
+/** Reports where this command's own sign-in assumed each role. That is home only if STS in `musterRegion` failed. */
+export const checkAssumedRoles = (
+  regionsByRole: ReadonlyMap<string, string>,
+  musterRegion: string,
+  homeRegions: readonly string[],
+): readonly DoctorFinding[] =>
+  [...regionsByRole].map(([role, region]) =>
+    evaluateRegion(`you assumed ${role} through STS in ${region}`, region, homeRegions, {
+      means: `STS in ${musterRegion} gave no session of this role, so you may get none while ${region} is gone`,
+      todo: `check that this machine reaches STS in ${musterRegion}, and that your account and the role's have enabled that region and its STS`,
+    }),
+  );
+
+const createSessionFinding = (place: string): DoctorFinding =>
+  unknown(AREA, {
+    what: `there is a session’s key in ${place}, which does not say where it came from`,
+    means: 'once it has expired, a new one may need the region that is gone',
+    todo: 'run this with AWS_PROFILE set to the profile that you sign in with, or find out which region your sign-in tool needs',
+  });
 
 const evaluateRegion = (
   what: string,
