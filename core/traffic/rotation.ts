@@ -68,7 +68,7 @@ function listRoutedGroups({ traffic }: ApplicationConfig, sets: readonly RecordS
 
 /** Returns the command that takes the standby out of rotation, or puts it back, without Muster. */
 export const formatRotationCommand = (healthCheckId: string, isOut: boolean): string =>
-  `aws route53 update-health-check --health-check-id ${healthCheckId} ${isOut ? '--disabled --inverted' : '--no-disabled --no-inverted'}`;
+  `aws route53 update-health-check --region us-east-1 --health-check-id ${healthCheckId} ${isOut ? '--disabled --inverted' : '--no-disabled --no-inverted'}`;
 
 /**
  * Returns the sentence that status, reminders and dialogs show while the standby is taken out. After a promote

@@ -51,6 +51,15 @@ describe('promote-dr.sh', () => {
       { 'describe-db-clusters.us-west-2': `${STANDBY}\tavailable\tshop-usw2.example\taurora-mysql\tNone` },
       '--db-instance-identifier shop-usw2-1 --engine aurora-mysql',
     ],
+    [
+      'the caller cannot reach Identity Center',
+      [],
+      {
+        'get-caller-identity':
+          '!Connect timeout on endpoint URL: "https://portal.sso.us-east-1.amazonaws.com/federation"',
+      },
+      'set AWS_PROFILE to a sign-in that does not need it',
+    ],
     ['the caller is not signed in', [], { 'get-caller-identity': '!The SSO session has expired' }, 'sign in again'],
     [
       'a Muster operation is running',

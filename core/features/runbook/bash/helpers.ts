@@ -23,6 +23,8 @@ aws() {
   [ "$status" != 0 ] || return 0
   printf '%s\n' "$errors" >&2
   case $errors in
+    *'URL: "https://portal.sso.'* | *'URL: "https://oidc.'*)
+      echo 'IAM Identity Center does not answer. If its region is down, set AWS_PROFILE to a sign-in that does not need it, such as an IAM user' >"$DENIAL_FILE" ;;
     *[Ee]xpired* | *InvalidClientTokenId* | *UnrecognizedClient* | *'locate credentials'*)
       echo 'Your AWS credentials are expired or missing: sign in again, or check AWS_PROFILE' >"$DENIAL_FILE" ;;
     *AccessDenied* | *'not authorized'*) echo "You lack the right for '$1 $2': use a role that has it" >"$DENIAL_FILE" ;;
@@ -100,6 +102,7 @@ max() { if [ "$1" -gt "$2" ]; then echo "$1"; else echo "$2"; fi; }
 min() { if [ "$1" -lt "$2" ]; then echo "$1"; else echo "$2"; fi; }
 
 # Checks that your credentials belong to the right account, and that Muster is not moving the same application now.
+# This is the first call: the AWS CLI assumes a profile's role in the region of that call, and caches the session.
 check_caller() {
   local who account partition kind running
   who=$(aws sts get-caller-identity --region "$TO" --query '[Account,Arn]') ||

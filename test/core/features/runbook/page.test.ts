@@ -32,7 +32,7 @@ test('the runbook scales home out before taking the standby out of rotation', ()
   const sections = renderRunbookPage('shop', { ...app, serves: 'both', traffic }).split(/^## /m);
   const section = sections.find((text) => text.startsWith(`Take ${app.standby} out`));
   expect(section).toMatch(
-    /Go on only if.*already runs more.*update-service --region us-east-1 .*web.*check-1 --disabled --inverted.*check-1 --no-disabled/s,
+    /Go on only if.*already runs more.*update-service --region us-east-1 .*web.*us-east-1 --health-check-id \S*check-1 --disabled --inverted.*check-1 --no-disabled/s,
   );
   expect(section).not.toContain('orders');
 });
