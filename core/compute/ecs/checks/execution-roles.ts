@@ -55,14 +55,15 @@ function findDoubt(
   deniedAtHome: readonly DeniedRight[],
 ): string | undefined {
   const { action, missingKeys } = denied;
+  const arnsAtHome = listCounterparts(denied, homeRights).map(({ arn }) => arn);
+  const isDeniedAtHome = deniedAtHome.some((one) => one.action === action && arnsAtHome.includes(one.arn));
+  // IAM also lists the missing keys of unrelated statements (boto/boto3 3111), so they do not count if home needs none.
+  if (arnsAtHome.length > 0 && !isDeniedAtHome) return undefined;
   if (missingKeys.length > 0)
     return `a policy depends on ${missingKeys.toSorted().join(', ')}, which IAM’s simulation lacks`;
-  const arnsAtHome = listCounterparts(denied, homeRights).map(({ arn }) => arn);
-  if (arnsAtHome.length === 0)
-    return `IAM’s simulation denies ${action} in the standby, and home has no such call to compare`;
-  return deniedAtHome.some((one) => one.action === action && arnsAtHome.includes(one.arn))
+  return isDeniedAtHome
     ? 'IAM’s simulation also denies home’s role, so a resource policy may allow both'
-    : undefined;
+    : `IAM’s simulation denies ${action} in the standby, and home has no such call to compare`;
 }
 
 function warnOfDenials(standby: RegionalEcsService, denied: readonly DeniedRight[]): readonly CheckOutcome[] {
@@ -76,10 +77,12 @@ function warnOfDenials(standby: RegionalEcsService, denied: readonly DeniedRight
     grants.length > MAX_NAMED_RESOURCES
       ? `, and ${grants.length - MAX_NAMED_RESOURCES} more of its images and secrets`
       : '';
+  const missingKeys = [...new Set(denied.flatMap((right) => right.missingKeys))].toSorted();
+  const unjudgedConditions = missingKeys.length === 0 ? '' : `, nor were conditions on ${missingKeys.join(', ')}`;
   return [
     warn(
       getFindingId(standby),
-      `${standby.label} can probably start no task. IAM’s simulation allows ${first.action} at home, but not to the standby’s execution role ${role}: ${describeDenialCause(first)}. Resource policies and key policies were not judged`,
+      `${standby.label} can probably start no task. IAM’s simulation allows ${first.action} at home, but not to the standby’s execution role ${role}: ${describeDenialCause(first)}. Resource policies and key policies were not judged${unjudgedConditions}`,
       `allow the role ${role} ${grants.slice(0, MAX_NAMED_RESOURCES).join(', ')}${more}. A copied policy may still name home’s ARNs`,
     ),
   ];

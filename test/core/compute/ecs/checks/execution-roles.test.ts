@@ -93,9 +93,16 @@ test('a parameter that both sides are denied hides no other', async () => {
   });
 });
 
+test('a missing condition key hides no warning if home is allowed without it', async () => {
+  expect(await judge(withSecrets(SECRET), { missingKeys: ['kms:ViaService'] })).toMatchObject({
+    finding: { verdict: 'warn', what: expect.stringContaining('nor were conditions on kms:ViaService') },
+    notChecked: '',
+  });
+});
+
 test.each<[string, Setup]>([
   ['also denies home', { denies: /./ }],
-  ['depends on aws:SourceVpce', { missingKeys: ['aws:SourceVpce'] }],
+  ['depends on aws:SourceVpce', { denies: /./, missingKeys: ['aws:SourceVpce'] }],
   ['home has no such call', { atHome: withSecrets(FOREIGN_SECRET) }],
   ['nonsense', { answers: { 'iam:SimulatePrincipalPolicy': { EvaluationResults: [] } } }],
 ])('a doubtful answer is not checked: %s', async (why, setup) => {
