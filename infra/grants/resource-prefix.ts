@@ -9,12 +9,7 @@ interface PatternRule {
 }
 
 const SNAPSHOT_PREFIXES = [RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX, STALE_SNAPSHOT_PREFIX].join('|');
-const SNAPSHOT_ACTIONS = [
-  'rds:DescribeDBClusterSnapshots',
-  'rds:DescribeDBSnapshots',
-  'rds:CreateDBClusterSnapshot',
-  'rds:CreateDBSnapshot',
-];
+const SNAPSHOT_ACTIONS = ['rds:DescribeDBClusterSnapshots', 'rds:CreateDBClusterSnapshot', 'rds:CreateDBSnapshot'];
 
 /**
  * The only actions that `deployment.resourcePrefix` grants on wildcard ARNs. All others keep exact ARNs. Never add an

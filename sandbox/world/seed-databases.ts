@@ -34,7 +34,7 @@ export function seedGlobalCluster(
       {
         region: app.home,
         id: database.home,
-        kmsKeyId: KEY(account, app.home),
+        kmsKeyId: KEY(changes.keyOwner?.accountId ?? account, app.home),
         securityGroupIds: [getSecurityGroupId(app, 'home', 'database')],
         parameterGroup: OWN_GROUP,
         tags: OWN_TAGS,
@@ -44,7 +44,7 @@ export function seedGlobalCluster(
       {
         region: app.standby,
         id: database.standby,
-        kmsKeyId: KEY(account, app.standby),
+        kmsKeyId: KEY(changes.keyOwner?.accountId ?? account, app.standby),
         securityGroupIds: [getSecurityGroupId(app, 'standby', 'database')],
         parameterGroup: changes.standbyParameterGroup ?? OWN_GROUP,
         instances: instances(
@@ -68,6 +68,7 @@ export function seedReadReplica(
     engine: anyEngine,
     replicaEngine: engine = anyEngine,
     lag_ms,
+    keyOwner,
     replicaBrokenFor_ms,
     standbyParameterGroup = 'team',
   }: SeedChanges,
@@ -75,7 +76,7 @@ export function seedReadReplica(
   const describe = (side: Side) => ({
     region: app[side],
     id: app.database[side],
-    kmsKeyId: KEY(account, app[side]),
+    kmsKeyId: KEY(keyOwner?.accountId ?? account, app[side]),
     instanceClass: 'db.r6g.large',
     subnetGroup: `${app.database[side]}-private`,
     securityGroupIds: [getSecurityGroupId(app, side, 'database')],

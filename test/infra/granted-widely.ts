@@ -98,10 +98,9 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   SeeGroupSchedules: ['*'],
   SeeGroups: ['*'],
   SeeInstanceGroups: ['subgrp', 'pg', 'og'].map((type) => `rds:us-east-1:111122223333:${type}:*`),
-  SeeInstanceSnapshots: INSTANCE_SNAPSHOTS,
+  SeeInstanceSnapshots: ['db', 'snapshot'].map((type) => `rds:us-east-1:111122223333:${type}:*`),
   SeeListeners: ['*'],
   SeeOffer: ['*'],
-  SeeOwnSnapshots: STALE_SNAPSHOTS,
   SeeRouteTables: ['*'],
   SeeRules: ['*'],
   SetGroups: GROUPS,
@@ -113,7 +112,7 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   TagSnapshots: STALE_SNAPSHOTS,
   TakeInstanceSnapshots: INSTANCE_SNAPSHOTS,
   TakeSnapshots: STALE_SNAPSHOTS,
-  UseReplicaKeys: ['kms:us-east-1:111122223333:key/*'],
+  UseReplicaKeys: ['kms:us-east-1:*:key/*', 'kms:us-west-2:*:key/*'],
 };
 
 /** Every resource that may be granted as a pattern. */

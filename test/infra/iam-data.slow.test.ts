@@ -92,6 +92,10 @@ async function faultsOf(statement: Statement): Promise<readonly string[]> {
         : []),
       ...keys.filter((key) => !hasCondition(one, key)).map((key) => `${one.action} has no condition ${key}`),
     ]),
+    // IAM's guide forbids a wildcard within a resource type. The ARNs of S3, SNS and SQS have no resource type.
+    ...arns
+      .filter((arn) => /^arn:[^:]+:(?!s3:|sns:|sqs:)(?:[^:]*:){3}[^:/]*[*?]/.test(arn))
+      .map((arn) => `${arn} has a wildcard in its resource type`),
     ...arns
       .filter((arn) => !actions.some((one) => one.arns.some((pattern) => overlap(pattern, arn))))
       .map((arn) => `${arn} is a resource of none of the actions`),
@@ -119,13 +123,13 @@ const NOT_NAMED = [
   /^rds:DeleteDBCluster cluster-snapshot$/,
 ];
 
-/** Returns what a role lacks for the actions that it has. */
+/** Returns what a role lacks for its actions. Dependent actions come from Muster's own list: the package has none. */
 async function findGaps(statements: readonly Statement[]): Promise<readonly string[]> {
   const actions = [...new Set(statements.flatMap((one) => list(one.Action)))];
   const gaps: string[] = [];
   for (const action of actions) {
     const [service = '', name = ''] = action.split(':');
-    const { resourceTypes, dependentActions } = await iamActionDetails(service, name);
+    const { resourceTypes } = await iamActionDetails(service, name);
     const resources = statements
       .filter((one) => list(one.Action).includes(action))
       .flatMap((one) => list(one.Resource));
@@ -137,11 +141,7 @@ async function findGaps(statements: readonly Statement[]): Promise<readonly stri
       const fits = (arn: string): boolean => !arn.startsWith('arn:') || overlap(head(pattern), head(arn));
       if (!resources.some(fits)) gaps.push(`${action} lacks the resource type ${type.name}`);
     }
-    const needs = [
-      ...dependentActions,
-      ...required.flatMap((type) => type.dependentActions),
-      ...listDependentActions(action),
-    ];
+    const needs = listDependentActions(action);
     gaps.push(...needs.filter((one) => !actions.includes(one)).map((one) => `${action} lacks ${one}`));
   }
   return gaps;
@@ -171,6 +171,7 @@ test('the check detects a role that lacks a required resource type or dependent 
 test.each<[string, Partial<Statement>]>([
   ['AWS has no action', { Action: 'rds:FailoverGlobalClusters' }],
   ['no resource of its own', { Resource: 'arn:aws:s3:::bucket' }],
+  ['wildcard in its resource type', { Resource: 'arn:aws:rds:us-east-1:111122223333:cluster*:*' }],
   ['granted on everything', { Resource: '*' }],
   ['nothing is granted', { Action: 'states:SendTaskSuccess' }],
   ['has no condition', { Condition: { StringEquals: { 'rds:ClusterName': 'shop' } } }],

@@ -270,7 +270,9 @@ async function repairInRounds(
     broken.delete('iam:SimulatePrincipalPolicy');
     if (broken.size === 0) return;
     const report = formatAudit(result);
-    expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
+    // A denied ListGrants changes no verdict, but the report must still name it.
+    if ([...broken].some((action) => action !== 'kms:ListGrants'))
+      expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
     expect(report).not.toContain('defect');
     const named = [...broken].filter((action) => new RegExp(`${action}\\b`).test(report));
     expect(named, `${[...broken]}\n${report}`).not.toEqual([]);

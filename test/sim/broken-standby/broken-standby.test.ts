@@ -18,6 +18,7 @@ import { sharedLoadBalancer } from '../../../sandbox/rehearsal/scenarios/neighbo
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import { getSecurityGroupId } from '../../../sandbox/world/seed-protection.ts';
+import type { KeyOwner } from '../../../simulator/aws/services/kms.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import {
   type Break,
@@ -219,6 +220,43 @@ test.each([
     expect(hold).toBe(expectedHold);
   },
 );
+
+const withSharedKey = (...allows: KeyOwner['allows']): Setup => ({
+  ...arm(),
+  changes: { ...arm().changes, keyOwner: { accountId: '999988887777', allows } },
+});
+
+test('a key of another account that denies ListGrants is not checked, and holds no armed promote', async () => {
+  const { passed, lines, hold } = await checkAccount(withSharedKey('DescribeKey'), report);
+  expect(hold).toBeUndefined();
+  expect(passed).not.toContain('kms-keys');
+  expect(lines.filter((line) => line.includes('kms:ListGrants'))).toEqual([expect.stringMatching(/^Not checked: /)]);
+});
+
+test.each<[string, Setup, RegExp, string | undefined]>([
+  [
+    'denies DescribeKey',
+    withSharedKey(),
+    /key \S+:999988887777:key\S+ exists, and that its policy allows kms:DescribeKey/,
+    'the check kms-keys has no answer',
+  ],
+  [
+    'is disabled',
+    { ...withSharedKey('DescribeKey'), plant: ({ kms }) => kms.setState(STANDBY, KEY_ID, 'Disabled') },
+    /credentials of account 999988887777: `?aws kms enable-key/,
+    'the check kms-keys fails',
+  ],
+  [
+    'has no grant',
+    { ...withSharedKey('DescribeKey', 'ListGrants'), plant: ({ kms }) => kms.removeGrants(STANDBY, KEY_ID) },
+    /credentials of account 999988887777: `?aws kms get-key-policy/,
+    undefined,
+  ],
+])('if a key of another account %s, the fix points to that account', async (_, setup, fix, expectedHold) => {
+  const { lines, hold } = await checkAccount(setup, report);
+  expect(lines.join('\n')).toMatch(fix);
+  expect(hold).toBe(expectedHold);
+});
 
 test.each<[string, Setup]>([
   ['Muster promotes it by itself', arm()],

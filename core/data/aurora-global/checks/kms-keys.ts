@@ -1,7 +1,17 @@
 import * as v from 'valibot';
 import { isKmsKeyUsable } from '../../../aws/key-state.ts';
-import { fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
-import { formatKeyRepair, readKey } from '../../../checks/keys.ts';
+import {
+  type CheckOutcome,
+  fail,
+  isPermissionDenied,
+  markNotChecked,
+  PASS,
+  type ReadAws,
+  type ReadinessCheck,
+  runCheckSafely,
+  warn,
+} from '../../../checks/check.ts';
+import { addKeyAccount, formatKeyRepair, readKey } from '../../../checks/keys.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { readAuroraCluster } from './clusters.ts';
 
@@ -27,26 +37,41 @@ export const kmsKeysCheck: ReadinessCheck = {
       ];
     }
     if (!isKmsKeyUsable(key.KeyState)) {
-      const fix = formatKeyRepair(KeyId, key.KeyState, region);
+      const fix = addKeyAccount(formatKeyRepair(KeyId, key.KeyState, region), KeyId, cluster.DBClusterArn);
       return [fail(`${key.KeyState} ${KeyId}`, `the standby database’s key ${KeyId} is ${key.KeyState}`, fix)];
     }
     // AWS manages the grants of an AWS managed key, so they need no check.
     if (key.KeyManager === 'AWS') return [PASS];
-    const grants = await read({
-      action: 'kms:ListGrants',
-      region,
-      input: { KeyId },
-      // One grant is enough, and a key may have 50,000.
-      isFirstPageOnly: true,
-      schema: listSchema('Grants', v.object({ GrantId: v.string() })),
-    });
-    // Aurora works with a customer's key through grants (Aurora User Guide, "AWS KMS key management").
-    const what = `the key ${KeyId} has no grant, and Aurora uses it through one`;
-    const command = `aws kms get-key-policy --region ${region} --key-id ${KeyId} --policy-name default`;
-    return [
-      grants.length > 0
-        ? PASS
-        : warn(`no-grant ${KeyId}`, what, `see who may create grants, then stop and start the cluster: ${command}`),
-    ];
+    const outcomes = await runCheckSafely(() => checkGrants(read, region, KeyId, cluster.DBClusterArn));
+    // A key's policy may allow its use but not ListGrants, and `unknown` would hold an armed promote.
+    return outcomes.map((outcome) =>
+      isPermissionDenied(outcome)
+        ? markNotChecked('the grants of the standby database’s key (kms:ListGrants is denied)')
+        : outcome,
+    );
   },
 };
+
+/** Aurora works with a customer's key through grants (Aurora User Guide, "AWS KMS key management"). */
+async function checkGrants(
+  read: ReadAws,
+  region: string,
+  KeyId: string,
+  clusterArn: string | undefined,
+): Promise<CheckOutcome> {
+  const grants = await read({
+    action: 'kms:ListGrants',
+    region,
+    input: { KeyId },
+    // One grant is enough, and a key may have 50,000.
+    isFirstPageOnly: true,
+    schema: listSchema('Grants', v.object({ GrantId: v.string() })),
+  });
+  if (grants.length > 0) return PASS;
+  const command = `aws kms get-key-policy --region ${region} --key-id ${KeyId} --policy-name default`;
+  return warn(
+    `no-grant ${KeyId}`,
+    `the key ${KeyId} has no grant, and Aurora uses it through one`,
+    `see who may create grants, then stop and start the cluster: ${addKeyAccount(command, KeyId, clusterArn)}`,
+  );
+}

@@ -63,6 +63,10 @@ describe.each(
         const all = await runCheckSafely(() =>
           check.run({ appName: 'shop', app, fleet: { shop: app }, read, now: NOW }),
         );
+        if (action === 'kms:ListGrants' && why === 'denied') {
+          expect(all).toEqual([{ verdict: 'pass', notChecked: expect.stringContaining(action) }]);
+          continue;
+        }
         expect(
           all.map(({ verdict }) => verdict),
           `${action} ${why}`,

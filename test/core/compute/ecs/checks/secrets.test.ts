@@ -4,6 +4,7 @@ import { secretsCheck } from '../../../../../core/compute/ecs/checks/secrets.ts'
 import { HEALTHY } from '../../../features/readiness/healthy.ts';
 import { judgedBy } from '../../../features/readiness/world.ts';
 
+const SHARED_KEY = 'arn:aws:kms:us-west-2:999988887777:key/1';
 const showKey = (KeyState: string) => ({ KeyMetadata: { KeyState } });
 const deny = (): never => {
   throw new ReadError('denied', 'key', 'it is denied', 'allow it');
@@ -17,6 +18,12 @@ test.each([
     'aws secretsmanager restore-secret --region us-west-2 --secret-id shop',
   ],
   ['has a disabled key', {}, showKey('Disabled'), 'aws kms enable-key --region us-west-2 --key-id key-1'],
+  [
+    'has a disabled key of another account',
+    { ARN: 'arn:aws:secretsmanager:us-west-2:111122223333:secret:shop-AbCdEf', KmsKeyId: SHARED_KEY },
+    showKey('Disabled'),
+    `with credentials of account 999988887777: aws kms enable-key --region us-west-2 --key-id ${SHARED_KEY}`,
+  ],
   ['has a working key', {}, showKey('Enabled'), undefined],
   ['has a key that Muster may not read', {}, deny, undefined],
 ])('judges a secret that %s', async (_, change, key, fix) => {
