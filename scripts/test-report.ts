@@ -20,7 +20,7 @@ export interface TestReport {
 export const REPORT_FILE = 'MUSTER_TEST_REPORT';
 
 /**
- * Writes what scripts/test.ts adds up over its runs of vitest. Vitest calls a test of another command "skipped". Here that
+ * Writes the report that scripts/test.ts prints. Vitest calls a test of another part "skipped". Here that
  * word is kept for one that could not run.
  */
 export class TestReporter extends DotReporter {
@@ -64,12 +64,9 @@ export class TestReporter extends DotReporter {
     writeFileSync(this.#file, JSON.stringify(report));
   }
 
-  #isSelected({ tags, fullName }: TestCase): boolean {
-    const { tagsFilter = [], testNamePattern } = this.ctx.config;
-    return (
-      tagsFilter.every((tag) => (tag.startsWith('!') ? !tags.includes(tag.slice(1)) : tags.includes(tag))) &&
-      (testNamePattern?.test(fullName.replaceAll(' > ', ' ')) ?? true)
-    );
+  #isSelected(test: TestCase): boolean {
+    const isNamed = this.ctx.config.testNamePattern?.test(test.fullName.replaceAll(' > ', ' ')) ?? true;
+    return isNamed && test.meta().isInOtherPart !== true;
   }
 }
 

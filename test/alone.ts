@@ -3,9 +3,12 @@ import { join } from 'node:path';
 
 const MAY_BE_ALONE = /^test\/(lambdas|cli|bench)\//;
 const REPLACES_MODULES = /\bvi\.(mock\(|resetModules|hoisted)/;
-/** Globals, the bundle's configuration, or this process's environment. What `vi.spyOn` and fake timers replace, a test restores. */
+/**
+ * Modules keep the bundle's configuration, and their clients with the address and the credentials of AWS. Other stubs end with
+ * their file (scripts/restore-stubs.ts). What `vi.spyOn` and fake timers replace, a test restores.
+ */
 const CHANGES_PROCESS =
-  /\bvi\.stub|(notify-world|handler-world|setup-world|audit-servers)\.ts'|\bMUSTER_CONFIG\b|\bprocess\.env\b/;
+  /\bvi\.stubEnv\('AWS_|(handler-world|setup-world|audit-servers)\.ts'|\bMUSTER_CONFIG\b|\bprocess\.env\b/;
 
 /** Returns the end of its project's name. With `-alone` a file has a process of its own, and with `-mocked-alone` also Vite. */
 export function getIsolationSuffix(file: string): '' | '-alone' | '-mocked-alone' {

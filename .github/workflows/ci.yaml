@@ -1,7 +1,7 @@
 name: CI
 on:
   push:
-    branches: [main]
+    branches: ['**']
   pull_request:
   workflow_call:
 permissions:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [test, e2e, explore, rest]
+        stage: [core, shard-1, shard-2, shard-3, shard-4]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # As root, so that .ci/tools installs from Debian. `npm run e2e` makes a network namespace.
@@ -30,3 +30,27 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run ${{ matrix.stage }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: calls-${{ matrix.stage }}
+          path: dist/recorded-calls
+          overwrite: true
+          retention-days: 7
+  privilege:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # The same image and path as above, because a recording holds only for the same bundles.
+    container:
+      image: node:20-bookworm
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: calls-*
+          path: dist/downloaded
+      # One by one, because several stages may have recorded the same scenario.
+      - run: for calls in dist/downloaded/*; do cp -rT "$calls" dist/recorded-calls; done
+      - run: .ci/run privilege

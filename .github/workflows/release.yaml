@@ -6,7 +6,7 @@ on:
 permissions:
   contents: read
 jobs:
-  # Every stage of .ci/run.
+  # The stages of `.ci/run all`.
   ci:
     uses: ./.github/workflows/ci.yaml
   archive:
@@ -36,7 +36,8 @@ jobs:
             sed "s|](docs/|]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/|g" >"$RUNNER_TEMP/release/notes.md"
           cd "$RUNNER_TEMP/release"
           sha256sum "muster-$version.tgz" >"muster-$version.tgz.sha256"
-      - run: npm run test:explore
+      # Only fixed runs, so that a tag always gives the same result.
+      - run: npm run test:stories
       - uses: actions/upload-artifact@v4
         with:
           name: release

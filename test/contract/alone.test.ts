@@ -7,12 +7,10 @@ import { sources } from './sources.ts';
  * their order is arbitrary. A file that loads a module again gets the shared one. So each of these files has a process of
  * its own.
  */
-test('a test file that mocks a module or a global runs in isolation', () => {
+test('a test file that mocks a module, or sets a global for good, runs in isolation', () => {
   const replacing = sources()
     .filter(({ path }) => path.endsWith('.test.ts'))
-    .filter(({ text }) =>
-      /^\s*(?:vi\.(?:mock|doMock|resetModules|stubGlobal)\(|.*Object\.assign\(globalThis)/m.test(text),
-    )
+    .filter(({ text }) => /^\s*(?:vi\.(?:mock|doMock|resetModules)\(|.*Object\.assign\(globalThis)/m.test(text))
     .map(({ path }) => path);
   expect(replacing.length).toBeGreaterThan(5);
   expect(replacing.filter((path) => getIsolationSuffix(path) === '')).toEqual([]);

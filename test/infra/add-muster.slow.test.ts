@@ -25,7 +25,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const appWith = (name: string, context: Record<string, unknown> = {}): App =>
-  new App({ outdir: join(folder, name), context });
+  new App({ outdir: join(folder, name), context, builtinCloudFormationValidation: false });
 
 const templatesIn = (app: App) =>
   Object.fromEntries(app.synth().stacks.map(({ id, template }) => [id, template as object]));

@@ -80,7 +80,7 @@ test('the permissions boundary in muster.yaml overrides the CDK app’s only for
     '@aws-cdk/core:permissionsBoundary': { name: 'of-the-team' },
     'aws:cdk:disable-asset-staging': true,
   };
-  const app = new App({ outdir: join(folder, 'app'), context });
+  const app = new App({ outdir: join(folder, 'app'), context, builtinCloudFormationValidation: false });
   new Role(new Stack(app, 'Team'), 'Role', { assumedBy: new ServicePrincipal('lambda.amazonaws.com') });
   const added = addMuster(app, { config });
   const assembly = app.synth();

@@ -12,7 +12,7 @@ interface Resource {
   readonly DependsOn?: string | readonly string[];
 }
 
-/** Muster's stack as CloudFormation gets it, and what is said at synth. What the CDK checks in it is checked by template.ts. */
+/** Muster's stack as CloudFormation gets it, and what is said at synth. */
 function synth(config: Config, context: Readonly<Record<string, string>> = {}) {
   const outdir = mkdtempSync(join(tmpdir(), 'muster-'));
   try {

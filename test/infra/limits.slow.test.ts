@@ -33,7 +33,12 @@ test.each([
 ])('packaging %i resources of %i bytes exits with 2 and names the limit and the fix', async (count, size, limit) => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   onTestFinished(() => printed.mockRestore());
-  const app = new App({ context: NO_RESOURCE_LIMIT_CONTEXT, stackTraces: false, treeMetadata: false });
+  const app = new App({
+    context: NO_RESOURCE_LIMIT_CONTEXT,
+    stackTraces: false,
+    treeMetadata: false,
+    builtinCloudFormationValidation: false,
+  });
   const stack = new Stack(app, 'muster');
   for (let nth = 0; nth < count; nth += 1)
     new CfnResource(stack, `Part${nth}`, { type: 'Custom::Part', properties: { Text: 'x'.repeat(size) } });
@@ -65,7 +70,7 @@ describe('IAM policy size limits', () => {
       .replaceAll('{"Ref":"AWS::AccountId"}', '111122223333').length;
 
   test('synth refuses a role with more managed policies than IAM takes', () => {
-    const stack = new Stack(new App(), 'Stack');
+    const stack = new Stack(new App({ builtinCloudFormationValidation: false }), 'Stack');
     createRole(stack, 'Role', new ServicePrincipal('lambda.amazonaws.com'), grants(220));
     expect(findTemplateLimitProblem('muster', JSON.stringify(Template.fromStack(stack)))).toMatch(
       /the stack muster gives the role Role\w+ 1\d managed policies, and IAM takes 10: set deployment.resourcePrefix/,
@@ -73,7 +78,7 @@ describe('IAM policy size limits', () => {
   });
 
   test.each([1, 16, 40, 100])('a role for %i applications stays within IAM’s policy size limits', (applications) => {
-    const stack = new Stack(new App(), 'Stack');
+    const stack = new Stack(new App({ builtinCloudFormationValidation: false }), 'Stack');
     createRole(stack, 'Role', new ServicePrincipal('lambda.amazonaws.com'), grants(applications));
     const template = Template.fromStack(stack);
     const [role] = Object.values(template.findResources('AWS::IAM::Role'));

@@ -34,11 +34,18 @@ const PREFIX = 'muster-';
  * sandbox, this translation): a run that was played already, here or by the tests of the scenarios, is not played again.
  */
 export async function recordedNeeds(scenario: Scenario): Promise<Recording> {
+  const kept = await findRecording(scenario);
+  if (kept !== undefined) return kept;
+  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
+  const { world } = await rehearsed({ scenario, seed: SEED, config, artifacts });
+  return keepNeeds(scenario, config, artifacts, world);
+}
+
+/** Returns undefined if the scenario has not been played on today's code. */
+export async function findRecording(scenario: Scenario): Promise<Recording | undefined> {
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const kept = read(fileOf(scenario));
-  if (kept?.stamp === stampOf(config, artifacts)) return { config, needed: kept.needed };
-  const { world } = await rehearsed({ scenario, seed: SEED, config, artifacts });
-  return { config, needed: keepNeeds(scenario, config, artifacts, world) };
+  return kept?.stamp === stampOf(config, artifacts) ? { config, needed: kept.needed } : undefined;
 }
 
 /** The seed whose runs are kept. */
@@ -64,7 +71,7 @@ export function keepNeeds(
   config: Config,
   artifacts: Artifacts,
   world: Pick<World, 'calls' | 'updates'>,
-): readonly Needed[] {
+): Recording {
   // A lower mode brings other roles. mode-calls.slow.test.ts judges the calls after its deployment.
   const isLowered = artifacts.next !== undefined && listLowered(artifacts.next.config).length > 0;
   const [until_ms = Number.POSITIVE_INFINITY] = isLowered ? world.updates.replacedAt_ms : [];
@@ -75,7 +82,7 @@ export function keepNeeds(
   const written = `${file}.${process.pid}`;
   writeFileSync(written, JSON.stringify({ stamp: stampOf(config, artifacts), needed }));
   renameSync(written, file);
-  return needed;
+  return { config, needed };
 }
 
 const fileOf = (scenario: Scenario): string => join(KEPT, `${scenario.name}.json`);

@@ -3,6 +3,7 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Stack } from 'aws-cdk-lib';
+import { loadBundles } from '../../cli/built.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import type { Statement, Trust } from '../../simulator/aws/policy-evaluator.ts';
@@ -89,15 +90,16 @@ const MADE_FROM = [
 ];
 
 /**
- * All stacks of a configuration, with CDK's own checks and those of cdk-nag: only here, since a newer CDK than ours could make them stop a team's synth. The bundles must be built. Kept on disk by
- * everything that they are made from, so that one test file synthesizes what several look at.
+ * Returns all stacks of a configuration. Kept on disk by everything that they are made from, so that
+ * one test file synthesizes what several look at. With `isValidated`, it throws if CDK's own rules or those of cdk-nag find a fault.
  */
-export async function synthesize(config: Config): Promise<Templates> {
-  const stamp = createHash('sha256').update(JSON.stringify([config, process.env['CDK_DEFAULT_ACCOUNT'] ?? null]));
+export async function synthesize(config: Config, { isValidated = false } = {}): Promise<Templates> {
+  const stamp = createHash('sha256').update(JSON.stringify([config, isValidated, process.env['CDK_DEFAULT_ACCOUNT']]));
+  await loadBundles('wire');
   sourcesDigest ??= hashSources();
   stamp.update(sourcesDigest);
   const file = join(KEPT, `${stamp.digest('hex').slice(0, 16)}.json`);
-  const { muster, stop, homes, eks, others } = read(file) ?? keep(file, await synthesizeNow(config));
+  const { muster, stop, homes, eks, others } = read(file) ?? keep(file, await synthesizeNow(config, isValidated));
   const perhaps = (made: Made | undefined): Template | undefined => (made === undefined ? undefined : template(made));
   return {
     muster: template(muster),
@@ -138,10 +140,9 @@ function keep(file: string, made: Synthesized): Synthesized {
   return made;
 }
 
-async function synthesizeNow(config: Config): Promise<Synthesized> {
+async function synthesizeNow(config: Config, isValidated: boolean): Promise<Synthesized> {
   // Imported where it is needed: CDK takes seconds to load.
   const { Validations } = await import('aws-cdk-lib');
-  const { AwsSolutionsChecks } = await import('cdk-nag');
   const { createMusterApp } = await import('../../infra/muster-app.ts');
   const outdir = mkdtempSync(join(tmpdir(), 'muster-synth-'));
   try {
@@ -149,9 +150,11 @@ async function synthesizeNow(config: Config): Promise<Synthesized> {
       outdir,
       stackTraces: false,
       treeMetadata: false,
+      // The validation takes longer than the synthesis, and changes no template.
+      builtinCloudFormationValidation: isValidated,
       context: { '@aws-cdk/core:validateAgainstDefaultRules': true, 'aws:cdk:disable-asset-staging': true },
     });
-    Validations.of(app).addPlugins(new AwsSolutionsChecks(app));
+    if (isValidated) Validations.of(app).addPlugins(new (await import('cdk-nag')).AwsSolutionsChecks(app));
     const assembly = app.synth();
     const of = (stack: Stack): Made => ({
       raw: assembly.getStackArtifact(stack.artifactId).template,

@@ -75,7 +75,7 @@ function standard(body: object, age_s = 0): Sent {
 }
 
 test('a PagerDuty incident posts a Slack alert with a button that opens the promote dialog', {
-  tags: 'theme',
+  tags: 'core',
 }, async () => {
   expect(await deliver(fromPagerDuty('Checkout <!channel> fails'))).toEqual([202, expect.stringContaining('shop')]);
   const [message, ...more] = posted();

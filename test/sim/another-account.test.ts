@@ -60,7 +60,7 @@ describe('a promote of an application in another account', () => {
   const run = play('another-account');
 
   test('a cross-account promote uses the assumed role only for the application’s resources', {
-    tags: 'theme',
+    tags: 'core',
   }, async () => {
     const { world } = await run;
     // The other application lives in Muster's own account.

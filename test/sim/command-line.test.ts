@@ -87,7 +87,7 @@ test('`/dr promote shop help` shows help in the dialog without drafting an opera
 
 describe('muster may-deploy', () => {
   test('may-deploy exits with 0 if safe, 3 if locked and 1 if unknown', {
-    tags: 'theme',
+    tags: 'core',
   }, async () => {
     const asked = (person: TerminalUser, text: string, json = false) => stage.play(() => person.type(text, { json }));
     expect(await asked(bo, 'may-deploy shop')).toMatchObject({ status: 0, out: expect.stringContaining('Yes.') });

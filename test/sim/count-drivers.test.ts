@@ -17,7 +17,7 @@ const listStops = ({ world }: Run) =>
   );
 const listTexts = ({ result }: Run): string => JSON.stringify(result.channel);
 
-test('a forced promote of an EKS application has at most 12 s of overhead', { tags: 'theme' }, async () => {
+test('a forced promote of an EKS application has at most 12 s of overhead', { tags: 'core' }, async () => {
   const run = await play('eks');
   expectRun(
     { scenario: 'eks', outcome: 'succeeded', database: 'failover', writer: 'standby', traffic: 'standby' },

@@ -20,7 +20,7 @@ const isLed = ({ world }: Run): boolean => {
 };
 
 describe('a drill', () => {
-  test('a drill of a healthy standby passes and restores the idle capacity', { tags: 'theme' }, async () => {
+  test('a drill of a healthy standby passes and restores the idle capacity', async () => {
     const run = await play('rehearsal');
     const drill = drillOf(run);
     expect(run.result.outcome).toBe('succeeded');

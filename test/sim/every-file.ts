@@ -9,8 +9,8 @@ import { rehearsed } from './rehearsed.ts';
 import { readText } from './small-file.ts';
 
 /** `npm run configurations` rehearses 300 new files; each costs some seconds. */
-const RUNS = Number(process.env['CONFIGURATIONS_RUNS'] ?? 6);
-const SEED = Number(process.env['CONFIGURATIONS_SEED'] ?? 20261224);
+const RUNS = Number(process.env['RUNS'] ?? 6);
+const SEED = Number(process.env['SEED'] ?? 20261224);
 /** So many of them are what `discover` wrote. */
 export const DISCOVERED = Math.floor(RUNS / 3);
 export const WRITTEN = RUNS - DISCOVERED;
@@ -81,5 +81,5 @@ export async function everyFile<T>(drawn: fc.Arbitrary<T>, numRuns: number, text
   const smaller = await fc.check(property, { seed: SEED, path, interruptAfterTimeLimit: SHRINKS_FOR_MS });
   const { counterexample, errorInstance } = smaller.counterexample === null ? first : smaller;
   const file = counterexample === null ? '' : await textOf(counterexample[0]);
-  throw new Error(`CONFIGURATIONS_SEED=${SEED}, file ${first.numRuns}: ${String(errorInstance)}\n\n${file}`);
+  throw new Error(`SEED=${SEED}, file ${first.numRuns}: ${String(errorInstance)}\n\n${file}`);
 }

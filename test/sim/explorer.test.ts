@@ -1,38 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { loadConfigOrExample } from '../../cli/artifacts.ts';
-import { createInProcessPlayer } from '../../cli/explore-pool.ts';
 import { rehearseCommand } from '../../cli/rehearse.ts';
-import { parseRun } from '../../sandbox/explorer/run.ts';
-
-/** Shrunk runs that once broke a rule. `npm test` plays those with `isQuick`. */
-const KEPT = JSON.parse(readFileSync(new URL('once-failed.json', import.meta.url), 'utf8')) as {
-  readonly name: string;
-  readonly isQuick?: true;
-  /** The title or row of a unit test that fails without the repair. Then only `npm run test:explore` plays the run. */
-  readonly pinnedBy?: { readonly file: string; readonly test: string };
-  readonly run: unknown;
-}[];
-
-describe('runs that once failed', () => {
-  test('every pinnedBy names a test that exists', () => {
-    const pins = KEPT.flatMap(({ pinnedBy }) => pinnedBy ?? []);
-    const readTests = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
-    expect(pins.filter((pin) => !readTests(pin.file).includes(`'${pin.test}'`))).toEqual([]);
-  });
-
-  for (const { name, isQuick, pinnedBy, run } of KEPT) {
-    if ((pinnedBy !== undefined) !== (process.env['REPLAY'] === 'pinned')) continue;
-    test(name, { tags: isQuick ? 'theme' : [] }, async () => {
-      const parsed = parseRun(run);
-      if (typeof parsed === 'string') throw new Error(parsed);
-      const player = createInProcessPlayer({ config: await loadConfigOrExample(), application: 'shop', isOwn: false });
-      expect((await player.play(parsed)).failures).toEqual([]);
-    });
-  }
-});
 
 describe('muster rehearse --explore', () => {
   afterEach(() => vi.restoreAllMocks());
@@ -48,6 +19,12 @@ describe('muster rehearse --explore', () => {
       0,
       { runs: 1, failed: [], avoided: { all: expect.any(Number), helpable: expect.any(Number) } },
     ]);
+  });
+
+  test('rehearse --explore divides its runs among child processes', () => {
+    const args = ['cli/muster.ts', 'rehearse', '--explore', '2', '--jobs', '2'];
+    const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 600_000 });
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^2 passed, 0 failed$/m)]);
   });
 
   test('the explorer measures the same downtime as its do-nothing baseline if nothing moves', async () => {

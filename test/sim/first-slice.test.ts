@@ -9,6 +9,7 @@ import { declined, fiftyClicks, homeRegionLost, planned } from '../../sandbox/re
 import type { Artifacts } from '../../sandbox/world/deployment.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import { ROOT } from '../contract/sources.ts';
+import { expectCallsAllowed } from '../infra/denied-calls.ts';
 import { keepNeeds, SEED } from '../infra/recorded-calls.ts';
 import { KINDS, usedIn } from './operation-costs.ts';
 import { rehearsed } from './rehearsed.ts';
@@ -38,7 +39,7 @@ function first(scenario: Scenario): Promise<Played> {
 /** test/infra/privilege.slow.test.ts judges the same calls, and need not play them again. */
 async function keptPlay(scenario: Scenario): Promise<Played> {
   const played = await play(scenario);
-  keepNeeds(scenario, config, artifacts, played.world);
+  await expectCallsAllowed(keepNeeds(scenario, config, artifacts, played.world));
   return played;
 }
 

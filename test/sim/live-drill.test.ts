@@ -58,7 +58,7 @@ describe('live drills and real moves', () => {
   });
 
   test('a live drill can be aborted for a real promote when a region is lost', {
-    tags: 'theme',
+    tags: 'core',
   }, async () => {
     const { world } = await played(disasterInLiveDrill);
     expect(outcomes(world)).toEqual(['promote aborted', 'promote succeeded']);

@@ -3,7 +3,7 @@ import { lockedByPeople } from '../../sandbox/rehearsal/scenarios/locks.ts';
 import { playScenario } from './runs.ts';
 
 test('a promote of a locked application records the overridden locks and the requester’s reason', {
-  tags: 'theme',
+  tags: 'core',
 }, async () => {
   const { result, world } = await playScenario(lockedByPeople, '1');
   expect([result.outcome, result.violations]).toEqual(['declined', []]);

@@ -79,7 +79,7 @@ test('approvers are paged 3 and 7 minutes after an unanswered request', async ()
   ]);
 });
 
-test('one approver is not enough, even if the request is extended', { tags: 'theme' }, async () => {
+test('one approver is not enough, even if the request is extended', { tags: 'core' }, async () => {
   const one = await run(oneApproverOnly);
   expectNothingMoved(one);
   const [round] = one.operation.rounds;

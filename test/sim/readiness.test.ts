@@ -65,16 +65,16 @@ test('readiness posts only one message about a disabled KMS key', async () => {
 });
 
 /** These build on each other: the faults of the first stay, so all are in one set of tests. */
-const THEME = { tags: 'theme' };
+const IN_CORE = { tags: 'core' };
 
-test('one readiness run reports both a failure and a warning', THEME, async () => {
+test('one readiness run reports both a failure and a warning', IN_CORE, async () => {
   stage.world.services.kms.setState(STANDBY, KEY_ID, 'Disabled');
   stage.world.services.caches.seedCache('us-east-1', 'shop');
   await look();
   expect(found().map(({ verdict, checks }) => `${verdict} ${checks}`)).toEqual(['fail kms-keys', 'warn caches']);
 });
 
-test('readiness keeps its earlier findings while home is lost', THEME, async () => {
+test('readiness keeps its earlier findings while home is lost', IN_CORE, async () => {
   stage.world.lose('us-east-1');
   const began_ms = stage.world.clock.now_ms();
   await look();
@@ -90,7 +90,7 @@ test('readiness keeps its earlier findings while home is lost', THEME, async () 
 
 test(
   'failing readiness checks are shown to the requester, to the approvers and again in preflight',
-  THEME,
+  IN_CORE,
   async () => {
     const { world, script } = stage;
     const ana = world.person(ANA);

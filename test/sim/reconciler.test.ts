@@ -40,7 +40,7 @@ describe('an execution that is stopped by hand before anything moved', () => {
   }
 
   test('a manually stopped execution releases the application’s lock within seconds', {
-    tags: 'theme',
+    tags: 'core',
   }, async () => {
     const stage = await setStage('released');
     const { operation, at } = await stopped(stage);

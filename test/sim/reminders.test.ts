@@ -25,7 +25,7 @@ const sent = (): readonly Message[] => world.slack.workspace.messages.in(config.
 const about = (name: string): number =>
   sent().filter(({ blocks }) => JSON.stringify(blocks).includes(`*${name}*`)).length;
 
-test('two concurrent runs of the reminder function send each reminder once', { tags: 'theme' }, async () => {
+test('two concurrent runs of the reminder function send each reminder once', { tags: 'core' }, async () => {
   await play(() => Promise.all([1, 2].map(() => world.lambda.invoke(STANDBY, 'muster-reminders', {}))));
   expect([about('shop'), about('blog')]).toEqual([1, 1]);
   expect(await run()).toBeUndefined();

@@ -6,6 +6,7 @@ import type { RehearsalResult } from '../../sandbox/rehearsal/result.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import type { World } from '../../sandbox/world/world.ts';
+import { expectCallsAllowed } from '../infra/denied-calls.ts';
 import { keepNeeds, SEED } from '../infra/recorded-calls.ts';
 import { rehearsed } from './rehearsed.ts';
 
@@ -38,13 +39,15 @@ export interface Run {
   readonly app: ApplicationConfig;
 }
 
-/** Without HTTP between Muster and AWS; both-ways.test.ts plays with it and demands the same run. */
+/**
+ * Plays a listed scenario, and judges its calls against the deployed policies. There is no HTTP between Muster and AWS:
+ * both-ways.test.ts plays with it and demands the same run.
+ */
 export async function play(name: string, seed = '1'): Promise<Run> {
   const scenario = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS].find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   const run = await playScenario(scenario, seed);
-  // test/infra/privilege.slow.test.ts judges the same calls.
-  if (seed === SEED) keepNeeds(scenario, run.config, run.artifacts, run.world);
+  if (seed === SEED) await expectCallsAllowed(keepNeeds(scenario, run.config, run.artifacts, run.world));
   return run;
 }
 
@@ -81,7 +84,7 @@ export function expectRun(row: ExpectedRun, run: Run, late_s = 0): void {
 
 /**
  * One test for each row: the run ends as the row says, and so do `more`, by scenario, and `every` demand. The first row stands
- * for its theme in `npm test`.
+ * for its theme in the core of CI.
  */
 export function playRows(
   rows: readonly ExpectedRun[],
@@ -95,7 +98,7 @@ export function playRows(
     every(run);
   };
   const title = '$scenario: $outcome, database by $database, traffic $traffic';
-  test.each(rows.slice(0, 1))(title, { tags: 'theme' }, judge);
+  test.each(rows.slice(0, 1))(title, { tags: 'core' }, judge);
   test.each(rows.slice(1))(title, judge);
 }
 

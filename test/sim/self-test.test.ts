@@ -89,7 +89,7 @@ describe('the self-test of a healthy deployment', () => {
     expect(STEP_DEFINITIONS.filter(({ id }) => !called.includes(`muster-step-${id}`))).toEqual([]);
   });
 
-  test('the self-test exercises the lock, the quorum, the execution and the message', { tags: 'theme' }, () => {
+  test('the self-test exercises the lock, the quorum, the execution and the message', { tags: 'core' }, () => {
     const { world } = stage;
     const [one] = tests(world);
     const id = one?.id ?? '';

@@ -28,7 +28,7 @@ beforeAll(async () => {
 const named = (texts: readonly string[]): readonly string[] => texts.filter((text) => DEFAULT.test(text));
 
 test('with a custom slash command, no message about a move mentions /dr', {
-  tags: 'theme',
+  tags: 'core',
   timeout: 600_000,
 }, async () => {
   const { world, play, pass, script } = stage;

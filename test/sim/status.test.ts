@@ -72,7 +72,7 @@ test('the status shows who locked the application and why', async () => {
 });
 
 test('if the standby’s RDS hangs, the status still arrives in time, with the replication lag', {
-  tags: 'theme',
+  tags: 'core',
 }, async () => {
   stage.world.network.faults.setHost('rds.us-west-2.amazonaws.com', 'hang');
   const { took_s, text } = await ask();

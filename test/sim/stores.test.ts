@@ -3,8 +3,8 @@ import { STORE_RUNS } from './expected-runs.ts';
 import { expectRun, play, type Run } from './runs.ts';
 import { expectWay, STORE_WAYS } from './ways-home.ts';
 
-/** `STORES_RUNS=100 npx vitest run test/sim/stores.test.ts` plays as many seeds of each. */
-const RUNS = Number(process.env['STORES_RUNS'] ?? 2);
+/** `RUNS=100 npx vitest run test/sim/stores.test.ts` plays as many seeds of each. */
+const RUNS = Number(process.env['RUNS'] ?? 2);
 const SEEDS = Array.from({ length: RUNS }, (_, nth) => String(nth + 1));
 vi.setConfig({ testTimeout: 240_000 + RUNS * 60_000 });
 

@@ -58,7 +58,7 @@ test('a promote waits for a target group that makes the standby’s accelerator 
 });
 
 test('a promote keeps users in the standby after Global Accelerator has failed over by itself', {
-  tags: 'theme',
+  tags: 'core',
 }, async () => {
   const run = await play('accelerator-ignores-dial');
   expect(run.result).toMatchObject(IN_STANDBY);

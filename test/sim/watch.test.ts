@@ -50,7 +50,7 @@ test('monitoring reports a standby that stops replicating within 15 minutes', as
   }
 });
 
-test('three days of brief failures raise no alert', { tags: 'theme' }, async () => {
+test('three days of brief failures raise no alert', { tags: 'core' }, async () => {
   const played = await playBlips({ ...options, seed: '1' }, 3);
   expect(played.blips).toBe(45);
   expect(played.falseAlarms).toEqual([]);

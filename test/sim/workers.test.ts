@@ -78,7 +78,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
   });
 
   test('a promote with workers checks the application’s alarms and reaches its expected outcome', {
-    tags: row === WORKER_RUNS[0] ? 'theme' : [],
+    tags: row === WORKER_RUNS[0] ? 'core' : [],
   }, () => {
     expectRun(row, run);
     expect(run.app.verify.alarms.length).toBeGreaterThan(0);

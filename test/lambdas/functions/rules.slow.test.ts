@@ -146,9 +146,9 @@ function reset(config: Config, fresh: Config): void {
   Object.assign(config, structuredClone(fresh));
 }
 
-/** `RULES_RUNS=20000 RULES_SEED=7 npx vitest run test/lambdas/functions/rules.slow.test.ts` draws more. */
-const RUNS = Number(process.env['RULES_RUNS'] ?? 600);
-const SEED = Number(process.env['RULES_SEED'] ?? 20261128);
+/** `RUNS=20000 SEED=7 npx vitest run test/lambdas/functions/rules.slow.test.ts` draws more. */
+const RUNS = Number(process.env['RUNS'] ?? 600);
+const SEED = Number(process.env['SEED'] ?? 20261128);
 
 test(`voting, quorum and abort rules hold in ${RUNS} random interleavings`, async () => {
   await fc.assert(property(WAYS, anyMoves), { numRuns: RUNS, seed: SEED });
@@ -167,7 +167,6 @@ describe('deliberate defects', () => {
       expect(failed).toBe(true);
       // By a rule of the model, and not because something broke.
       expect(String(errorInstance)).toMatch(/^Error: /);
-      if (process.env['RULES_TELL']) console.log(String(errorInstance));
     },
   );
 });

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
@@ -26,9 +25,7 @@ test('the explorer generates the same runs for a seed, and different runs for an
   expect(stories(draw(2, 20)).filter((one) => stories(runs.slice(0, 20)).includes(one))).toEqual([]);
 });
 
-test('CI runs the selected explorer seeds, and a run can be regenerated from its name', () => {
-  const script = readFileSync(new URL('../../../.ci/run', import.meta.url), 'utf8');
-  expect(script).toContain(`explore --runs ${CI_SEEDS.length} --seed 1`);
+test('a run can be regenerated from its name', () => {
   expect(drawRun({ ...example }, '1-100')).toEqual(ciRuns[99]);
 });
 

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { fuzz } from './fuzz.ts';
 
 /** `npm run fuzz` makes 100 worlds with a seed of its own; a world takes some 900 calls. */
-const WORLDS = Number(process.env['FUZZ_WORLDS'] ?? 2);
-const SEED = process.env['FUZZ_SEED'] ?? '20261120';
+const WORLDS = Number(process.env['RUNS'] ?? 2);
+const SEED = process.env['SEED'] ?? '20261120';
 
 test(`the simulated AWS operations handle fuzzed input without crashing (seed ${SEED})`, async () => {
   const { operations, taken, defects } = await fuzz(SEED, WORLDS);

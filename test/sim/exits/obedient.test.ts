@@ -4,7 +4,7 @@ import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
 import { OBEDIENT_STORIES } from './obedient-stories.ts';
 
-/** `npm run test:explore` plays all stories. */
+/** `npm run test:stories` plays all stories. */
 const stories = Object.entries(OBEDIENT_STORIES).filter(
   ([, { isInCi }]) => isInCi || process.env['OBEDIENT'] === 'all',
 );
