@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import type { CheckContext, CheckOutcome } from '../../../../core/checks/check.ts';
+import { RECORD_CHECKS } from '../../../../core/traffic/record/checks.ts';
+import { shop } from '../../fixture.ts';
+
+async function checkZone(AcceleratedRecoveryStatus: string, changes: object = {}): Promise<CheckOutcome | undefined> {
+  const app = { ...shop(), traffic: { ...shop().traffic, strategy: 'record' }, ...changes };
+  const read = async () => ({ HostedZone: { Name: 'example.com.', Features: { AcceleratedRecoveryStatus } } });
+  const check = RECORD_CHECKS.find(({ id }) => id === 'accelerated-recovery');
+  return (await check?.run({ app, appName: 'shop', read } as unknown as CheckContext))?.[0];
+}
+
+test.each(['DISABLED', 'ENABLING', 'ENABLING_HOSTED_ZONE_LOCKED'])(
+  'with home in us-east-1, the warning of accelerated recovery that is %s advises `stop` first',
+  async (status) => {
+    expect(await checkZone(status)).toMatchObject({
+      verdict: 'warn',
+      fix: expect.stringMatching(/^change traffic\.strategy to stop.*npx muster adopt-record shop\. Otherwise /),
+    });
+  },
+);
+
+test('accelerated recovery passes, and still names the wait and `stop`', async () => {
+  expect(await checkZone('ENABLED')).toEqual({
+    verdict: 'pass',
+    what: expect.stringMatching(/60 minutes.*adopt-record/),
+  });
+});
+
+test('below the mode `move`, the advice names the mode that `adopt-record` needs', async () => {
+  expect(await checkZone('DISABLED', { mode: 'observe' })).toMatchObject({
+    fix: expect.stringMatching(/^when you write mode: move, change/),
+  });
+});
+
+test.each([{ home: 'eu-west-1' }, { serves: 'both' }])('`stop` is not advised with %o', async (changes) => {
+  expect(await checkZone('DISABLED', changes)).toMatchObject({
+    verdict: 'warn',
+    fix: expect.stringMatching(/^aws route53 /),
+  });
+  expect(await checkZone('ENABLED', changes)).toEqual({ verdict: 'pass' });
+});
