@@ -3,6 +3,12 @@ import { type FunctionConfiguration, LambdaClient, paginateListFunctions } from 
 import type { OperationKind } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
+import {
+  ALL_FUNCTIONS,
+  EKS_DRIVER_FUNCTION,
+  FLAG_ENDPOINT_FUNCTION,
+  MAIN_FUNCTIONS,
+} from '../../core/operations/functions.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages } from '../discover/reader.ts';
@@ -25,16 +31,40 @@ export const DEPLOY_COMMAND = formatDeployCommand();
 
 export const NOT_DEPLOYED_ADVICE = { means: 'Muster is not (wholly) deployed', todo: DEPLOY_COMMAND };
 
+/** A team's own function may share the prefix. Muster has a flag endpoint per application, and drivers per cluster. */
+function isMusterFunction({ FunctionName = '' }: FunctionConfiguration, prefix: string): boolean {
+  const { getFunctionName } = getDeployedNames(prefix);
+  return (
+    ALL_FUNCTIONS.some(({ name }) => FunctionName === getFunctionName(name)) ||
+    [FLAG_ENDPOINT_FUNCTION, EKS_DRIVER_FUNCTION].some(({ name }) =>
+      FunctionName.startsWith(getFunctionName(`${name}-`)),
+    )
+  );
+}
+
+/** Returns the functions of all of Muster's stacks in a region. `Stop` and `Eks-*` can exist without the main stack. */
 export async function listDeployedFunctions(region: string, prefix: string): Promise<readonly FunctionConfiguration[]> {
   const lambda = new LambdaClient(createCliClientConfig(region));
   const allFunctions = await readAllPages(paginateListFunctions({ client: lambda }, {}), (page) => page.Functions);
-  return allFunctions.filter((configuration) => configuration.FunctionName?.startsWith(`${prefix}-`));
+  return allFunctions.filter((configuration) => isMusterFunction(configuration, prefix));
 }
 
-/** Returns false only if AWS confirms that the region has neither Muster's functions nor its ledger table. */
+/** Returns the function that answers Slack. A first deployment creates it only after the deploy check has passed. */
+export const findReceiver = (
+  functions: readonly FunctionConfiguration[],
+  prefix: string,
+): FunctionConfiguration | undefined =>
+  functions.find(({ FunctionName }) => FunctionName === names.getDeployedFunctionName(prefix, 'slack'));
+
+export const hasMainFunction = (functions: readonly FunctionConfiguration[], prefix: string): boolean =>
+  functions.some(({ FunctionName }) =>
+    MAIN_FUNCTIONS.some(({ name }) => FunctionName === names.getDeployedFunctionName(prefix, name)),
+  );
+
+/** Returns false only if AWS confirms that the region has neither a function of the main stack nor its ledger table. */
 export async function isPossiblyDeployed({ prefix, region }: DeploymentTarget): Promise<boolean> {
   try {
-    if ((await listDeployedFunctions(region, prefix)).length > 0) return true;
+    if (hasMainFunction(await listDeployedFunctions(region, prefix), prefix)) return true;
     const dynamodb = new DynamoDBClient(createCliClientConfig(region));
     await dynamodb.send(new DescribeTableCommand({ TableName: getDeployedNames(prefix).table }));
     return true;

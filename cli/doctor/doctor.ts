@@ -18,6 +18,7 @@ import { type DeploymentTarget, isPossiblyDeployed } from './deployment-target.t
 import { completeDraftConfig } from './draft-config.ts';
 import { bad, type DoctorFinding, ok, skipped, unknown, warn } from './finding.ts';
 import { checkFixedSettings } from './fixed-settings.ts';
+import { checkKeptResources } from './kept-resources.ts';
 import { createDoctorReport, type DoctorReport, formatDoctorReport } from './report.ts';
 import { checkSecrets } from './secret.ts';
 import { checkSlack, checkSlackIdPlaceholders } from './slack.ts';
@@ -153,7 +154,8 @@ async function checkAccount(
   );
   // List changes of immutable settings first, because they would break the deployment that other findings advise.
   const fixedFindings = await checkFixedSettings(config, account, deployment);
-  const findingsWithApps = [...basicFindings, ...fixedFindings, ...appFindings, ...recordedFindings];
+  const keptFindings = isMusterAccount(config, account) ? await checkKeptResources(account, deployment) : [];
+  const findingsWithApps = [...basicFindings, ...fixedFindings, ...keptFindings, ...appFindings, ...recordedFindings];
   if (isBeforeDeploy) {
     return createDoctorReport(
       [...findingsWithApps, ...placeholderFindings, DEPLOYMENT_SKIPPED_FINDING],

@@ -3,12 +3,11 @@ import { GetBucketTaggingCommand, S3Client } from '@aws-sdk/client-s3';
 import { filterConfigByAccount } from '../../core/base/access.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { GATEWAY_URL_VARIABLE } from '../../core/base/entrance.ts';
-import { getDeployedFunctionName } from '../../core/base/names.ts';
 import { findReplacement } from '../../core/features/deploy-check/replacement.ts';
 import { listFlagBuckets } from '../../core/traffic/stop/rules.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { isMusterAccount } from './applications.ts';
-import { type DeploymentTarget, listDeployedFunctions } from './deployment-target.ts';
+import { type DeploymentTarget, findReceiver, listDeployedFunctions } from './deployment-target.ts';
 import { bad, collectFindings, type DoctorFinding, skipped, warn } from './finding.ts';
 
 const AREA = 'deployment';
@@ -35,7 +34,7 @@ async function checkReceiver(config: Config, { prefix, region }: DeploymentTarge
   } catch (error) {
     return [describeUnread('the deployed rolePath and entrance', 'lambda:ListFunctions', error)];
   }
-  const receiver = functions.find(({ FunctionName }) => FunctionName === getDeployedFunctionName(prefix, 'slack'));
+  const receiver = findReceiver(functions, prefix);
   const variables = receiver?.Environment?.Variables;
   const replacement = findReplacement(config, region, variables ?? {});
   if (replacement !== undefined)

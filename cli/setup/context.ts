@@ -1,5 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import type { DeploymentTarget } from '../doctor/deployment-target.ts';
+import type { DoctorFinding } from '../doctor/finding.ts';
 import type { Prompt } from '../prompt.ts';
 import { UsageError } from '../usage.ts';
 
@@ -29,6 +30,14 @@ export class SetupError extends Error {
 }
 
 export const RUN_AGAIN_HINT = 'then run npx muster setup again';
+
+export const FAILED_DEPLOYMENT_GUIDE = 'docs/reference/deployment.md#if-the-first-deployment-fails';
+
+/** Omits the advice of a `bad` finding, because the error that ends setup gives it. */
+export function printFindings(findings: readonly DoctorFinding[]): void {
+  for (const { status, what, means, todo } of findings)
+    console.log(status === 'bad' ? `\n${what}. So ${means}.` : `\nWarning: ${what}. So ${means}.\nTo do: ${todo}.`);
+}
 
 /** Throws UsageError without a terminal. `alternative` says how to give the answer in advance. */
 export function requirePrompt({ prompt }: SetupDependencies, alternative: string): Prompt {

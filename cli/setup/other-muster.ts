@@ -1,5 +1,4 @@
 import type { FunctionConfiguration } from '@aws-sdk/client-lambda';
-import { getDeployedFunctionName } from '../../core/base/names.ts';
 import { formatOverrideCommand } from '../../core/base/printed-commands.ts';
 import { findReplacement } from '../../core/features/deploy-check/replacement.ts';
 import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
@@ -11,10 +10,8 @@ import { formatFolder, resolveCdkApp } from './deploy.ts';
  */
 export async function requireNoOtherMuster(
   { config, configFile, target }: SetupContext,
-  functions: readonly FunctionConfiguration[],
+  { FunctionName: name, Environment: environment }: FunctionConfiguration,
 ): Promise<void> {
-  const name = getDeployedFunctionName(target.prefix, 'slack');
-  const environment = functions.find(({ FunctionName }) => FunctionName === name)?.Environment;
   if (environment?.Error !== undefined)
     throw new SetupError(
       `the variables of ${name} cannot be read (${environment.Error.ErrorCode}): sign in with the right to decrypt them, ${RUN_AGAIN_HINT}`,

@@ -3,6 +3,7 @@ import { isPlaceholderSlackId } from '../../core/base/placeholders.ts';
 import { getSecretName } from '../../core/base/secrets.ts';
 import { getOrganisationId } from '../../core/base/slack-account.ts';
 import { DEFAULT_SLASH_COMMAND } from '../../core/base/slash-command.ts';
+import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readSlackRequestUrl } from '../doctor/deployment.ts';
 import {
@@ -20,7 +21,7 @@ import { createSlackCaller, type SlackCall } from '../doctor/slack-api.ts';
 import { buildManifest, SLACK_BOT_SCOPES } from '../manifest.ts';
 import { promptUntilValid } from '../prompt.ts';
 import { UsageError } from '../usage.ts';
-import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
+import { FAILED_DEPLOYMENT_GUIDE, RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 
 export const SECRET_ENV_VARIABLES = { signing: 'SLACK_SIGNING_SECRET', botToken: 'SLACK_BOT_TOKEN' } as const;
 const SECRET_LOCATIONS = {
@@ -40,9 +41,10 @@ export interface InstalledSlackApp {
 /** Stores the secrets that are missing, once Slack has accepted the token. No message quotes a secret. */
 export async function ensureSlackSecrets(context: SetupContext): Promise<InstalledSlackApp> {
   const { target, flags } = context;
-  const readStoredSecret = async (secret: SlackSecretKind) =>
-    (await readSecret(target, secret)).SecretString?.trim() ?? '';
-  const storedValues = { signing: await readStoredSecret('signing'), botToken: await readStoredSecret('botToken') };
+  const storedValues = {
+    signing: await readStoredSecret(context, 'signing'),
+    botToken: await readStoredSecret(context, 'botToken'),
+  };
   if (Object.values(storedValues).some(isPlaceholderSecret)) await printCreateAppLink(context);
   const newValues = { ...storedValues };
   for (const secret of SLACK_SECRET_KINDS) {
@@ -67,6 +69,17 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<Install
   }
   if (changedSecrets.length > 0) console.log('Running functions keep an old secret for up to 30 seconds.');
   return slack;
+}
+
+async function readStoredSecret({ target }: SetupContext, secret: SlackSecretKind): Promise<string> {
+  try {
+    return (await readSecret(target, secret)).SecretString?.trim() ?? '';
+  } catch (error) {
+    if (!isNotFoundError(error)) throw error;
+    throw new SetupError(
+      `there is no secret ${getSecretName(target.prefix, secret)} in ${target.region}, so the stack ${target.prefix} is incomplete: check its status in CloudFormation (${FAILED_DEPLOYMENT_GUIDE}), ${RUN_AGAIN_HINT}`,
+    );
+  }
 }
 
 async function printCreateAppLink({ config, target }: SetupContext): Promise<void> {

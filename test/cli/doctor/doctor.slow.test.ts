@@ -351,7 +351,11 @@ describe('the deployment', () => {
     const { dynamodb } = cli.world.services;
     const key = { partition: { name: 'stream', type: 'S' as const }, sort: { name: 'seq', type: 'N' as const } };
     dynamodb.createTable({ name: 'part-ledger', region: 'us-west-2', key });
-    expect(notWell(await examined(undefined, 'part')).map((each) => each.what)).toEqual(
+    const report = await examined(undefined, 'part');
+    expect(report.findings).toContainEqual(
+      expect.objectContaining({ status: 'warn', what: 'us-west-2 already has the table part-ledger' }),
+    );
+    expect(notWell(report).map((each) => each.what)).toEqual(
       expect.arrayContaining([
         'Muster is not deployed in us-west-2',
         'there is no secret part/slack-signing-secret in us-west-2',

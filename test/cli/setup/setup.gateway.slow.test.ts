@@ -4,8 +4,13 @@ import { openSetupWorld } from '../setup-world.ts';
 const RULES = 'permissionsBoundary: corp-boundary\n  rolePath: /apps/\n  entrance: api-gateway';
 const MADE_UP = 'PlaceholderPlaceholder012345678901234567';
 
-test('with `entrance: api-gateway`, setup puts the API’s URL in the Slack manifest', async () => {
-  const team = await openSetupWorld((text) => text.replace('protected: true', `${RULES}\n  protected: true`));
+test('with `entrance: api-gateway`, setup puts the API’s URL in the Slack manifest, and ends with the next stage', async () => {
+  const team = await openSetupWorld((text) =>
+    text
+      .replace('protected: true', `${RULES}\n  protected: true`)
+      .replaceAll('us-east-2', 'us-east-1')
+      .replace(', zoneId: Z3AADJGX6KTTL2', ''),
+  );
   onTestFinished(() => team.close());
   team.stack.isThere = false;
   await Promise.all([team.store('signing', MADE_UP), team.store('botToken', MADE_UP)]);
@@ -18,4 +23,5 @@ test('with `entrance: api-gateway`, setup puts the API’s URL in the Slack mani
   const { settings } = JSON.parse(link.searchParams.get('manifest_json') ?? '');
   expect(settings.interactivity.request_url).toBe('https://slack000.execute-api.us-west-2.amazonaws.com/');
   expect(said).not.toContain('would change');
+  expect(said).toMatch(/The self-test passed.*traffic\.strategy to stop.*npx muster adopt-record blog$/s);
 }, 300_000);

@@ -54,6 +54,7 @@ describe('a first setup', () => {
     const { status, said } = await team.setup(['--yes', '--channel', 'incident'], { env });
     expect({ status, said }).toMatchObject({ status: 0, said: expect.stringContaining('Type `/dr status`') });
     expect(said).toMatch(/shop: mode move.*Muster is not deployed/s);
+    expect(said).not.toContain('adopt-record');
     const deploy = 'deploy Muster --require-approval never';
     expect(commands()).toEqual(['bootstrap aws://111122223333/us-west-2', deploy, deploy]);
     expect(team.stored()).toEqual(Object.values(env));

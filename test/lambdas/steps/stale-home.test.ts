@@ -52,3 +52,11 @@ test.each([
 ])('the standby’s instance is kept if operators %s since the plan', async (_, successorArns) => {
   expect(await findBlocker(successorArns)).toContain('shop-usw2 is no longer tagged as stale');
 });
+
+test('an instance that the roles may not delete is reported with the command that deploys during this operation', async () => {
+  const context = createFailbackContext('delete-stale', []);
+  const cluster = { instances: [{ id: 'stranger' }] } as unknown as Parameters<typeof findRebuildBlocker>[1];
+  expect(await findRebuildBlocker(context, cluster, '16.6')).toContain(
+    `run: npx cdk deploy Muster -c deployDuringOperation=${context.operation.id}`,
+  );
+});

@@ -1,0 +1,19 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
+import { ownRightsCheck } from '../../../core/checks/own-rights.ts';
+import { parseConfig } from '../../../core/config/parse.ts';
+import { listPromoteRights } from '../../../infra/promote-rights.ts';
+
+test('a missing role is reported with the command that deploys its own stack', async () => {
+  const parsed = parseConfig(readFileSync('examples/configs/eks.yaml', 'utf8'));
+  const { config } = parsed.ok ? parsed.value : expect.unreachable();
+  const [appName, app] = Object.entries(config.applications)[0] ?? expect.unreachable();
+  const read: CheckContext['read'] = ({ ifMissing }) =>
+    Promise.reject(new ReadError('absent', '', ifMissing?.what ?? '', ifMissing?.fix ?? ''));
+  const means = { partition: 'aws', account: '111122223333', prefix: 'muster', rights: listPromoteRights(config) };
+  const outcomes = await ownRightsCheck.run({ app, appName, read, readMusterAccount: read, means } as CheckContext);
+  const text = outcomes.map((outcome) => JSON.stringify(outcome)).join('\n');
+  expect(text).toMatch(/role muster-command.*run npx cdk deploy Muster\./);
+  expect(text).toMatch(/role muster-eks-eu-west-1.*run npx cdk deploy Eks-eu-west-1\./);
+});
