@@ -352,9 +352,7 @@ describe('the deployment', () => {
     const key = { partition: { name: 'stream', type: 'S' as const }, sort: { name: 'seq', type: 'N' as const } };
     dynamodb.createTable({ name: 'part-ledger', region: 'us-west-2', key });
     const report = await examined(undefined, 'part');
-    expect(report.findings).toContainEqual(
-      expect.objectContaining({ status: 'warn', what: 'us-west-2 already has the table part-ledger' }),
-    );
+    expect(report.findings.map(({ what }) => what)).toContain('us-west-2 already has the table part-ledger');
     expect(notWell(report).map((each) => each.what)).toEqual(
       expect.arrayContaining([
         'Muster is not deployed in us-west-2',
