@@ -22,6 +22,8 @@ const MAX_RESOURCES = 50;
  * the key policy, so the self-test covers it. Logging never blocks a move.
  */
 const UNSIMULATED_ACTION_PATTERN = /^(kms|logs):|:(Describe|Get|List|BatchGet|Query)/;
+/** No move is known to need these statements, so their denial must not become a finding. */
+const UNSIMULATED_SIDS: readonly string[] = ['SpareKeys', 'FollowWriter'];
 /** Calls of these services go to one region, wherever Muster runs. */
 const REGION_BY_GLOBAL_SERVICE: Readonly<Record<string, string>> = {
   route53: 'us-east-1',
@@ -35,7 +37,7 @@ type RoleGrants = Pick<NeededRight, 'role' | 'account' | 'stackId' | 'isFailback
 /** Returns whether a grant must be simulated. Includes reading the secret headers, which the verifying write needs. */
 const isChange = ({ sid, actions }: Grant): boolean =>
   sid === SECRET_HEADERS_SID ||
-  (sid !== 'SpareKeys' && actions.some((action) => !UNSIMULATED_ACTION_PATTERN.test(action)));
+  (!UNSIMULATED_SIDS.includes(sid) && actions.some((action) => !UNSIMULATED_ACTION_PATTERN.test(action)));
 
 function listStepGrants(
   spec: FunctionSpec,

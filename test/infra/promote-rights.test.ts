@@ -62,3 +62,13 @@ test('the IAM policy simulation covers only applications in `move` mode', () => 
   );
   expect(new Set(names)).toEqual(new Set(['billing-002']));
 });
+
+test('CreateDBCluster is granted on the standby’s cluster too, but simulated only on what a rebuild is known to need', () => {
+  const config = buildWith(aurora('shop'));
+  expect(mayAnyRole(config, 'rds:CreateDBCluster', 'cluster:shop-west')).toBe(true);
+  const clusters = listPromoteRights(config)
+    .filter(({ action }) => action === 'rds:CreateDBCluster')
+    .flatMap(({ appNamesByArn }) => Object.keys(appNamesByArn))
+    .flatMap((arn) => /:cluster:(.*)/.exec(arn)?.[1] ?? []);
+  expect(clusters).toEqual(['shop']);
+});
