@@ -23,7 +23,11 @@ export function isOutageLimitExceeded(operation: Operation, step: StepState | un
   if (outage === undefined || decidedAt === undefined || step === undefined) return false;
   const areAllOlderThan = (limit_s: number, ...times: readonly (string | undefined)[]): boolean =>
     times.every((at) => at === undefined || secondsSince(at, now_ms) >= limit_s);
-  const restartTimes = [...operation.steps.values()].flatMap(({ resumedAt, waitEndedAt }) => [resumedAt, waitEndedAt]);
+  const restartTimes = [...operation.steps.values()].flatMap(({ resumedAt, waitEndedAt, unblockedAt }) => [
+    resumedAt,
+    waitEndedAt,
+    unblockedAt,
+  ]);
   // `set-switches` starts early and waits for the database, so count its time from when its real work begins.
   const workStartTimes =
     step.step === 'set-switches' ? [operation.steps.get('promote-database')?.endedAt, step.acts.at(-1)?.at] : [];

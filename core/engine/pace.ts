@@ -41,12 +41,14 @@ export const getLedgerCacheTtl_s = ({
   readonly standingNoReturns: readonly unknown[];
 }): number => (standingNoReturns.length === 0 ? 2 : 5);
 
+export const MIN_PROGRESS_INTERVAL_S = 30;
+
 /**
  * Returns how often a waiting step records its progress, which updates the Slack message. The interval grows during
  * very long waits, and when many operations share the rate limits of Slack and the ledger.
  */
 export const getProgressInterval_s = (inFlightCount: number, waited_s: number): number =>
-  Math.max(30, 5 * inFlightCount, waited_s / 60);
+  Math.max(MIN_PROGRESS_INTERVAL_S, 5 * inFlightCount, waited_s / 60);
 
 export const roundUpToPowerOfTwo = (count: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, count)));
 

@@ -1,6 +1,7 @@
 import { ConfiguredRetryStrategy } from '@smithy/core/retry';
 import type { RetryErrorInfo, StandardRetryToken } from '@smithy/types';
 import { createAgentsWithTimeout } from './connections.ts';
+import { FAILED_CALL_LOGGER } from './failed-calls.ts';
 
 export interface RetryPolicy {
   /** The limit of one attempt, including the connection. The function's own CPU time does not count. */
@@ -123,6 +124,7 @@ export function createClientConfig(region: string, policy: RetryPolicy | ClientO
     region,
     ...(account === undefined ? {} : { credentials: account.getCredentials }),
     retryStrategy: new UnbudgetedRetryStrategy(policy),
+    logger: FAILED_CALL_LOGGER,
     requestHandler: {
       ...createAgentsWithTimeout(policy.timeout_ms),
       ...(policy.timeout_ms > CONNECT_TIMEOUT_MS ? { connectionTimeout: CONNECT_TIMEOUT_MS } : {}),

@@ -28,7 +28,7 @@ export function createStepContext(
 ): StepContext {
   const state = operation.steps.get(step.definition.id);
   // The step's elapsed time excludes waiting for an approval, and waits that have no time limit.
-  const runningSince = [state?.resumedAt ?? state?.startedAt, state?.waitEndedAt]
+  const runningSince = [state?.resumedAt ?? state?.startedAt, state?.waitEndedAt, state?.unblockedAt]
     .flatMap((at) => at ?? [])
     .sort()
     .at(-1);

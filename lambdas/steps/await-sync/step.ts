@@ -1,5 +1,5 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
-import type { Observed } from '../../../core/base/observed.ts';
+import { isDenied, type Observed } from '../../../core/base/observed.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
@@ -147,8 +147,16 @@ export function decideSync(
     do: 'wait',
     why: syncProblem ?? `${syncText} of ${formatCount(syncRules.minInSync_minutes, 'minute')}`,
     every_s,
+    ...(syncProblem !== undefined &&
+      observation.known &&
+      isPartUnread(observation.value, operation) && { lacksRead: true }),
   };
 }
+
+const isPartUnread = (
+  { homeVersion, lag, standbyCluster }: DatabaseObserved,
+  { plan }: StepContext['operation'],
+): boolean => isDenied(lag) || isDenied(standbyCluster) || (isStandbyRebuild(plan) && !homeVersion.known);
 
 function findSyncProblem(
   observation: Observed<DatabaseObserved>,

@@ -47,6 +47,7 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
   definition,
   getTimeLimit_s: () => 6 * 3600,
   atLimit: 'go-on',
+  isShortcut: true,
   pollInterval_s: 1,
   observe: async (context) => {
     const [membership, isMaintenancePageShown] = await Promise.all([
@@ -84,6 +85,8 @@ function shouldObserveTrafficSwitch(
   context: StepContext,
 ): boolean {
   const { operation, state, now_ms } = context;
+  // The step ends with the writer's move. A read that keeps failing must not hold up the steps after it.
+  if (operation.steps.get('promote-database')?.status === 'done') return false;
   const routedAt = state?.acts.at(-1)?.at;
   if (routedAt === undefined) {
     return (

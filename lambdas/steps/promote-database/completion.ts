@@ -1,4 +1,5 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { isDenied } from '../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getWriterKind, isHeadless, isInstanceServing } from '../../../core/data/database-state.ts';
 import { findDatabaseFailure } from '../../../core/data/failed-database.ts';
@@ -30,7 +31,8 @@ export function decideIfPromoted(
   const writerArrivedAt = operation.database?.writer === operation.plan.to ? operation.database.at : undefined;
   const stateText = getMoveRules(operation.plan).formatState(observation);
   if (writerArrivedAt === undefined || getAge_s(writerArrivedAt, context) < getStuckAfter_s(app)) {
-    return { do: 'wait', why: `the writer is in ${operation.plan.to} and settles: ${stateText}` };
+    const why = `the writer is in ${operation.plan.to} and settles: ${stateText}`;
+    return { do: 'wait', why, ...(isDenied(cluster) && { lacksRead: true }) };
   }
   // Pause if the target has no instance. A test write in `verify` would prove nothing, as it may reach the old writer.
   if (cluster.known && isHeadless(cluster.value)) {

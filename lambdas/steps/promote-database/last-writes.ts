@@ -1,4 +1,5 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { isDenied } from '../../../core/base/observed.ts';
 import { formatCountNouns } from '../../../core/compute/kinds.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
@@ -86,8 +87,16 @@ export function decideIfCallObstructed(
     return call?.refusedAt ? escalateIfOutageTooLong(context, 'AWS refuses the call') : undefined;
   const { why, isPermanent } = obstacle;
   if (!isPermanent) {
+    const lacksRead = obstacle === tasksObstacle || [observation.lag, observation.oldWriterConnections].some(isDenied);
     const escalation = escalateIfStuck(context, call, why) ?? escalateIfOutageTooLong(context, why);
-    return escalation ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };
+    return (
+      escalation ?? {
+        do: 'wait',
+        why,
+        every_s: POLL_INTERVAL_S,
+        ...(lacksRead && { lacksRead }),
+      }
+    );
   }
   const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/reference/steps.md, section "promote-database"`;
   return proposeFallback(context, why) ?? { do: 'pause', why: `${why}, so the move could lose writes. ${nextSteps}` };

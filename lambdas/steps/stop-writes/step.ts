@@ -133,6 +133,7 @@ function getWaitTime_s({
     steps.get('promote-database')?.endedAt,
     steps.get('own-capacity')?.endedAt,
     state.startedAt,
+    state.unblockedAt,
     state.resumedAt,
     state.acts[0]?.at,
   ];

@@ -3,7 +3,7 @@ import { attempt, idempotencyToken, invocationId } from 'simulator:aws';
 import { doesIdentityRequireRefresh, isIdentityExpired, memoizeIdentityProvider } from '@smithy/core';
 import { ServiceException } from '@smithy/core/client';
 import { isServerError, isThrottlingError, isTransientError, StandardRetryStrategy } from '@smithy/core/retry';
-import type { AwsCredentialIdentity, RetryErrorType, RetryStrategyV2, SdkError } from '@smithy/types';
+import type { AwsCredentialIdentity, Logger, RetryErrorType, RetryStrategyV2, SdkError } from '@smithy/types';
 import type { DirectAnswer } from '../../wire.ts';
 import type { RequestAgent } from '../modules/connections.ts';
 import { FIRST_OF_ENVIRONMENT, NEW_KEY, pass, type Turns, turnsOf } from './turns.ts';
@@ -28,6 +28,7 @@ interface Settings {
     readonly httpsAgent?: unknown;
   };
   readonly customUserAgent?: string | readonly (readonly [string, string?])[];
+  readonly logger?: Logger;
   readonly endpoint?: unknown;
 }
 
@@ -67,6 +68,7 @@ const DAY_MS = 86_400_000;
 
 export class DirectClient {
   static readonly service: string = '';
+  static readonly clientName: string = '';
   readonly config: Settings;
   readonly #retryStrategy: RetryStrategyV2;
   readonly #credentials: (() => Promise<AwsCredentialIdentity>) | undefined;
@@ -146,6 +148,9 @@ export class DirectClient {
           token = await strategy.refreshRetryTokenForRetry(token, { error, errorType: errorType(error) });
         } catch {
           Object.assign(error, { $metadata: { ...error.$metadata, attempts, totalRetryDelay } });
+          // The SDK's loggerMiddleware reports a call after its last attempt.
+          const { clientName } = this.constructor as typeof DirectClient;
+          this.config.logger?.error({ clientName, commandName: `${call.operation}Command`, error });
           throw error;
         }
         attempts = token.getRetryCount() + 1;

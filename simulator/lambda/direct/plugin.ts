@@ -15,7 +15,7 @@ export const directAws: Plugin = {
       return standIn(`
         import { DirectClient } from './client.ts';
         export { DirectClient as __Client } from './client.ts';
-        export class ${name} extends DirectClient { static service = '${packageId(service)}'; }
+        export class ${name} extends DirectClient { static service = '${packageId(service)}'; static clientName = '${name}'; }
       `);
     });
     onLoad({ filter: COMMAND }, async ({ path }) => {

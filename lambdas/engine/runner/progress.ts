@@ -1,0 +1,39 @@
+import type { EventData } from '../../../core/engine/ledger.ts';
+import { getProgressInterval_s, MIN_PROGRESS_INTERVAL_S } from '../../../core/engine/pace.ts';
+import { isAskingAboutStall } from '../../../core/engine/stall.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
+import type { Attempt } from './attempt.ts';
+import type { StepContext } from './step.ts';
+import { appendUnlessEnded } from './step-events.ts';
+
+type Progress = Omit<EventData['step-looked'], 'step'>;
+
+export const recordProgress = ({ step: { definition }, deps, operation }: Attempt, progress: Progress): Promise<void> =>
+  appendUnlessEnded(deps, operation, {
+    type: 'step-looked',
+    by: `step:${definition.id}`,
+    data: { step: definition.id, ...progress },
+  });
+
+/** Records the reason for the step's wait if a progress update is due. Returns whether it wrote an event. */
+export async function recordProgressIfDue(
+  attempt: Attempt,
+  { state }: StepContext,
+  progress: Progress,
+): Promise<boolean> {
+  if (state === undefined) return false;
+  const [read, shownRead] = [progress.failedRead, state.progress?.failedRead];
+  const hasReadChanged = read?.call !== shownRead?.call || read?.isBlocking !== shownRead?.isBlocking;
+  if (isAskingAboutStall(state) && !(hasReadChanged && read?.isBlocking)) return false;
+  const now_ms = attempt.deps.getNow_ms();
+  const lastReportedAt = [state.startedAt, state.resumedAt, state.progress?.at]
+    .flatMap((at) => at ?? [])
+    .sort()
+    .at(-1);
+  const interval_s = hasReadChanged
+    ? MIN_PROGRESS_INTERVAL_S
+    : getProgressInterval_s(attempt.operation.inFlight, secondsSince(state.startedAt, now_ms));
+  if (secondsSince(lastReportedAt, now_ms) < interval_s) return false;
+  await recordProgress(attempt, progress);
+  return true;
+}
