@@ -20,6 +20,8 @@ export interface Front {
   readonly calls: EventEmitter<{ answered: [AwsCall] }>;
   /** The calls that were sent on a connection that had died. */
   readonly resets: readonly AwsCall[];
+  /** Emits the stack's name before and after moto executes a change set (cdk.py). */
+  readonly deployments: EventEmitter<{ begun: [string]; ended: [string] }>;
 }
 
 interface Behind {
@@ -32,6 +34,7 @@ interface Behind {
 /** Starts the one address that the functions call. It logs each call, applies the faults, and passes the call on. */
 export async function startFront({ faults, lambda, slack, databases }: Behind): Promise<Front> {
   const calls: Front['calls'] = new EventEmitter();
+  const deployments: Front['deployments'] = new EventEmitter();
   const resets: AwsCall[] = [];
   const hasDied = trackIdleConnections(faults);
 
@@ -56,6 +59,13 @@ export async function startFront({ faults, lambda, slack, databases }: Behind): 
       else await databases[status === 'failing-over' ? 'failOver' : 'switchOver'](from as Region, to as Region);
       return response.end();
     }
+    const [, phase, stack = ''] = /^\/deployment\/(\w+)\/(.+)$/.exec(url) ?? [];
+    if (phase === 'begun' || phase === 'ended') {
+      // The deploy check needs its new code at the beginning. The functions have their new variables only at the end.
+      lambda.useTemplate(stack, String(body));
+      deployments.emit(phase, stack);
+      return response.end();
+    }
     await sleep(faults.delay_ms(call));
     const invoked = /\/functions\/(?:.*(?::|%3A))?([\w-]+)\/invocations/.exec(url)?.[1];
     if (invoked !== undefined) return serveInvoke(lambda, invoked, exchange);
@@ -75,7 +85,7 @@ export async function startFront({ faults, lambda, slack, databases }: Behind): 
     createServer({ keepAliveTimeout: 0 }, listener).listen(FRONT_PORT, '127.0.0.1'),
   ];
   await Promise.all(servers.map((server) => once(server, 'listening')));
-  return { calls, resets };
+  return { calls, resets, deployments };
 }
 
 function parseCall({ headers, method, url = '' }: IncomingMessage, body: Buffer): AwsCall {

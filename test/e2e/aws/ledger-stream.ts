@@ -22,20 +22,34 @@ async function callStreams<Output>(action: string, input: object): Promise<Outpu
   return JSON.parse(await callMoto('dynamodb', JSON.stringify(input), headers)) as Output;
 }
 
-export async function followLedger({ calls }: Front): Promise<LedgerStream> {
-  const { Streams } = await callStreams<{ Streams: [{ StreamArn: string }] }>('ListStreams', {});
-  const [{ StreamArn }] = Streams;
+interface Position {
+  readonly StreamArn: string;
+  readonly ShardIterator: string;
+}
+
+/** Returns the beginning of the table's stream, or undefined while there is no table. */
+async function openStream(): Promise<Position | undefined> {
+  const { Streams } = await callStreams<{ Streams: { StreamArn: string }[] }>('ListStreams', {});
+  const StreamArn = Streams[0]?.StreamArn;
+  if (StreamArn === undefined) return undefined;
   type Described = { StreamDescription: { Shards: [{ ShardId: string }] } };
   const [{ ShardId }] = (await callStreams<Described>('DescribeStream', { StreamArn })).StreamDescription.Shards;
   const start = { StreamArn, ShardId, ShardIteratorType: 'TRIM_HORIZON' };
-  let { ShardIterator } = await callStreams<{ ShardIterator: string }>('GetShardIterator', start);
+  const { ShardIterator } = await callStreams<{ ShardIterator: string }>('GetShardIterator', start);
+  return { StreamArn, ShardIterator };
+}
 
+export function followLedger({ calls }: Front): LedgerStream {
+  let position: Position | undefined;
   const records: DynamoDBRecord[] = [];
   const events: LedgerEvent[] = [];
   const refresh = serialize(async () => {
+    position ??= await openStream();
+    if (position === undefined) return;
+    const { StreamArn, ShardIterator } = position;
     type Page = { Records: DynamoDBRecord[]; NextShardIterator: string };
     const { Records, NextShardIterator } = await callStreams<Page>('GetRecords', { ShardIterator });
-    ShardIterator = NextShardIterator;
+    position = { StreamArn, ShardIterator: NextShardIterator };
     for (const record of Records) {
       records.push({ ...record, awsRegion: STANDBY, eventSourceARN: StreamArn });
       const body = record.dynamodb?.NewImage?.['body']?.S;

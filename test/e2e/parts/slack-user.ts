@@ -1,11 +1,10 @@
 import { createHmac } from 'node:crypto';
 import { narrate } from '../support.ts';
 import { fillIn, type Message, type Modal, type Part } from './blocks.ts';
-import { type Slack, TEAM_ID } from './slack.ts';
+import { APP_ID, CHANNEL_ID, type Slack, TEAM_ID } from './slack.ts';
 
 export const SIGNING_SECRET = '0123456789abcdef0123456789abcdef';
 export const BOT_TOKEN = ['xoxb', '1', '2', 'madeupmadeupmadeupmadeup'].join('-');
-const [APP_ID, CHANNEL_ID] = ['A0OUTSIDE', 'C0INCIDENT'];
 
 export interface Acknowledgement {
   readonly took_ms: number;
@@ -16,12 +15,10 @@ export interface Acknowledgement {
 export class SlackUser {
   readonly id: string;
   readonly #slack: Slack;
-  readonly #url: string;
 
-  constructor(id: string, slack: Slack, url: string) {
+  constructor(id: string, slack: Slack) {
     this.id = id;
     this.#slack = slack;
-    this.#url = url;
   }
 
   get modal(): Modal | undefined {
@@ -76,7 +73,7 @@ export class SlackUser {
       'x-slack-request-timestamp': timestamp,
       'x-slack-signature': `v0=${signature}`,
     };
-    const answer = await fetch(this.#url, { method: 'POST', headers, body });
+    const answer = await fetch(this.#slack.requestUrl, { method: 'POST', headers, body });
     const [text, took_ms] = [await answer.text(), Date.now() - began_ms];
     narrate(`${this.id} ${what}: ${answer.status} after ${took_ms} ms ${text.slice(0, 200)}`.trim());
     return { took_ms, body: text.startsWith('{') ? JSON.parse(text) : {} };

@@ -1,0 +1,115 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import type { Front } from '../aws/front.ts';
+import { promoteByForce } from '../moves.ts';
+import { listAliases } from '../parts/route53.ts';
+import { CHANNEL_NAME, NAMES_BY_USER } from '../parts/slack.ts';
+import { BOT_TOKEN, SIGNING_SECRET } from '../parts/slack-user.ts';
+import { readStatus } from '../people.ts';
+import { HOME, RESOLVER, SHOP_NAME, STANDBY } from '../shop.ts';
+import { narrate } from '../support.ts';
+import type { World } from '../world.ts';
+import { createRepository, editShop, runCommand } from './team.ts';
+
+interface Deployment {
+  readonly stack: string;
+  /** How often the deploy check answered CloudFormation during it. A refusal fails the deployment. */
+  readonly checks: number;
+}
+
+const CHECKED_MUSTER: Deployment = { stack: 'muster', checks: 1 };
+
+/** Follows the README and docs/start/try.md up to `mode: move`. Then home is lost, and two people promote. */
+export async function setUpAndPromote(world: World): Promise<void> {
+  const takeDeployments = trackDeployments(world.front);
+  await draftConfig();
+  await setUp(world);
+  assert.deepEqual(takeDeployments(), [{ stack: 'CDKToolkit', checks: 0 }, CHECKED_MUSTER, CHECKED_MUSTER]);
+  assert.match(
+    readFileSync('calls.jsonl', 'utf8'),
+    /"muster-deploy-guard".*"dynamodb".*ResourceNotFoundException/,
+    'The first deploy check should have run before the table existed.',
+  );
+
+  await raiseToMove();
+  assert.deepEqual(takeDeployments(), [{ stack: 'muster-stop', checks: 0 }, CHECKED_MUSTER]);
+  await readStatus(world);
+  const { confirmations } = await promoteByForce(world);
+  assert.notDeepEqual(confirmations, [], 'The promote has run without a second person.');
+  assert.equal(await world.databases.query(STANDBY, 'select pg_is_in_recovery()'), 'f', 'The standby is no writer.');
+}
+
+/** Returns a function that returns the deployments that have succeeded since its last call. */
+function trackDeployments({ calls, deployments }: Front): () => readonly Deployment[] {
+  const ended: Deployment[] = [];
+  let checks = 0;
+  deployments.on('begun', () => {
+    checks = 0;
+  });
+  calls.on('answered', ({ action }) => {
+    if (action.startsWith('PUT /answers/')) checks += 1;
+  });
+  deployments.on('ended', (stack) => {
+    ended.push({ stack, checks });
+    narrate(`CDK has deployed ${stack}${checks > 0 ? ', after its deploy check' : ''}`);
+  });
+  return () => ended.splice(0);
+}
+
+async function draftConfig(): Promise<void> {
+  createRepository();
+  const approvers = Object.values(NAMES_BY_USER).map((name) => `--approver '${name}'`);
+  await runCommand(`muster init --mode observe --home ${HOME} --standby ${STANDBY} ${approvers.join(' ')}`);
+  editShop({
+    'verify.healthUrl': `https://${SHOP_NAME}/healthz`,
+    'verify.writeUrl': `https://${SHOP_NAME}/muster/check-write`,
+    // The draft names public resolvers, which this network lacks.
+    'verify.resolvers': [RESOLVER],
+  });
+  checkReport(await runCommand('muster doctor --before-deploy'));
+}
+
+async function setUp({ slack }: World): Promise<void> {
+  const secrets = { SLACK_SIGNING_SECRET: SIGNING_SECRET, SLACK_BOT_TOKEN: BOT_TOKEN };
+  const output = await runCommand(`muster setup --yes --channel ${CHANNEL_NAME}`, secrets);
+  checkReport(output);
+  slack.requestUrl = parseRequestUrl(output);
+  // A second run must find nothing to deploy.
+  checkReport(await runCommand('muster setup --yes'));
+}
+
+/** Returns the request URL of the Slack app that the printed link creates. */
+function parseRequestUrl(output: string): string {
+  const manifest = /manifest_json=(\S+)/.exec(output)?.[1] ?? assert.fail('setup has printed no link to Slack.');
+  type Manifest = { settings: { interactivity: { request_url: string } } };
+  return (JSON.parse(decodeURIComponent(manifest)) as Manifest).settings.interactivity.request_url;
+}
+
+/** Changes the drafted `record` to `stop` as docs/start/traffic.md says, because no record can change while us-east-1 is lost. */
+async function raiseToMove(): Promise<void> {
+  editShop({
+    mode: 'move',
+    'traffic.strategy': 'stop',
+    'traffic.flag': { bucket: 'muster-flag-outside', key: 'shop/standby-is-active' },
+    'traffic.healthCheckId': 'pending',
+    'traffic.recordsInStack': false,
+    'traffic.interval_s': 10,
+    'traffic.threshold': 3,
+  });
+  const outputs = await runCommand('cdk deploy Stop --require-approval never');
+  const id = /HealthCheckOf\w+ = (\S+)/.exec(outputs)?.[1] ?? assert.fail('Stop has no output for its health check.');
+  editShop({ 'traffic.healthCheckId': id });
+  await runCommand('cdk deploy Muster --require-approval never');
+  await runCommand('muster adopt-record shop --yes');
+  assert.deepEqual((await listAliases()).map(({ Failover }) => Failover).sort(), ['PRIMARY', 'SECONDARY']);
+  checkReport(await runCommand('muster doctor'));
+}
+
+/** Throws unless the report says READY. `setup` ends with status 0 whatever its report says. */
+function checkReport(output: string): void {
+  const objections = output.match(/^ {2}[✗?] .*/gm) ?? [];
+  assert.ok(objections.length === 0, `The report objects:\n${objections.join('\n')}`);
+  const counts = /^(\d+ ✓.*)\nREADY\b/m.exec(output)?.[1];
+  assert.ok(counts !== undefined, `The report does not say READY:\n${output.slice(-1500)}`);
+  narrate(`The report says READY: ${counts}`);
+}

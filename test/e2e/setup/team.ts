@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { parseDocument } from 'yaml';
+import { ROOT } from '../../contract/sources.ts';
+import { narrate } from '../support.ts';
+
+/** The team's repository, in the scenario's folder. */
+const FOLDER = 'team';
+const BIN = resolve(FOLDER, 'node_modules/.bin');
+const LOG = 'terminal.log';
+
+const ENVIRONMENT: NodeJS.ProcessEnv = {
+  ...process.env,
+  PATH: [BIN, dirname(process.execPath), process.env['PATH']].join(delimiter),
+  AWS_ENDPOINT_URL: 'https://127.0.0.1',
+  CDK_DISABLE_CLI_TELEMETRY: 'true',
+  CDK_DISABLE_VERSION_CHECK: '1',
+  CDK_NOTICES: 'false',
+  // Validation takes most of each synthesis, and test/infra validates the templates.
+  CDK_VALIDATION: 'false',
+  NODE_COMPILE_CACHE: resolve('scratch/compile-cache'),
+  npm_config_offline: 'true',
+  npm_config_update_notifier: 'false',
+};
+
+/** Creates a repository that has only the commands `muster` and `cdk`. */
+export function createRepository(): void {
+  mkdirSync(BIN, { recursive: true });
+  symlinkSync(join(ROOT, 'dist/muster.js'), join(BIN, 'muster'));
+  symlinkSync(join(ROOT, 'node_modules/aws-cdk/bin/cdk'), join(BIN, 'cdk'));
+  writeFileSync(join(FOLDER, 'package.json'), '{}');
+}
+
+/** Runs a line of shell in the repository, and returns its output. Throws unless it ends with status 0. */
+export async function runCommand(line: string, environment: NodeJS.ProcessEnv = {}): Promise<string> {
+  narrate(`The team runs ${line}`);
+  appendFileSync(LOG, `\n$ ${line}\n`);
+  const env = { ...ENVIRONMENT, ...environment };
+  // Its own session has its own share of the CPU, so that CDK does not starve the application.
+  const child = spawn(line, { shell: true, cwd: FOLDER, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
+      appendFileSync(LOG, text);
+    });
+  const [status, signal] = await once(child, 'close');
+  assert.ok(status === 0, `${line} has ended with ${status ?? signal} (see ${LOG}):\n${output.slice(-1500)}`);
+  return output;
+}
+
+/** Sets keys of the application in muster.yaml, such as `traffic.strategy`. */
+export function editShop(values: Readonly<Record<string, unknown>>): void {
+  const file = join(FOLDER, 'muster.yaml');
+  const config = parseDocument(readFileSync(file, 'utf8'));
+  for (const [key, value] of Object.entries(values)) config.setIn(['applications', 'shop', ...key.split('.')], value);
+  writeFileSync(file, String(config));
+}
