@@ -1,3 +1,4 @@
+import { isOptInRegion } from '../../core/base/config/regions.ts';
 import { shellQuote } from '../../core/base/shell.ts';
 import { toCallFailure } from '../../lambdas/base/errors.ts';
 import { UsageError } from '../usage.ts';
@@ -52,8 +53,13 @@ export const isOutage = (error: unknown): boolean =>
 export function toRegionalStsError(error: Error, region: string): AccessError | undefined {
   if (error.name === 'InvalidClientTokenId') return toCredentialsError(error, region);
   const what = `STS in ${region} could not sign you in: ${formatReason(error)}`;
-  if (error.name === 'RegionDisabledException')
-    return new AccessError(what, `activate STS in ${region} for the role's account (IAM, Account settings)`, error);
+  if (error.name === 'RegionDisabledException') {
+    // STS has no switch of its own in an opt-in region (IAM User Guide, "Manage AWS STS in an AWS Region").
+    const todo = isOptInRegion(region)
+      ? `enable ${region} for the role's account (Account, AWS Regions)`
+      : `activate STS in ${region} for the role's account (IAM, Account settings)`;
+    return new AccessError(what, todo, error);
+  }
   if (!isOutage(error)) return undefined;
   return new AccessError(what, findAccessProblem(error)?.todo ?? "check this machine's network and status.aws", error);
 }

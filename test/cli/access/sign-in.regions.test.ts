@@ -1,6 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { formatAccessProblem } from '../../../cli/access/problems.ts';
 import { withSharedSignIn } from '../../../cli/access/sign-in.ts';
+import { toRegionalStsError } from '../../../cli/access/sign-in-errors.ts';
 import { readCallerIdentity } from '../../../cli/aws-account.ts';
 import { removeGuardAfterEach } from '../audit-servers.ts';
 import { type Fault, HOME, openRegionalAws, refuse, reset, STANDBY, THIRD } from './regional-aws.ts';
@@ -58,6 +59,11 @@ test.each(['role', 'web', ''])(
 );
 
 describe('STS in Muster’s region', () => {
+  test('in an opt-in region, the advice is to enable the region', () => {
+    const error = Object.assign(new Error('STS is not activated'), { name: 'RegionDisabledException' });
+    expect(toRegionalStsError(error, 'eu-south-1')?.todo).toContain('enable eu-south-1');
+  });
+
   test.each([
     ['does not answer', reset, "check this machine's network"],
     ['fails', failWith503, `STS in ${STANDBY} could not sign you in`],
