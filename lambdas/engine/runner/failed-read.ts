@@ -33,11 +33,12 @@ export function describeThrownRead(attempt: Attempt, error: unknown, failedCalls
   const cause = failedCalls.find((failed) => failed.error === error) ??
     failedCalls.find((failed) => isQuotedIn(text, failed)) ?? { call: 'a read', error: Object(error) };
   logFailedCall(attempt, cause);
-  if (isDenial(cause)) return { ...describeDenial(attempt, cause), isBlocking: true };
+  // A driver's own refusal is no failed call, and no permission of the step cures it.
+  if (failedCalls.includes(cause) && isDenial(cause)) return { ...describeDenial(attempt, cause), isBlocking: true };
   const { call } = cause;
   const failure = toCallFailure(cause.error);
   return failure.kind === 'refused' && !isRetryableRefusal(failure)
-    ? { call, says: `AWS refused ${call}: ${text}`, isBlocking: true }
+    ? { call, says: `${call} was refused: ${text}`, isBlocking: true }
     : { call, says: `${call} failed: ${text}` };
 }
 

@@ -129,8 +129,7 @@ export function decideFenceStep(
     return { do: 'wait', why: `${from} serves users until Muster can stop ${to} too (${unseenInTarget.failure.text})` };
   }
   const elapsed_s = context.elapsed_s - capacityWait_s;
-  const { changes, fence, detail: stateText } = decideBothFences(observation, getFenceScope(context));
-  const detail = `${stateText}${formatRefusedRead(observation) || formatRefusedRead(target ?? observation)}`;
+  const { changes, fence, detail } = decideBothFences(observation, getFenceScope(context));
   // A healthy home serves users meanwhile, so more tries cost them nothing. AWS may throttle for a minute or two.
   const isWaitHarmless = !operation.plan.forced && operation.facts.verdict === 'healthy' && fence !== 'unreachable';
   // If the move needs writes stopped, use the full time limit. Without a confirmed stop, it would have to be forced.
@@ -151,13 +150,6 @@ export function decideFenceStep(
     return { do: 'done', outcome: 'unconfirmed', detail, data: { fence: changes.length > 0 ? 'unknown' : fence } };
   }
   return { do: 'wait', why: detail };
-}
-
-function formatRefusedRead({ services, workers }: Pick<FenceObservation, 'services' | 'workers'>): string {
-  const [refusal] = [...services, ...workers.map(({ result }) => result)].flatMap((result) =>
-    !result.ok && result.failure.kind === 'refused' ? result.failure.text : [],
-  );
-  return refusal === undefined ? '' : ` (${refusal})`;
 }
 
 /** Returns the timeout of one call: the step's remaining time, clamped to between 0.5 and 3 s. */
