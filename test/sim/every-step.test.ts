@@ -1,11 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
+import type { StepState } from '../../core/engine/folds/steps.ts';
+import type { Operation } from '../../core/engine/operation.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { STEP_DEFINITIONS } from '../../core/operations/registry.ts';
+import { formatPlainSummary } from '../../core/slack/messages/root.ts';
 import { CHEN, confirmRetry, press, runningOperation, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { offers } from '../../sandbox/rehearsal/seen.ts';
+import { denyCall, isRead, isReadOfStep } from '../../sandbox/world/denied-reads.ts';
 import { isTrialCall } from '../../sandbox/world/harmless-calls.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import type { FaultPoint } from '../../simulator/aws/faults.ts';
@@ -50,14 +54,12 @@ const endOf = ({ name, kind }: Scenario, mishap = '') => {
   return name === 'declined' ? 'declined' : 'succeeded';
 };
 
-const READS = /^(Describe|List|Get|Head|Query$|Scan$|BatchGet|Lookup|Test)/;
 /** Muster's own storage and plumbing. */
 const OWN = /^(dynamodb|kms|lambda|sfn|sts|secrets-manager|cloudwatch-logs)$/;
 
 const stepIn = (name: string): StepId | undefined =>
   STEP_DEFINITIONS.find(({ id }) => name === `muster-step-${id}`)?.id;
-const isChange = ({ service, action, input }: FaultPoint): boolean =>
-  !READS.test(action) && !isTrialCall({ action, input }) && !OWN.test(service);
+const isChange = (call: FaultPoint): boolean => !isRead(call) && !isTrialCall(call) && !OWN.test(call.service);
 
 /** Returns the step that makes this call, the first time that it makes one of this kind. */
 function firstOf(isMeant: (at: FaultPoint) => boolean, hit: Set<string>) {
@@ -172,5 +174,92 @@ describe.each(Object.entries(MISHAPS))('operations in which each step once %s', 
     });
     expect([...hit]).not.toEqual([]);
     expect(result.outcome).toBe(endOf(scenario, mishap));
+  });
+});
+
+interface Denial {
+  /** True if the step still ran one minute into its denial. */
+  wasWaiting?: boolean;
+  /** What a terminal showed at that time. */
+  summary?: string;
+  /** The step's state at the end of its denial. */
+  state?: StepState | undefined;
+  isOver?: true;
+}
+
+/** Denies each step all reads, from its first one until a little after it must have asked people. */
+function denyReads(world: World, kind: Operation['plan']['kind'], denials: Map<StepId, Denial>): void {
+  const follow = async (id: string, step: StepId, denial: Denial): Promise<void> => {
+    await world.clock.sleep(60_000);
+    const operation = world.operation(id);
+    const state = operation?.steps.get(step);
+    if (operation !== undefined && state?.status !== 'done' && state?.progress?.failedRead?.isBlocking) {
+      denial.wasWaiting = true;
+      denial.summary = formatPlainSummary(operation, world.config, new Date(world.clock.now_ms()).toISOString());
+    }
+    await world.clock.sleep(80_000);
+    denial.state = world.operation(id)?.steps.get(step);
+    denial.isOver = true;
+  };
+  world.rules.push((call) => {
+    const step = isReadOfStep(call) ? stepIn(call.caller.name) : undefined;
+    const operation = step && runningOperation(world);
+    if (step === undefined || operation?.plan.kind !== kind) return undefined;
+    const denial = denials.get(step) ?? {};
+    if (!denials.has(step)) void follow(operation.id, step, denial);
+    denials.set(step, denial);
+    return denial.isOver ? undefined : denyCall(call);
+  });
+}
+
+describe('operations in which AWS denies the reads of each step', () => {
+  test.each([
+    ['workers', 'promote', 'succeeded', ['promote-database', 'scale-out', 'switch-traffic']],
+    ['after-detach', 'failback', 'succeeded', ['snapshot-stale', 'delete-stale', 'recreate-home', 'await-sync']],
+    ['rehearsal', 'drill', 'failed', []],
+  ] as const)('%s shows each denial, and ends without Retry', async (name, kind, outcome, mustStall) => {
+    const denials = new Map<StepId, Denial>();
+    const { result } = await play(named(name), (world) => denyReads(world, kind, denials));
+    const waiting = [...denials].filter(([, { wasWaiting }]) => wasWaiting);
+    expect(waiting).not.toEqual([]);
+    for (const [step, { summary }] of waiting) {
+      expect(summary, step).toMatch(/AWS denied ([\w-]+:\w+ with an explicit deny|S3 HeadObject)/);
+      expect(summary, step).not.toContain('No action is needed');
+    }
+    const open = [...denials.values()].flatMap(({ state }) => (state && state.status !== 'done' ? state : []));
+    expect(open.filter(({ pause, progress }) => !pause?.refusedCall && !progress?.failedRead)).toEqual([]);
+    const stalled = open.filter(({ pause }) => pause?.cause === 'stalled').map(({ step }) => step);
+    expect(stalled).toEqual(kind === 'drill' ? [] : expect.arrayContaining([...mustStall]));
+    expect(result.outcome).toBe(outcome);
+  });
+
+  test.each([
+    [
+      'home',
+      'global-writer-endpoint',
+      // If `preflight` learns that home cannot be stopped, it rightly asks for a new approval of the larger loss.
+      ({ caller, region, service }: FaultPoint) =>
+        stepIn(caller.name) !== 'preflight' && region !== STANDBY && service !== 'route-53',
+    ],
+    [
+      'early-traffic’s switch',
+      'page-while-moving',
+      ({ caller, service }: FaultPoint) =>
+        stepIn(caller.name) === 'early-traffic' && ['s3', 'route-53'].includes(service),
+    ],
+  ])('a promote does not wait for denied reads of %s', async (_, name, isDenied) => {
+    let [denialCount, wasPaused] = [0, false];
+    const { result } = await play(named(name), (world) => {
+      world.onLedger.push(() => {
+        wasPaused ||= [...(runningOperation(world)?.steps.values() ?? [])].some(({ pause }) => pause !== undefined);
+      });
+      world.rules.unshift((call) => {
+        if (!isReadOfStep(call) || !isDenied(call)) return undefined;
+        denialCount += 1;
+        return denyCall(call);
+      });
+    });
+    expect(denialCount).toBeGreaterThan(0);
+    expect([wasPaused, result.outcome]).toEqual([false, 'succeeded']);
   });
 });

@@ -73,6 +73,16 @@ describe('a detached database', () => {
     },
   );
 
+  test('a step that is stuck after users are served does not advise moving back', () => {
+    const streams = promote(false)
+      .pass(60)
+      .op('home-observed', { verdict: 'healthy', says: '' })
+      .done('verify', 'served');
+    streams.op('step-paused', { step: 'own-served', why: 'denied', nonce: NONCE, deadline: '2027', isStalled: true });
+    expect(readRoot(streams)).toContain('is stuck');
+    expect(readRoot(streams)).not.toContain('Move back');
+  });
+
   test('a stuck failback advises a reprotect only for after its end', () => {
     const pause = { step: 'verify', why: 'HTTP 503', nonce: NONCE, deadline: '2027', isStalled: true } as const;
     const move = promote(true).op('step-paused', pause).operation();

@@ -113,7 +113,7 @@ test.each([
 
 test.each([
   ['AccessDeniedException', 'AWS denied KMS DescribeKey: no'],
-  ['NotFoundException', 'AWS refused KMS DescribeKey: NotFoundException: no'],
+  ['NotFoundException', 'KMS DescribeKey was refused: NotFoundException: no'],
 ])('the stall for %s names the call although AWS does not', async (code, why) => {
   const { pause } = await startStep()({ observe: failWith(code, 'no') }, 30, 120);
   expect(pause).toMatchObject({ cause: 'stalled', why: expect.stringContaining(why) });

@@ -57,6 +57,13 @@ describe('the fence of a forced move', () => {
   test('stops the reachable services when another service cannot be read', () => {
     expect(actsIn(decideFence([no, running[1] ?? no], at(100)))).toHaveLength(1);
   });
+  test('ends at its time limit if a read of home is denied, and quotes AWS', () => {
+    const denied: Seen = { ok: false, failure: { kind: 'refused', text: 'AccessDenied: by policy' } };
+    expect(decideFence([denied, stopped('orders')], { ...at(100), elapsed_s: 15 })).toMatchObject({
+      outcome: 'unconfirmed',
+      detail: expect.stringContaining('AccessDenied: by policy'),
+    });
+  });
   test('the fence waits for draining tasks only until its time limit', () => {
     const draining = [stopped('web', 2), stopped('orders')];
     expect(decideFence(draining, at(105)).do).toBe('wait');

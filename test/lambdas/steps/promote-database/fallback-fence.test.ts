@@ -69,6 +69,18 @@ describe('decideFallbackFence', () => {
   const stop = (seconds: number) => acted(step, STOP_WEB, seconds);
   const instance = acted(step, { kind: 'create-instance', instance: 'shop-1', cluster: 'shop' }, 201);
   const retry = timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, 300);
+  const stall = {
+    step,
+    why: '',
+    deadline: '',
+    nonce: 'n',
+    isStalled: true,
+    refusedCall: 'RDS DescribeDBClusters',
+  } as const;
+  const readStall = [
+    timed({ type: 'step-paused', by: `step:${step}`, data: stall }, 400),
+    timed({ type: 'step-looked', by: `step:${step}`, data: { step, says: '' } }, 899),
+  ];
   const restored = timed({ type: 'home-restored', by: 'muster:reconciler', data: { done: [], left: [] } }, 195);
   /** People forced the move at second 200, when home was lost. That bounds the fence to 3 s. */
   const decide = (home: FenceObservation, seconds: number, events: readonly Timed[] = []) =>
@@ -87,6 +99,7 @@ describe('decideFallbackFence', () => {
     ['stops home first despite an earlier failover call', serving, 900, [called(FAILOVER, 201)], 'change'],
     ['stops home first after creating a database instance', serving, 900, [instance], 'change'],
     ['needs a new stop after Retry', serving, 900, [stop(201), retry], 'change'],
+    ['needs a new stop after a stall for a denied read', serving, 900, [stop(201), ...readStall], 'change'],
     ['waits again after Retry', unreachable, 302, [stop(201), retry], 'wait'],
     ['waits while home is being restored', stopped, 249, [lifted(190)], 'wait'],
     ['stops nothing while home is being restored', serving, 249, [lifted(190)], 'wait'],
