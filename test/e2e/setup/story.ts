@@ -73,6 +73,7 @@ async function setUp({ slack }: World): Promise<void> {
   const secrets = { SLACK_SIGNING_SECRET: SIGNING_SECRET, SLACK_BOT_TOKEN: BOT_TOKEN };
   const output = await runCommand(`muster setup --yes --channel ${CHANNEL_NAME}`, secrets);
   checkReport(output);
+  assert.match(output, /do: .*muster adopt-record shop/, 'The report does not advise the strategy stop.');
   slack.requestUrl = parseRequestUrl(output);
   // A second run must find nothing to deploy.
   checkReport(await runCommand('muster setup --yes'));
@@ -93,8 +94,6 @@ async function raiseToMove(): Promise<void> {
     'traffic.flag': { bucket: 'muster-flag-outside', key: 'shop/standby-is-active' },
     'traffic.healthCheckId': 'pending',
     'traffic.recordsInStack': false,
-    'traffic.interval_s': 10,
-    'traffic.threshold': 3,
   });
   const outputs = await runCommand('cdk deploy Stop --require-approval never');
   const id = /HealthCheckOf\w+ = (\S+)/.exec(outputs)?.[1] ?? assert.fail('Stop has no output for its health check.');
