@@ -140,16 +140,19 @@ export function decideFenceStep(
   const canEndUnconfirmed = !needsDecisionIfNotStopped(operation.plan) && !needsWorkerStopConfirmed(operation);
   if (changes.length > 0 && (elapsed_s < retryLimit_s || !canEndUnconfirmed)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
-  if (!canEndUnconfirmed) return { do: 'wait', why: detail };
+  // `detail` quotes the errors of services and listeners, but not those of workers.
+  const lacksRead = observation.workers.some(({ result }) => !result.ok && result.failure.kind === 'refused');
+  const wait = { do: 'wait', why: detail, ...(lacksRead && { lacksRead }) } as const;
+  if (!canEndUnconfirmed) return wait;
   // A planned move may wait for draining beyond the retry limit, because the standby's workers start after this step.
   if (changes.length === 0 && fence === 'draining' && elapsed_s + 2 < getFenceTimeLimit_s(operation)) {
-    return { do: 'wait', why: detail };
+    return wait;
   }
   // Do not retry an unreachable home that the plan already found lost after a full timeout. That would only cost time.
   if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || elapsed_s + 2 >= retryLimit_s) {
     return { do: 'done', outcome: 'unconfirmed', detail, data: { fence: changes.length > 0 ? 'unknown' : fence } };
   }
-  return { do: 'wait', why: detail };
+  return wait;
 }
 
 /** Returns the timeout of one call: the step's remaining time, clamped to between 0.5 and 3 s. */

@@ -64,6 +64,20 @@ describe('the fence of a forced move', () => {
       detail: expect.stringContaining('AccessDenied: by policy'),
     });
   });
+  test('a wait for a worker says whether AWS refuses its read', () => {
+    const worker = { kind: 'schedule', name: 'nightly' } as FenceObservation['workers'][number]['worker'];
+    const decideAfter = (kind: 'refused' | 'throttled') =>
+      decideFenceStep(
+        {
+          listeners: [],
+          services: [stopped('web'), stopped('orders')],
+          workers: [{ worker, result: { ok: false, failure: { kind, text: 'no' } } }],
+        },
+        at(100),
+      );
+    expect(decideAfter('refused')).toMatchObject({ do: 'wait', lacksRead: true });
+    expect(decideAfter('throttled')).not.toHaveProperty('lacksRead');
+  });
   test('the fence waits for draining tasks only until its time limit', () => {
     const draining = [stopped('web', 2), stopped('orders')];
     expect(decideFence(draining, at(105)).do).toBe('wait');
