@@ -159,7 +159,7 @@ async function checkAccount(
   if (isBeforeDeploy) {
     return createDoctorReport(
       [...findingsWithApps, ...placeholderFindings, DEPLOYMENT_SKIPPED_FINDING],
-      'deploy, then run npx muster doctor',
+      'run npx muster setup. If you deploy in another way, run npx muster doctor afterwards',
       verdicts.notChecked,
     );
   }
