@@ -120,7 +120,7 @@ test('upgrades a version 2 rollback event to lists of structured resources', () 
   });
 });
 
-test.each([3, 4, 5, 6, 7])('an event of version %i is read unchanged', (v) => {
+test.each([3, 4, 5, 6, 7, 8])('an event of version %i is read unchanged', (v) => {
   const event = { v, type: 'step-noted', data: { step: 'verify', note: { kind: 'capacity-kept' } } };
   expect(parseStoredEvent(JSON.stringify(event))).toEqual(event);
 });
