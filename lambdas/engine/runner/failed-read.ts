@@ -1,3 +1,4 @@
+import { getFunctionRoleName } from '../../../core/base/access.ts';
 import { isDenialCode } from '../../../core/base/observed.ts';
 import { simplifyAccessDenied } from '../../../core/base/shorten.ts';
 import type { FailedRead } from '../../../core/engine/ledger.ts';
@@ -11,8 +12,14 @@ import type { Decision } from './step.ts';
 /** Matches the action, the resource and the cause in IAM's message ("Troubleshoot access denied error messages"). */
 const DENIAL_PATTERN = /not authorized to perform:? ([\w-]+:\w+)(?: on (?:this resource|resource:? (\S+)))?(.*)/s;
 
+/** The denials of Cognito, and those of KMS that another service passes on. They have the status 400. */
+const OTHER_DENIAL_PATTERN = /^(KMS\.?AccessDenied|NotAuthorizedException)/i;
+
+/** These errors have the status 403, but concern the credentials. No permission cures them. */
+const CREDENTIALS_PATTERN = /Token|Signature|AccessKey|UnrecognizedClient|RequestExpired|RequestTimeTooSkewed/;
+
 const isDenial = ({ error: { name, $metadata } }: FailedCall): boolean =>
-  isDenialCode(name) || ($metadata?.httpStatusCode === 403 && !isThrottleCode(name));
+  isDenialCode(name) || OTHER_DENIAL_PATTERN.test(name) || ($metadata?.httpStatusCode === 403 && !isThrottleCode(name));
 
 const isQuotedIn = (text: string, { error }: FailedCall): boolean => text.includes(error.message || error.name);
 
@@ -22,8 +29,14 @@ function describeDenial({ step, deps }: Attempt, { call, error }: FailedCall): F
   const message = error.message === 'UnknownError' ? 'status 403, without a reason' : error.message || error.name;
   const [, action = call, resource, cause = `: ${message}`] = DENIAL_PATTERN.exec(message) ?? [];
   const denial = `AWS denied ${action}${simplifyAccessDenied(cause)}`.replace(/\.$/, '');
-  const functionName = `${deps.environment.prefix}-step-${step.definition.id}`;
-  return { call, says: `${denial}. Allow it for ${functionName}${resource === undefined ? '' : ` on ${resource}`}` };
+  if (CREDENTIALS_PATTERN.test(error.name)) return { call, says: denial };
+  const { prefix, region } = deps.environment;
+  const role = getFunctionRoleName(`${prefix}-step-${step.definition.id}`, region);
+  // No Allow overrules an explicit deny.
+  const advice = cause.includes('explicit deny')
+    ? `Exempt the role ${role} from that deny`
+    : `Allow it for the role ${role}`;
+  return { call, says: `${denial}. ${advice}${resource === undefined ? '' : ` on ${resource}`}` };
 }
 
 /** Describes the error that a step's observation threw. `failedCalls` are the calls that failed during it. */

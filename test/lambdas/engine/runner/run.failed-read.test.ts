@@ -18,20 +18,22 @@ const REASON = 'because no identity-based policy allows the kms:DescribeKey acti
 const DENIAL = `User: arn:aws:sts::111122223333:assumed-role/r/s is not authorized to perform: kms:DescribeKey on resource: arn:aws:kms:us-east-1:111122223333:key/k ${REASON}`;
 
 /** Returns a read through the real SDK, which gets this error without a network. */
-const failWith = (code: string, message: string) => () =>
-  new KMSClient({
-    ...createClientConfig(STANDBY, createBestEffortRetry(1_000)),
-    credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
-    requestHandler: {
-      handle: async () => ({
-        response: {
-          statusCode: 400,
-          headers: {},
-          body: Readable.from([Buffer.from(JSON.stringify({ __type: code, message }))]),
-        },
-      }),
-    },
-  }).send(new DescribeKeyCommand({ KeyId: 'k' }));
+const failWith =
+  (code: string, message: string, statusCode = 400) =>
+  () =>
+    new KMSClient({
+      ...createClientConfig(STANDBY, createBestEffortRetry(1_000)),
+      credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
+      requestHandler: {
+        handle: async () => ({
+          response: {
+            statusCode,
+            headers: {},
+            body: Readable.from([Buffer.from(JSON.stringify({ __type: code, message }))]),
+          },
+        }),
+      },
+    }).send(new DescribeKeyCommand({ KeyId: 'k' }));
 
 const THROWS = { observe: failWith('AccessDeniedException', DENIAL) };
 const THROTTLED = { observe: failWith('ThrottlingException', 'Rate exceeded') };
@@ -96,6 +98,16 @@ test('a step that stops waiting for a denied read keeps its elapsed time', async
   await poll(THROWS, 30, 120);
   const state = await poll(swallow({ do: 'wait', why: 'tasks start' }), 200);
   expect([state.status, state.unblockedAt]).toEqual(['running', undefined]);
+});
+
+test.each([
+  ['AccessDeniedException', DENIAL, 400, /Allow it for the role \S+-step-scale-out-us-west-2 on arn:aws:kms/],
+  ['AccessDeniedException', DENIAL.replace(REASON, 'with an explicit deny'), 400, /deny\. Exempt the role /],
+  ['KMSAccessDeniedException', 'The key is closed', 400, /closed\. Allow it/],
+  ['InvalidClientTokenId', 'The token is invalid', 403, /DescribeKey: The token is invalid$/],
+])('the advice fits the denial %s (%#)', async (code, message, status, advice) => {
+  const { progress } = await startStep()({ observe: failWith(code, message, status) }, 30);
+  expect(progress?.failedRead?.says).toMatch(advice);
 });
 
 test('a late denial gets its own two minutes', async () => {
