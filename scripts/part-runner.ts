@@ -1,5 +1,5 @@
 import { type TestContext, TestRunner } from 'vitest';
-import { getPart, listSelectedParts } from '../test/parts.ts';
+import { getPart, listSelectedParts } from './test-parts.ts';
 
 declare module 'vitest' {
   interface TaskMeta {

@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { PARTS, PARTS_VARIABLE, type Part } from '../test/parts.ts';
+import { PARTS, PARTS_VARIABLE, type Part } from './test-parts.ts';
 import { REPORT_FILE, type TestReport } from './test-report.ts';
 
 /**
  * Builds, and plays tests. The last line always reads `N passed, N failed`. The first argument may select parts of
- * test/parts.ts. All others are for vitest: `npm test -- test/core`.
+ * scripts/test-parts.ts. All others are for vitest: `npm test -- test/core`.
  */
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 

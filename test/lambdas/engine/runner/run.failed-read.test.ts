@@ -58,7 +58,8 @@ function startStep(base: Partial<Step> = {}) {
       const { world } = ledgerWith(events, START_S + time_s);
       const read = () => world.ledger.read(world.ledger.op(ID));
       const { length } = await read();
-      await runStep({ ...plain, ...base, ...more }, { operation: ID, step }, world);
+      const environment = { ...world.environment, prefix: 'muster', region: STANDBY };
+      await runStep({ ...plain, ...base, ...more }, { operation: ID, step }, { ...world, environment });
       for (const { event } of (await read()).slice(length)) {
         const { type, by, data } = event;
         events.push(timed({ type, by, data } as Parameters<typeof timed>[0], START_S + time_s));
@@ -101,7 +102,7 @@ test('a step that stops waiting for a denied read keeps its elapsed time', async
 });
 
 test.each([
-  ['AccessDeniedException', DENIAL, 400, /Allow it for the role \S+-step-scale-out-us-west-2 on arn:aws:kms/],
+  ['AccessDeniedException', DENIAL, 400, /Allow it for the role muster-step-scale-out-us-west-2 on arn:aws:kms/],
   ['AccessDeniedException', DENIAL.replace(REASON, 'with an explicit deny'), 400, /deny\. Exempt the role /],
   ['KMSAccessDeniedException', 'The key is closed', 400, /closed\. Allow it/],
   ['InvalidClientTokenId', 'The token is invalid', 403, /DescribeKey: The token is invalid$/],

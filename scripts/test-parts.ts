@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HEAVY_UNIT_FILES } from './heavy-unit-files.ts';
-import { getSet } from './sets.ts';
+import { getSet } from './test-sets.ts';
 
 export const SHARDS = ['shard-1', 'shard-2', 'shard-3', 'shard-4'] as const;
 
