@@ -2,10 +2,10 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
-import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
 import type { Placement, RegionPlacement } from '../../../core/plan/placement.ts';
+import { isTargetComplete } from '../../../core/steps/preflight/gate-assessment.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { toObservedOrThrottled, tryCall } from '../../base/errors.ts';
 import { createFleetClients } from '../../plan/fleet.ts';
@@ -24,7 +24,8 @@ export async function observeLoadBalancers(
   now_ms: number,
 ): Promise<Placement> {
   const { from } = operation.plan;
-  const isListenerOpen = hasReachedGoal(operation, 'switch-listener');
+  // After a Skip of `switch-listener`, users would meet the maintenance page, and not the application behind it.
+  const isListenerFinal = isTargetComplete(operation);
   const at = new Date(now_ms).toISOString();
   const notAsked = { ...unknown('not asked'), at };
   const health = new HealthObserver(app, {
@@ -34,7 +35,7 @@ export async function observeLoadBalancers(
   });
   const observeRegion = async (side: Side): Promise<RegionPlacement> => {
     const client = createFleetClients().getCapacityClient(app[side], side, getBestEffortOptions(app, CALL_TIMEOUT_MS));
-    const mayShowPage = side === 'standby' && app.listener !== undefined && app.standby !== from && !isListenerOpen;
+    const mayShowPage = side === 'standby' && app.listener !== undefined && app.standby !== from && !isListenerFinal;
     const [frontDoor, behindPage, services] = await Promise.all([
       health.observeRegion(side),
       mayShowPage ? health.observeBehindPage() : undefined,
