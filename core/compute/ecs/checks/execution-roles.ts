@@ -19,6 +19,9 @@ type DeniedRight = StartRight & SimulatedDenial;
 
 const MAX_NAMED_RESOURCES = 3;
 
+/** Each region has its own network, so the standby’s role may depend on these keys although home’s does not. */
+const NETWORK_KEY_PATTERN = /^aws:(SourceVpc|SourceIp|Vpc)/i;
+
 const getFindingId = ({ id }: RegionalEcsService): string => `execution-role ${id}`;
 const formatNotChecked = (why: string): string => `the rights of the tasks’ execution roles (${why})`;
 
@@ -57,8 +60,9 @@ function findDoubt(
   const { action, missingKeys } = denied;
   const arnsAtHome = listCounterparts(denied, homeRights).map(({ arn }) => arn);
   const isDeniedAtHome = deniedAtHome.some((one) => one.action === action && arnsAtHome.includes(one.arn));
-  // IAM also lists the missing keys of unrelated statements (boto/boto3 3111), so they do not count if home needs none.
-  if (arnsAtHome.length > 0 && !isDeniedAtHome) return undefined;
+  const mayDependOnNetwork = missingKeys.some((key) => NETWORK_KEY_PATTERN.test(key));
+  // IAM also lists the missing keys of unrelated statements (boto/boto3 3111), so others do not count if home needs none.
+  if (arnsAtHome.length > 0 && !isDeniedAtHome && !mayDependOnNetwork) return undefined;
   if (missingKeys.length > 0)
     return `a policy depends on ${missingKeys.toSorted().join(', ')}, which IAM’s simulation lacks`;
   return isDeniedAtHome

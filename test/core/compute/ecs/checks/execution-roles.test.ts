@@ -102,7 +102,8 @@ test('a missing condition key hides no warning if home is allowed without it', a
 
 test.each<[string, Setup]>([
   ['also denies home', { denies: /./ }],
-  ['depends on aws:SourceVpce', { denies: /./, missingKeys: ['aws:SourceVpce'] }],
+  ['depends on aws:SourceVpce', { missingKeys: ['aws:SourceVpce'] }],
+  ['depends on kms:ViaService', { denies: /./, missingKeys: ['kms:ViaService'] }],
   ['home has no such call', { atHome: withSecrets(FOREIGN_SECRET) }],
   ['nonsense', { answers: { 'iam:SimulatePrincipalPolicy': { EvaluationResults: [] } } }],
 ])('a doubtful answer is not checked: %s', async (why, setup) => {
