@@ -28,7 +28,7 @@ export const CORE_FILES = [...HEAVY_UNIT_FILES, 'test/infra/deployed.slow.test.t
 const PRIVILEGE_FILE = 'test/infra/privilege.slow.test.ts';
 
 /** A set-up or a variable that tests share. They may depend on each other then, so they stay in one shard. */
-const SHARED_STATE = /\b(before|after)All\(|^let |^const \w+.* = (new (Map|Set)(<.*>)?\(\)|\[\]);/m;
+const SHARED_STATE = /\b(before|after)All\(|^let |^ {0,2}const \w+.* = (new (Map|Set)(<.*>)?\(\)|\[\]);/m;
 
 /**
  * Vitest's own `--shard` gives each shard as many files, but a few tables of scenarios take most of the time. A hash also

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { ANA, askForPromote, BO, HOME, promoteByTwo, retry, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { ELSEWHERE, inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { offers } from '../../sandbox/rehearsal/seen.ts';
@@ -57,12 +57,15 @@ test('the readiness check reads each application with credentials for that appli
 });
 
 describe('a promote of an application in another account', () => {
-  const run = play('another-account');
+  let run: Awaited<ReturnType<typeof play>>;
+  beforeAll(async () => {
+    run = await play('another-account');
+  });
 
   test('a cross-account promote uses the assumed role only for the application’s resources', {
     tags: 'core',
   }, async () => {
-    const { world } = await run;
+    const { world } = run;
     // The other application lives in Muster's own account.
     const calls = byMuster(world).filter(({ input }) => !JSON.stringify(input).includes('blog'));
     expect(new Set(calls.filter((call) => !isOwn(call)).map((call) => call.service))).toEqual(new Set(OF_APPLICATIONS));
@@ -75,7 +78,7 @@ describe('a promote of an application in another account', () => {
   });
 
   test('each function calls AssumeRole at most once per cold start, in the standby region', async () => {
-    const { world } = await run;
+    const { world } = run;
     const asked = byMuster(world).filter((call) => call.service === 'sts');
     expect(new Set(asked.map((call) => `${call.region} ${call.action} ${call.outcome}`))).toEqual(
       new Set([`${STANDBY} AssumeRole ok`]),
