@@ -13,6 +13,7 @@ import { areSameTerms, createTerms } from '../../core/engine/terms.ts';
 import { buildTargetRegionConfirmation, canLoseData } from '../../core/plan/approval.ts';
 import { MAX_HOME_SAMPLES } from '../../core/plan/home.ts';
 import { getRepeatCommandParts } from '../../core/plan/live-drill.ts';
+import { isKeepVoidedBy } from '../../core/steps/switch-traffic/gone-on.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { acquireLockOrFindHolder, refuseAlreadyRunning } from './operation-lock.ts';
@@ -98,6 +99,8 @@ export async function requestOperation(
   if (lockPass?.kind === 'unread') return lockPass;
   if (lockPass?.kind === 'no-reason') return toRefusedRequest(refuse('reason-missing'), 'override');
   const holder = await acquireLockOrFindHolder(deps, application, id, by, operation);
+  if (holder !== undefined && isKeepVoidedBy(operation, holder))
+    return toRefusedRequest(refuse('move-gone-on', { kind: holder.plan.kind, region: holder.plan.to, application }));
   if (holder?.ended !== undefined) return refuseStaleDraft(operation, `${holder.id} has done the same meanwhile`);
   if (holder !== undefined) return { ...toRefusedRequest(refuseAlreadyRunning(deps, holder)), lockHolderId: holder.id };
   const data = {

@@ -16,9 +16,10 @@ interface Typed {
   readonly answers?: Readonly<Record<string, string>>;
   readonly json?: boolean;
   readonly watch?: boolean;
+  /** How long the person reads before each answer. */
+  readonly reads_ms?: number;
 }
 
-/** How long a person reads before each answer. */
 const READS_MS = 8_000;
 
 /** A person at a laptop, signed in to AWS. Runs the real command line (client/) with the world's time and network. */
@@ -46,7 +47,10 @@ export class TerminalUser {
   }
 
   /** Runs a command. `text` is the part after `npx muster`. */
-  async type(text: string, { answers = {}, json = false, watch = false }: Typed = {}): Promise<Printed> {
+  async type(
+    text: string,
+    { answers = {}, json = false, watch = false, reads_ms = READS_MS }: Typed = {},
+  ): Promise<Printed> {
     const [out, err]: [string[], string[]] = [[], []];
     const terminal = {
       print: (line: string) => void out.push(line),
@@ -54,7 +58,7 @@ export class TerminalUser {
       printError: (line: string) => void err.push(line),
       prompt: async (question: string) => {
         err.push(question);
-        await this.#connection.sleep(READS_MS);
+        await this.#connection.sleep(reads_ms);
         return Object.entries(answers).find(([asked]) => question.includes(asked))?.[1];
       },
       isColored: false,

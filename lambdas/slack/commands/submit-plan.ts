@@ -10,6 +10,7 @@ import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
 import { parseLockOverride } from '../../../core/slack/messages/locks.ts';
 import { getMethodBlockId } from '../../../core/slack/messages/modals.ts';
+import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { requestOperation } from '../../operations/request.ts';
@@ -66,6 +67,9 @@ export async function submitPlan(
   const join = await findJoin(context, [operation], { user, values }, loadGroupConfirmation);
   if (join !== undefined) return { response_action: 'update', view: await loadJoinView(context, join) };
   if (result.kind === 'refused') {
+    // After an error at a field, the command line asks for that field again. No answer can repair a void plan.
+    if (result.refusal.code === 'move-gone-on' && context.terminal !== undefined)
+      return { response_action: 'update', view: renderRefusalModal(result.refusal) };
     const blockIdByField = {
       region: 'region',
       reason: 'reason',
