@@ -4,6 +4,8 @@ import { formatTimestamps } from '../base/timestamps.ts';
 
 type Regions = Readonly<Record<Side, string>>;
 
+export const BOTH_WRITTEN_TEXT = 'Both databases may have users’ writes';
+
 const MAX_NAMED_WORKERS = 3;
 
 function explainWriteRisk({ home, standby }: Regions, { until, writeRisk }: UsersStayed): string {
@@ -21,9 +23,7 @@ export function listStandbyWriteWarnings(regions: Regions, stayed: UsersStayed |
   const moreText = workers.length > MAX_NAMED_WORKERS ? ` and ${workers.length - MAX_NAMED_WORKERS} more` : '';
   const workersText = workers.length === 1 ? `worker ${names} was` : `workers ${names}${moreText} were`;
   return [
-    ...(writeRisk === undefined
-      ? []
-      : [`Both databases may have users’ writes: ${explainWriteRisk(regions, stayed)}.`]),
+    ...(writeRisk === undefined ? [] : [`${BOTH_WRITTEN_TEXT}: ${explainWriteRisk(regions, stayed)}.`]),
     ...(workers.length === 0 ? [] : [`The ${workersText} started in ${regions.standby}.`]),
   ];
 }

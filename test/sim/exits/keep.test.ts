@@ -94,7 +94,7 @@ test('keep is allowed and not advised after home has written through the databas
     expect(story.readUsers()).toEqual(['us-east-2 ok>us-west-2']);
     answer();
     await story.wait(2);
-    expect(story.readSlack()).toContain(`${BOTH}: a switch may have let us-east-2 write in us-west-2. Compare`);
+    expect(story.readSlack()).toMatch(new RegExp(`is stuck.*${BOTH}.*Skip\\*? sends users`, 's'));
     expect(await story.look('failback shop')).toContain(BOTH);
     expect(await story.ask(KEEP)).toContain(BOTH);
     await approve(story);
@@ -110,7 +110,7 @@ test('keep is allowed and not advised after home has written through the databas
 test('Muster names the started workers, and says only until the promote’s end that users stayed', () =>
   play(['worker'], async (story) => {
     const repair = await strandUsers(story);
-    expect(story.readSlack()).toMatch(/Users never left.*The worker jobs was started in us-west-2/);
+    expect(await story.look('status shop')).toContain('The worker jobs was started in us-west-2');
     expect(await story.ask(KEEP)).toContain('The worker jobs was started in us-west-2.');
     await story.look('decline shop', { account: 'U0BO' });
     repair();

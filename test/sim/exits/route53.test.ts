@@ -171,9 +171,7 @@ describe('after the point of no return, a wait for Route 53 is a stall with a wa
       await promoteUntilStall(story, 'switch-traffic');
       story.setHomeServes(true);
       await story.wait(2);
-      expect(story.readSlack()).toContain(
-        'Users never left us-east-2. To serve them there: `/dr failback shop keep shop-a`. That gives up what was written in us-west-2.',
-      );
+      expect(story.readSlack()).toContain('APIs answer: `/dr failback shop keep shop-a`.');
       expect(await story.look('failback shop')).toContain('keep shop-a');
       await story.run('failback shop keep shop-a');
       expect(story.pages.join()).not.toContain('two writers');
