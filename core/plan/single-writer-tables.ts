@@ -2,6 +2,9 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
 import { listSingleWriterTables } from '../data/stores.ts';
+import { getTrafficRules } from '../traffic/kinds.ts';
+import { orientAppForMove } from './direction.ts';
+import type { Topology } from './topology.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
 interface SingleWriterTablesPlan {
@@ -22,20 +25,27 @@ export const hasServicesOrWorkers = ({ services, workers }: Pick<ApplicationConf
 
 /**
  * Returns a notice that writes to single-writer tables must stop before users move, by Muster or by hand. Empty if no
- * stop is needed. `hasDnsFailover` means that Route 53 fails over as soon as the tasks stop, so only a closed listener
- * keeps users out of the target.
+ * stop is needed. If traffic fails over as soon as the tasks stop, only a closed listener keeps users out of the
+ * target, and home has none. The notice then announces the pause of `preflight`.
  */
 export function listWriteStopNotices(
   { from, forced }: { readonly from: string; readonly forced: boolean },
   app: ApplicationConfig,
-  hasDnsFailover = false,
+  { recordSets }: Pick<Topology, 'recordSets'>,
 ): readonly string[] {
   const tables = listSingleWriterTables(app).join(', ');
   if (forced || tables === '') return [];
   const stopped = app.services.length === 0 ? 'workers' : formatCountNouns(app);
-  if (hasDnsFailover && app.listener === undefined && hasServicesOrWorkers(app)) {
+  const isReturningHome = from === app.standby;
+  const { listener, traffic } = orientAppForMove(app, { from });
+  const sets = recordSets?.known ? recordSets.value : [];
+  const canFailOver = getTrafficRules(traffic).canFailOverWhenHomeStops(sets, isReturningHome);
+  if (canFailOver && listener === undefined && hasServicesOrWorkers(app)) {
+    const cause = `${hasZone(traffic) ? 'Route 53 fails' : 'The traffic switch may fail'} over as soon as Muster stops the ${stopped} in ${from}`;
     return [
-      `Without a listener the move will pause, because both regions would write to ${tables}. ${hasZone(app.traffic) ? 'Route 53 fails' : 'The traffic switch may fail'} over as soon as Muster stops the ${stopped} in ${from}. Configure a listener in muster.yaml first, or accept that with Skip.`,
+      isReturningHome
+        ? `The move will pause, because both regions would write to ${tables}. ${cause}. To accept that, choose Skip at the pause.`
+        : `Without a listener the move will pause, because both regions would write to ${tables}. ${cause}. Configure a listener in muster.yaml first, or accept that with Skip.`,
     ];
   }
   return hasServicesOrWorkers(app)

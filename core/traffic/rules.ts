@@ -128,8 +128,11 @@ export interface TrafficRules {
   findMoveBlocker(sets: readonly RecordSetSummary[]): string | undefined;
   /** Returns whether muster.yaml lists a region's own name. No change of the record sets corrects that blocker. */
   hasRegionalNames?(sets: readonly RecordSetSummary[]): boolean;
-  /** Returns whether Route 53 moves the users of these sets as soon as home's tasks stop. */
-  canFailOverWhenHomeStops(sets: readonly RecordSetSummary[]): boolean;
+  /**
+   * Returns whether Route 53 moves the users of these sets as soon as home's tasks stop. With `isReturningHome`, the
+   * sides are reversed, so `home` is the standby.
+   */
+  canFailOverWhenHomeStops(sets: readonly RecordSetSummary[], isReturningHome?: boolean): boolean;
   /** Returns the record sets that the strategy tolerates although they point to no load balancer in muster.yaml. */
   listForeignSets(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
   /** Returns what the plan of a promote tells approvers. */

@@ -7,12 +7,12 @@ import type { SwitchPreview, UserMove } from './client.ts';
 export function previewWithUnchangedSets(
   sets: readonly RecordSet[],
   traffic: TrafficConfig,
-  { configuredApp }: UserMove,
+  { configuredApp, isReturningHome }: UserMove,
 ): SwitchPreview {
   const summaries = sets.map(summarizeRecordSet);
   return {
     fault: getTrafficRules(configuredApp.traffic).findMoveBlocker(summaries),
     setsToDestination: sets,
-    isFailoverAutomatic: getTrafficRules(traffic).canFailOverWhenHomeStops(summaries),
+    isFailoverAutomatic: getTrafficRules(traffic).canFailOverWhenHomeStops(summaries, isReturningHome),
   };
 }

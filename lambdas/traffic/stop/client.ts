@@ -113,10 +113,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       move.isReturningHome ? observeMoveHome(move, progress) : observeMoveAway(move, progress),
     observeEarlySwitch: async (move) => ((await hasFlag(move)) ? DONE_SWITCH_STATE : planPutFlag(move)),
     routeHome: () => deleteFlag(app, app.standby, flag),
-    preview: async (sets, move) => {
-      const preview = previewWithUnchangedSets(sets, traffic, move);
-      return { ...preview, isFailoverAutomatic: preview.isFailoverAutomatic && !move.isReturningHome };
-    },
+    preview: async (sets, move) => previewWithUnchangedSets(sets, traffic, move),
     readBack: ({ resource, region }, timeout_ms) => {
       if (isSameResource(resource, healthCheckResource)) return readHealthCheckMode(app, healthCheckId, timeout_ms);
       if (!isSameResource(resource, flagResource)) return undefined;

@@ -5,8 +5,8 @@ import type { AuroraApp } from '../../../core/data/aurora-global/config.ts';
 import { evaluateHomeDatabase } from '../../../core/data/aurora-global/home-state.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
-import { DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { HOME, HOME_CLUSTER, members, STANDBY, STANDBY_CLUSTER, START, service, shop } from '../fixture.ts';
+import { byTrafficFunction, DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
+import { config, HOME, HOME_CLUSTER, members, STANDBY, STANDBY_CLUSTER, START, service, shop } from '../fixture.ts';
 import { moved, movedAtHome, plannedHome, seenForHome } from '../way-home.ts';
 
 const cluster = (change: object = {}) =>
@@ -172,4 +172,36 @@ test.each<[string, boolean, Partial<ApplicationConfig>, Partial<Topology>]>([
   );
   const warning = `Until stage 2 moves the switches, users in ${HOME} may write to the database that you give up.`;
   expect(facts.warnings?.includes(warning)).toBe(warns);
+});
+
+describe('a failback with a `writes: one-region` table', () => {
+  const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
+  const listener = { arn: 'arn:listener', activeTargetGroupArn: 'arn:group', page: false };
+  const byFunction = byTrafficFunction(config()).applications['shop'];
+  const byRecord = config().applications['blog'];
+  const PAUSES = /^The move will pause, because both regions would write to carts\./;
+  const STOPS = /^Muster stops all tasks in us-west-2/;
+  test.each([
+    ['announces the pause for a switch that may fail over, despite a listener', byFunction, 'none', PAUSES],
+    ['announces the pause if the standby’s record set fails with its tasks', byRecord, 'standby', PAUSES],
+    ['announces no pause if only home’s record set does', byRecord, 'home', STOPS],
+    ['announces no pause while the S3 flag holds users', shop(), 'standby', STOPS],
+  ])('%s', (_, routed, checkedSide, expected) => {
+    if (routed === undefined) throw new Error('muster.yaml lacks the application');
+    const { traffic } = routed;
+    const sets = (['home', 'standby'] as const).map((side) => ({
+      name: traffic.record,
+      type: 'A',
+      setIdentifier: side,
+      routing: side === 'home' ? 'failover PRIMARY' : 'failover SECONDARY',
+      target: traffic[side].target,
+      evaluatesHealth: side === checkedSide,
+    }));
+    const result = planFailback(
+      'shop',
+      { ...shop(), data, listener, traffic },
+      seenForHome({ recordSets: known(sets) }),
+    );
+    expect(result.ok && result.value.facts.warnings).toContainEqual(expect.stringMatching(expected));
+  });
 });

@@ -128,6 +128,16 @@ describe('blockers of a failback', () => {
     hasSets({ ...moved.after, Weight: 7 });
     expect((await findPlannedMoveBlocker(failback()))?.why).toContain('weight 100, now weight 7');
   });
+  test('a failback that may fail over early is not advised to configure a listener', async () => {
+    hasSets(
+      moved.after,
+      alias(home.target, { Weight: 1, SetIdentifier: 'b' }),
+      alias(standby.target, { Weight: 1, SetIdentifier: 'c', HealthCheckId: 'hc' }),
+    );
+    const context = failback();
+    const operation = { ...context.operation, plan: { ...context.operation.plan, oneRegion: ['carts'] } };
+    expect((await findPlannedMoveBlocker({ ...context, operation }))?.why).toContain('carts. Skip to accept that');
+  });
   test('a recreated load balancer blocks the failback until muster.yaml names it', async () => {
     hasSets(moved.after);
     net.resolve = (_, name) => (name === home.target ? undefined : ['203.0.113.1']);
