@@ -142,10 +142,14 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       )
         return;
       // A health check that moves users defeats a table with one writing region, and only people can accept that.
+      // Muster cannot see whether a function's switch has one. A listener keeps users out of the standby only.
       const mayFailOver =
-        /check|failover|weighted|accelerator/.test(`${setup['traffic'] ?? setup['trafficDriver']}`) &&
-        app.config.listener === undefined;
-      const isForeseen = mayFailOver || setup['longDrain'] === true;
+        /check|failover|weighted|accelerator|function/.test(`${setup['traffic'] ?? setup['trafficDriver']}`) &&
+        (app.config.listener === undefined || operation.plan.to === app.config.home);
+      const wasAnnounced = [operation, ...operation.rounds].some(({ facts }) =>
+        facts.warnings?.some((warning) => warning.includes('move will pause')),
+      );
+      const isForeseen = (mayFailOver && wasAnnounced) || setup['longDrain'] === true;
       // Muster cannot know that the page of home, or of a cold standby, fails only for lack of the writer.
       const isBeforeMove = paused.step === 'preflight' || paused.pause?.cause === 'gate';
       const isTargetUntried = operation.plan.kind === 'failback' || setup['idleAtZero'] === true;

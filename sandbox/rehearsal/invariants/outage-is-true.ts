@@ -22,11 +22,13 @@ export const outageIsTrue: Rule = {
       const name = book.events(stream, 'operation-drafted')[0]?.event.data.application;
       const application = world.applications.find((one) => one.name === name);
       if (said == null || application === undefined) return NOTHING;
-      const { least_s = 0, most_s = null, since, until } = said;
+      const { least_s = 0, most_s = null, since, until, bound } = said;
       const last_ms = lastEnd_ms(world, application.name, stream) ?? began_ms;
       // A move's downtime is the outage that it names, and every one since its approval.
       const approvedAt = book.events(stream, 'approval-decided').at(-1)?.event.at ?? since;
-      const countsFrom_ms = Math.min(Date.parse(approvedAt), Date.parse(since));
+      // An upper bound begins when users were seen served. An outage that ends at that moment is an earlier one.
+      const named_ms = Date.parse(since) + (bound === 'at-most' ? ROUNDED_S * 1000 : 0);
+      const countsFrom_ms = Math.min(Date.parse(approvedAt), named_ms);
       const after_ms = Math.max(last_ms < Date.parse(since) ? last_ms : began_ms, countsFrom_ms - LOOK_BACK_MS);
       const window = { after_ms, until_ms: Date.parse(until) };
       const measureTruth_s = (isHit: boolean): number =>

@@ -17,3 +17,23 @@ test.each([
   hooks.onSample?.(truth, move);
   expect(failures).toHaveLength(count);
 });
+
+test.each([
+  ['function', ['The move will pause, because both regions would write to carts.'], 0],
+  ['function', [], 1],
+  ['accelerator', [], 1],
+])('a failover by the %s excuses a pause only if the plan announced it: %j', (trafficDriver, warnings, count) => {
+  const move = asked()
+    .approve()
+    .start('preflight')
+    .op('step-paused', { step: 'preflight', why: 'both would write', nonce: NONCE, deadline: '2027' })
+    .operation();
+  const { hooks, failures, truth, app } = startRule(
+    LIVENESS['pauses-for-a-cause'],
+    { hasTroubleSince: () => false },
+    { setup: { trafficDriver } },
+  );
+  const plan = { ...move.plan, to: app.config.home, oneRegion: ['carts'] };
+  hooks.onSample?.(truth, { ...move, plan, facts: { ...move.facts, warnings } });
+  expect(failures).toHaveLength(count);
+});
