@@ -3,7 +3,6 @@ import { hasZone } from '../base/config/traffic-zone.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
 import { listSingleWriterTables } from '../data/stores.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
-import { orientAppForMove } from './direction.ts';
 import type { Topology } from './topology.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
@@ -37,10 +36,11 @@ export function listWriteStopNotices(
   if (forced || tables === '') return [];
   const stopped = app.services.length === 0 ? 'workers' : formatCountNouns(app);
   const isReturningHome = from === app.standby;
-  const { listener, traffic } = orientAppForMove(app, { from });
+  const traffic = isReturningHome ? getTrafficRules(app.traffic).reverseSides() : app.traffic;
+  const canKeepUsersOut = !isReturningHome && app.listener !== undefined;
   const sets = recordSets?.known ? recordSets.value : [];
   const canFailOver = getTrafficRules(traffic).canFailOverWhenHomeStops(sets, isReturningHome);
-  if (canFailOver && listener === undefined && hasServicesOrWorkers(app)) {
+  if (canFailOver && !canKeepUsersOut && hasServicesOrWorkers(app)) {
     const cause = `${hasZone(traffic) ? 'Route 53 fails' : 'The traffic switch may fail'} over as soon as Muster stops the ${stopped} in ${from}`;
     return [
       isReturningHome
