@@ -36,3 +36,11 @@ export function drawPeople(random: Random, run: Run, canMoveByHand: boolean): Ru
     .map((act, nth) => (nth === 0 ? drawFirstReaction(random.split('reaction'), act, canMoveByHand) : act));
   return { ...run, acts };
 }
+
+/** Lets a few requesters leave their dialog open while the world changes. The longest time outlasts the dialog's plan. */
+export function withOldDialogs(random: Random, run: Run): Run {
+  const acts = run.acts.map((act) =>
+    random.next() < 1 / 12 ? { ...act, submit_min: pick(random, [3, 8, 14, 17]) } : act,
+  );
+  return { ...run, acts };
+}

@@ -1,5 +1,6 @@
 import { getSide } from '../../core/base/side.ts';
 import { RESYNCING_REASON } from '../../core/data/unfinished-copy.ts';
+import type { Operation } from '../../core/engine/operation.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import { getDatabaseKind } from '../world/kinds/databases.ts';
 import { findApproval_ms, SAMPLE_EVERY_MS } from './rules/rule.ts';
@@ -28,16 +29,32 @@ interface ApprovedLoss {
   readonly loss_ms: number;
 }
 
+/**
+ * Returns the time until which a `keep` gives up writes knowingly. If its dialog opened while all users were beside
+ * the kept database, people expect no later write in the other one, unless the plan warned of that.
+ */
+export function findKnownUntil_ms(
+  { facts, plan, request }: Operation,
+  history: readonly Pick<Truth, 'at_ms' | 'committedIn' | 'routedTo'>[],
+): number {
+  const drafted_ms = Date.parse(request.draftedAt);
+  const sample = history.findLast(({ at_ms }) => at_ms <= drafted_ms);
+  const wasUnused = sample?.routedTo === plan.to && !sample.committedIn.includes(plan.from);
+  const wasWarned = facts.warnings?.some((warning) => warning.includes('may write to the database that you give up'));
+  return wasUnused && !wasWarned ? drafted_ms : Number.POSITIVE_INFINITY;
+}
+
 /** An approval covers no write after the writer's move, also if its request called the loss unknown. */
-const listApprovedLosses = (stage: Stage, app: RunningApplication): ApprovedLoss[] =>
+const listApprovedLosses = (stage: Stage, app: RunningApplication, history: readonly Truth[]): ApprovedLoss[] =>
   stage.listOperations(app).flatMap((operation) => {
     const { facts, noReturn, plan, steps, ended } = operation;
     const isGivenUp = findKeptDatabase(plan) !== undefined;
     const approved_ms = findApproval_ms(operation);
     if (!(isGivenUp || (plan.forced && noReturn)) || approved_ms === undefined) return [];
+    const moved_ms = Date.parse(steps.get('promote-database')?.endedAt ?? ended?.at ?? '') || stage.now_ms();
     const ofOldWriter = {
       region: plan.from,
-      until_ms: Date.parse(steps.get('promote-database')?.endedAt ?? ended?.at ?? '') || stage.now_ms(),
+      until_ms: isGivenUp ? Math.min(moved_ms, findKnownUntil_ms(operation, history)) : moved_ms,
       loss_ms: !isGivenUp && facts.expectedLoss_s.known ? facts.expectedLoss_s.value * 1000 : Number.POSITIVE_INFINITY,
     };
     // An unfinished copy has replaced the standby's volume, so it also lacks what the standby committed as an earlier writer.
@@ -67,5 +84,5 @@ export function computeLostShares(
  */
 export function measureLostShares(stage: Stage, app: RunningApplication, history: readonly Truth[]): number[] {
   const writer = history.findLast((sample) => sample.writer !== undefined)?.writer ?? app.config.home;
-  return computeLostShares(history, readKeptWrites(app, writer), listApprovedLosses(stage, app));
+  return computeLostShares(history, readKeptWrites(app, writer), listApprovedLosses(stage, app, history));
 }

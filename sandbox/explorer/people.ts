@@ -8,10 +8,11 @@ import type { View } from '../../simulator/slack/model.ts';
 import { pickApplication } from '../rehearsal/actions.ts';
 import { GROUP } from '../rehearsal/scenarios/groups.ts';
 import { answersFor, atTerminal } from '../rehearsal/scenarios/without-slack.ts';
-import { hasField, isChecking, isRefusal } from '../rehearsal/seen.ts';
+import { hasField, isChecking, isRefusal, shownBy } from '../rehearsal/seen.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import { typeCopyCommands } from '../world/typed-aws.ts';
 import type { World } from '../world/world.ts';
+import { readAdvice } from './obedience/advice.ts';
 import { Obedience } from './obedience/obedience.ts';
 import { chooseAtStall, chooseMethod, reconsiderSkip } from './objections.ts';
 import { replaceRecordsByHand } from './route53-stalls.ts';
@@ -24,6 +25,9 @@ import { typeForwardingCommand } from './write-forwarding.ts';
 
 /** What people do about the same operation's pauses, one after the other. */
 const AT_PAUSES = ['retry', 'retry', 'skip', 'abort'] as const;
+
+/** Long enough for a stuck move to go on, and shorter than a dialog's plan is valid. */
+const HESITATION_MIN = 10;
 
 const isRotating = ({ plan, rounds }: Operation): boolean =>
   plan.rotation !== undefined && rounds.at(-1)?.decision !== undefined;
@@ -154,7 +158,7 @@ export class People {
 
   async #typeOnce(
     app: RunningApplication,
-    { operation, method, people }: Act,
+    { operation, method, people, submit_min = 0 }: Act,
     name: string,
     isAway: boolean,
     kept?: string,
@@ -191,7 +195,8 @@ export class People {
     if (isRefusal(view)) throw new Error(person.read(view));
     const rival = this.#setup['joins'] === true ? this.#team.seatRival(requester, app) : undefined;
     await rival?.type(`/dr ${line}`);
-    await this.#pause(10, 30);
+    await this.#pause(10 + submit_min * 60, 30 + submit_min * 60);
+    if (submit_min > 0) this.#stage.note(`${id} returns to a dialog that is ${submit_min} minutes old`);
     const chosen = people === 'insist' || name !== app.name ? method : chooseMethod(this.#stage, app, method, id);
     // The dialog offers only the methods that are possible.
     if (hasMethods(view)) await person.fill('Method', chosen).catch(() => undefined);
@@ -218,6 +223,19 @@ export class People {
     await this.#typeOnce(app, PLAIN_ACT, app.name, true, kept);
   }
 
+  /** Opens the way home that the operation's message offers, and submits it later without another look at the move. */
+  async #hesitate(app: RunningApplication, { id }: Operation): Promise<void> {
+    const { clock, config, slack } = this.#stage.world;
+    const offer = slack.workspace.messages
+      .ever(config.slack.channel)
+      .filter((message) => shownBy(message)?.operation === id)
+      .flatMap((message) => readAdvice(message, app.name, clock.now_ms()))
+      .find(({ verb }) => verb === 'failback');
+    if (offer === undefined) return;
+    await this.#pause(60, 60);
+    await this.#typeOnce(app, { ...PLAIN_ACT, submit_min: HESITATION_MIN }, app.name, true, offer.kept);
+  }
+
   async #answer(app: RunningApplication, manner: Act['people'], approve_min: number): Promise<void> {
     const stage = this.#stage;
     const operation = stage.findOpenOperation(app);
@@ -241,6 +259,8 @@ export class People {
     const needed_min = manner === 'late' ? 12 : round === undefined ? 2 : Math.max(0.3, approve_min);
     if (stage.now_ms() - Date.parse(since) < needed_min * MINUTE_MS) return;
     if (round !== undefined) return this.#team.decide(operation, manner === 'decline' ? 'modal:decline' : 'approve');
+    if (manner === 'wait') return;
+    if (manner === 'hesitate') return this.#hesitate(app, operation);
     // The writer is home, and home is lost: the pause asks for a promote.
     if (pause?.cause === 'region-lost' && operation.noReturn !== undefined && operation.plan.kind === 'failback') {
       await this.#type(app, PLAIN_ACT).catch((error: Error) => stage.note(`not requested: ${error.message}`));

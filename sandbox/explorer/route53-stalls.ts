@@ -3,7 +3,15 @@ import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { recordsOf } from '../rehearsal/led.ts';
 import type { RunningApplication } from '../world/applications.ts';
-import type { Stage } from './stage.ts';
+import { needsRoute53 } from '../world/kinds/traffic.ts';
+import { failApi } from './faults.ts';
+import type { Stage, Trouble } from './stage.ts';
+
+/** Route 53 shows its records, and changes none. */
+export const RECORDS_REFUSED: Trouble = {
+  ...failApi({ service: 'route-53', action: 'ChangeResourceRecordSets', how: '503' }, ['routing']),
+  fits: needsRoute53,
+};
 
 /** People replace the record sets that Muster cannot move with an alias of home. That needs Route 53's API. */
 export async function replaceRecordsByHand(stage: Stage, app: RunningApplication): Promise<void> {

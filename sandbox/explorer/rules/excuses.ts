@@ -66,12 +66,6 @@ const EXCUSES: Readonly<Record<string, (move: ApprovedMove, scene: Scene) => rea
     return isOverruled ? [{ from_ms: approved_ms, to_ms: until_ms }] : [];
   },
 
-  /** What heals is no fault, and excuses nothing. */
-  'later-fault': ({ committed_ms, promised_ms, until_ms }, { stage }) =>
-    [...stage.faultSpans, ...listRegionLosses(stage)]
-      .filter(({ from_ms }) => from_ms >= committed_ms - LAST_LOOK_MS && from_ms < until_ms)
-      .map(({ from_ms, to_ms }) => ({ from_ms, to_ms: to_ms + promised_ms })),
-
   'own-steps': ({ operation: { steps, ended }, until_ms }) =>
     [steps.get('own-capacity'), steps.get('own-ready')].flatMap((step) =>
       step
@@ -141,10 +135,23 @@ function listTakeovers({ app, stage, world }: Scene, moves: readonly ApprovedMov
   ].map(({ from_ms, to_ms }) => ({ from_ms, to_ms: Math.min(to_ms, findNextMove_ms(moves, from_ms) ?? to_ms) }));
 }
 
+/**
+ * Returns the times of faults that began after an operation had committed itself. They excuse failed writes, and only
+ * those lost ones that Muster has announced. A recovery is no fault.
+ */
+export function listLaterFaults(scene: Scene, moves: readonly ApprovedMove[]): Span[] {
+  const faults = [...scene.stage.faultSpans, ...listRegionLosses(scene.stage)];
+  const afterMoves = moves.flatMap(({ committed_ms, promised_ms, until_ms }) =>
+    faults
+      .filter(({ from_ms }) => from_ms >= committed_ms - LAST_LOOK_MS && from_ms < until_ms)
+      .map(({ from_ms, to_ms }) => ({ from_ms, to_ms: to_ms + promised_ms })),
+  );
+  return [...afterMoves, ...listFaultsAfterRotation(scene)];
+}
+
 export function listExcusedSpans(scene: Scene, moves: readonly ApprovedMove[]): Span[] {
   return [
     ...listTakeovers(scene, moves),
-    ...listFaultsAfterRotation(scene),
     ...moves.flatMap((move) => Object.values(EXCUSES).flatMap((excuse) => excuse(move, scene))),
   ];
 }

@@ -18,6 +18,7 @@ import { ROTATION } from './rotation.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
 import { SAFETY } from './safety.ts';
 import { WAVES } from './waves.ts';
+import { WAY_HOME } from './way-home.ts';
 
 export interface Failure {
   readonly at_ms: number;
@@ -33,6 +34,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
   ...HONESTY,
   ...ADVICE,
   ...EXITS,
+  ...WAY_HOME,
   ...FORESIGHT,
   ...WAVES,
   ...ROTATION,

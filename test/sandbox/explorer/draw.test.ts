@@ -66,6 +66,15 @@ test('some people are obedient, approve slowly, or decide after an hour', () => 
   expect(acts.map(({ notice_min }) => notice_min)).toContain(60);
 });
 
+test.each([
+  [['replica', 'tasks-do-not-start', 'home-wakes', 'people=obey']],
+  [['replica', 'tasks-do-not-start', 'home-wakes', 'home-apis-silent']],
+  [['records-refused', 'people=hesitate']],
+  [['submit_min=8']],
+])('the generator draws stuck moves with a returning home, and old dialogs: %j', (features) => {
+  expect(drawRuns(example, '1', 1, features)).toHaveLength(1);
+});
+
 test('about half of the generated runs are partial outages', () => {
   expect(runs.filter(isPartialOutage).length / runs.length).toBeCloseTo(0.5, 1);
 });

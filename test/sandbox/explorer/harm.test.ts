@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { computeAvoided, formatAvoided } from '../../../sandbox/explorer/avoided.ts';
-import { computeLostShares } from '../../../sandbox/explorer/lost-writes.ts';
+import { computeLostShares, findKnownUntil_ms } from '../../../sandbox/explorer/lost-writes.ts';
 import { findWorstStretch } from '../../../sandbox/explorer/rules/harm.ts';
 import { SAMPLE_EVERY_MS } from '../../../sandbox/explorer/rules/rule.ts';
 import { listSetBackSpans } from '../../../sandbox/explorer/rules/set-backs.ts';
@@ -15,6 +16,7 @@ const promise = (at_min: number, minutes: number) => ({
   approved_ms: at_min * MINUTE_MS,
   promised_ms: minutes * MINUTE_MS,
 });
+const ALWAYS = [{ from_ms: 0, to_ms: Infinity }];
 
 test.each([
   {
@@ -73,11 +75,41 @@ test.each([
     harm_min: 1.5,
   },
   { name: 'a lost write is no worse than a failed one', run: [0], lost: [1], twin: [1], harm_min: 0 },
-])('findWorstStretch: $name', ({ run, lost = [], twin, moves = [], excused = [], harm_min }) => {
-  const lostShares = toSamples(lost).map(({ failingShare }) => failingShare);
-  const worst = findWorstStretch({ history: toSamples(run), lostShares, twinHistory: toSamples(twin), moves, excused });
-  expect(worst.harm_min).toBeCloseTo(harm_min);
-});
+  { name: 'a later fault excuses failed writes', run: [1, 1], twin: [0, 0], laterFaults: ALWAYS, harm_min: 0 },
+  {
+    name: 'a later fault excuses no unannounced loss',
+    run: [0.5, 0, 0],
+    lost: [0.5, 0, 1],
+    twin: [0, 1, 0],
+    laterFaults: ALWAYS,
+    harm_min: 1.5,
+  },
+  {
+    name: 'a later fault excuses a loss from its announcement on',
+    run: [0, 0],
+    lost: [1, 1],
+    twin: [0, 0],
+    laterFaults: ALWAYS,
+    announced: [{ from_ms: MINUTE_MS, to_ms: Infinity }],
+    harm_min: 1,
+  },
+  { name: 'an announcement alone excuses no loss', run: [0], lost: [1], twin: [0], announced: ALWAYS, harm_min: 1 },
+])(
+  'findWorstStretch: $name',
+  ({ run, lost = [], twin, moves = [], excused = [], laterFaults = [], announced = [], harm_min }) => {
+    const lostShares = toSamples(lost).map(({ failingShare }) => failingShare);
+    const worst = findWorstStretch({
+      history: toSamples(run),
+      lostShares,
+      twinHistory: toSamples(twin),
+      moves,
+      excused,
+      laterFaults,
+      announced,
+    });
+    expect(worst.harm_min).toBeCloseTo(harm_min);
+  },
+);
 
 test.each([
   ['without an approval', [], [0, 1, 0.5, 0.25]],
@@ -100,6 +132,30 @@ test.each([
     { at_ms: 15_000, committedIn: ['old'], failingShare: 0.75 },
   ];
   expect(computeLostShares(history, (at_ms, region) => at_ms === 0 || region === 'new', approved)).toEqual(shares);
+});
+
+test.each([
+  ['no later write if users were beside the kept database', 'kept', [], [], 1_000],
+  ['later writes if users were in the other region', 'other', [], [], Infinity],
+  ['later writes if users wrote across regions', 'kept', ['other'], [], Infinity],
+  [
+    'later writes if its plan warned of them',
+    'kept',
+    [],
+    ['Users may write to the database that you give up.'],
+    Infinity,
+  ],
+])('a keep gives up %s', (_, routedTo, committedIn, warnings, until_ms) => {
+  const keep = {
+    facts: { warnings },
+    plan: { from: 'other', to: 'kept' },
+    request: { draftedAt: new Date(1_000).toISOString() },
+  };
+  const history = [
+    { at_ms: 0, routedTo, committedIn },
+    { at_ms: 5_000, routedTo: 'other', committedIn: ['other'] },
+  ];
+  expect(findKnownUntil_ms(keep as unknown as Operation, history)).toBe(until_ms);
 });
 
 test('computeAvoided compares total lost minutes with a baseline run, and can be negative', () => {
