@@ -32,15 +32,18 @@ interface ApprovedLoss {
 /**
  * Returns the time until which a `keep` gives up writes knowingly. If its dialog opened while all users were beside
  * the kept database, people expect no later write in the other one, unless the plan warned of that.
+ * If Muster said that no user has written there, they expect none at all.
  */
 export function findKnownUntil_ms(
   { facts, plan, request }: Operation,
   history: readonly Pick<Truth, 'at_ms' | 'committedIn' | 'routedTo'>[],
 ): number {
+  const stayed = facts.lastWriter?.usersStayed;
   const drafted_ms = Date.parse(request.draftedAt);
   const sample = history.findLast(({ at_ms }) => at_ms <= drafted_ms);
   const wasUnused = sample?.routedTo === plan.to && !sample.committedIn.includes(plan.from);
   const wasWarned = facts.warnings?.some((warning) => warning.includes('may write to the database that you give up'));
+  if (stayed !== undefined && stayed.writeRisk === undefined && !wasWarned) return 0;
   return wasUnused && !wasWarned ? drafted_ms : Number.POSITIVE_INFINITY;
 }
 

@@ -49,6 +49,8 @@ export function shouldFollow(stage: Stage, { verb, kept }: Advice, approve_min: 
   const open = stage.findOpenOperation();
   const paused = findOpenPause(stage);
   const hasWaited = (since = '', minutes: number): boolean => stage.now_ms() - Date.parse(since) >= minutes * MINUTE_MS;
+  // Muster offers home's database for when home's APIs answer.
+  if (kept !== undefined && verb === 'failback' && stage.faults.has('home-apis-silent')) return false;
   if (kept !== undefined) return isWorthKeeping(stage, kept);
   switch (verb) {
     case 'approve': {

@@ -11,19 +11,18 @@ const MAX_DOWN_MIN = 16;
 /** These faults leave Muster all that it needs to serve users at home. */
 const STANDBY_FAULTS = /^(tasks-do-not-start|standby-(answers|fails|refuses|hangs))/;
 
-function hasDatabaseFailed({ app: { config, services } }: Scene, side: Side): boolean {
-  if (config.database.kind === 'none') return false;
-  const [region, id] = [config[side], config.database[side]];
-  return services.rds.knows(region, id) && services.rds.statusOf(region, id) === 'failed';
+function isDatabaseDown({ app: { config, services } }: Scene, side: Side): boolean {
+  return config.database.kind !== 'none' && !services.rds.acceptsReads(config[side], config.database[side]);
 }
 
 /** Returns whether home runs, and no fault could keep Muster from serving users there. */
-function canHomeServe(scene: Scene, { routedTo }: Truth): boolean {
+function canHomeServe(scene: Scene, { routedTo, writer }: Truth): boolean {
   const { app, stage } = scene;
+  const isWriterDown = writer !== app.config.standby && isDatabaseDown(scene, 'home');
   const needsRecords = routedTo !== app.config.home || app.config.switches?.some(({ kind }) => kind === 'route53-name');
   const isHarmless = (what: string): boolean =>
     STANDBY_FAULTS.test(what) || (what === 'records-refused' && !needsRecords);
-  return isHealthy(stage, 'home') && !hasDatabaseFailed(scene, 'home') && [...stage.faults.keys()].every(isHarmless);
+  return isHealthy(stage, 'home') && !isWriterDown && [...stage.faults.keys()].every(isHarmless);
 }
 
 /** Returns whether a user's request may reach code that writes to the standby's database. */
@@ -48,7 +47,7 @@ export const WAY_HOME: Readonly<Record<string, Rule>> = {
         const isAttended = truth.at_ms - stage.obeyedAt_ms < 5 * MINUTE_MS;
         // Home needs the standby's writes first. A copy takes long, and a failed writer allows none.
         const isCopying = operation?.plan.kind === 'failback' && !operation.steps.has('preflight');
-        const lacksData = isStandbyWritten && (isCopying || hasDatabaseFailed(scene, 'standby'));
+        const lacksData = isStandbyWritten && (isCopying || isDatabaseDown(scene, 'standby'));
         const isAsking = operation?.rounds.slice(-1).some(({ decision }) => decision === undefined);
         if (!isAttended || truth.failingShare < 1 || lacksData || !canHomeServe(scene, truth)) down_ms = 0;
         else if (!isAsking) down_ms += SAMPLE_EVERY_MS;

@@ -158,6 +158,14 @@ test.each([
   expect(findKnownUntil_ms(keep as unknown as Operation, history)).toBe(until_ms);
 });
 
+test.each([
+  [undefined, 0],
+  ['switch', Infinity],
+])('a keep after a stuck promote gives up users’ writes only if Muster named a risk: %s', (writeRisk, until_ms) => {
+  const keep = { facts: { lastWriter: { usersStayed: { writeRisk } } }, plan: { to: 'kept' }, request: {} };
+  expect(findKnownUntil_ms(keep as unknown as Operation, [])).toBe(until_ms);
+});
+
 test('computeAvoided compares total lost minutes with a baseline run, and can be negative', () => {
   const avoided = computeAvoided([
     { lost_min: 10, twinLost_min: 10, canMoveHelp: true },
