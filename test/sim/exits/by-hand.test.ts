@@ -139,3 +139,21 @@ test('a standby that was separated before home failed is not called ready', asyn
   });
   expect(broken).toEqual([]);
 });
+
+test.each([
+  ['deploy-observe', 'replica', /\*No\.\*.*This ends when us-east-2 replicates.*npx muster runbook shop/],
+  ['deploy-follows', 'aurora', /\*Yes\.\*/],
+] as const)('%s: may-deploy knows of a move by hand, also without the watch', async (_, kind, answer) => {
+  const config = buildShape([kind, 'ecs', 'record', 'observe']);
+  const applications = Object.fromEntries(
+    Object.entries(config.applications).map(([name, app]) => [name, { ...app, watch: false }]),
+  );
+  await tellStory({ ...config, applications }, async (story) => {
+    await leaveLostHomeByHand(story);
+    expect(await story.look('may-deploy shop')).toContain('does not follow it');
+    story.setHomeServes(true);
+    await story.wait(kind === 'aurora' ? 45 : 1);
+    expect(await story.look('may-deploy shop us-east-2')).toMatch(answer);
+    expect(await story.look('may-deploy shop us-west-2')).toContain('*Yes.*');
+  });
+});

@@ -1,8 +1,15 @@
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { known, unknown } from '../../../../core/base/observed.ts';
 import { queryMayDeploy } from '../../../../lambdas/features/deploy-check/may-deploy.ts';
-import { config, ID } from '../../../core/fixture.ts';
+import { observeTopology } from '../../../../lambdas/plan/observe.ts';
+import { config, database, ID, members, topology } from '../../../core/fixture.ts';
 import { found } from '../../reconciler/found.ts';
 import { approvedBy, end, lifted, noReturn } from '../../reconciler/operations.ts';
+
+vi.mock('../../../../lambdas/plan/observe.ts');
+beforeEach(() => {
+  vi.mocked(observeTopology).mockResolvedValue(topology('healthy'));
+});
 
 /** What a pipeline is told, by what the ledger has. */
 async function asked(events: Parameters<typeof found>[0], locks: readonly string[] = [], target = {}) {
@@ -50,4 +57,25 @@ test('a fence holds only its own region, and a lock or an operation holds both',
   expect(because).toEqual(['fence']);
   expect(text).toContain("--region us-east-1 --cluster 'shop' --service 'web' --task-definition");
   expect(text).not.toMatch(/unfence|desired-count/);
+});
+
+test.each([
+  [
+    'old-database',
+    known(database({ members: members('standby').filter(({ isWriter }) => isWriter) })),
+    /This ends when us-east-1 replicates.*\/dr status shop.*--task-definition/s,
+  ],
+  ['unobserved', unknown('no answer'), /cannot tell.*ask again/],
+])('%s holds only home, and the answer says what ends it', async (because, observed, text) => {
+  const traffic = known({ answer: 'standby', addresses: [] } as const);
+  vi.mocked(observeTopology).mockResolvedValue(topology('healthy', { database: observed, traffic }));
+  const events = [end('declined', 100)];
+  expect(await asked(events, [], { region: 'us-east-1' })).toEqual({
+    answer: 'no',
+    because: [because],
+    text: expect.stringMatching(text),
+  });
+  expect(await asked(events, ['ana'])).toMatchObject({ because: [because, 'lock'] });
+  expect(await asked(events, [], { region: 'us-west-2' })).toMatchObject({ answer: 'yes' });
+  expect(await asked([...moved, end('failed', 400)])).toMatchObject({ because: ['fence'] });
 });
