@@ -197,8 +197,10 @@ describe('after the point of no return, a wait for Route 53 is a stall with a wa
         expect(story.readSlack()).toContain('Stage 1 of 2: opens us-east-2.');
         await approve(story);
         await waitForEndOrQuestion(story, 10);
-        if (ending === 'expiry') await story.wait(50);
-        else await story.look(`${ending} shop`, { account: 'U0BO' });
+        if (ending === 'expiry') {
+          await story.wait(50);
+          expect(story.pages.join()).toContain('The move that ends this waits for approval: `/dr approve shop`');
+        } else await story.look(`${ending} shop`, { account: 'U0BO' });
         const ended_ms = story.now_ms();
         repair();
         await story.wait(8);
