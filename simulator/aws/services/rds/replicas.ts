@@ -253,8 +253,10 @@ export function createReplica(state: RdsState, input: CreateDBInstanceReadReplic
       `A parameter group cannot be specified for a read replica of ${engine}.`,
     );
   }
-  const pair = state.findGlobal(source.globalClusterId ?? '');
-  if (pair?.members.length !== 1)
+  // A source is alone again once its promoted replica has been deleted.
+  const deletedReplica = state.deleted.findLast(({ plain }) => plain?.source === source);
+  const pair = state.findGlobal(source.globalClusterId ?? deletedReplica?.globalClusterId ?? '');
+  if (pair === undefined || pair.members.some(({ clusterArn }) => clusterArn !== source.arn))
     throw new AwsError('NotImplemented', 'Only one replica of the newest writer is simulated');
   if (encrypted) requireUsableKey(state, required(input.KmsKeyId, 'KmsKeyId'), region);
   const instanceClass = input.DBInstanceClass ?? instanceOf(source).instanceClass;
