@@ -114,8 +114,12 @@ function formatLostTargetAdvice(operation: Operation): string {
     return `It has the writer, so users cannot write. /dr status ${application} shows whether ${plan.to} can take over`;
   if (isRebuildOnly(plan)) return `Users do not depend on it. Abort leaves ${application} without a standby`;
   if (plan.rotation !== undefined) return `To leave it, type /dr promote ${application}, which ends this operation`;
-  if (noReturn === undefined) return `Abort keeps ${application} in ${plan.from}`;
-  const advice = `type /dr promote ${application}`;
+  const { choice } = plan.database;
+  const advice = `type /dr promote ${application}${choice === undefined ? '' : ` keep ${choice.givenUp}`}`;
+  if (noReturn === undefined)
+    return choice === undefined
+      ? `Abort keeps ${application} in ${plan.from}`
+      : `To use ${plan.from}, press Abort and ${advice}`;
   if (hasReachedGoal(operation, 'switch-traffic')) return `Users are sent there, so ${advice}`;
   if (database?.writer === plan.to) return `The writer is there, so ${advice}`;
   return `If users are not served in ${plan.from}, ${advice}`;

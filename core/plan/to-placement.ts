@@ -154,7 +154,16 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
         const observed = observations[index];
         return observed === undefined
           ? []
-          : [[name, mapKnownValue({ ...observed, at }, ({ desired, running }) => ({ desired, running }))]];
+          : [
+              [
+                name,
+                mapKnownValue({ ...observed, at }, ({ desired, running, lastRegisteredAt }) => ({
+                  desired,
+                  running,
+                  ...(lastRegisteredAt && { lastRegisteredAt }),
+                })),
+              ],
+            ];
       }),
     );
   const standbyCluster = database?.known === true ? database.value.standbyCluster : database;

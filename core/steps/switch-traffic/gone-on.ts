@@ -1,7 +1,7 @@
 import type { Operation } from '../../engine/operation.ts';
 import { listUserObservations } from '../../engine/users.ts';
 import { isMove, isMoveFromHome } from '../../plan/plan.ts';
-import { findStandbyWriteRisk } from './users-stayed.ts';
+import { findWriteRiskWhileRunning } from './users-stayed.ts';
 
 /** Returns whether this is a plan with `keep` that is yet to be requested. */
 export const isKeepDraft = ({ plan, request }: Operation): boolean =>
@@ -17,7 +17,8 @@ export function isKeepVoidedBy(draft: Operation, move: Operation): boolean {
   // The planner reads the ledger some seconds before the draft is recorded, so also compare with what it read.
   const planned = draft.facts.lastWriter?.usersStayed;
   if (planned === undefined || !isMoveFromHome(move.plan)) return false;
-  const risk = findStandbyWriteRisk(move);
+  const risk = findWriteRiskWhileRunning(move);
+  if (planned.writeRisk === undefined) return risk !== undefined;
   return risk === 'traffic' || (risk === 'switch' && planned.writeRisk !== 'switch');
 }
 

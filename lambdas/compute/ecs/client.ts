@@ -13,6 +13,7 @@ import {
   type ObservationScope,
   observeServiceTargets,
 } from '../client.ts';
+import { findLastRegistration } from './last-registration.ts';
 import { countStoppingTasks } from './list-tasks.ts';
 import { createEcsScalingClient, type EcsServiceRef } from './scaling.ts';
 
@@ -68,6 +69,7 @@ export function createEcsClient(
     const counts = {
       desired: ecsService.desiredCount ?? 0,
       running: await countTasks(ecsService, scope),
+      ...findLastRegistration(ecsService),
       healthy: targets && countHealthyTargets(targets),
     };
     if (previous !== undefined && previous.unreadParts?.bounds === undefined) {
@@ -115,7 +117,15 @@ export function createEcsClient(
       const describeBatched = batches.get(key) as (name: string) => Promise<Service>;
       const ecsService = requireActiveService(await describeBatched(ref.service), ref, region);
       const counts = { desired: ecsService.desiredCount ?? 0, running: await countTasks(ecsService, scope) };
-      return { name: service.name, region, min: undefined, max: undefined, ...counts, healthy: undefined };
+      return {
+        name: service.name,
+        region,
+        min: undefined,
+        max: undefined,
+        ...counts,
+        ...findLastRegistration(ecsService),
+        healthy: undefined,
+      };
     },
     deployments: {
       listTargetGroups: async () => (await describeServices([ref.service])).flatMap(listServiceTargetGroups),

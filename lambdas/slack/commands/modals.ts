@@ -29,6 +29,20 @@ export const toFieldError = (blockId: string, refusal: Refusal): SubmissionRespo
   errors: { [blockId]: formatRefusal(refusal) },
 });
 
+/**
+ * Answers a refusal that no other input can repair. Slack shows it at a field. The command line would ask for that field
+ * again without limit, so it gets a refusal that ends the command.
+ */
+export const toFinalError = (
+  { terminal }: Pick<RequestContext, 'terminal'>,
+  blockId: string,
+  refusal: Refusal,
+): SubmissionResponse =>
+  // `seen-once` passes within seconds, so the same input may be sent again.
+  terminal === undefined || refusal.code === 'seen-once'
+    ? toFieldError(blockId, refusal)
+    : { response_action: 'update', view: renderRefusalModal(refusal) };
+
 /** Returns whether the ledger already has this submission. Slack may send it twice, and an attacker may replay it. */
 export const isSubmissionRecorded = (records: readonly LedgerRecord[], clickDedupeKey: string): boolean =>
   records.some(({ event: { data } }) => 'click' in data && data.click === clickDedupeKey);

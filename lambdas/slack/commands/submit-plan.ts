@@ -10,7 +10,6 @@ import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
 import { parseLockOverride } from '../../../core/slack/messages/locks.ts';
 import { getMethodBlockId } from '../../../core/slack/messages/modals.ts';
-import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { requestOperation } from '../../operations/request.ts';
@@ -18,7 +17,7 @@ import type { LoadConfirmation } from '../approve/confirmation.ts';
 import { type Join, loadJoinView } from '../approve/join.ts';
 import { checkApproverGroup, identifyPerson, type RequestContext } from '../context.ts';
 import type { SubmissionPayload } from '../slack-payloads.ts';
-import { toFieldError } from './modals.ts';
+import { toFieldError, toFinalError } from './modals.ts';
 
 /** Handles the submitted dialog of a plan, from Slack or the command line. `spec` is the command of the dialog. */
 export async function submitPlan(
@@ -29,8 +28,10 @@ export async function submitPlan(
   loadGroupConfirmation: LoadConfirmation,
 ): Promise<SubmissionResponse> {
   // By default, show an error at the region field. A drill's dialog has none, so use its reason field.
-  const reject = (refusal: Refusal, blockId = 'region' in values ? 'region' : 'reason') =>
-    toFieldError(blockId, refusal);
+  const reject = (refusal: Refusal, blockId?: string) =>
+    blockId === undefined
+      ? toFinalError(context, 'region' in values ? 'region' : 'reason', refusal)
+      : toFieldError(blockId, refusal);
   const roleResult = checkRole(context.config, 'listed', findIdentity(context.config, user));
   if (!roleResult.ok) return reject(roleResult.failure);
   const [operation, personResult, groupRefusal] = await Promise.all([
@@ -67,9 +68,6 @@ export async function submitPlan(
   const join = await findJoin(context, [operation], { user, values }, loadGroupConfirmation);
   if (join !== undefined) return { response_action: 'update', view: await loadJoinView(context, join) };
   if (result.kind === 'refused') {
-    // After an error at a field, the command line asks for that field again. No answer can repair a void plan.
-    if (result.refusal.code === 'move-gone-on' && context.terminal !== undefined)
-      return { response_action: 'update', view: renderRefusalModal(result.refusal) };
     const blockIdByField = {
       region: 'region',
       reason: 'reason',

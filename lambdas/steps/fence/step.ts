@@ -7,6 +7,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { listUserObservations } from '../../../core/engine/users.ts';
 import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
+import { findNewWriteRisk, isKeepingHome, withLaterUsers } from '../../../core/plan/keep-home.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { isOutage } from '../../../core/plan/users.ts';
 import { fence as definition, type FenceData } from '../../../core/steps/fence/definition.ts';
@@ -105,11 +106,25 @@ function getCapacityWait_s(operation: Operation): number {
   return Math.max(0, ...waits_s);
 }
 
+/** A Skip ends `preflight` without a new observation, so a `keep` also checks the ledger before it stops the standby. */
+function findUnreadWriteRisk({ facts, plan, steps, users }: Operation): string | undefined {
+  const { acts = [], retryCount = 0 } = steps.get('fence') ?? {};
+  if (!isKeepingHome(plan) || acts.length > 0 || retryCount > 0) return undefined;
+  const regions = { home: plan.to, standby: plan.from };
+  return findNewWriteRisk(regions, facts.lastWriter, withLaterUsers(regions, facts.lastWriter, users));
+}
+
 export function decideFenceStep(
   observation: FenceObservation,
   context: Pick<StepContext, 'app' | 'operation' | 'elapsed_s'>,
 ): Decision<FenceAction | undefined, FenceData> {
   const { operation } = context;
+  const risk = findUnreadWriteRisk(operation);
+  if (risk !== undefined)
+    return {
+      do: 'pause',
+      why: `${risk}. Retry gives up those in ${operation.plan.from}. To compare first, press Abort`,
+    };
   if (shouldFenceSpareUsers(operation) && observation.services.length === 0)
     return { do: 'done', outcome: 'not-needed', detail: `${operation.plan.from} serves users until they can move` };
   const capacityWait_s = getCapacityWait_s(operation);

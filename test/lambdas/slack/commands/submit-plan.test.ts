@@ -49,6 +49,7 @@ async function submit(
     readonly operation?: string;
     readonly events?: readonly ReturnType<typeof timed>[];
     readonly holder?: string;
+    readonly terminal?: object;
     readonly isHeld?: boolean;
     readonly account?: object;
     readonly group?: readonly string[];
@@ -77,7 +78,13 @@ async function submit(
   };
   const of =
     change.group === undefined ? base : { ...base, slack: { ...base.slack, approverGroup: `S${change.group.length}` } };
-  const context = { config: of, environment: world.environment, ledger, slack } as unknown as RequestContext;
+  const context = {
+    config: of,
+    environment: world.environment,
+    ledger,
+    slack,
+    terminal: change.terminal,
+  } as unknown as RequestContext;
   const payload = {
     kind: 'submission',
     user,
@@ -126,6 +133,14 @@ describe('the dialog’s submission', () => {
     const { answer, written, started } = await submit(change);
     expect([written, started]).toEqual([[], 0]);
     expect(errorsOf(answer)).toMatch(why);
+  });
+  test.each<[string, string, Parameters<typeof submit>[0]]>([
+    ['an old plan', 'update', { seconds: 901 }],
+    ['an ended operation', 'update', { events: [end('declined', 50)] }],
+    ['a mistyped region', 'errors', { values: { region: 'us-west-1' } }],
+    ['a pending check of home', 'errors', { seconds: 20, looks: 1 }],
+  ])('the command line is asked again only if that can help: %s gets %s', async (_, action, change) => {
+    expect((await submit({ ...change, terminal: {} })).answer?.response_action).toBe(action);
   });
   test.each([21, 900])('a dialog submitted at second %i starts the operation', async (seconds) => {
     expect(await submit({ seconds, looks: 1 })).toMatchObject({ answer: null, started: 1 });

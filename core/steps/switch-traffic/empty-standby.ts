@@ -1,0 +1,37 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getMoveRules } from '../../data/kinds.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { isStandbyEmpty } from '../../plan/empty-standby.ts';
+import { findOwnStep } from '../../plan/own-steps.ts';
+import type { Placement } from '../../plan/placement.ts';
+import { isMoveFromHome } from '../../plan/plan.ts';
+import type { UsersObserved } from '../../plan/users.ts';
+
+const listSinceNoReturn = ({ noReturn, users }: Operation): readonly UsersObserved[] =>
+  users.filter(({ at }) => noReturn !== undefined && at >= noReturn.at);
+
+/** Returns whether Muster stood still for a while during this promote, and observed nothing. */
+export const wasInterrupted = ({ activity }: Operation): boolean =>
+  activity?.settledAt !== undefined || activity?.interruption !== undefined;
+
+/** Returns whether the reconciler records an empty standby. It does so only while a `keep` may rely on that. Pure. */
+export function shouldRecordEmptyStandby(move: Operation, app: ApplicationConfig, placement: Placement): boolean {
+  const { facts, plan, request, steps } = move;
+  if (!isMoveFromHome(plan))
+    return facts.lastWriter?.usersStayed !== undefined && isStandbyEmpty(app, placement, facts.lastWriter.at);
+  return (
+    getMoveRules(plan).oldDatabaseAfterMove === 'stale' &&
+    steps.has('preflight') &&
+    findOwnStep('capacity', app, plan) === undefined &&
+    listSinceNoReturn(move).every((users) => users.isStandbyEmpty) &&
+    isStandbyEmpty(app, placement, request.draftedAt)
+  );
+}
+
+/** Returns whether every observation since the promote's point of no return found no task in the standby. Pure. */
+export function hasStandbyStayedEmpty(promote: Operation): boolean {
+  const observations = listSinceNoReturn(promote);
+  const outcome = promote.steps.get('scale-out')?.outcome;
+  if (outcome === 'done' || outcome === 'adopted' || wasInterrupted(promote)) return false;
+  return observations.length > 0 && observations.every((users) => users.isStandbyEmpty);
+}
