@@ -1,3 +1,4 @@
+import { mayShareUsers } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { LastWriter, UsersStayed } from '../base/last-writer.ts';
 import { formatBothWritten } from '../data/standby-writes.ts';
@@ -5,6 +6,7 @@ import { type Checks, doChecksPass, formatChecks, getChecks } from './checks.ts'
 import { isStandbyEmpty } from './empty-standby.ts';
 import { getRegionPlacement, type Placement } from './placement.ts';
 import { isMoveFromHome, type Plan, type PlanFacts } from './plan.ts';
+import type { Topology } from './topology.ts';
 import { summarizeUsers, type UsersObserved } from './users.ts';
 
 type Regions = Pick<ApplicationConfig, 'home' | 'standby'>;
@@ -47,11 +49,14 @@ export function withPresentUsers(
   app: ApplicationConfig,
   promotion: LastWriter | undefined,
   placement: Placement,
+  recordSets?: Topology['recordSets'],
 ): LastWriter | undefined {
   const stayed = promotion?.usersStayed;
   if (promotion === undefined || stayed === undefined) return promotion;
   const users: UsersObserved = {
     ...summarizeUsers(placement),
+    // Routing by location or weight sends other users where Muster's resolvers may never be sent.
+    ...(recordSets?.known && mayShareUsers(app.traffic, recordSets.value) && { routedTo: [app.home, app.standby] }),
     ...(isStandbyEmpty(app, placement, promotion.at) && { isStandbyEmpty: true }),
   };
   const writeRisk = stayed.writeRisk ?? findRoutingRisk(app, stayed, users) ?? findSwitchRisk(app, placement);

@@ -163,7 +163,9 @@ async function respondWithRefusal(
 ): Promise<SubmissionResponse> {
   if (payload.kind === 'submission') {
     const field = ['reason', ...CONFIRMATION_FIELDS].find((name) => name in payload.values);
-    return field === undefined
+    // The command line asks for a refused field again, which helps only after a typing error.
+    const isFinal = context.terminal !== undefined && !['typed-mismatch', 'reason-missing'].includes(refusal.code);
+    return field === undefined || isFinal
       ? { response_action: 'update', view: renderRefusalModal(refusal) }
       : toFieldError(field, refusal);
   }

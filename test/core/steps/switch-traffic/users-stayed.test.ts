@@ -33,6 +33,7 @@ const seeSwitch = (isSet: boolean, more = {}): Timed =>
 const promote = (events: readonly Timed[]): Operation =>
   approvedOperation([seeUsers([HOME], 61), noReturn(70), ...events], lost);
 
+const EMPTY = { isStandbyEmpty: true };
 const SWITCHED = call('set-switches', 100);
 const FENCED = fenceStep('fenced', 80);
 const TRAFFIC_ACCEPTED = [
@@ -45,6 +46,10 @@ const HOME_LOST = timed({ type: 'home-observed', by, data: { verdict: 'lost', sa
 test.each<[string, string | undefined, readonly Timed[]]>([
   ['there are no switches', undefined, [finish('set-switches', 100, 'not-needed')]],
   ['users were in the standby for a while', 'traffic', [seeUsers([HOME, STANDBY], 100), seeUsers([HOME], 160)]],
+  ['users found no task', undefined, [seeUsers([STANDBY], 100, EMPTY), finish('switch-traffic', 100)]],
+  ['a task ran for a while', 'traffic', [seeUsers([STANDBY], 100), seeUsers([STANDBY], 160, EMPTY)]],
+  ['the scale-out saw tasks', 'traffic', [seeUsers([STANDBY], 100, EMPTY), finish('scale-out', 110)]],
+  ['Muster stood still', 'traffic', [finish('preflight', 80), seeUsers([STANDBY], 9000, EMPTY)]],
   ['the traffic has moved', 'traffic', [finish('switch-traffic', 100)]],
   ['a switch was called, and home is not fenced', 'switch', [fenceStep('unreachable', 80), SWITCHED]],
   ['a switch moved by itself', 'switch', [seeSwitch(true)]],
@@ -79,6 +84,7 @@ test.each<[string, boolean, readonly Timed[], UsersStayed?]>([
   ['only tries again', false, [call('switch-traffic', 300), seeUsers([HOME], 300)], { workers: [] }],
   ['has failed where it was stuck', false, [end('failed', 300)], { workers: [] }],
   ['had succeeded before', false, [finish('switch-traffic', 100), end('succeeded', 110)]],
+  ['has lost sight of users since', true, [seeUsers([], 300)], { workers: [] }],
   ['has succeeded since', true, [end('succeeded', 300)]],
   ['has set the switches since', true, [finish('set-switches', 300)]],
   ['has changed the traffic since', true, TRAFFIC_ACCEPTED],

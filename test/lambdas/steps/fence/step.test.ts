@@ -203,3 +203,20 @@ describe('a planned move', () => {
     expect(decideFence([no], { ...late, operation: { ...late.operation, users } }).do).toBe('done');
   });
 });
+
+test('a keep pauses before it stops a standby that has served users since the last question', () => {
+  const context = at(0);
+  const { facts, plan } = context.operation;
+  const database = { ...plan.database, choice: { kept: 'a', givenUp: 'b' } };
+  const decideWithUsersIn = (region: string) =>
+    decideFence([ok({ desired: 6, running: 6 })], {
+      ...context,
+      operation: {
+        ...context.operation,
+        plan: { ...plan, kind: 'failback', from: plan.to, to: plan.from, database } as typeof plan,
+        facts: { ...facts, lastWriter: { side: 'standby', at: '', usersStayed: { workers: [] } } },
+        users: [{ at: '', canWrite: 'all', regions: [region], routedTo: [region], writer: plan.to }],
+      },
+    }).do;
+  expect([plan.to, plan.from].map(decideWithUsersIn)).toEqual(['pause', 'change']);
+});
