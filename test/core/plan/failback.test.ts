@@ -174,6 +174,27 @@ test.each<[string, boolean, Partial<ApplicationConfig>, Partial<Topology>]>([
   expect(facts.warnings?.includes(warning)).toBe(warns);
 });
 
+test('keep is refused if users have reached the standby since the stuck promote last looked', () => {
+  const planWithUsers = (answer: 'home' | 'standby') =>
+    planFailback(
+      'shop',
+      shop(),
+      seenForHome({
+        ...both(APART),
+        keptDatabase: 'shop-use1',
+        traffic: known({ answer, addresses: [] }),
+        lastWriter: {
+          side: 'standby',
+          at: START,
+          otherSince: 'users-stayed',
+          usersStayed: { workers: [], allowsNoRisk: true },
+        },
+      }),
+    );
+  expect(planWithUsers('home').ok).toBe(true);
+  expect(planWithUsers('standby')).toMatchObject({ failure: { code: 'cannot-keep' } });
+});
+
 describe('a failback with a `writes: one-region` table', () => {
   const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
   const listener = { arn: 'arn:listener', activeTargetGroupArn: 'arn:group', page: false };

@@ -110,7 +110,7 @@ test('keep is allowed and not advised after home has written through the databas
 test('Muster names the started workers, and says only until the promote’s end that users stayed', () =>
   play(['worker'], async (story) => {
     const repair = await strandUsers(story);
-    expect(await story.look('status shop')).toContain('The worker jobs was started in us-west-2');
+    expect(await story.look('failback shop')).toContain('The worker jobs was started in us-west-2');
     expect(await story.ask(KEEP)).toContain('The worker jobs was started in us-west-2.');
     await story.look('decline shop', { account: 'U0BO' });
     repair();
