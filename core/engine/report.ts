@@ -53,6 +53,14 @@ export interface RescueSnapshot {
   readonly isAtRisk?: true;
 }
 
+/** The span in which users' writes reached the old database. Muster checks once a minute, so both times are approximate. */
+export interface ExcessLoss {
+  readonly since: string;
+  readonly until: string;
+  /** Whether `muster lost-rows` can read this database. */
+  readonly canListRows: boolean;
+}
+
 /** The results that are recorded when an operation ends. */
 export interface Report {
   /** The length of the outage. Null if it was not measured. */
@@ -71,6 +79,8 @@ export interface Report {
    * before ledger version 4.
    */
   readonly rpoParts?: string;
+  /** Set if the loss was seen to outgrow its approval. Absent before ledger version 8. */
+  readonly excessLoss?: ExcessLoss;
   /**
    * The last replication lag that was seen before a forced move, and when. It shows what was probably lost. Null if
    * none was seen, or if users were seen to write to the old database.

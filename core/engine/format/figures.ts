@@ -1,5 +1,5 @@
 import type { Operation } from '../operation.ts';
-import { getTotalOutage_s, type Outage, type Report } from '../report.ts';
+import { type ExcessLoss, getTotalOutage_s, type Outage, type Report } from '../report.ts';
 import { formatDuration, formatDurationRange } from './text.ts';
 
 // All messages and reports format downtime and data loss with these functions. Upper bounds are rounded up, lower
@@ -28,6 +28,12 @@ export function formatDowntime(outage: Outage): string {
   return outage.bound === 'seen' || least_s < 60
     ? formatDurationRange([least_s, most_s])
     : `${Math.floor(least_s / 60)} to ${Math.ceil(most_s / 60)} min`;
+}
+
+/** Returns `what us-east-1 took from 03:09 to 03:27 UTC (about 18 min)`. */
+export function formatExcessLoss(region: string, { since, until }: ExcessLoss): string {
+  const span_min = Math.max(1, Math.ceil((Date.parse(until) - Date.parse(since)) / 60_000));
+  return `what ${region} took from ${since.slice(11, 16)} to ${until.slice(11, 16)} UTC (about ${formatDuration(span_min * 60)})`;
 }
 
 /** Returns the replication lag as an estimate of a forced move's data loss, or undefined if the lag cannot indicate it. */

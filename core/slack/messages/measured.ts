@@ -1,6 +1,6 @@
 import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
-import { findProbableLoss, formatDowntime, formatUpperBound } from '../../engine/format/figures.ts';
+import { findProbableLoss, formatDowntime, formatExcessLoss, formatUpperBound } from '../../engine/format/figures.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
 import { capitalize, formatDuration, formatDurationRange, formatUtc } from '../../engine/format/text.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
@@ -48,8 +48,16 @@ type LossStyle = 'slack' | 'plain';
 type MeasuredOperation = Parameters<typeof findProbableLoss>[0];
 
 function formatDatabaseLoss(operation: MeasuredOperation, style: LossStyle): string {
-  const { data, databaseRpo_s, isUnbounded, rpo_s, rpoHow = '', rpoParts } = operation.ended?.report ?? {};
+  const { data, databaseRpo_s, excessLoss, isUnbounded, rpo_s, rpoHow = '', rpoParts } = operation.ended?.report ?? {};
   const most_s = databaseRpo_s ?? rpo_s;
+  if (excessLoss !== undefined) {
+    const command = style === 'plain' ? 'npx muster lost-rows' : '`npx muster lost-rows`';
+    return [
+      `probably more than approved, including ${formatExcessLoss(operation.plan.from, excessLoss)}`,
+      `The total is ${most_s == null ? 'unknown' : formatUpperBound(most_s)}`,
+      ...(excessLoss.canListRows ? [`To list them: ${command}`] : []),
+    ].join('. ');
+  }
   // Older reports have no `data`, and record 0 for an application without a database. Treat that as unmeasured, because
   // no store was read.
   if (most_s == null || (getMoveRules(operation.plan).losslessReason === null && data === undefined)) {

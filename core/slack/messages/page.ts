@@ -8,9 +8,11 @@ import { withPendingPlan } from '../../engine/rounds.ts';
 import { getStepRules, type StepId } from '../../engine/steps.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { formatWayBackLines } from './choices.ts';
+import { formatLossSentence } from './measured.ts';
+import { formatGrowingLossNotice } from './next-action.ts';
 import { formatPlainSummary } from './root.ts';
 import { formatApproveAloneHint, getPhase, listPendingApprovers } from './state.ts';
-import { describeUsers } from './users.ts';
+import { describeUsers, isLossGrowing } from './users.ts';
 
 export const formatChannelUrl = ({ slack }: Config): string =>
   `https://slack.com/app_redirect?team=${slack.team_id}&channel=${slack.channel}`;
@@ -134,6 +136,32 @@ export const formatStallOverPage = (
 ): { readonly subject: string; readonly text: string } => ({
   subject: `${prefixIfDrill(plan, 'Muster')}: the move of ${application} no longer needs your decision`,
   text: `"${getStepRules(step).title}" has ended. To see how: npx muster watch ${id}`,
+});
+
+export function formatGrowingLossPage(
+  move: Operation,
+  config: Config,
+): { readonly subject: string; readonly text: string } {
+  const { application, ended, id, plan } = move;
+  const lines = [
+    isLossGrowing(move)
+      ? formatGrowingLossNotice(application, plan.from)
+      : `Users could write to the old database in ${plan.from} during the move. The new one lacks those writes.`,
+    ...(ended === undefined ? formatWayBackLines(move) : [`${formatLossSentence(move)}.`]),
+  ];
+  return {
+    subject: `${prefixIfDrill(plan, 'Muster')}: ${application} may lose more writes than you approved`,
+    text: [
+      ...lines.map((line) => line.replaceAll(/[*`]/g, '')),
+      `To follow it in Slack: ${formatChannelUrl(config)}`,
+      `Without Slack, in a terminal: npx muster watch ${id}`,
+    ].join('\n'),
+  };
+}
+
+export const formatGrowingLossOverPage = (move: Operation): { readonly subject: string; readonly text: string } => ({
+  subject: `${prefixIfDrill(move.plan, 'Muster')}: the move of ${move.application} has ended`,
+  text: `${formatLossSentence(move)}. To see what is left to do: npx muster status ${move.application}`,
 });
 
 export const PAGE_FORMATTERS = {

@@ -7,12 +7,13 @@ import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { isWithinMetricWindow, type StoreCopyFaults, type StoreLoss } from '../../../core/data/store.ts';
 import { findDeclaredStores } from '../../../core/data/stores.ts';
+import { formatExcessLoss } from '../../../core/engine/format/figures.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
 import { correctLossesForSkippedSync, getTotalLoss_s } from '../../../core/engine/skipped-sync.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
+import { addSeconds, computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
 import {
   findFencedTimeBeforeUnreachable,
   getLatestFenceVerdict,
@@ -21,12 +22,13 @@ import {
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import type { PromoteDatabaseData } from '../../../core/steps/promote-database/definition.ts';
 import { findSwitchoverLossDoubt } from '../../../core/steps/promote-database/loss-doubt.ts';
+import { measureExcessLoss } from '../../../core/steps/report/excess-loss.ts';
 import { observeStores } from '../../data/stores.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 
 /** `breakdownText` is the report's `rpoParts`. */
-type Loss = ReportedLoss & Pick<Report, 'data' | 'databaseRpo_s'> & { readonly breakdownText?: string };
+type Loss = ReportedLoss & Pick<Report, 'data' | 'databaseRpo_s' | 'excessLoss'> & { readonly breakdownText?: string };
 
 /** Returns the largest measured loss of the database and the stores. Pure. */
 export function computeLargestLoss(
@@ -39,7 +41,7 @@ export function computeLargestLoss(
   const databaseLoss =
     getMoveRules(plan).oldDatabaseAfterMove === 'unchanged'
       ? undefined
-      : computeDatabaseLoss(operation, promotionData, latestHomeResponse);
+      : withExcessLoss(computeDatabaseLoss(operation, promotionData, latestHomeResponse), operation, promotionData);
   if (databaseLoss?.rpo_s === null)
     return { ...databaseLoss, ...(storeLosses === undefined ? {} : { data: storeLosses }) };
   const largestLoss_s = getTotalLoss_s(
@@ -50,6 +52,7 @@ export function computeLargestLoss(
   const rpo_s = largestLoss_s.known ? largestLoss_s.value : null;
   return {
     rpo_s,
+    ...(databaseLoss?.excessLoss && { excessLoss: databaseLoss.excessLoss }),
     ...(databaseLoss === undefined || databaseLoss.rpo_s === rpo_s ? {} : { databaseRpo_s: databaseLoss.rpo_s }),
     how: largestLoss_s.known
       ? (databaseLoss?.how ?? 'the largest loss of any store')
@@ -59,6 +62,20 @@ export function computeLargestLoss(
       : {}),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
   };
+}
+
+/** Adds the span in which users wrote to the old database. Drops a bound that ends before such writes were seen. */
+function withExcessLoss(loss: Loss, operation: Operation, promotionData: PromoteDatabaseData | undefined): Loss {
+  const excessLoss = measureExcessLoss(operation);
+  if (excessLoss === undefined) return loss;
+  const { plan, users } = operation;
+  const boundEnd = loss.rpo_s && promotionData?.copiedUntil ? addSeconds(promotionData.copiedUntil, loss.rpo_s) : '';
+  const isRefuted = loss.rpo_s !== null && users.some(({ at, isLossGrowing }) => isLossGrowing && at > boundEnd);
+  const bound: Loss = isRefuted
+    ? { rpo_s: null, isUnbounded: true, how: `not bounded: users reached the database in ${plan.from} after its fence` }
+    : loss;
+  const spanText = `The loss is probably more than approved, and includes ${formatExcessLoss(plan.from, excessLoss)}`;
+  return { ...bound, excessLoss, how: `${bound.how}. ${spanText}` };
 }
 
 /**

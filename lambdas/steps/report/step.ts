@@ -228,7 +228,10 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     rpoHow: loss.how,
     ...(loss.breakdownText === undefined ? {} : { rpoParts: loss.breakdownText }),
     ...(loss.data === undefined ? {} : { data: loss.data }),
-    ...(forced ? { lag: wasOldDatabaseWritten(operation) ? null : getLagAtPlanTime(operation) } : {}),
+    ...(loss.excessLoss && { excessLoss: loss.excessLoss }),
+    ...(forced
+      ? { lag: loss.excessLoss || wasOldDatabaseWritten(operation) ? null : getLagAtPlanTime(operation) }
+      : {}),
     drift: computeDrift(
       listRecordedChanges([...observation.operationsSinceMove, operation]).filter(createNonBakeFilter(operation)),
       observation.currentValues,

@@ -54,6 +54,11 @@ test.each<[string, string, State]>([
   ['a listed follower was forced home', 'disputed', { source: 'standby', home: { isForcedHome: true } }],
   ['Muster promoted', 'standby', { lastWriter: PROMOTED }],
   ['Muster promoted, and home is lost', 'standby', { lastWriter: PROMOTED, home: 'lost' }],
+  [
+    'users stayed in a silent home',
+    'disputed',
+    { lastWriter: { ...PROMOTED, otherSince: 'users-stayed' }, home: 'lost' },
+  ],
   ['the promoted one was tagged', 'home', { lastWriter: PROMOTED, standby: TAGGED }],
   ['the fence was lifted', 'disputed', { lastWriter: UNFENCED, home: 'lost' }],
   ['only the promoted one is left', 'standby', { lastWriter: UNFENCED, home: 'gone' }],

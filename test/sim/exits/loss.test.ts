@@ -26,6 +26,17 @@ function expectBoundedLoss(story: Story): Operation | undefined {
   return promote;
 }
 
+/** Expects that the end of the promote names a span that covers the lost writes, and is at most `slack_min` longer. */
+function expectTrueSpan(story: Story, slack_min: number): void {
+  const { lost_min } = measureWrites(story);
+  const [span = 'no span', minutes] =
+    /what us-east-2 took from .{14} UTC \(about (\d+) min\)/.exec(story.readSlack()) ?? [];
+  expect(story.readSlack()).toContain(`${span}. The total is unknown. To list them: \`npx muster lost-rows\``);
+  expect(story.listOperations()[0]?.ended?.report?.rpoHow).toContain(span);
+  expect(Number(minutes)).toBeGreaterThan(lost_min - 1);
+  expect(Number(minutes)).toBeLessThan(lost_min + slack_min);
+}
+
 async function askWhileUnreplicatedWriterReboots(story: Story): Promise<void> {
   await story.begin('replica-breaks');
   setDatabaseStatus(story, 'home', 'rebooting');
@@ -94,7 +105,7 @@ describe('the approved loss', () => {
       expectBoundedLoss(story);
     }));
 
-  test('is said to be exceeded if users stay in such a home after the call', () =>
+  test('is said to be exceeded if users stay in such a home after the call', { tags: 'core' }, () =>
     play(
       ['replica'],
       async (story) => {
@@ -107,13 +118,43 @@ describe('the approved loss', () => {
         await story.wait(20);
         expect(story.readSlack()).toContain('shop may lose more writes than you approved');
         expect(story.pages.join()).toContain('The loss may exceed what was approved');
+        expect(story.pages.find((page) => page.includes('than you approved'))).toContain('failback shop keep shop-a');
+        expect(story.pages.find((page) => page.includes('two writers'))).toContain('failback shop keep shop-a');
+        expect(story.pages.join()).not.toContain('has the newest data');
         repair();
         await story.wait(4);
         expect(story.listOperations()[0]?.ended?.report?.rpo_s).toBeNull();
+        expectTrueSpan(story, 7);
       },
       // No one heeds the warning, so the move does harm.
       ['no-worse-than-waiting'],
-    ));
+    ),
+  );
+
+  test(
+    'is said to be exceeded if a lost home returns, and users still move as soon as they can',
+    { tags: 'core' },
+    () =>
+      play(['replica'], async (story) => {
+        const giveCapacity = await story.begin('tasks-do-not-start');
+        story.setHomeServes(false);
+        await story.wait(1);
+        await story.ask('promote shop');
+        await approve(story);
+        await story.wait(6);
+        expect(story.readSlack()).not.toContain('than you approved');
+        await story.begin('home-apis-silent');
+        story.setHomeServes(true);
+        await story.wait(4);
+        expect(story.readSlack()).toMatch(/than you approved.*Muster moves them as soon as it can/);
+        expect(story.pages.join()).toContain('than you approved');
+        giveCapacity();
+        await story.wait(6);
+        expect(story.readUsers()).toEqual(['us-west-2 ok>us-west-2']);
+        expect(story.pages.filter((page) => page.includes('than you approved'))).toHaveLength(1);
+        expectTrueSpan(story, 2);
+      }),
+  );
 
   test('grows behind a stuck scale-out, and the page of two writers then advises no second promote', () =>
     play(

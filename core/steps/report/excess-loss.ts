@@ -1,0 +1,34 @@
+import type { Operation } from '../../engine/operation.ts';
+import type { ExcessLoss } from '../../engine/report.ts';
+import { getStepData } from '../../engine/step-data.ts';
+import { getLatestFenceVerdict } from '../fence/verdict.ts';
+import { promoteDatabase } from '../promote-database/definition.ts';
+import { findBaseBackup } from './base-backup.ts';
+
+/** Returns when users' writes reached the old database, or undefined if the loss was not seen to outgrow its approval. */
+export function measureExcessLoss(operation: Operation): ExcessLoss | undefined {
+  const { facts, home, plan, steps, users } = operation;
+  const lastIndex = users.findLastIndex(({ isLossGrowing }) => isLossGrowing);
+  const [first, last] = [users.find(({ isLossGrowing }) => isLossGrowing), users[lastIndex]];
+  if (first === undefined || last === undefined) return undefined;
+  const copiedUntil = getStepData(operation, promoteDatabase)?.copiedUntil;
+  const partedAt = copiedUntil ?? steps.get('promote-database')?.startedAt ?? first.at;
+  // The first writes still fit the approval, so the span begins before the first warning.
+  const servedAt = users.find(
+    ({ at, canWrite, routedTo }) => at > partedAt && canWrite !== 'none' && routedTo.includes(plan.from),
+  )?.at;
+  const startTimes = plan.forced ? (facts.verdict === 'lost' ? [servedAt, home.answeredAt] : [partedAt]) : [];
+  const fence = getLatestFenceVerdict(operation);
+  const fencedAt = fence?.fence === 'fenced' && fence.at > last.at ? fence.at : undefined;
+  return {
+    since: pickEarliestFrom(partedAt, [...startTimes, first.at]) ?? first.at,
+    until: pickEarliestFrom(last.at, [users[lastIndex + 1]?.at, fencedAt]) ?? findNewestStepTime(operation, last.at),
+    canListRows: findBaseBackup(operation) !== undefined,
+  };
+}
+
+const pickEarliestFrom = (from: string, times: readonly (string | undefined)[]): string | undefined =>
+  times.filter((at) => at !== undefined && at >= from).toSorted()[0];
+
+const findNewestStepTime = ({ steps }: Operation, notBefore: string): string =>
+  [...steps.values()].reduce((newest, { endedAt = '' }) => (endedAt > newest ? endedAt : newest), notBefore);

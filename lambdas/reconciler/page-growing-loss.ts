@@ -1,0 +1,31 @@
+import { withSlashCommand } from '../../core/base/slash-command.ts';
+import { toEvents } from '../../core/engine/ledger.ts';
+import { secondsSince } from '../../core/engine/waiting.ts';
+import { formatGrowingLossOverPage, formatGrowingLossPage } from '../../core/slack/messages/page.ts';
+import { publishPagerMessage } from '../aws/pager.ts';
+import { SINGLE_QUICK_TRY } from '../engine/page.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import { RESOLVE_WITHIN_S } from './page-waiting-move.ts';
+
+/**
+ * Pages once for a move whose loss has outgrown its approval, and resolves the incident after the move. The incident is
+ * a separate one, because a pager stays silent about a stuck step that people have acknowledged.
+ */
+export async function pageGrowingLoss(
+  { name, operations }: ApplicationHistory,
+  { config, ledger, now_ms }: ReconcilerDependencies,
+): Promise<void> {
+  const topicArn = config.paging?.topicArn;
+  const move = operations.find(({ users }) => users.some(({ isLossGrowing }) => isLossGrowing));
+  if (topicArn === undefined || move === undefined || secondsSince(move.ended?.at, now_ms) > RESOLVE_WITHIN_S) return;
+  const stream = ledger.shape(`${name}/loss-pages`);
+  const [event] = toEvents(await ledger.readNewest(stream, 1));
+  const lastPage = event?.type === 'move-paged' && event.data.operation === move.id ? event.data : undefined;
+  if (lastPage !== undefined && (lastPage.isResolved || move.ended === undefined)) return;
+  const resolution = lastPage && ({ isResolved: true } as const);
+  const text = resolution ? formatGrowingLossOverPage(move) : formatGrowingLossPage(move, config);
+  const page = { incidentName: `${move.id}-loss`, ...text, ...resolution };
+  await publishPagerMessage(topicArn, withSlashCommand(page, config.slack.command), SINGLE_QUICK_TRY);
+  const data = { operation: move.id, step: 'promote-database', ...resolution } as const;
+  await ledger.append(stream, () => ({ type: 'move-paged', by: 'muster:reconciler', data }), 'newest-only');
+}

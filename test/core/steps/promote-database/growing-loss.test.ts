@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import { known, unknown } from '../../../../core/base/observed.ts';
+import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Placement } from '../../../../core/plan/placement.ts';
+import { isLossOutgrowingApproval } from '../../../../core/steps/promote-database/growing-loss.ts';
+import { approvedOperation, HOME, later, STANDBY, shop } from '../../fixture.ts';
+import { placementOf, type Scene, withRegion } from '../../placements.ts';
+
+interface Move {
+  readonly method?: string;
+  readonly maxLoss_s?: number | null;
+  readonly fence?: string;
+  readonly wasGrowing?: true;
+}
+
+const at = later(600);
+
+/** Returns a promote that has left the database of a lost home. */
+function buildMove({ method = 'detach', maxLoss_s = 60, fence = 'unreachable', wasGrowing }: Move): Operation {
+  const base = approvedOperation();
+  const call = { act: { kind: 'move-writer' }, acceptedAt: later(90), change: { before: { copiedUntil: later(0) } } };
+  const step = { status: 'done', outcome: 'done', endedAt: later(200), acts: method === 'adopt' ? [] : [call] };
+  const endpoints = { home: `a.x.${HOME}.rds.amazonaws.com`, standby: `b.x.${STANDBY}.rds.amazonaws.com` };
+  const app = { ...shop(), switches: [{ kind: 'route53-name', name: 'db', ...endpoints }] };
+  return {
+    ...base,
+    request: { ...base.request, terms: { ...base.request.terms, app } },
+    plan: { ...base.plan, maxLoss_s, database: { ...base.plan.database, method } },
+    noReturn: { at: later(90) },
+    home: { ...base.home, fence: { fence, at: later(100), detail: '' } },
+    steps: new Map([['promote-database', step]]),
+    users: wasGrowing ? [{ isLossGrowing: true }] : [],
+  } as unknown as Operation;
+}
+
+const place = (scene: Scene = {}, nameLeadsTo?: string): Placement => ({
+  ...placementOf({ seconds: 600, home: 'api-silent', writer: STANDBY, oldRegion: HOME, ...scene }),
+  ...(nameLeadsTo && { switches: { db: { ...known({ leadsTo: [nameLeadsTo] }), at } } }),
+});
+const noTasks = { services: { web: { ...known({ desired: 0, running: 0 }), at } } };
+
+test.each<[string, boolean, Move, Placement]>([
+  ['home stays lost', false, {}, place({ home: 'lost' })],
+  ['home serves again', true, {}, place()],
+  ['its listener cannot be read', true, {}, withRegion(place(), HOME, { showsPage: { ...unknown('silent'), at } })],
+  ['its database is down', false, {}, place({ home: 'database-down' })],
+  ['its users have left', false, {}, place({ dns: [STANDBY] })],
+  ['the approval still covers it', false, { maxLoss_s: 900 }, place()],
+  ['the approved loss was not measured', true, { maxLoss_s: null }, place()],
+  ['people had promoted the database', true, { method: 'adopt', maxLoss_s: null }, place()],
+  ['Aurora has demoted home', false, { method: 'failover' }, placementOf({ seconds: 600, writer: STANDBY })],
+  ['tasks run again behind a confirmed fence', true, { fence: 'fenced' }, place({ home: 'ok' })],
+  ['a cache answers for a stopped home', false, { fence: 'fenced' }, withRegion(place(), HOME, noTasks)],
+  ['home returns after the database’s name has moved', false, {}, place({}, STANDBY)],
+  ['home had connected before the name moved', true, { wasGrowing: true }, place({}, STANDBY)],
+  ['the name leads the standby’s users to home', true, {}, place({ dns: [STANDBY] }, HOME)],
+  ['the name leads them to a lost home', false, {}, place({ dns: [STANDBY], home: 'lost' }, HOME)],
+])('the loss outgrows its approval when %s: %s', (_, expected, move, placement) => {
+  expect(isLossOutgrowingApproval(buildMove(move), placement)).toBe(expected);
+});
