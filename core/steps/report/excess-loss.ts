@@ -3,7 +3,6 @@ import type { ExcessLoss } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { getLatestFenceVerdict } from '../fence/verdict.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
-import { findBaseBackup } from './base-backup.ts';
 
 /** Returns when users' writes reached the old database, or undefined if the loss was not seen to outgrow its approval. */
 export function measureExcessLoss(operation: Operation): ExcessLoss | undefined {
@@ -11,7 +10,7 @@ export function measureExcessLoss(operation: Operation): ExcessLoss | undefined 
   const lastIndex = users.findLastIndex(({ isLossGrowing }) => isLossGrowing);
   const [first, last] = [users.find(({ isLossGrowing }) => isLossGrowing), users[lastIndex]];
   if (first === undefined || last === undefined) return undefined;
-  const copiedUntil = getStepData(operation, promoteDatabase)?.copiedUntil;
+  const { copiedUntil, engine } = getStepData(operation, promoteDatabase) ?? {};
   const partedAt = copiedUntil ?? steps.get('promote-database')?.startedAt ?? first.at;
   // The first writes still fit the approval, so the span begins before the first warning.
   const servedAt = users.find(
@@ -23,7 +22,7 @@ export function measureExcessLoss(operation: Operation): ExcessLoss | undefined 
   return {
     since: pickEarliestFrom(partedAt, [...startTimes, first.at]) ?? first.at,
     until: pickEarliestFrom(last.at, [users[lastIndex + 1]?.at, fencedAt]) ?? findNewestStepTime(operation, last.at),
-    canListRows: findBaseBackup(operation) !== undefined,
+    canListRows: engine?.includes('postgres') !== false,
   };
 }
 
