@@ -215,3 +215,16 @@ describe('a failover', () => {
     ).toBe(later(203));
   });
 });
+
+test('a planned move reports no zero loss after users have reached the old database', () => {
+  const seen = { canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: STANDBY } as const;
+  const users = [
+    { ...seen, at: later(120), isLossGrowing: true },
+    { ...seen, at: later(300) },
+  ] as const;
+  const promotion = { by: 'switchover', copiedUntil: null } as Parameters<typeof computeLargestLoss>[1];
+  expect(computeLargestLoss({ ...move('healthy'), users }, promotion, 'answered', undefined)).toMatchObject({
+    rpo_s: null,
+    how: expect.stringContaining('what us-east-1 took from 23:16 to 23:19 UTC (about 3 min)'),
+  });
+});
