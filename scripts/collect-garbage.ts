@@ -1,0 +1,13 @@
+import { getHeapStatistics } from 'node:v8';
+import { afterEach } from 'vitest';
+
+/** About four times what a worker keeps between two scenarios. */
+const MAX_HEAP_BYTES = 600e6;
+
+/**
+ * Runs before every test file. Left to V8, finished worlds pile up to gigabytes, and an old worker plays at less than half its
+ * speed. Between two tests no world is alive, so a collection is quick.
+ */
+afterEach(() => {
+  if (getHeapStatistics().used_heap_size > MAX_HEAP_BYTES) globalThis.gc?.();
+});
