@@ -10,9 +10,9 @@ import type { UsersObserved } from '../../plan/users.ts';
 const listSinceNoReturn = ({ noReturn, users }: Operation): readonly UsersObserved[] =>
   users.filter(({ at }) => noReturn !== undefined && at >= noReturn.at);
 
-/** Returns whether Muster stood still for a while during this promote, and observed nothing. */
-export const wasInterrupted = ({ activity }: Operation): boolean =>
-  activity?.settledAt !== undefined || activity?.interruption !== undefined;
+/** Returns whether Muster stood still for a while during this promote. Gaps between events after its end do not count. */
+export const wasInterrupted = ({ activity, ended }: Operation): boolean =>
+  [activity?.settledAt, activity?.interruption?.endedAt].some((at) => at !== undefined && at <= (ended?.at ?? at));
 
 /** Returns whether the reconciler records an empty standby. It does so only while a `keep` may rely on that. Pure. */
 export function shouldRecordEmptyStandby(move: Operation, app: ApplicationConfig, placement: Placement): boolean {

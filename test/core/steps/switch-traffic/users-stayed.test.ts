@@ -50,6 +50,11 @@ test.each<[string, string | undefined, readonly Timed[]]>([
   ['a task ran for a while', 'traffic', [seeUsers([STANDBY], 100), seeUsers([STANDBY], 160, EMPTY)]],
   ['the scale-out saw tasks', 'traffic', [seeUsers([STANDBY], 100, EMPTY), finish('scale-out', 110)]],
   ['Muster stood still', 'traffic', [finish('preflight', 80), seeUsers([STANDBY], 9000, EMPTY)]],
+  [
+    'an event came long after the end',
+    'unobserved',
+    [finish('preflight', 80), seeUsers([STANDBY], 100, EMPTY), end('failed', 110), lifted(9000, false)],
+  ],
   ['the traffic has moved', 'traffic', [finish('switch-traffic', 100)]],
   ['a switch was called, and home is not fenced', 'switch', [fenceStep('unreachable', 80), SWITCHED]],
   ['a switch moved by itself', 'switch', [seeSwitch(true)]],
