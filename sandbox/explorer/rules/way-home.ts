@@ -4,7 +4,7 @@ import { isWorker } from '../../world/kinds/compute.ts';
 import { isHealthy } from '../obedience/judgement.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { countRunning, type Truth } from '../truth.ts';
-import { type Rule, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
+import { hasSkipped, type Rule, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
 
 /** Time for a stuck step to pause, for people to read its offer, and for the way home. Open questions do not count. */
 const MAX_DOWN_MIN = 16;
@@ -44,7 +44,9 @@ export const WAY_HOME: Readonly<Record<string, Rule>> = {
       onSample: (truth, operation) => {
         if (app !== stage.app || !mayMove(app.config)) return;
         isStandbyWritten ||= mayWriteInStandby(scene, truth);
-        const isAttended = truth.at_ms - stage.obeyedAt_ms < 5 * MINUTE_MS;
+        // Muster overwrites no records that people have changed. After a Skip it asks them to move users, and they never do.
+        const isLeftToPeople = hasSkipped(operation, 'switch-traffic') && stage.isChangedByHand();
+        const isAttended = truth.at_ms - stage.obeyedAt_ms < 5 * MINUTE_MS && !isLeftToPeople;
         // Home needs the standby's writes first. A copy takes long, and a failed writer allows none.
         const isCopying = operation?.plan.kind === 'failback' && !operation.steps.has('preflight');
         const lacksData = isStandbyWritten && (isCopying || isDatabaseDown(scene, 'standby'));

@@ -10,8 +10,15 @@ const withFault = (what: string): Partial<Stage> => ({
   faults: new Map([[what, { hinders: [], end: () => undefined }]]),
 });
 const REBUILD = { plan: { kind: 'failback' }, steps: new Map(), rounds: [] };
+const SKIPPED = { ...REBUILD, steps: new Map([['switch-traffic', { outcome: 'skipped' }]]) };
 
 test.each([
+  { name: 'a skipped switch is no excuse', open: SKIPPED, fails: true },
+  {
+    name: 'people must move the records that they have changed',
+    open: SKIPPED,
+    stage: { isChangedByHand: () => true },
+  },
   { name: 'a standby without capacity is no excuse', stage: withFault('tasks-do-not-start'), fails: true },
   { name: 'users at home need no change of records', stage: withFault('records-refused'), fails: true },
   { name: 'users in the standby need one', stage: withFault('records-refused'), seen: { routedTo: STANDBY } },
