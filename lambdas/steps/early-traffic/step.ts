@@ -161,7 +161,7 @@ async function isShowingMaintenancePage({ app, operation, state }: StepContext):
   if (app.listener === undefined || !hasMaintenancePage(operation.plan, app) || hasRoutedUsers({ state })) return false;
   const client = createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
   const observation = await tryCall(client.observe(app.listener.arn));
-  return observation.ok && observation.value.destinationText.startsWith('fixed-response');
+  return observation.ok && observation.value.action?.Type === 'fixed-response';
 }
 
 async function observeMembersOnceMoving(context: StepContext): Promise<GlobalClusterMembership | undefined> {
