@@ -18,6 +18,7 @@ export function findHomeDatabaseRisk(app: ApplicationConfig, topology: Topology)
   const answer = traffic.known ? traffic.value.answer : undefined;
   const isStandbyUsed = answer === 'standby' || answer === 'mixed' || hasActiveCounts(app, standbyServices);
   const newest = findNewestData(app, topology);
+  if (newest.holder === 'home' && newest.proof === 'only-one') return undefined;
   const writerRegion =
     database.known && newest.holder !== 'unobserved' ? toWriterPlacement(database.value, app).region : null;
   if (writerRegion === app.home) return undefined;

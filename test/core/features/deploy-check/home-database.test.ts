@@ -9,6 +9,7 @@ const sendTo = (answer: TrafficObserved['answer']) => known({ answer, addresses:
 const parted = known(database({ members: members('standby').filter(({ isWriter }) => isWriter) }));
 const follow = (synchronization: string) =>
   known(database({ members: members('standby').map((member) => ({ ...member, synchronization })) }));
+const deleted = known(database({ members: [], standbyCluster: unknown('not found', 'DBClusterNotFoundFault') }));
 const started = [known(service({ desired: 20 }))];
 
 test.each<[string, Parameters<typeof topology>[1], string | undefined]>([
@@ -21,6 +22,7 @@ test.each<[string, Parameters<typeof topology>[1], string | undefined]>([
   ['a separate writer that nothing uses', { database: parted }, undefined],
   ['a separate writer, and no DNS', { database: parted, traffic: silent }, 'unobserved'],
   ['a separate writer, and no counts', { database: parted, standbyServices: [silent] }, 'unobserved'],
+  ['no database in the standby, and no DNS', { database: deleted, traffic: silent }, undefined],
   ['no RDS, and users at home', { database: silent }, undefined],
   ['no RDS, and started services', { database: silent, standbyServices: started }, 'unobserved'],
   ['no RDS, and no DNS', { database: silent, traffic: silent }, 'unobserved'],
