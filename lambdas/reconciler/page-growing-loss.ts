@@ -2,6 +2,7 @@ import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
 import { formatGrowingLossOverPage, formatGrowingLossPage } from '../../core/slack/messages/page.ts';
+import { listExcessWrites } from '../../core/steps/promote-database/growing-loss.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import { SINGLE_QUICK_TRY } from '../engine/page.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -16,7 +17,7 @@ export async function pageGrowingLoss(
   { config, ledger, now_ms }: ReconcilerDependencies,
 ): Promise<void> {
   const topicArn = config.paging?.topicArn;
-  const move = operations.find(({ users }) => users.some(({ isLossGrowing }) => isLossGrowing));
+  const move = operations.find((operation) => listExcessWrites(operation).length > 0);
   if (topicArn === undefined || move === undefined || secondsSince(move.ended?.at, now_ms) > RESOLVE_WITHIN_S) return;
   const stream = ledger.shape(`${name}/loss-pages`);
   const [event] = toEvents(await ledger.readNewest(stream, 1));

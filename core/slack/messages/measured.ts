@@ -5,6 +5,7 @@ import { formatStoreLosses } from '../../engine/format/stores.ts';
 import { capitalize, formatDuration, formatDurationRange, formatUtc } from '../../engine/format/text.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
+import { measureExcessLoss } from '../../steps/report/excess-loss.ts';
 import { isUnverifiable } from '../../steps/verify/verified-at.ts';
 
 /**
@@ -36,7 +37,8 @@ export function formatMeasuredDowntime({
  */
 export function formatMeasuredLoss(operation: MeasuredOperation, style: LossStyle = 'slack'): string {
   const { data, databaseRpo_s, isUnbounded, rpo_s } = operation.ended?.report ?? {};
-  const [databaseText, storesText] = [formatDatabaseLoss(operation, style), formatStoreLosses(data)];
+  const databaseText = formatUnreportedLoss(operation) ?? formatDatabaseLoss(operation, style);
+  const storesText = formatStoreLosses(data);
   if (storesText === '') return databaseText;
   const isDatabaseInDoubt = needsWritesStopped(operation.plan) && (databaseRpo_s ?? rpo_s) === null;
   const isOnlyInStores = getMoveRules(operation.plan).isLossless && isUnbounded !== true && !isDatabaseInDoubt;
@@ -45,7 +47,14 @@ export function formatMeasuredLoss(operation: MeasuredOperation, style: LossStyl
 
 /** `plain` has no markup, and names the lag behind a probable loss. */
 type LossStyle = 'slack' | 'plain';
-type MeasuredOperation = Parameters<typeof findProbableLoss>[0];
+type MeasuredOperation = Operation | Parameters<typeof findProbableLoss>[0];
+
+/** Names the span for a move that ended without a report. Its writes are not called lost, since people may still keep them. */
+function formatUnreportedLoss(operation: MeasuredOperation): string | undefined {
+  const { ended, plan } = operation;
+  const span = ended && !ended.report && 'users' in operation ? measureExcessLoss(operation) : undefined;
+  return span && `unknown. ${plan.to} lacks ${formatExcessLoss(plan.from, span)}`;
+}
 
 function formatDatabaseLoss(operation: MeasuredOperation, style: LossStyle): string {
   const { data, databaseRpo_s, excessLoss, isUnbounded, rpo_s, rpoHow = '', rpoParts } = operation.ended?.report ?? {};

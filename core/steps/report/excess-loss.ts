@@ -3,12 +3,13 @@ import type { ExcessLoss } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { getLatestFenceVerdict } from '../fence/verdict.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
+import { listExcessWrites } from '../promote-database/growing-loss.ts';
 
 /** Returns when users' writes reached the old database, or undefined if the loss was not seen to outgrow its approval. */
 export function measureExcessLoss(operation: Operation): ExcessLoss | undefined {
-  const { facts, home, plan, steps, users } = operation;
-  const lastIndex = users.findLastIndex(({ isLossGrowing }) => isLossGrowing);
-  const [first, last] = [users.find(({ isLossGrowing }) => isLossGrowing), users[lastIndex]];
+  const { ended, facts, home, plan, steps, users } = operation;
+  const writes = listExcessWrites(operation);
+  const [first, last] = [writes[0], writes.at(-1)];
   if (first === undefined || last === undefined) return undefined;
   const { copiedUntil, engine } = getStepData(operation, promoteDatabase) ?? {};
   const partedAt = copiedUntil ?? steps.get('promote-database')?.startedAt ?? first.at;
@@ -21,7 +22,9 @@ export function measureExcessLoss(operation: Operation): ExcessLoss | undefined 
   const fencedAt = fence?.fence === 'fenced' && fence.at > last.at ? fence.at : undefined;
   return {
     since: pickEarliestFrom(partedAt, [...startTimes, first.at]) ?? first.at,
-    until: pickEarliestFrom(last.at, [users[lastIndex + 1]?.at, fencedAt]) ?? findNewestStepTime(operation, last.at),
+    until:
+      pickEarliestFrom(last.at, [users[users.indexOf(last) + 1]?.at, fencedAt, ended?.at]) ??
+      findNewestStepTime(operation, last.at),
     canListRows: engine?.includes('postgres') !== false,
   };
 }

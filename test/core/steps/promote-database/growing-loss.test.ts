@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import type { Placement } from '../../../../core/plan/placement.ts';
-import { isLossOutgrowingApproval } from '../../../../core/steps/promote-database/growing-loss.ts';
+import { formatLossSentence } from '../../../../core/slack/messages/measured.ts';
+import { isLossOutgrowingApproval, listExcessWrites } from '../../../../core/steps/promote-database/growing-loss.ts';
 import { approvedOperation, HOME, later, STANDBY, shop } from '../../fixture.ts';
 import { placementOf, type Scene, withRegion } from '../../placements.ts';
 
@@ -59,4 +60,21 @@ test.each<[string, boolean, Move, Placement]>([
   ['the name leads them to a lost home', false, {}, place({ dns: [STANDBY], home: 'lost' }, HOME)],
 ])('the loss outgrows its approval when %s: %s', (_, expected, move, placement) => {
   expect(isLossOutgrowingApproval(buildMove(move), placement)).toBe(expected);
+});
+
+const served = { at: later(80), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+
+test.each([
+  ['served users before the call', 1, served],
+  ['served them within the approval', 0, { ...served, at: later(50) }],
+  ['served no one', 0, { ...served, canWrite: 'none' }],
+  ['served them through the new writer', 0, { ...served, at: later(300), writer: STANDBY }],
+] as const)('a lost home that %s has %i observations of excess writes', (_, count, users) => {
+  expect(listExcessWrites({ ...buildMove({ fence: 'fenced' }), users: [users] })).toHaveLength(count);
+});
+
+test('a move that ends without a report names the span until its end', () => {
+  const users = [{ ...served, at: later(300), isLossGrowing: true }];
+  const move = { ...buildMove({}), users, ended: { outcome: 'failed', at: later(900) } } as unknown as Operation;
+  expect(formatLossSentence(move)).toMatch(/unknown\. us-west-2 lacks what us-east-1 took from .* \(about 10 min\)$/);
 });
