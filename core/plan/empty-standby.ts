@@ -18,7 +18,7 @@ export function isStandbyEmpty(app: ApplicationConfig, placement: Placement, sin
     .filter((service) => !isWorkerService(service) || balanced.includes(service))
     .every(({ idle, name }) => {
       const count = services[name];
-      if (idle.desired > 0 || count?.known !== true) return false;
+      if (idle.desired > 0 || count?.known !== true || count.value.mayServeUnready) return false;
       return count.value.running === 0 && (count.value.lastRegisteredAt ?? '') < since;
     });
 }

@@ -157,10 +157,11 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
           : [
               [
                 name,
-                mapKnownValue({ ...observed, at }, ({ desired, running, lastRegisteredAt }) => ({
+                mapKnownValue({ ...observed, at }, ({ desired, running, lastRegisteredAt, mayServeUnready }) => ({
                   desired,
                   running,
                   ...(lastRegisteredAt && { lastRegisteredAt }),
+                  ...(mayServeUnready && { mayServeUnready }),
                 })),
               ],
             ];

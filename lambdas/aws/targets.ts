@@ -18,6 +18,7 @@ export interface TargetsObserved {
   readonly groupArn: string;
   readonly registered: readonly Target[];
   readonly healthy: readonly Target[];
+  readonly hasDraining?: true;
 }
 
 const getElbClient = cachePerRegion(
@@ -43,6 +44,7 @@ export const observeTargets = (
         groupArn,
         registered: targets.filter(({ state }) => state !== 'draining'),
         healthy: targets.filter(({ state }) => state === 'healthy'),
+        ...(targets.some(({ state }) => state === 'draining') && { hasDraining: true as const }),
       };
     }),
   );

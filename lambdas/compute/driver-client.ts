@@ -28,6 +28,7 @@ export function createDriverClient(
         ? undefined
         : readPart('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
     ]);
+    const mayHaveTargets = targets?.some(({ hasDraining, registered }) => hasDraining || registered.length > 0) ?? true;
     return {
       name: service.name,
       region,
@@ -38,6 +39,8 @@ export function createDriverClient(
       desired,
       running: scope === 'left' ? present : ready,
       healthy: targets && countHealthyTargets(targets),
+      // A load balancer without a healthy target uses the others, and a replica may be ready between two counts.
+      ...(scope === 'count' && ready === 0 && present > 0 && mayHaveTargets && { mayServeUnready: true }),
       ...(managedBy && { managedBy }),
       ...getUnreadPartsField(),
     };

@@ -154,10 +154,16 @@ async function observeRegionResources(
   const [cluster, services, workers] = await Promise.all([
     pendingCluster,
     observeByName(app.services, async (service) => {
-      const { desired, running, managedBy, lastRegisteredAt } = await clients
+      const { desired, running, managedBy, lastRegisteredAt, mayServeUnready } = await clients
         .getCapacityClient(app[side], side, clientOptions)
         .observeCount(service);
-      return { desired, running, ...(managedBy && { managedBy }), ...(lastRegisteredAt && { lastRegisteredAt }) };
+      return {
+        desired,
+        running,
+        ...(managedBy && { managedBy }),
+        ...(lastRegisteredAt && { lastRegisteredAt }),
+        ...(mayServeUnready && { mayServeUnready }),
+      };
     }),
     observeByName(app.workers, async (worker) => {
       const { state } = await createWorkerClient(app[side], side, clientOptions).observe(worker);

@@ -35,6 +35,7 @@ test.each<[string, string | undefined, LastWriter, Placement]>([
   ['the count is unknown', 'traffic', SENT, place([STANDBY], unknown('ECS is silent'))],
   ['tasks run after users were sent back', 'traffic', SENT, place([HOME], count(1))],
   ['a task came and went', 'traffic', SENT, place([STANDBY], count(0, { lastRegisteredAt: later(200) }))],
+  ['users may reach an unready pod', 'traffic', SENT, place([STANDBY], count(0, { mayServeUnready: true }))],
   ['a task ran before the promote', undefined, SENT, place([STANDBY], count(0, { lastRegisteredAt: later(0) }))],
   ['there was a risk before', 'switch', stuck({ writeRisk: 'switch' }), place([HOME], count(0))],
 ])('if %s, a new plan finds the risk %s', (_, risk, promotion, placement) => {

@@ -8,5 +8,7 @@ test('a service without tasks shows when its last one was registered', () => {
     createdAt: new Date(later(-index)),
   }));
   expect(findLastRegistration({ desiredCount: 6, runningCount: 0, events })).toEqual({ lastRegisteredAt: later(-1) });
+  const scaledIn = { desiredCount: 0, runningCount: 0, events: events.toReversed() };
+  expect(findLastRegistration(scaledIn)).toEqual({ lastRegisteredAt: later(-1) });
   expect(findLastRegistration({ desiredCount: 6, runningCount: 1, events })).toEqual({});
 });
