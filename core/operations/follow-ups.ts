@@ -32,48 +32,72 @@ import { getTrafficMove } from '../traffic/kinds.ts';
 import { type BackupFollowUp, listBackupFollowUps } from './backup-follow-ups.ts';
 import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-work.ts';
 
-/** The kinds of work that can remain after a move, most dangerous first. People type a kind to dismiss its entry. */
-const FOLLOW_UP_KINDS = ['fence', 'skipped', 'code', 'backup', 'snapshot', 'pin', 'standby'] as const;
-
-/** A task that remains after a move. `operation` is that move's id, and `region` is its source region. */
+/** A task that remains after a move. People type its `kind` to dismiss it. */
 export type FollowUp =
-  | (Pick<RescueSnapshot, 'operation' | 'region'> & {
-      readonly kind: Exclude<(typeof FOLLOW_UP_KINDS)[number], 'backup' | 'snapshot'>;
-      /** The commands that complete the task by hand. Absent if a Muster command completes it. */
-      readonly commands?: readonly string[];
-      /** With `standby`: the database in the region is stale, and this command rebuilds it. */
-      readonly reprotectCommand?: string;
-      /** With `standby`: muster.yaml does not let Muster replace the standby's database, and this command prints how. */
-      readonly howToCommand?: string;
-      /** With `standby`: true if the stale database is the standby's, after a failback. */
-      readonly isStandbyStale?: true;
-      /** With `fence`: when the region was seen stopped, if it has become unreachable since. UTC, ISO 8601. */
-      readonly stoppedAt?: string;
-      /** With `fence`: the services that Muster cannot read although the region responds. */
-      readonly unread?: string;
-      /** With `fence`: sentences about what only people can stop there. */
-      readonly manualStops?: readonly string[];
-      /** With `fence`: muster.yaml names no service that Muster could stop. */
-      readonly isLeftToPeople?: boolean;
-      /** With `fence`: what Muster stops there, such as `pods`. */
-      readonly countNouns?: string;
-      /** With `fence`: the application may run in both regions, and only these workers must stop. */
-      readonly workers?: readonly string[];
-      /** With `standby`: the database in the region is still a writer of its own. */
-      readonly hasOldWriter?: boolean;
-      /** With `standby`: the old database was just seen stopped, or with clients. */
-      readonly oldDatabase?: 'stopped' | 'used';
-      /** With `fence`: Muster has reopened the region for users that it could not move. */
-      readonly isOpenForUsers?: true;
-      /** With `fence` and `pin`: the deployed mode forbids Muster to finish the task, or the region is a former home. */
-      readonly isAbandoned?: true;
-      /** With `standby`: `database.mayDelete` is false. */
-      readonly isDeletedByPeople?: true;
-      /** With `skipped`: what is still open. */
-      readonly says?: string;
-    } & SkippedWork)
+  | FenceFollowUp
+  | SkippedFollowUp
+  | MoveFollowUp<'code'>
   | BackupFollowUp
-  | (RescueSnapshot & { readonly kind: 'snapshot' });
+  | (RescueSnapshot & { readonly kind: 'snapshot' })
+  | PinFollowUp
+  | StandbyFollowUp;
+
+interface MoveFollowUp<Kind extends string> {
+  readonly kind: Kind;
+  /** The id of the move that left the task. */
+  readonly operation: string;
+  /** The move's source region. */
+  readonly region: string;
+}
+
+/** The region is not confirmed to be stopped. */
+interface FenceFollowUp extends MoveFollowUp<'fence'> {
+  /** When the region was seen stopped, if it has become unreachable since. UTC, ISO 8601. */
+  readonly stoppedAt?: string;
+  /** The services that Muster cannot read although the region responds. */
+  readonly unread?: string;
+  /** Sentences about what only people can stop in the region. */
+  readonly manualStops?: readonly string[];
+  /** muster.yaml names no service that Muster could stop. */
+  readonly isLeftToPeople?: boolean;
+  /** What Muster stops in the region, such as `pods`. */
+  readonly countNouns?: string;
+  /** The application may run in both regions, and only these workers must stop. */
+  readonly workers?: readonly string[];
+  /** Muster has reopened the region for users that it could not move. */
+  readonly isOpenForUsers?: true;
+  /** The deployed mode forbids Muster to hold the fence, or the region is a former home. */
+  readonly isAbandoned?: true;
+}
+
+interface SkippedFollowUp extends MoveFollowUp<'skipped'>, SkippedWork {
+  /** Describes the work that is still open. */
+  readonly says: string;
+}
+
+/** The health check is not confirmed to be pinned. */
+interface PinFollowUp extends MoveFollowUp<'pin'> {
+  /** The deployed mode forbids Muster to pin the health check. */
+  readonly isAbandoned?: true;
+}
+
+/** The application has no standby. */
+interface StandbyFollowUp extends MoveFollowUp<'standby'> {
+  /** The commands that replace the database by hand. Absent if a Muster command replaces it. */
+  readonly commands?: readonly string[];
+  /** The database in the region is stale, and this command rebuilds it. */
+  readonly reprotectCommand?: string;
+  /** muster.yaml does not let Muster replace the standby's database, and this command prints how. */
+  readonly howToCommand?: string;
+  /** True if the stale database is the standby's, after a failback. */
+  readonly isStandbyStale?: true;
+  /** The database in the region is still a writer of its own. */
+  readonly hasOldWriter?: boolean;
+  /** The old database was just seen stopped, or with clients. */
+  readonly oldDatabase?: 'stopped' | 'used';
+  /** `database.mayDelete` is false. */
+  readonly isDeletedByPeople?: true;
+}
 
 declare module '../engine/ledger.ts' {
   interface EventData {
@@ -86,9 +110,9 @@ declare module '../engine/ledger.ts' {
 }
 
 /**
- * Returns the tasks that remain after an application's finished operations. A task disappears when the reconciler sees
- * it done, or when `lockEvents` has its dismissal. `deployedApp` marks the tasks that Muster is no longer allowed to
- * do. Pure.
+ * Returns the tasks that remain after an application's finished operations, most dangerous first. A task disappears
+ * when the reconciler sees it done, or when `lockEvents` has its dismissal. `deployedApp` marks the tasks that Muster is
+ * no longer allowed to do. Pure.
  */
 export function listFollowUps(
   newestFirst: readonly Operation[],
@@ -98,14 +122,6 @@ export function listFollowUps(
 ): readonly FollowUp[] {
   const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
   const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
-  const listFollowUpIfOpen = (
-    kind: Exclude<FollowUp['kind'], 'backup' | 'snapshot'>,
-    operation: Operation | undefined,
-    isOpen: (operation: Operation) => boolean,
-  ) =>
-    operation?.ended !== undefined && isOpen(operation)
-      ? [{ kind, operation: operation.id, region: operation.plan.from }]
-      : [];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
   const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
   const unread = fenceHolder && findUnreadServices(fenceHolder);
@@ -155,6 +171,15 @@ export function listFollowUps(
     .filter(({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation))
     .map((followUp) => (deployedApp === undefined ? followUp : limitToRights(followUp, deployedApp)));
 }
+
+const listFollowUpIfOpen = <Kind extends FollowUp['kind']>(
+  kind: Kind,
+  operation: Operation | undefined,
+  isOpen: (operation: Operation) => boolean,
+): readonly MoveFollowUp<Kind>[] =>
+  operation?.ended !== undefined && isOpen(operation)
+    ? [{ kind, operation: operation.id, region: operation.plan.from }]
+    : [];
 
 function limitToRights(followUp: FollowUp, app: ApplicationConfig): FollowUp {
   if (followUp.kind === 'standby') return mayDeleteDatabase(app) ? followUp : { ...followUp, isDeletedByPeople: true };

@@ -35,7 +35,7 @@ test('the follow-ups ask to stop writers manually when Muster cannot stop them',
 test('the follow-ups number manual tasks and list Muster’s own retries separately', () => {
   expect(
     format([
-      { ...left, kind: 'skipped', byHand: '"Warm up"', unstarted: 'orders' },
+      { ...left, kind: 'skipped', says: 'Work was skipped.', byHand: '"Warm up"', unstarted: 'orders' },
       { ...left, kind: 'snapshot', snapshot: null, isAtRisk: true },
     ]),
   ).toMatchObject({
@@ -71,7 +71,7 @@ test('a deadline takes the room of routine work, but not of missing capacity', (
   const items = sortFollowUps([
     { ...left, kind: 'fence' },
     { ...left, kind: 'pin' },
-    { ...left, kind: 'skipped', unstarted: 'orders' },
+    { ...left, kind: 'skipped', says: 'Work was skipped.', unstarted: 'orders' },
     { ...left, kind: 'backup', expiresAt: '2026-11-21T23:13:00.000Z', isExpired: false },
   ]);
   expect(formatLeftToDo(items, true)).toMatchObject({
