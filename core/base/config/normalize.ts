@@ -77,38 +77,10 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
     const { item, value: valueSchema } = node;
     if (Array.isArray(value) && item !== undefined)
       return value.map((child, index) => normalizeValue(item, child, [...path, index], schemaPath));
-    if (isMapping(value)) {
-      if (node.type === 'record' && valueSchema !== undefined) {
-        for (const name of RESERVED_NAMES.filter((key) => Object.hasOwn(value, key)))
-          problems.push({
-            path: [...path, name],
-            value: value[name],
-            fix: 'choose another name: this one is reserved',
-          });
-        return mapValues(value, (child, key) => {
-          // A single value among named mappings, such as `mode: observe` among the applications, may be a misplaced key.
-          const fix = valueSchema.entries && typeof child !== 'object' && findMoveFix(key, child, path);
-          if (!fix) return normalizeValue(valueSchema, child, [...path, key], schemaPath);
-          problems.push({ path: [...path, key], value: child, fix });
-          return undefined;
-        });
-      }
-      const corrected = correctKeys(node, value, path);
-      const entries = findMatchingVariant(node, corrected)?.entries ?? {};
-      for (const [key, entry] of Object.entries(entries)) {
-        const example =
-          isRequiredSchema(entry) && !Object.hasOwn(corrected, key) && formatConfigExample(entry, [...schemaPath, key]);
-        if (example)
-          problems.push({
-            path: [...path, key],
-            value: undefined,
-            fix: `add this key, such as \`${key}: ${adaptExample(example, root, path)}\``,
-          });
-      }
-      return mapValues(corrected, (child, key) =>
-        entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
-      );
-    }
+    if (isMapping(value))
+      return node.type === 'record' && valueSchema !== undefined
+        ? normalizeRecord(valueSchema, value, path, schemaPath)
+        : normalizeObject(node, value, path, schemaPath);
     // Report a missing mapping here, because Valibot would accept a list as a mapping with numeric keys.
     if (node.type === 'strict_object' || (Array.isArray(value) && ['record', 'variant'].includes(node.type))) {
       const example = formatConfigExample(node, schemaPath);
@@ -116,7 +88,56 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
       problems.push({ path, value, fix: `write a mapping of keys${hint}` });
       return null;
     }
-    if (typeof value !== 'string') return value;
+    return typeof value === 'string' ? normalizeString(node, value, path) : value;
+  };
+
+  /** Normalizes a mapping whose keys are names that the user chose. */
+  const normalizeRecord = (
+    valueSchema: InspectableSchema,
+    value: Mapping,
+    path: KeyPath,
+    schemaPath: readonly string[],
+  ): Mapping => {
+    for (const name of RESERVED_NAMES.filter((key) => Object.hasOwn(value, key)))
+      problems.push({
+        path: [...path, name],
+        value: value[name],
+        fix: 'choose another name: this one is reserved',
+      });
+    return mapValues(value, (child, key) => {
+      // A single value among named mappings, such as `mode: observe` among the applications, may be a misplaced key.
+      const fix = valueSchema.entries && typeof child !== 'object' && findMoveFix(key, child, path);
+      if (!fix) return normalizeValue(valueSchema, child, [...path, key], schemaPath);
+      problems.push({ path: [...path, key], value: child, fix });
+      return undefined;
+    });
+  };
+
+  /** Normalizes a mapping whose keys the schema defines. */
+  const normalizeObject = (
+    node: InspectableSchema,
+    value: Mapping,
+    path: KeyPath,
+    schemaPath: readonly string[],
+  ): Mapping => {
+    const corrected = correctKeys(node, value, path);
+    const entries = findMatchingVariant(node, corrected)?.entries ?? {};
+    for (const [key, entry] of Object.entries(entries)) {
+      const example =
+        isRequiredSchema(entry) && !Object.hasOwn(corrected, key) && formatConfigExample(entry, [...schemaPath, key]);
+      if (example)
+        problems.push({
+          path: [...path, key],
+          value: undefined,
+          fix: `add this key, such as \`${key}: ${adaptExample(example, root, path)}\``,
+        });
+    }
+    return mapValues(corrected, (child, key) =>
+      entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
+    );
+  };
+
+  const normalizeString = (node: InspectableSchema, value: string, path: KeyPath): unknown => {
     if (SMART_QUOTED_PATTERN.test(value))
       warnings.push({ path, value, fix: "the quotation marks are part of it: type straight ones (')" });
     const kind = getNameKind(node);
