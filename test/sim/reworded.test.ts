@@ -3,12 +3,14 @@ import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { beforeAll, expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
+import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { RehearsalResult } from '../../sandbox/rehearsal/result.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { buildLambdas } from '../../scripts/build.ts';
 import { ROOT } from '../../scripts/unless-unchanged.ts';
 import { directAws } from '../../simulator/lambda/direct/plugin.ts';
 import { rehearsed } from './rehearsed.ts';
+import { reworded } from './reworded.ts';
 
 /** Every function writes its events with other words (reworded.ts). */
 const rewording: Plugin = {
@@ -40,6 +42,16 @@ beforeAll(async () => {
   others = Object.fromEntries(
     await Promise.all(built.map(async ({ bundle, file }) => [bundle, await readFile(file, 'utf8')] as const)),
   );
+});
+
+test.each<[string, (text: string) => boolean]>([
+  ['startsWith', (text) => text.startsWith('no')],
+  ['includes', (text) => text.includes('answer')],
+  ['endsWith', (text) => text.endsWith('home')],
+  ['a pattern', (text) => /ANSWER/i.test(text)],
+])('a reworded text no longer matches by %s', (_, isMatch) => {
+  const event = { data: { why: 'no answer from home' } } as Extract<NewEvent, { type: 'operation-revived' }>;
+  expect([event, reworded(event)].map(({ data }) => isMatch(data.why))).toEqual([true, false]);
 });
 
 /** All that happened, without what people read. */
