@@ -1,4 +1,5 @@
 import { type Document, isMap, isNode, isScalar } from 'yaml';
+import { NO_FORWARDING_ID_PREFIX } from '../../core/features/readiness/checks/both-regions.ts';
 import { CHECKS_BY_PART, type CheckName, ROUTING_CHECKS } from './parts.ts';
 import type { Finding } from './result.ts';
 
@@ -7,8 +8,8 @@ export interface Doubt {
   /** Names the guess. Completes the sentence "That rests on ..." in the finding. */
   readonly cause: string;
   readonly checks: readonly CheckName[];
-  /** A configuration key. A failure of any check depends on the guess if its text contains this key. */
-  readonly key?: string;
+  /** A failure of any check depends on the guess if its finding's id begins with this. */
+  readonly idPrefix?: string;
   /** The id of the application part that the guess affects. Undefined means all parts. */
   readonly part?: string;
 }
@@ -93,7 +94,7 @@ function listSectionAssumptions(section: string, text: string, isDiscovered: boo
         cause: `the assumed ${path}`,
         ...(isDiscovered && describeGuess(path, { value, why, service })),
         checks: CHECKS_BY_KEY[path] ?? [],
-        ...(section === 'database' && key && /[A-Z]/.test(key) && { key }),
+        ...(path === 'database.writesThrough' && { idPrefix: NO_FORWARDING_ID_PREFIX }),
         ...(service && { part: `service ${service}` }),
       };
     },
@@ -101,11 +102,11 @@ function listSectionAssumptions(section: string, text: string, isDiscovered: boo
 }
 
 /** Downgrades a failed finding to `unknown` if it depends on a guessed value. */
-export function applyDoubts(finding: Finding, doubts: readonly Doubt[]): Finding {
+export function applyDoubts(finding: Finding, doubts: readonly Doubt[], findingId = ''): Finding {
   const doubt = doubts.find(
-    ({ checks, key, part }) =>
+    ({ checks, idPrefix, part }) =>
       (checks.some((check) => check === finding.check) && (!part || !finding.part || part === finding.part)) ||
-      (key !== undefined && finding.what.includes(key)),
+      (idPrefix !== undefined && findingId.startsWith(idPrefix)),
   );
   return finding.verdict === 'fail' && doubt !== undefined
     ? { ...finding, verdict: 'unknown', what: `${finding.what.replace(/\.$/, '')}. That rests on ${doubt.cause}` }

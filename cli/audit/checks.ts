@@ -78,7 +78,7 @@ export async function runChecks(
 
 function toProblems(app: ApplicationConfig, check: CheckName, outcome: CheckOutcome): readonly Problem[] {
   if (outcome.verdict === 'pass') return [];
-  const { id, verdict, what, fix } = outcome;
+  const { id, verdict, what, fix, partKind } = outcome;
   if (id === 'away')
     return [{ check, verdict, what, fix: `also audit with --home ${app.standby} --standby ${app.home}` }];
   if (id.endsWith(NOT_ASKED_ID)) {
@@ -90,5 +90,7 @@ function toProblems(app: ApplicationConfig, check: CheckName, outcome: CheckOutc
     if (app.services.some(hasDriver)) return [];
   }
   // The quota check covers all applications, so a missing service may be another application's. Report it as unknown.
-  return [{ check, verdict: check === 'quotas' && id.startsWith('absent ') ? 'unknown' : verdict, what, fix }];
+  return [
+    { check, verdict: check === 'quotas' && id.startsWith('absent ') ? 'unknown' : verdict, what, fix, id, partKind },
+  ];
 }

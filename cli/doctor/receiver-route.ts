@@ -1,3 +1,4 @@
+import { UNSIGNED_RESPONSE_BODY } from '../../core/base/entrance.ts';
 import { formatLogCommand } from '../../core/base/printed-commands.ts';
 import { fetchAndClose } from '../../lambdas/base/connections.ts';
 import type { DeploymentTarget } from './deployment-target.ts';
@@ -26,7 +27,7 @@ export async function checkReceiverRoute(url: string, { prefix, region }: Deploy
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
     const { status } = response;
-    if ((await response.text()) === 'Not signed.' && status === 401)
+    if ((await response.text()) === UNSIGNED_RESPONSE_BODY && status === 401)
       return ok(AREA, 'API Gateway passes requests to the receiver');
     // A company's proxy or VPC endpoint can return these statuses. Slack's requests do not go through either.
     if (status === 403 || status === 407) return skip(`HTTP ${status}`);

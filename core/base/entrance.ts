@@ -8,3 +8,6 @@ export const usesApiGateway = ({ deployment }: { readonly deployment?: Config['d
 
 export const isGatewayHost = (host: string): boolean =>
   /^[a-z0-9]+\.execute-api\.[a-z0-9-]+\.amazonaws\.com$/.test(host);
+
+/** The receiver's answer to an unsigned request. Doctor recognises receivers of all versions by it, so it must not change. */
+export const UNSIGNED_RESPONSE_BODY = 'Not signed.';

@@ -37,6 +37,8 @@ import {
 } from './placement.ts';
 import type { Topology } from './topology.ts';
 
+export const NOT_ASKED_TEXT = 'not asked';
+
 export const mapKnownValue = <T, U>(
   observation: TimedObservation<T>,
   mapValue: (value: T) => U,
@@ -147,7 +149,7 @@ export function toClusterPlacement(cluster: ClusterObserved): ClusterPlacement {
  */
 export function toPlacement(topology: Topology, app: ApplicationConfig): Placement {
   const { at, database, home, traffic, frontDoors, switches, write } = topology;
-  const notObserved = { ...unknown('not asked'), at };
+  const notObserved = { ...unknown(NOT_ASKED_TEXT), at };
   const toServicePlacements = (observations: readonly Observed<ServiceObserved>[]): RegionPlacement['services'] =>
     Object.fromEntries(
       app.services.flatMap(({ name }, index) => {
@@ -201,7 +203,7 @@ function toHomeHealthAnswer({ samples }: HomeObservation): Observed<HealthAnswer
   const probes = samples.slice(-2).flatMap((sample) => sample.probes.find(({ part }) => part === 'frontDoor') ?? []);
   // Prefer a sample with mixed results. In a partial outage, all probes of one sample may pass or fail by chance.
   const probe = probes.findLast(({ checks }) => checks && areChecksMixed(checks)) ?? probes.at(-1);
-  const { result = 'untold', detail = 'not asked', checks, closed } = probe ?? {};
+  const { result = 'untold', detail = NOT_ASKED_TEXT, checks, closed } = probe ?? {};
   if (closed === 'alive' || closed === 'unknown')
     return unknown(detail, closed === 'alive' ? CLOSED_BUT_ALIVE_CODE : CLOSED_CODE);
   const evidence = { detail, ...(checks && { checks }), ...(closed && { closed }) };
@@ -211,7 +213,7 @@ function toHomeHealthAnswer({ samples }: HomeObservation): Observed<HealthAnswer
 }
 
 function toHomeClusterPlacement(probes: readonly Probe[]): Observed<ClusterPlacement> {
-  const { result = 'untold', detail = 'not asked' } = probes.find(({ part }) => part === 'database') ?? {};
+  const { result = 'untold', detail = NOT_ASKED_TEXT } = probes.find(({ part }) => part === 'database') ?? {};
   if (result === 'ok' || result === 'stopped') return known({ status: detail, isDown: result === 'stopped' });
   if (result === 'throttled') return unknown(detail, result);
   if (areProbesOnlyDenied(probes)) return unknown(detail, 'AccessDenied');

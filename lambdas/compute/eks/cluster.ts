@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { CONFIG_MAP_HINT } from '../../../core/compute/eks/authentication-mode.ts';
 import type { EksCluster } from '../../../core/compute/eks/clusters.ts';
 import { Sha256 } from '../../base/sha256.ts';
-import { createDriverError, requestJson, toDriverFailure } from './request.ts';
+import { createDriverError, isUnauthenticated, requestJson, toDriverFailure } from './request.ts';
 
 /** Calls the Kubernetes API of one cluster, and checks the answer. */
 export type CallKubernetes = <Answer>(
@@ -54,7 +54,7 @@ export async function connectToCluster(target: EksCluster): Promise<CallKubernet
 
 function addAuthenticationHint(error: unknown, { accessConfig }: ClusterDescription): unknown {
   const { detail = '', ...failure } = toDriverFailure(error);
-  return accessConfig?.authenticationMode === 'CONFIG_MAP' && detail.includes('answers HTTP 401')
+  return accessConfig?.authenticationMode === 'CONFIG_MAP' && isUnauthenticated(error)
     ? createDriverError({ ...failure, detail: `${detail}. ${CONFIG_MAP_HINT}` })
     : error;
 }

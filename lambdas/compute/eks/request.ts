@@ -42,8 +42,12 @@ export async function requestJson(request: JsonRequest): Promise<unknown> {
   // HTTP 409, a conflict with a concurrent update, is temporary, so it is not a refusal.
   if (status < 400 || status >= 500 || status === 409) throw createDriverError({ kind: 'failing', detail });
   const code = status === 404 ? 'NotFound' : status === 401 || status === 403 ? 'AccessDenied' : undefined;
-  throw createDriverError({ kind: 'refused', detail, ...(code === undefined ? {} : { code }) });
+  throw Object.assign(createDriverError({ kind: 'refused', detail, ...(code && { code }) }), { httpStatus: status });
 }
+
+/** Returns whether `requestJson` failed because the server does not know the caller. */
+export const isUnauthenticated = (error: unknown): boolean =>
+  (error as { readonly httpStatus?: number }).httpStatus === 401;
 
 function parseJson(text: string): unknown {
   try {

@@ -1,3 +1,4 @@
+import { UNSIGNED_RESPONSE_BODY } from '../../../core/base/entrance.ts';
 import { isJsonBody } from '../../../core/slack/events.ts';
 import { logError } from '../../base/log.ts';
 import { createSecretCache } from '../../base/secret-cache.ts';
@@ -39,7 +40,9 @@ export function createReceiverHandler(deps: ReceiverDependencies): FunctionUrlHa
     if (!result.ok) return result.failure;
     const request = result.value;
     if (request.signature === '')
-      return isCertificateCheck(request) ? createTextResponse(200, '') : createTextResponse(401, 'Not signed.');
+      return isCertificateCheck(request)
+        ? createTextResponse(200, '')
+        : createTextResponse(401, UNSIGNED_RESPONSE_BODY);
     let signer: Signer;
     try {
       state ??= createReceiverState(deps);

@@ -47,6 +47,9 @@ test.each([
 test.each([
   ['a time-out', createTimeoutError('no answer from 127.0.0.1 within 3 s'), 3_000, 'none'],
   ['a short time-out', createTimeoutError('no answer from 127.0.0.1 within 0.6 s'), 600, 'unknown'],
+  ['a time-out in other words', createTimeoutError('it took too long'), 3_000, 'none'],
+  ['a broken connection', Object.assign(new Error('reset'), { code: 'ECONNRESET' }), 3_000, 'none'],
+  ['a refused connection', Object.assign(new Error('no answer'), { code: 'ECONNREFUSED' }), 3_000, 'unknown'],
   ['a bad certificate', Object.assign(new Error('expired'), { code: 'CERT_HAS_EXPIRED' }), 3_000, 'unknown'],
 ])('derives whether users can write from a test write that fails with %s', async (_, error, timeout_ms, canWrite) => {
   send.mockRejectedValue(error);

@@ -81,8 +81,10 @@ async function checkWriteForwarding({
   });
   const what = `users in ${standby} cannot write: ${formatCountNouns(app)} use their own cluster (writesThrough: cluster), and write forwarding of ${cluster} is ${status}`;
   const fix = formatForwardingCommand(standby, cluster);
-  return status === 'enabled' ? [] : [fail(`no-forwarding ${cluster}`, what, fix)];
+  return status === 'enabled' ? [] : [fail(`${NO_FORWARDING_ID_PREFIX}${cluster}`, what, fix)];
 }
+
+export const NO_FORWARDING_ID_PREFIX = 'no-forwarding ';
 
 /** Only doctor runs this check. It would be a permanent hourly finding, because no change in AWS clears the warning. */
 export const lostStandbyCheck: ReadinessCheck = {

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { containsCidr } from '../../../base/cidr.ts';
-import { type CheckContext, checkEach, type ReadinessCheck } from '../../../checks/check.ts';
+import { type CheckContext, checkEach, type PartKind, type ReadinessCheck } from '../../../checks/check.ts';
 import { comparePairs, type Pairs, type Property, type Resource } from '../../../checks/comparison.ts';
 import { type LoadBalancer, readBalancerParts } from '../../../checks/load-balancers.ts';
 import { firstItemSchema, listSchema } from '../../../checks/response-schemas.ts';
@@ -117,21 +117,30 @@ export const admitsEveryone = async (balancer: LoadBalancer, context: CheckConte
   balancer.SecurityGroups.length === 0 ||
   (await listIngress(toGuarded(balancer), context)).some((rule) => rule.includes(PUBLIC_SOURCE));
 
-const PAIR_READERS: readonly ((context: CheckContext) => Promise<Pairs<GuardedResource>>)[] = [
-  (context) =>
-    readBalancerParts(context, ({ home, standby }) => [{ home: toGuarded(home), standby: toGuarded(standby) }]),
-  async (context) =>
-    (await readServicePairs(context)).map((pair) =>
-      pair.home.securityGroupIds.length > 0 && pair.standby.securityGroupIds.length > 0
-        ? pair
-        : `the security groups of ${pair.standby.label}`,
-    ),
-  readDatabasePairs,
+const PAIR_READERS: readonly (readonly [PartKind, (context: CheckContext) => Promise<Pairs<GuardedResource>>])[] = [
+  [
+    'traffic',
+    (context) =>
+      readBalancerParts(context, ({ home, standby }) => [{ home: toGuarded(home), standby: toGuarded(standby) }]),
+  ],
+  [
+    'service',
+    async (context) =>
+      (await readServicePairs(context)).map((pair) =>
+        pair.home.securityGroupIds.length > 0 && pair.standby.securityGroupIds.length > 0
+          ? pair
+          : `the security groups of ${pair.standby.label}`,
+      ),
+  ],
+  ['database', readDatabasePairs],
 ];
 
 export const securityGroupsCheck: ReadinessCheck = {
   id: 'security-groups',
   title: 'Inbound rules of the load balancers, services and databases',
   why: 'A port that is open only in the standby exposes production. One that is open only at home keeps callers out after a promote.',
-  run: (context) => checkEach(PAIR_READERS, (readPairs) => comparePairs(context, readPairs(context), [INGRESS])),
+  run: (context) =>
+    checkEach(PAIR_READERS, ([partKind, readPairs]) =>
+      comparePairs(context, readPairs(context), [{ ...INGRESS, partKind }]),
+    ),
 };

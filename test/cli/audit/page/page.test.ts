@@ -67,11 +67,12 @@ test.each([
     'traffic',
     'c1 in us-west-2 is EXPIRED',
   ],
-  ['security-groups', 'the database blog in us-west-2 is open', 'database', 'the database blog in us-west-2 is open'],
+  ['security-groups', 'blog in us-west-2 is open', 'database', 'blog in us-west-2 is open'],
 ] as const)(
   'the audit attributes a finding of the `%s` check to the affected standby resource',
   (check, what, kind, summary) => {
-    const finding = locateProblem({ check, verdict: 'fail', what, fix: 'aws help' }, broken.parts, broken);
+    const partKind = check === 'security-groups' ? kind : undefined;
+    const finding = locateProblem({ check, partKind, verdict: 'fail', what, fix: 'aws help' }, broken.parts, broken);
     expect(finding).toMatchObject({ part: `${kind} blog`, side: 'standby' });
     const page = renderAuditPage(buildAudit('not-ready', [{ ...broken, findings: [finding] }]));
     for (const markup of [`>${summary}</td>`, `<p>${what}</p>`, '<code>aws help</code>'])
