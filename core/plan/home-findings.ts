@@ -6,22 +6,20 @@ import type { FailbackDecision } from '../data/database-plan.ts';
 import { findDeadAddress } from '../traffic/dead-address.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findMissingRecordProblem } from '../traffic/record-set-problems.ts';
+import { chooseRefusal } from './obstacles.ts';
 import { toPlacement } from './to-placement.ts';
 import type { HomeFinding, Topology } from './topology.ts';
 import { isOutage, summarizeUsers } from './users.ts';
 
-/**
- * Refuses a failback to a dead address, if the records were read. While users are down it only warns, because the
- * failback may be their only way out, and Route 53 may take no repair.
- */
+/** Refuses a failback to a dead address, if the records were read. While users are down, the plan only warns. */
 export function checkAddressOfHome(
   application: string,
   app: ApplicationConfig,
   topology: Topology,
 ): Refusal | undefined {
   const dead = topology.recordSets?.known ? findDeadAddress(app.traffic, topology.recordSets.value) : undefined;
-  if (dead === undefined || isOutage(summarizeUsers(toPlacement(topology, app)))) return undefined;
-  return refuse('no-record-to-home', { application, why: dead.what, fix: dead.fix });
+  const refusal = dead && refuse('no-record-to-home', { application, why: dead.what, fix: dead.fix });
+  return chooseRefusal('failback', { 'dead-address': refusal }, isOutage(summarizeUsers(toPlacement(topology, app))));
 }
 
 function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topology): readonly HomeFinding[] {

@@ -1,7 +1,10 @@
+import { servesBoth } from '../../base/config/serves.ts';
 import { formatModeLine, type Mode, mayMove } from '../../base/mode.ts';
 import { formatCount } from '../../base/units.ts';
 import * as kit from '../../engine/format/block-kit.ts';
+import { chooseNextMove, type NextMove } from '../../plan/next-move.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
+import { toOverviewFacts } from '../home-tab/move-facts.ts';
 import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
 import { renderOpenButton } from '../status/buttons.ts';
 
@@ -11,6 +14,8 @@ interface FailbackEntry {
   readonly wave: number;
   readonly state: 'away' | 'home' | 'busy' | 'unknown';
   readonly says: string;
+  /** The move that the list offers. Left out if it offers none. */
+  readonly move?: 'failback' | 'promote';
   /** Left out unless muster.yaml sets it. */
   readonly mode?: Mode;
 }
@@ -32,7 +37,7 @@ export function listFailbackEntries(
     const awaitedNames = entries.flatMap(({ application, state, wave }) =>
       wave < entry.wave && state !== 'home' ? [application] : [],
     );
-    return entry.state === 'away' && awaitedNames.length > 0
+    return entry.state === 'away' && entry.move !== 'promote' && awaitedNames.length > 0
       ? {
           ...entry,
           says: `${entry.says} Wait until ${kit.formatList(awaitedNames, 3)} ${awaitedNames.length === 1 ? 'is' : 'are'} home.`,
@@ -41,18 +46,40 @@ export function listFailbackEntries(
   });
 }
 
-function describe(overview: ApplicationOverview | UnreadOverview | undefined): Pick<FailbackEntry, 'state' | 'says'> {
+function describe(
+  overview: ApplicationOverview | UnreadOverview | undefined,
+): Pick<FailbackEntry, 'move' | 'state' | 'says'> {
   if (overview === undefined || 'why' in overview)
-    return { state: 'unknown', says: 'may be in either region: Muster could not read its records.' };
-  const { app, awaySince, home, runningOperation, users } = overview;
+    return { state: 'unknown', move: 'failback', says: 'may be in either region: Muster could not read its records.' };
+  const { app, runningOperation, users } = overview;
   if (runningOperation !== undefined)
     return { state: 'busy', says: `has an operation under way: ${runningOperation.plan.kind}.` };
   if (overview.isDataDisputed)
-    return { state: 'unknown', says: 'may have its newest data in either region. Delete nothing.' };
+    return {
+      state: 'unknown',
+      says: `may have its newest data in either region. Delete nothing. \`/dr status ${overview.application}\` shows how to choose.`,
+    };
+  const facts = toOverviewFacts(overview, 'unknown');
   // Check the routing as well as the ledger, because Route 53 or a person can move users without an operation.
-  if (awaySince === null && users?.routedTo.includes(app.standby) !== true)
-    return { state: 'home', says: `is at home in ${app.home}.` };
-  return { state: 'away', says: `is in ${app.standby}.${home === 'lost' ? ` ${app.home} does not answer.` : ''}` };
+  const isRoutedAway = users?.routedTo.includes(app.standby) && !(servesBoth(app) && users.routedTo.includes(app.home));
+  if (facts.place === 'home' && !isRoutedAway) return { state: 'home', says: `is at home in ${app.home}.` };
+  if (chooseNextMove(facts).move === 'promote')
+    return { state: 'away', move: 'promote', says: `needs a promote to complete its move to ${app.standby}.` };
+  const { obstacle } = chooseNextMove({ ...facts, place: 'standby' });
+  return obstacle === undefined
+    ? { state: 'away', move: 'failback', says: `is in ${app.standby}.` }
+    : { state: 'away', says: `is in ${app.standby}. ${formatObstacle(obstacle, overview)}` };
+}
+
+function formatObstacle(
+  obstacle: NextMove['obstacle'],
+  { app, application, deadAddress }: ApplicationOverview,
+): string {
+  if (obstacle === 'home-unreachable') return `${app.home} does not answer.`;
+  if (obstacle === 'dead-address' && deadAddress) return kit.escapeEntities(`${deadAddress.why} ${deadAddress.next}`);
+  const why =
+    obstacle === 'unusable-database' ? 'Its database is not ready for a failback' : 'A failback may not help now';
+  return `${why}: see \`/dr status ${application}\`.`;
 }
 
 function formatHeading(group: string, entries: readonly FailbackEntry[]): string {
@@ -65,13 +92,15 @@ function formatHeading(group: string, entries: readonly FailbackEntry[]): string
 const formatEntry = (entry: FailbackEntry): string =>
   `Wave ${entry.wave}: *${entry.application}* ${entry.says}${mayBeAway(entry) && !mayMove(entry) ? ` ${formatModeLine(entry.application, entry)}` : ''}`;
 const mayBeAway = ({ state }: FailbackEntry): boolean => state === 'away' || state === 'unknown';
-const canOpen = (entry: FailbackEntry): boolean => mayBeAway(entry) && mayMove(entry);
 
 /** Returns the list with a command in place of each button. */
 export const formatFailbackList = (group: string, entries: readonly FailbackEntry[]): string =>
   [
     formatHeading(group, entries),
-    ...entries.map((entry) => `${formatEntry(entry)}${canOpen(entry) ? ` \`/dr failback ${entry.application}\`` : ''}`),
+    ...entries.map(
+      (entry) =>
+        `${formatEntry(entry)}${entry.move && mayMove(entry) ? ` \`/dr ${entry.move} ${entry.application}\`` : ''}`,
+    ),
   ].join('\n');
 
 export function renderFailbackListModal(group: string, entries: readonly FailbackEntry[]): kit.ModalView {
@@ -83,8 +112,8 @@ export function renderFailbackListModal(group: string, entries: readonly Failbac
     ...shownEntries
       .slice(0, maxEntries)
       .map((entry) =>
-        canOpen(entry)
-          ? kit.sectionWithButton(formatEntry(entry), renderOpenButton('failback', entry.application))
+        entry.move && mayMove(entry)
+          ? kit.sectionWithButton(formatEntry(entry), renderOpenButton(entry.move, entry.application))
           : kit.section(formatEntry(entry)),
       ),
     kit.context(`This list does not update by itself. Type \`/dr failback ${group}\` again to see what is left.`),

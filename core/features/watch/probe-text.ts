@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { formatList, quoteText } from '../../engine/format/block-kit.ts';
-import type { WatchEvidence } from './availability.ts';
+import type { ProbeFacts, WatchEvidence } from './availability.ts';
 
 const MAX_FAILURE_LINES = 5;
 
@@ -9,8 +9,23 @@ const MAX_FAILURE_LINES = 5;
  * Extracts the region from a probe's text, such as `RDS in us-east-1: no answer`. Undefined for the probe of the users'
  * address.
  */
-export const findProbeRegion = (probeText: string): string | undefined =>
+const findProbeRegion = (probeText: string): string | undefined =>
   / in (\S+)$/.exec(probeText.replace(/: .*$/s, ''))?.[1];
+
+/** Returns what the probes show. Events before ledger version 8 have only their texts, in the words matched here. */
+export function getProbeFacts({
+  probeFacts,
+  fails,
+  works,
+}: Pick<WatchEvidence, 'fails' | 'probeFacts' | 'works'>): ProbeFacts {
+  if (probeFacts !== undefined) return probeFacts;
+  const isOfUsers = (text: string): boolean => text.startsWith('users at ');
+  return {
+    failingRegions: [...new Set(fails.flatMap((text) => findProbeRegion(text) ?? []))],
+    doOnlyUsersFail: fails.every(isOfUsers) && works.some((text) => text.startsWith('application at ')),
+    usersIndex: works.findIndex(isOfUsers),
+  };
+}
 
 /** Returns whether the evidence includes a probe of the region where the application should not be running. */
 export const hasProbeOfOtherRegion = (

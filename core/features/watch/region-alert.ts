@@ -19,8 +19,9 @@ import {
 import { formatMessageUrl } from '../../engine/format/link.ts';
 import { toMessage } from '../../engine/format/message.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
-import { chooseHelpfulMove, isAboutRights, listAdviceLines } from './advice.ts';
+import { getAlertAdvice, listAdviceLines } from './advice.ts';
 import { type AlertMember, type AlertRef, getFailingRegion } from './alert-members.ts';
+import { isAboutRights } from './move-facts.ts';
 import { formatProgress, hasMoveTakenOver, isUnderway } from './move-progress.ts';
 import { listMaintenanceLines } from './muted-outage.ts';
 import { isOutageUpdate, isRecovery, needsMentions } from './notifications.ts';
@@ -95,12 +96,12 @@ const isFailing = ({ event, newerAlert, progress }: AlertMember): boolean =>
   newerAlert === undefined && !isRecovery(event) && !hasMoveTakenOver(progress);
 
 const canPromote = (member: AlertMember): boolean => {
-  const { move, to } = chooseHelpfulMove(member.event, member.app);
+  const { move, to } = getAlertAdvice(member.event, member.app);
   return (
     mayMove(member.app) &&
     isFailing(member) &&
     !isUnderway(member.progress) &&
-    ['promote', 'take-out'].includes(move) &&
+    move !== undefined &&
     to === member.app.standby
   );
 };

@@ -130,12 +130,17 @@ test.each<['ok' | 'failing', boolean]>([
   }
 });
 
-test('the pager text advises a failback when the standby’s load balancer was not confirmed healthy', () => {
+test('an older event advises a failback when the standby’s load balancer was not confirmed healthy', () => {
   const scene: Scene = { dns: [], users: 'silent', writer: STANDBY };
   const placement = placementOf(scene);
   const evidence = collectWatchEvidence(placement, shop(), STANDBY);
   const works = evidence.works.filter((probe) => !probe.startsWith('application'));
-  const change = { ...toChange('not-served', scene), ...evidence, works, users: summarizeUsers(placement) };
+  const { probeFacts: _, ...change } = {
+    ...toChange('not-served', scene),
+    ...evidence,
+    works,
+    users: summarizeUsers(placement),
+  };
   expect(formatOutagePagerText('shop', change, shop())).toContain('/dr failback shop');
 });
 
