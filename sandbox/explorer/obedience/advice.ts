@@ -1,5 +1,5 @@
 import type { RefusalCode } from '../../../core/base/refusals.ts';
-import { objectsOf, stringOf, wordsOf } from '../../../simulator/slack/json.ts';
+import { objectOf, objectsOf, stringOf, wordsOf } from '../../../simulator/slack/json.ts';
 import type { Message, View } from '../../../simulator/slack/model.ts';
 import { renderMessage, renderView } from '../../../simulator/slack/render.ts';
 
@@ -26,6 +26,8 @@ export interface Advice {
   readonly action: string;
   /** The button's text. In an alert about several applications, their buttons share an id. */
   readonly label?: string | undefined;
+  /** Set if the button is in the Home tab. `nth` tells it from the same button of other applications. */
+  readonly homeTab?: { readonly nth: number };
   /** The database that the command chooses with `keep`. */
   readonly kept?: string;
   /** Where people read it. Undefined if it is their own idea. */
@@ -65,19 +67,15 @@ export function listAdvisedCommands(text: string, application: string): Advice[]
     );
 }
 
-function listAdvisedButtons({ blocks }: Message, application: string): Advice[] {
-  return blocks
-    .flatMap((block) => objectsOf(block, 'elements'))
-    .flatMap((button) => {
-      const action = stringOf(button, 'action_id') ?? '';
-      const label = wordsOf(button['text']);
-      // An alert's Approve has the id of Open. People approve in the request's own message.
-      if (action !== 'approve' && label?.startsWith('Approve')) return [];
-      const verb = VERBS.find((one) => one === action.replace(/^modal:(open-)?/, ''));
-      return verb && verb !== 'abort' && stringOf(button, 'value')?.includes(application)
-        ? { verb, action, label }
-        : [];
-    });
+function listAdvisedButtons(buttons: ReturnType<typeof objectsOf>, application: string): Advice[] {
+  return buttons.flatMap((button) => {
+    const action = stringOf(button, 'action_id') ?? '';
+    const label = wordsOf(button['text']);
+    // An alert's Approve has the id of Open. People approve in the request's own message.
+    if (action !== 'approve' && label?.startsWith('Approve')) return [];
+    const verb = VERBS.find((one) => one === action.replace(/^modal:(open-)?/, ''));
+    return verb && verb !== 'abort' && stringOf(button, 'value')?.includes(application) ? { verb, action, label } : [];
+  });
 }
 
 export const readText = (surface: Message | View): string =>
@@ -88,11 +86,29 @@ export function readAdvice(surface: Message | View, application: string, at_ms: 
   const text = readText(surface);
   const source = { at_ms, text, ...('ts' in surface && { ts: surface.ts }) };
   return [
-    ...('ts' in surface ? listAdvisedButtons(surface, application) : []),
+    ...('ts' in surface
+      ? listAdvisedButtons(
+          surface.blocks.flatMap((block) => objectsOf(block, 'elements')),
+          application,
+        )
+      : []),
     ...listAdvisedCommands(text, application),
   ]
     .map((advice) => ({ ...advice, source }))
     .sort((a, b) => VERBS.indexOf(a.verb) - VERBS.indexOf(b.verb));
+}
+
+/** Returns the move that the application's row in the Home tab offers. */
+export function readHomeAdvice(view: View, application: string, at_ms: number): Advice | undefined {
+  const buttons = objectsOf(view.content, 'blocks').flatMap((block) => [
+    objectOf(block, 'accessory') ?? {},
+    ...objectsOf(block, 'elements'),
+  ]);
+  const own = buttons.find((button) => stringOf(button, 'value') === JSON.stringify({ application }));
+  const [advice] = listAdvisedButtons(own ? [own] : [], application);
+  if (own === undefined || advice === undefined) return undefined;
+  const nth = buttons.filter((button) => wordsOf(button['text']) === advice.label).indexOf(own);
+  return { ...advice, homeTab: { nth }, source: { at_ms, text: readText(view) } };
 }
 
 export const isDecision = ({ verb }: Advice): boolean => verb === 'approve' || verb === 'retry' || verb === 'skip';

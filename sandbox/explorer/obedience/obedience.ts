@@ -5,13 +5,13 @@ import { replaceRecordsByHand } from '../route53-stalls.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
 import type { Team } from '../team.ts';
 import { typeForwardingCommand } from '../write-forwarding.ts';
-import { type Advice, isDecision, isSameAdvice, readAdvice, readText } from './advice.ts';
+import { type Advice, isDecision, isSameAdvice, readAdvice, readHomeAdvice, readText } from './advice.ts';
 import { findNeedlessMove, findOpenPause, isHealthy, shouldFollow } from './judgement.ts';
 import { performAdvice } from './perform.ts';
 
 /** People act on the newest message, on that of the open operation, and on those that changed in this time. */
 const FRESH_MS = 3 * MINUTE_MS;
-/** If writes fail so long and people have nothing to do, they ask for the status, and then for a move. */
+/** If writes fail so long and people have nothing to do, they try the Home tab, the status, and then a move. */
 const ASK_AFTER_MS = 6 * MINUTE_MS;
 
 const getWrittenAt_ms = ({ revisions }: Message): number => revisions.at(-1)?.at_ms ?? 0;
@@ -103,10 +103,21 @@ export class Obedience {
     return false;
   }
 
+  async #followHomeTab(): Promise<boolean> {
+    const stage = this.#stage;
+    const seen = await this.#team.sitDown(this.#team.findRequester().account ?? '').openHome();
+    // The tab shows the watch's last record, which may be a minute old.
+    const advice =
+      seen.kind === 'home' ? readHomeAdvice(seen.view, stage.app.name, stage.now_ms() - MINUTE_MS) : undefined;
+    stage.note(`people open the Home tab: ${advice?.label ?? 'no move'}`);
+    return advice !== undefined && shouldFollow(stage, advice, 0) && this.#follow(advice, []);
+  }
+
   async #askForWayOut(): Promise<void> {
     const stage = this.#stage;
     const { app } = stage;
     this.#busyAt_ms = stage.now_ms();
+    if (await this.#followHomeTab()) return;
     if (await this.#follow({ verb: 'status', action: `/dr status ${app.name}` }, [])) return;
     const isLeftToMuster = stage.findOpenOperation() !== undefined && findOpenPause(stage) === undefined;
     if (isLeftToMuster || stage.history.at(-1)?.isWell) return;

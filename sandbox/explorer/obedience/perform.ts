@@ -28,7 +28,7 @@ function findRefusal(answer: Message | View): RefusalCode | undefined {
 }
 
 async function act(stage: Stage, team: Team, advice: Advice): Promise<Attempt['outcome']> {
-  const { action, label = action, source } = advice;
+  const { action, homeTab, label = action, source } = advice;
   const open = stage.findOpenOperation();
   const isTyped = action.startsWith('/');
   if (isDecision(advice) && !isTyped) return open ? team.decide(open, action).then(() => 'accepted') : 'read';
@@ -36,7 +36,11 @@ async function act(stage: Stage, team: Team, advice: Advice): Promise<Attempt['o
   const person = team.sitDown(requester.account ?? '');
   const seen = await (isTyped
     ? person.type(action)
-    : person.click(label, { timeout_s: 10, in: ({ ts }) => ts === source?.ts }));
+    : person.click(label, {
+        timeout_s: 10,
+        in: ({ ts }) => ts === source?.ts,
+        ...(homeTab && { ...homeTab, isOnHomeTab: true }),
+      }));
   if (seen.kind !== 'modal') return stage.world.clock.sleep(ANSWER_MS).then(() => 'read');
   const view = await person.waitForModal((one) => isLoaded(one) && !isChecking(one), { timeout_s: 60 });
   // People approve an open request in its own message.
