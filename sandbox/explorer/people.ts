@@ -259,6 +259,8 @@ export class People {
     const needed_min = manner === 'late' ? 12 : round === undefined ? 2 : Math.max(0.3, approve_min);
     if (stage.now_ms() - Date.parse(since) < needed_min * MINUTE_MS) return;
     if (round !== undefined) return this.#team.decide(operation, manner === 'decline' ? 'modal:decline' : 'approve');
+    if ((manner === 'wait' || manner === 'hesitate') && operation.noReturn === undefined)
+      stage.unusedAborts.push({ id, paused_ms: Date.parse(since), at_ms: stage.now_ms() });
     if (manner === 'wait') return;
     if (manner === 'hesitate') return this.#hesitate(app, operation);
     // The writer is home, and home is lost: the pause asks for a promote.
