@@ -144,3 +144,12 @@ test.each<[Side, State, RegExp]>([
 ])('says what to do if the database in the %s region is down (%#)', (side, state, expected) => {
   expect(JSON.stringify(checkWriterRuns(APP, observe(state), side) ?? null)).toMatch(expected);
 });
+
+test.each([
+  [undefined, false],
+  [later(60), true],
+])('a dispute advises a promote only once the stuck one has ended: %s', (until, isAdvised) => {
+  const lastWriter: LastWriter = { ...PROMOTED, otherSince: 'users-stayed', usersStayed: { until, workers: [] } };
+  const { next = '' } = findDispute(APP, observe({ lastWriter })) ?? {};
+  expect([next.includes('/dr failback shop keep'), next.includes('/dr promote')]).toEqual([true, isAdvised]);
+});
