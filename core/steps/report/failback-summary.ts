@@ -11,6 +11,7 @@ import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';
 import { findSwitchoverLossDoubt } from '../promote-database/loss-doubt.ts';
 import { rescueSnapshot } from '../rescue-snapshot/definition.ts';
+import { findKeptLoss } from './kept-loss.ts';
 import { findRescueSnapshot } from './rescue.ts';
 
 /**
@@ -83,6 +84,8 @@ function findLossDoubt(operation: Operation): string | undefined {
 
 function formatFailbackLoss(operation: Operation, storeLosses: readonly StoreLoss[] | undefined): string {
   const storesText = formatStoreLosses(storeLosses);
+  const keptLoss = findKeptLoss(operation);
+  if (keptLoss !== undefined) return [keptLoss.how, storesText].filter(Boolean).join('; ');
   if (mayHaveLostDatabaseWrites(operation)) {
     const databaseText =
       getStepData(operation, promoteDatabase)?.by == null

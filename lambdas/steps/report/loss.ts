@@ -23,6 +23,7 @@ import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/sile
 import type { PromoteDatabaseData } from '../../../core/steps/promote-database/definition.ts';
 import { findSwitchoverLossDoubt } from '../../../core/steps/promote-database/loss-doubt.ts';
 import { measureExcessLoss } from '../../../core/steps/report/excess-loss.ts';
+import { findKeptLoss } from '../../../core/steps/report/kept-loss.ts';
 import { observeStores } from '../../data/stores.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
@@ -89,6 +90,8 @@ function computeDatabaseLoss(
 ): Loss {
   const { plan, facts } = operation;
   if (promotionData === undefined) return { rpo_s: null, how: 'not measured' };
+  const keptLoss = findKeptLoss(operation);
+  if (keptLoss !== undefined) return keptLoss;
   const doubt = findSwitchoverLossDoubt(operation);
   if (promotionData.by === 'switchover' && doubt !== undefined) return { rpo_s: null, how: `not measured: ${doubt}` };
   if (promotionData.by === 'switchover')
