@@ -21,3 +21,11 @@ export const formatFormerHome = (region: string): string => `muster.yaml no long
 export function swapSides<Sided extends Readonly<Record<Side, unknown>>>(sided: Sided): Sided {
   return { ...sided, home: sided.standby, standby: sided.home };
 }
+
+/** Names the region that users reach in place of a move's target. A failback swaps the sides, so their names would mislead. */
+export function formatWrongSide(
+  { home, standby }: Readonly<Record<Side, string>>,
+  answer: 'home' | 'mixed' | 'neither',
+): string {
+  return { home: `${home}, not ${standby}`, mixed: `not only ${standby}`, neither: `not ${standby}` }[answer];
+}
