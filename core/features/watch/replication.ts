@@ -1,5 +1,6 @@
 import { REPLICATION_CHECK_INTERVAL_MINUTES } from '../../data/recent-lag.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { Operation } from '../../engine/operation.ts';
 
 /** A database, table or bucket whose replication is lagging or broken. */
 export interface LaggingReplica {
@@ -93,4 +94,14 @@ export function findReplicationUpdate(
     isLaggingListChanged,
     notification: confirmedLagging.length === 0 ? undefined : { laggingReplicas: confirmedLagging },
   };
+}
+
+/** Replaces the database's fix while a reprotect is open. The text stays true if that reprotect fails. Pure. */
+export function withOpenReprotect(
+  replicas: readonly LaggingReplica[],
+  newest: Operation | undefined,
+): readonly LaggingReplica[] {
+  if (newest?.plan.kind !== 'reprotect' || newest.ended !== undefined) return replicas;
+  const fix = `follow the reprotect that was already requested: /dr status ${newest.application}`;
+  return replicas.map((replica) => (replica.what === 'database' ? { ...replica, fix } : replica));
 }

@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import type { LedgerEvent } from '../../../../core/engine/ledger.ts';
-import { findReplicationUpdate, type LaggingReplica } from '../../../../core/features/watch/replication.ts';
+import type { Operation } from '../../../../core/engine/operation.ts';
+import {
+  findReplicationUpdate,
+  type LaggingReplica,
+  withOpenReprotect,
+} from '../../../../core/features/watch/replication.ts';
 
 const AT = '2026-11-20T03:00:00.000Z';
 const carts: LaggingReplica = { what: 'table carts', says: 'no replication', fix: 'x' };
@@ -59,4 +64,17 @@ test.each<[string, LedgerEvent[], LaggingReplica[], boolean, unknown]>([
 test('a lag reading from yesterday does not count as the previous reading', () => {
   const news = findReplicationUpdate([read(carts)], [carts], Date.parse(AT) + 86_400_000);
   expect(news).toEqual({ isLaggingListChanged: true, notification: undefined });
+});
+
+test.each([
+  ['reprotect', undefined, '/dr status shop'],
+  ['reprotect', { outcome: 'aborted' }, '/dr reprotect'],
+  ['drill', undefined, '/dr reprotect'],
+])('beside a %s with the end %o, the fix of the database is %s', (kind, ended, command) => {
+  const database = { what: 'database', says: 'it is no read replica', fix: '/dr reprotect' };
+  const newest = { application: 'shop', plan: { kind }, ended } as Operation;
+  expect(withOpenReprotect([database, carts], newest)).toEqual([
+    { ...database, fix: expect.stringContaining(command) },
+    carts,
+  ]);
 });
