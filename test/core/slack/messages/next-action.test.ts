@@ -175,3 +175,11 @@ test('advises not to wait for a failback that is still preparing home while user
   expect(readAction(observeUsers(streams.pass(60), 'none'))).toMatch(/^\*Do not wait for this move.*status shop/);
   expect(readAction(streams.start('preflight'))).toContain(STAY_CLOSE);
 });
+
+test('does not say that no action is needed while a change keeps failing', () => {
+  const step = 'scale-out';
+  const streams = observeUsers(asked().approve().start(step).pass(60), 'all');
+  streams.op('step-looked', { step, says: 'InternalFailure', isChangeFailing: true });
+  expect(readRoot(streams)).toMatch(/InternalFailure.*Stay close/s);
+  expect(readRoot(streams.op('step-looked', { step, says: 'starting' }))).toContain(NO_ACTION);
+});

@@ -98,7 +98,16 @@ test.each([
   expect(await run(step(changes, error), early.world)).toMatchObject({ status: 'again' });
   const late = ledgerWith(tried, 700);
   await run(step(changes, error), late.world);
-  expect([early.told(), late.told(), performed]).toEqual([[], ['step-paused'], ['x']]);
+  expect([early.told(), late.told(), performed]).toEqual([['step-looked'], ['step-paused'], ['x']]);
+});
+
+test('a change that keeps failing names its error, also in the pause at the time limit', async () => {
+  const failingStep = step(changes, failing('InternalFailure', 500, 4));
+  const { world, outcome } = ledgerWith(tried, 650);
+  await run(failingStep, world);
+  expect(outcome()).toMatchObject({ says: expect.stringContaining('InternalFailure'), isChangeFailing: true });
+  await run(failingStep, { ...world, getNow_ms: () => Date.parse(later(700)) });
+  expect(outcome()).toMatchObject({ why: expect.stringContaining('InternalFailure') });
 });
 
 test('a best-effort step finishes instead of pausing at its time limit', async () => {
