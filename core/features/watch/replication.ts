@@ -1,3 +1,4 @@
+import { KIND_TRAITS } from '../../base/kinds.ts';
 import { REPLICATION_CHECK_INTERVAL_MINUTES } from '../../data/recent-lag.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -96,12 +97,12 @@ export function findReplicationUpdate(
   };
 }
 
-/** Replaces the database's fix while a reprotect is open. The text stays true if that reprotect fails. Pure. */
-export function withOpenReprotect(
+/** Replaces the database's fix while an open operation may rebuild it. The text stays true if that fails. Pure. */
+export function withOpenRebuild(
   replicas: readonly LaggingReplica[],
   newest: Operation | undefined,
 ): readonly LaggingReplica[] {
-  if (newest?.plan.kind !== 'reprotect' || newest.ended !== undefined) return replicas;
-  const fix = `follow the reprotect that was already requested: /dr status ${newest.application}`;
+  if (newest === undefined || newest.ended || !KIND_TRAITS[newest.plan.kind].mayDeleteStaleDatabase) return replicas;
+  const fix = `follow the ${newest.plan.kind} that was already requested: /dr status ${newest.application}`;
   return replicas.map((replica) => (replica.what === 'database' ? { ...replica, fix } : replica));
 }

@@ -4,7 +4,7 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import {
   findReplicationUpdate,
   type LaggingReplica,
-  withOpenReprotect,
+  withOpenRebuild,
 } from '../../../../core/features/watch/replication.ts';
 
 const AT = '2026-11-20T03:00:00.000Z';
@@ -73,7 +73,7 @@ test.each([
 ])('beside a %s with the end %o, the fix of the database is %s', (kind, ended, command) => {
   const database = { what: 'database', says: 'it is no read replica', fix: '/dr reprotect' };
   const newest = { application: 'shop', plan: { kind }, ended } as Operation;
-  expect(withOpenReprotect([database, carts], newest)).toEqual([
+  expect(withOpenRebuild([database, carts], newest)).toEqual([
     { ...database, fix: expect.stringContaining(command) },
     carts,
   ]);
