@@ -78,9 +78,11 @@ export async function runChecks(
 
 function toProblems(app: ApplicationConfig, check: CheckName, outcome: CheckOutcome): readonly Problem[] {
   if (outcome.verdict === 'pass') return [];
-  const { id, verdict, what, fix, partKind } = outcome;
+  const { id, verdict, what, fix, place } = outcome;
   if (id === 'away')
-    return [{ check, verdict, what, fix: `also audit with --home ${app.standby} --standby ${app.home}` }];
+    return [
+      { check, verdict, what, side: 'standby', fix: `also audit with --home ${app.standby} --standby ${app.home}` },
+    ];
   if (id.endsWith(NOT_ASKED_ID)) {
     if (check === 'switches' || check === 'traffic-switch') {
       const subject = check === 'switches' ? 'a switch' : 'the traffic';
@@ -91,6 +93,6 @@ function toProblems(app: ApplicationConfig, check: CheckName, outcome: CheckOutc
   }
   // The quota check covers all applications, so a missing service may be another application's. Report it as unknown.
   return [
-    { check, verdict: check === 'quotas' && id.startsWith('absent ') ? 'unknown' : verdict, what, fix, id, partKind },
+    { check, verdict: check === 'quotas' && id.startsWith('absent ') ? 'unknown' : verdict, what, fix, id, ...place },
   ];
 }

@@ -6,6 +6,7 @@ import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import type { FailedRead } from '../discover/reader.ts';
 import { AUDIT_ACTIONS } from './actions.ts';
 import type { FailedCall, Guard } from './guard.ts';
+import type { CheckName, Problem } from './parts.ts';
 import type { Finding } from './result.ts';
 
 export const DEPLOY_FIX = 'deploy with mode: observe, whose readiness checks see that (docs/start/install.md)';
@@ -16,6 +17,14 @@ const MAX_ERROR_LENGTH = 200;
 const suggestPermissionFix = (action: string): string =>
   `allow ${action} to your identity, and check that no service control policy denies it. npx muster audit --policy prints all that an audit needs`;
 const suggestRetry = (): string => "run the audit again. If that stays, check this machine's network and status.aws";
+
+/** Returns a failed read as a problem. Its id names the region, as that of a check's failed read does. */
+export const reportFailedRead = (check: CheckName, read: FailedRead): Problem => ({
+  check,
+  verdict: 'unknown',
+  id: `unread ${read.action}@${read.region}`,
+  ...describeFailedRead(read),
+});
 
 export function describeFailedRead({ action, region, isDenied, errorText }: FailedRead): Pick<Finding, 'what' | 'fix'> {
   const call = region === 'global' || /^(route53|iam):/.test(action) ? action : `${action} in ${region}`;

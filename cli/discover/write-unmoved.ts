@@ -93,8 +93,8 @@ function listUnclaimedNamesByLabel(
   ];
 }
 
-/** Renders the draft's footer: the resources that are unassigned or not replicated, and that the standby may need. */
-export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
+/** Describes the resources that are unassigned or not replicated, and that the standby may need. */
+export function listUnclaimedResources(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
   const { home, standby, buckets } = inventory;
   const replicatedNames = new Set(inventory.stores.items.map(getStoreName));
   const isReplicated = (name: string): boolean => replicatedNames.has(name);
@@ -114,7 +114,7 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
     const locationText = standbyListing.isComplete
       ? `in ${home.region} only`
       : `in ${home.region}, not seen in ${standby.region}`;
-    return missingNames.length === 0 ? [] : [`#   ${label} ${locationText}: ${formatNameList(missingNames)}`];
+    return missingNames.length === 0 ? [] : [`${label} ${locationText}: ${formatNameList(missingNames)}`];
   };
   const runbookBucket = getRunbookBucketName(DEFAULT_PREFIX, inventory.account ?? '', home.region);
   const bucketNames = buckets.items
@@ -124,25 +124,23 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
   const unreplicatedTables = home.tableNames.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
   const unclaimedServices = drafts[0]?.unclaimedServices ?? home.services.items.map(getQualifiedServiceName);
   const databaseNames = listUnclaimedDatabaseNames(drafts, inventory);
-  const lines = [
+  return [
     ...(databaseNames.length === 0
       ? []
-      : [`#   Aurora global clusters that are in no application above: ${formatNameList(databaseNames)}`]),
+      : [`Aurora global clusters that are in no application above: ${formatNameList(databaseNames)}`]),
     ...(unclaimedServices.length === 0
       ? []
-      : [`#   ECS services that are in no application above: ${formatNameList(unclaimedServices)}`]),
+      : [`ECS services that are in no application above: ${formatNameList(unclaimedServices)}`]),
     ...listUnclaimedNamesByLabel(drafts, inventory).flatMap(([label, names]) =>
-      names.length === 0 ? [] : [`#   ${label} that are in no application above: ${formatNameList(names)}`],
+      names.length === 0 ? [] : [`${label} that are in no application above: ${formatNameList(names)}`],
     ),
     ...renderMissingInStandby('secrets', home.secretNames.items, standby.secretNames),
     ...(storeNames.length === 0
       ? []
-      : [
-          `#   tables and buckets that AWS copies, and that are in no application above: ${formatNameList(storeNames)}`,
-        ]),
+      : [`tables and buckets that AWS copies, and that are in no application above: ${formatNameList(storeNames)}`]),
     ...(cacheNames.length === 0
       ? []
-      : [`#   ElastiCache Global Datastores that are in no application above: ${formatNameList(cacheNames)}`]),
+      : [`ElastiCache Global Datastores that are in no application above: ${formatNameList(cacheNames)}`]),
     ...renderMissingInStandby(
       'DynamoDB tables',
       home.tableNames.items.filter((name) => !isReplicated(name)),
@@ -151,10 +149,14 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
     ...(unreplicatedTables.length === 0
       ? []
       : [
-          `#   DynamoDB tables that have the same name in both regions, and no replica${home.tableNames.isComplete && !inventory.stores.isComplete ? ' that was seen' : ''}: ${formatNameList(unreplicatedTables)}`,
+          `DynamoDB tables that have the same name in both regions, and no replica${home.tableNames.isComplete && !inventory.stores.isComplete ? ' that was seen' : ''}: ${formatNameList(unreplicatedTables)}`,
         ]),
-    ...(bucketNames.length === 0 ? [] : [`#   buckets in ${home.region}: ${formatNameList(bucketNames)}`]),
+    ...(bucketNames.length === 0 ? [] : [`buckets in ${home.region}: ${formatNameList(bucketNames)}`]),
   ];
+}
+
+export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
+  const lines = listUnclaimedResources(drafts, inventory).map((text) => `#   ${text}`);
   const eksComment = drafts.some(({ eks }) => eks !== undefined) ? [] : renderEksServiceComment(inventory);
   return lines.length === 0
     ? eksComment

@@ -29,7 +29,12 @@ export interface Verdict {
 
 /** The contribution of one source of evidence to a readiness verdict. Passes and warnings contribute nothing. */
 export type VerdictPart =
-  | (Omit<Reason, 'verdict'> & { readonly verdict: ReadinessVerdict })
+  | (Omit<Reason, 'verdict'> & {
+      readonly verdict: ReadinessVerdict;
+      /** The name of the service at fault. */
+      readonly service?: string;
+      readonly isOfHealthPage?: boolean;
+    })
   | { readonly notChecked: string };
 
 /** Combines parts into one verdict. `muster doctor` and drills use it to add their results to those of `judgeReadiness`. */

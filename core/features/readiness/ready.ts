@@ -49,7 +49,7 @@ export function applyCheckResults(
     const problems = outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [outcome]));
     if (hasPassed(outcomes)) passedIds.push(id);
     if (problems.some(({ verdict }) => verdict === 'unknown')) inconclusiveChecks.add(id);
-    for (const { partKind: _, ...problem } of problems) {
+    for (const { place: _, ...problem } of problems) {
       const key = getFindingKey(problem);
       const { checks = [] } = findingsByKey.get(key) ?? {};
       const firstSeenAt = previousState.findings.find((earlier) => getFindingKey(earlier) === key)?.since ?? now;

@@ -1,11 +1,12 @@
 import * as v from 'valibot';
 import { OPEN_DIAL_PERCENT } from '../../aws/dials.ts';
 import { servesBoth } from '../../base/config/serves.ts';
-import { getSide, SIDES, type Side } from '../../base/side.ts';
+import { getSide, type Side } from '../../base/side.ts';
 import {
   type CheckContext,
   type CheckOutcome,
   checkEach,
+  checkEachSide,
   fail,
   ignoreAbsent,
   markNotChecked,
@@ -110,7 +111,7 @@ async function checkDials(context: CheckContext, traffic: AcceleratorTraffic): P
   const dialOutcomes = evaluateDials(context, traffic, observation);
   const { problems = [], unhealthy = [] } = observation;
   if (problems.length > 0) return dialOutcomes;
-  const endpointOutcomes = await checkEach(SIDES, async (side) => {
+  const endpointOutcomes = await checkEachSide(async (side) => {
     const strayOutcomes = await checkLeadsToTarget(context, side, { home, standby }[side].EndpointGroup);
     if (strayOutcomes.some(({ verdict }) => verdict === 'fail')) return strayOutcomes;
     const regions = unhealthy.filter(({ region }) => region === app[side]);

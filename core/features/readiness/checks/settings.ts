@@ -3,8 +3,7 @@ import { parseLoadBalancerRegion } from '../../../base/config/regions.ts';
 import { hasZone } from '../../../base/config/traffic-zone.ts';
 import { normalizeHostName } from '../../../base/host-names.ts';
 import { mayDeleteDatabase, mayMove } from '../../../base/mode.ts';
-import { SIDES } from '../../../base/side.ts';
-import { checkEach, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
+import { checkEach, checkEachSide, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { checkHasLoadBalancer } from '../../../checks/listeners.ts';
 import { findTargetBalancer } from '../../../checks/load-balancers.ts';
 import { getDatabaseRules } from '../../../data/kinds.ts';
@@ -24,7 +23,7 @@ const TARGETS_CHECK = {
 export const targetBalancersCheck: ReadinessCheck = {
   ...TARGETS_CHECK,
   run: (context) =>
-    checkEach(SIDES, async (side) => {
+    checkEachSide(async (side) => {
       const { target } = context.app.traffic[side];
       if (parseLoadBalancerRegion(normalizeHostName(target)) === undefined) return [];
       if ((await findTargetBalancer(context, side)) !== undefined) return PASS;
@@ -37,7 +36,7 @@ export const targetGroupsCheck: ReadinessCheck = {
   ...TARGETS_CHECK,
   unreadInDoctor: 'unknown',
   run: ({ app, read }) =>
-    checkEach(SIDES, (side) => {
+    checkEachSide((side) => {
       const targetGroupArns = app.services.flatMap((service) => service[side].targetGroupArn ?? []);
       return checkEach(targetGroupArns, (targetGroupArn) => checkHasLoadBalancer(read, app[side], targetGroupArn));
     }),

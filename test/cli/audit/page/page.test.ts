@@ -71,8 +71,12 @@ test.each([
 ] as const)(
   'the audit attributes a finding of the `%s` check to the affected standby resource',
   (check, what, kind, summary) => {
-    const partKind = check === 'security-groups' ? kind : undefined;
-    const finding = locateProblem({ check, partKind, verdict: 'fail', what, fix: 'aws help' }, broken.parts, broken);
+    const place = check === 'security-groups' && { partKind: kind };
+    const finding = locateProblem(
+      { check, ...place, id: 'broken', verdict: 'fail', what, fix: 'aws help' },
+      broken.parts,
+      broken,
+    );
     expect(finding).toMatchObject({ part: `${kind} blog`, side: 'standby' });
     const page = renderAuditPage(buildAudit('not-ready', [{ ...broken, findings: [finding] }]));
     for (const markup of [`>${summary}</td>`, `<p>${what}</p>`, '<code>aws help</code>'])

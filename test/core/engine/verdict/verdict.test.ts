@@ -15,8 +15,8 @@ const readiness = { passed: ['ttl'], findings: [], told: [] } as const;
 const watch = (placement: Placement, passedWhilePassive = [STANDBY]) => ({
   watched: { placement, lostSince: {}, passedWhilePassive },
 });
-const find = (verdict: 'fail' | 'unknown' | 'warn', id: string) => ({
-  readiness: { ...readiness, findings: [{ verdict, id, what: id, fix: '', checks: [], since: now }] },
+const find = (verdict: 'fail' | 'unknown' | 'warn', id: string, what = id) => ({
+  readiness: { ...readiness, findings: [{ verdict, id, what, fix: '', checks: [], since: now }] },
 });
 const judge = (records: Partial<VerdictRecords>, change: Partial<ApplicationConfig> = {}) =>
   judgeReadiness(
@@ -103,3 +103,14 @@ test('readiness is `unknown` when the ledger is unreachable, but `ready` when th
   });
   expect(judgeReadiness(app, { now, placement: placementOf(), records: unknown('no answer') }).answer).toBe('unknown');
 });
+
+test.each(['', HOME, STANDBY])(
+  'a finding’s id decides whether a lost home excuses it, and not its text "%s"',
+  (what) => {
+    const lost = watch(placementOf({ home: 'lost' }));
+    const answers = [HOME, STANDBY].map(
+      (region) => judge({ ...find('unknown', `silent rds@${region}`, what), ...lost }).answer,
+    );
+    expect(answers).toEqual(['ready', 'unknown']);
+  },
+);
