@@ -15,20 +15,22 @@ type WriteRequest =
 export async function sendWriteRequest(
   app: ApplicationConfig,
   timeout_ms: number,
-  /** A load balancer that gets the request in place of the URL's host. */
-  target?: string,
+  /** A load balancer that gets the request in place of the URL's host, or the address of an earlier write. */
+  target?: string | { readonly address: string },
 ): Promise<WriteRequest> {
   const { resolvers, writeUrl } = app.verify;
   // Enforce the application's mode here, because IAM cannot block a plain HTTP request.
   if (!mayMove(app)) return { isSent: false, why: `Muster sends no test write with mode: ${app.mode}` };
   if (writeUrl === undefined) return { isSent: false, why: 'muster.yaml has no verify.writeUrl' };
+  const sendTo = async (address: string): Promise<WriteRequest> => ({
+    isSent: true,
+    address,
+    result: await askApplication(app, { purpose: 'write', url: writeUrl, address, timeout_ms }),
+  });
+  if (typeof target === 'object') return sendTo(target.address);
   const lookup = await tryCall(resolveFirstAddress(resolvers, target ?? new URL(writeUrl).hostname, timeout_ms));
   const address = lookup.ok ? lookup.value : undefined;
   if (address === undefined)
     return { isSent: false, why: `${resolvers.join(', ')} have no address for ${target ?? writeUrl}` };
-  return {
-    isSent: true,
-    address,
-    result: await askApplication(app, { purpose: 'write', url: writeUrl, address, timeout_ms }),
-  };
+  return sendTo(address);
 }

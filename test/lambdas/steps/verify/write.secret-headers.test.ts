@@ -105,6 +105,7 @@ test('a response that echoes the secret headers is not quoted', async () => {
   expect(await checkWrite(app, 1_000)).toEqual({
     ok: false,
     isTurnedAway: false,
+    serverFailure: 'HTTP 500',
     failure: expect.stringMatching(/HTTP 500: its text is not shown/),
   });
   net.ask = () => ({ status: 200, headers: { server: 'hush' } });
