@@ -233,6 +233,7 @@ describe('interactive init', () => {
     expect(config.deployment.alarmEmail).toBe('ops@example.com');
     expect(config.deployment.runbookUrl).toBe('https://wiki.example.com/operate');
     expect(config.applications['shop']?.database).toMatchObject({ writesThrough: 'global' });
+    expect(config.applications['shop']?.restartTasks).toBe(true);
   });
 
   test('init asks for no other Slack id if the workspace question is skipped', async () => {
