@@ -12,10 +12,22 @@ import { getApprovedApp } from './terms.ts';
  * Returns the observations of whether users are served, oldest first. They come from each plan and from the
  * reconciler's checks every minute. Empty in ledger versions 2 and 3.
  */
-export const listUserObservations = ({ request, rounds, users }: Operation): readonly UsersObserved[] =>
-  [request.choices[0]?.facts.users, ...rounds.map(({ facts }) => facts.users), ...users]
-    .filter((observation) => observation !== undefined)
-    .toSorted(compareByTime);
+export function listUserObservations({ request, rounds, users }: Operation): readonly UsersObserved[] {
+  const planned = [request.choices[0]?.facts.users, ...rounds.map(({ facts }) => facts.users)].filter(
+    (observation) => observation !== undefined,
+  );
+  // A plan sends no routine write, so it takes the warning of the nearest observation that has tried one.
+  const addWarning = (observation: UsersObserved): UsersObserved => {
+    const tested =
+      users.findLast(({ at }) => at <= observation.at) ?? (planned[0]?.writeWarning ? planned[0] : users[0]);
+    return tested?.writeWarning &&
+      observation.canWrite === 'all' &&
+      tested.regions.join() === observation.regions.join()
+      ? { ...observation, writeWarning: tested.writeWarning }
+      : observation;
+  };
+  return [...planned.map(addWarning), ...users].toSorted(compareByTime);
+}
 
 /**
  * Returns whether the fence interrupts users. A planned move may stop only workers, which users notice only if the

@@ -8,7 +8,8 @@ export function describeRecovery(
   { users, verdict }: Pick<PlanFacts, 'users' | 'verdict'>,
 ): string | undefined {
   const isHomeUsed = users?.regions.includes(home) === true;
-  if (isHomeUsed && users.canWrite === 'all') return `${home} serves users again`;
+  if (isHomeUsed && users.canWrite === 'all')
+    return `${home} ${users.writeWarning === undefined ? 'serves users' : 'passes its checks'} again`;
   // An open alert turns a check that passed into `unknown`, and keeps its regions (watch-findings.ts).
   return verdict === 'healthy' || (isHomeUsed && users.canWrite === 'unknown')
     ? `${home} passes its checks again`

@@ -50,9 +50,10 @@ export function findServedByTarget(
     const commands = getComputeRules(service).listScaleCommands('standby', to, wanted);
     return { text: `${service.name} runs ${count.value.running} of ${wanted.desired}`, commands };
   });
-  const usersText = isCertain
-    ? `Users are served from ${to} already, and write to the database in ${from}. A forced move would stop them and lose writes`
-    : `Users reach ${to} already, and Muster cannot tell whether they can write. Move only if writes fail: a forced move loses some`;
+  const usersText =
+    isCertain && placement.writeWarning === undefined
+      ? `Users are served from ${to} already, and write to the database in ${from}. A forced move would stop them and lose writes`
+      : `Users reach ${to} already, and Muster cannot tell whether they can write. Move only if writes fail: a forced move loses some`;
   const capacityText =
     shortfalls.length === 0 ? '' : `. Add capacity in ${to}: ${shortfalls.map(({ text }) => text).join(', ')}`;
   return {

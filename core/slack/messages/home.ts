@@ -34,7 +34,7 @@ export function formatHomeLines(
     lag,
     users,
   }: Pick<PlanFacts, 'home' | 'lag'> & {
-    readonly users?: Pick<JudgedUsers, 'alertSince' | 'isNameClosed' | 'writeDoubt' | 'writeFailure'>;
+    readonly users?: Pick<JudgedUsers, 'alertSince' | 'isNameClosed' | 'writeDoubt' | 'writeFailure' | 'writeWarning'>;
   },
   region: string,
   areUsersElsewhere: boolean,
@@ -55,7 +55,8 @@ export function formatHomeLines(
   );
   const doesPageSpeakForUsers =
     !areUsersElsewhere &&
-    (users?.alertSince ?? users?.writeFailure ?? users?.writeDoubt ?? users?.isNameClosed) === undefined;
+    (users?.alertSince ?? users?.writeFailure ?? users?.writeDoubt ?? users?.writeWarning ?? users?.isNameClosed) ===
+      undefined;
   const workingTexts = listParts('healthy').map(
     ({ part, says }) =>
       `${!doesPageSpeakForUsers && part === 'frontDoor' ? 'application' : PART_LABELS[part]} (${quoteText(says, 120)})`,

@@ -14,6 +14,8 @@ export interface WatchRecords extends OutsideEvidence {
 
 /** If the minimum and maximum downtime differ by at most this much, the report gives their midpoint. */
 const MAX_ESTIMATED_RANGE_S = 240;
+/** Up to one interval of the watch, failed test writes leave no more doubt than any gap between two observations. */
+const MAX_ESTIMATED_WARNING_S = 60;
 
 /** For each kind of bound, the share of unobserved time that counts as downtime. */
 const UNKNOWN_SHARES = { 'at-least': 0, seen: 0.5, 'at-most': 1 } as const;
@@ -62,8 +64,18 @@ export function findOutageStart(
   if (timeline[0]?.access !== 'served') return { since, bound: 'at-least' };
   if (earlierOutage === undefined) return { since, bound: 'at-most' };
   const range_s = sumDowntime_s(timeline, 1) - sumDowntime_s(timeline, 0);
-  return { since, bound: range_s <= MAX_ESTIMATED_RANGE_S ? 'seen' : 'at-least' };
+  return {
+    since,
+    bound: range_s <= MAX_ESTIMATED_RANGE_S && !haveTestWritesFailedLong(timeline) ? 'seen' : 'at-least',
+  };
 }
+
+/** Users were probably down for all the time in which test writes failed, so a midpoint would be too low. */
+const haveTestWritesFailedLong = (timeline: readonly Span[]): boolean =>
+  sumDowntime_s(
+    timeline.filter(({ hasWriteWarning }) => hasWriteWarning),
+    1,
+  ) > MAX_ESTIMATED_WARNING_S;
 
 /** Splits the downtime into phases whose whole seconds add up to the total. Later approval rounds count as approval. */
 function splitOutageIntoPhases(

@@ -19,6 +19,7 @@ import {
   chooseWatchMessageDestination,
   findWorstAvailabilityChange,
   getReportedAvailability,
+  hasOnlyWriteWarning,
   isOutageUpdate,
   isRecovery,
   needsMentions,
@@ -206,7 +207,8 @@ async function closeEarlierAlerts(
     const { name, app, event } = news;
     if (listMembers(applications, alert).length > 1) await redrawAlert(deps, app.home, alert);
     else if (isRecovery(event)) await deps.slack.updateMessage(alert, await loadAlert(deps, [news]));
-    else if ('isLasting' in event) await deps.slack.updateMessage(alert, renderReplacedAlert(name, event, newerAlert));
+    else if ('service' in event && (event.isLasting || hasOnlyWriteWarning(event)))
+      await deps.slack.updateMessage(alert, renderReplacedAlert(name, event, newerAlert));
   }
 }
 

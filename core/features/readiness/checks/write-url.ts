@@ -5,6 +5,7 @@ import { WRITE_URL_FINDING_ID } from '../../../engine/test-write.ts';
 export function checkWriteUrl({ writeUrlProblem }: CheckContext): readonly CheckOutcome[] {
   if (writeUrlProblem === undefined) return [];
   if (!writeUrlProblem.known) return [skip(WRITE_URL_FINDING_ID)];
-  const fix = 'make a POST to that address answer 2xx within 3 s. Until then, a failed test write pages no one';
+  const fix =
+    'try a write yourself. If it works, make that address answer 2xx within 3 s. Until then, a failed test write pages no one';
   return [warn(WRITE_URL_FINDING_ID, writeUrlProblem.value, fix)];
 }

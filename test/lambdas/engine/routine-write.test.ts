@@ -1,0 +1,89 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { known } from '../../../core/base/observed.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { Placement } from '../../../core/plan/placement.ts';
+import { summarizeUsers } from '../../../core/plan/users.ts';
+import { sendHttpsRequest } from '../../../lambdas/aws/web.ts';
+import { sleep } from '../../../lambdas/base/wait-budget.ts';
+import { addWriteWarning } from '../../../lambdas/engine/routine-write.ts';
+import { shop } from '../../core/fixture.ts';
+import { HOME, placementOf, type Scene, STANDBY, withRegion } from '../../core/placements.ts';
+
+vi.mock('../../../lambdas/aws/web.ts', () => ({
+  resolveFirstAddress: async (_: unknown, name: string) => name,
+  sendHttpsRequest: vi.fn(),
+}));
+
+const send = vi.mocked(sendHttpsRequest);
+const toResponse = (status: number) => ({ status, body: '', headers: {}, answeredAt: '', took_ms: 1 });
+const observe = (placement: Placement, operations: readonly Operation[] = [], app = shop()): Promise<Placement> =>
+  addWriteWarning(placement, app, operations, async () => 'as before');
+
+const buildMove = (forced: boolean, ...steps: readonly string[]): Operation =>
+  ({
+    plan: { kind: 'promote', from: HOME, to: STANDBY, forced },
+    steps: new Map(steps.map((step) => [step, { status: 'done' }])),
+  }) as unknown as Operation;
+
+beforeEach(() => {
+  send.mockReset().mockResolvedValue(toResponse(500));
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+test.each([
+  [[200], undefined],
+  [[403], undefined],
+  [[500, 429], undefined],
+  [[500, 500, 200], undefined],
+  [[500, 500, 503], 'HTTP 503'],
+])('the answers %j give the warning %s, and leave `canWrite` as it is', async (statuses, warning) => {
+  for (const status of statuses) send.mockResolvedValueOnce(toResponse(status));
+  const { canWrite, writeWarning } = summarizeUsers(await observe(placementOf()));
+  expect([canWrite, writeWarning, send.mock.calls.length]).toEqual(['all', warning, statuses.length]);
+});
+
+test('slow failures share one time limit', async () => {
+  vi.useFakeTimers();
+  send.mockImplementation(() => sleep(2_500).then(() => toResponse(504)));
+  const onResult = vi.fn();
+  const pending = observe(placementOf()).then(onResult);
+  await vi.advanceTimersByTimeAsync(4_000);
+  expect(onResult).toHaveBeenCalledWith(expect.objectContaining({ writeWarning: 'HTTP 504' }));
+  await pending;
+});
+
+test.each(['observe', 'drill'] as const)('the mode %s sends no write', async (mode) => {
+  await observe(placementOf(), [], { ...shop(), mode });
+  expect(send).not.toHaveBeenCalled();
+});
+
+const ARRIVED: Scene = { writer: STANDBY, dns: [STANDBY] };
+
+test.each<[string, Scene, readonly Operation[], string | undefined]>([
+  ['a planned move drains home', {}, [buildMove(false, 'fence')], 'as before'],
+  ['a move stops the writes', {}, [buildMove(false, 'stop-writes')], 'as before'],
+  ['a forced move gives home up', {}, [buildMove(true, 'preflight')], 'as before'],
+  ['the standby writes to the old writer', { dns: [STANDBY], takesRemoteWrites: true }, [buildMove(true, 'preflight')], 'as before'],
+  ['old tasks may reach the old writer', { writer: STANDBY, takesRemoteWrites: true }, [buildMove(true, 'preflight', 'verify')], undefined],
+  ['users reach a second writer', { ...ARRIVED, hasNoFollower: true }, [], undefined],
+])('no write is sent while %s', async (_, scene, operations, warning) => {
+  const { canWrite, writeWarning } = summarizeUsers(await observe(placementOf(scene), operations));
+  expect([canWrite, writeWarning]).toEqual(['all', warning]);
+  expect(send).not.toHaveBeenCalled();
+});
+
+test('a move sends writes again once its users and its writer have arrived', async () => {
+  expect((await observe(placementOf(ARRIVED), [buildMove(true, 'preflight')])).writeWarning).toBe('HTTP 500');
+});
+
+test('each of two serving regions gets a write, but a closed load balancer only through the name', async () => {
+  send.mockResolvedValue(toResponse(200));
+  const both = placementOf({ dns: [HOME, STANDBY], takesRemoteWrites: true });
+  const frontDoor = { ...known({ result: 'ok', detail: 'healthy', closed: 'targets' } as const), at: both.at };
+  await observe(both);
+  await observe(withRegion(both, STANDBY, { frontDoor }));
+  const { home, standby } = shop().traffic;
+  expect(send.mock.calls.map(([, , address]) => address)).toEqual([home.target, standby.target, home.target, 'shop.example.com']);
+});
