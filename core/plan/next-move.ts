@@ -36,6 +36,12 @@ export function chooseNextMove(facts: MoveFacts): NextMove {
   return obstacle === undefined ? { move } : { move: undefined, prevented: move, obstacle };
 }
 
+/** A view's words for the moves that it speaks of. */
+type ByMove<T> = Readonly<Partial<Record<OfferedMove, T>>>;
+
+/** Returns the table's entry for the move, or undefined if there is no move or no entry. */
+export const pickByMove = <T>(move: OfferedMove | undefined, table: ByMove<T>): T | undefined => move && table[move];
+
 function findNeededMove(facts: MoveFacts): OfferedMove | undefined {
   const { home, place, rotation } = facts;
   if (place === 'standby') return 'failback';

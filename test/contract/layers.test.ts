@@ -108,15 +108,8 @@ const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, numbe
     'cli/scenario-list.ts': 2,
     'core/features/home-tab/home-view.ts': 1,
     'core/features/status/buttons.ts': 1,
-    'core/features/status/headline.ts': 2,
+    'core/features/status/headline.ts': 1,
     'core/features/watch/watch-message.ts': 2,
-  },
-  'They word the answer of chooseNextMove': {
-    'core/features/groups/failback-list.ts': 2,
-    'core/features/home-tab/rows.ts': 2,
-    'core/features/status/move-facts.ts': 1,
-    'core/features/status/status-short-message.ts': 1,
-    'core/features/watch/advice.ts': 2,
   },
   'They compare the value of a trait, or the kind of a resource': {
     'core/features/armed/decide.ts': 1,

@@ -2,7 +2,7 @@ import { servesBoth } from '../../base/config/serves.ts';
 import { formatModeLine, type Mode, mayMove } from '../../base/mode.ts';
 import { formatCount } from '../../base/units.ts';
 import * as kit from '../../engine/format/block-kit.ts';
-import { chooseNextMove, type NextMove } from '../../plan/next-move.ts';
+import { chooseNextMove, type NextMove, pickByMove } from '../../plan/next-move.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
 import { toOverviewFacts } from '../home-tab/move-facts.ts';
 import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
@@ -37,7 +37,8 @@ export function listFailbackEntries(
     const awaitedNames = entries.flatMap(({ application, state, wave }) =>
       wave < entry.wave && state !== 'home' ? [application] : [],
     );
-    return entry.state === 'away' && entry.move !== 'promote' && awaitedNames.length > 0
+    const mustWait = pickByMove(entry.move, { failback: true, promote: false }) ?? true;
+    return entry.state === 'away' && mustWait && awaitedNames.length > 0
       ? {
           ...entry,
           says: `${entry.says} Wait until ${kit.formatList(awaitedNames, 3)} ${awaitedNames.length === 1 ? 'is' : 'are'} home.`,
@@ -63,8 +64,14 @@ function describe(
   // Check the routing as well as the ledger, because Route 53 or a person can move users without an operation.
   const isRoutedAway = users?.routedTo.includes(app.standby) && !(servesBoth(app) && users.routedTo.includes(app.home));
   if (facts.place === 'home' && !isRoutedAway) return { state: 'home', says: `is at home in ${app.home}.` };
-  if (chooseNextMove(facts).move === 'promote')
-    return { state: 'away', move: 'promote', says: `needs a promote to complete its move to ${app.standby}.` };
+  const unfinished = pickByMove(chooseNextMove(facts).move, {
+    promote: {
+      state: 'away',
+      move: 'promote',
+      says: `needs a promote to complete its move to ${app.standby}.`,
+    } as const,
+  });
+  if (unfinished !== undefined) return unfinished;
   const { obstacle } = chooseNextMove({ ...facts, place: 'standby' });
   return obstacle === undefined
     ? { state: 'away', move: 'failback', says: `is in ${app.standby}.` }
