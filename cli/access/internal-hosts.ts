@@ -16,11 +16,13 @@ PRIVATE_RANGES.addSubnet('192.168.0.0', 16);
 PRIVATE_RANGES.addSubnet('100.64.0.0', 10);
 PRIVATE_RANGES.addSubnet('fc00::', 7, 'ipv6');
 
+export const isLoopbackHost = (host: string): boolean => LOOPBACK_PATTERN.test(host);
+
 const isPrivate = (address: string): boolean => PRIVATE_RANGES.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 
 /** Returns whether a host is outside the internet. For a Network Load Balancer, only its addresses show that. */
 export async function isInternalHost(host: string): Promise<boolean> {
-  if (LOOPBACK_PATTERN.test(host)) return true;
+  if (isLoopbackHost(host)) return true;
   if (isIP(host)) return isPrivate(host);
   const balancer = BALANCER_PATTERN.exec(host);
   if (balancer !== null) return balancer[1] !== undefined;
